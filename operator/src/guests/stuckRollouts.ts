@@ -23,7 +23,7 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly successors: Pick<SuccessorHolds, 'expect' | 'release'>;
-  readonly protectHolds: () => Promise<void>;
+  readonly protectHolds: (agent: string) => Promise<void>;
 }
 
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
@@ -58,7 +58,7 @@ export class StuckRollouts {
     const found = this.#stuckDemand(queue) && this.#findPredecessor(queue, demand);
     if (found === undefined) return;
     const vacancy = successors.expect(found.task, found.agent);
-    await this.#options.protectHolds();
+    await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
     const outcome = await killTask(kube, found.task, {
       intent: 'preempt',

@@ -265,7 +265,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   });
   const preemption = createPreemptionController({
     ...options,
-    protectHolds: standIns.sync,
+    protectHolds: standIns.protect,
     ...parts,
     rescind: (offers) => loop.rescind(offers),
     scheduler,
@@ -317,7 +317,10 @@ function wireLauncher(
     onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
     prepare,
-    onNominated: (pod) => later().standIns.handOver(pod),
+    standIns: {
+      mustBind: (pod) => later().standIns.mustBind(pod),
+      handOver: (pod) => later().standIns.handOver(pod),
+    },
   });
 }
 

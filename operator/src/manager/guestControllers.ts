@@ -47,7 +47,7 @@ export function guestControllers(
       workloads: podSets,
       preempting: () => workloads.preempting(),
       successors: holds.successors,
-      protectHolds: standIns.sync,
+      protectHolds: standIns.protect,
       snapshot: () => allocation.snapshot(),
       coming: () => launcher.assumed(),
     }),

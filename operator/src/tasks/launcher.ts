@@ -19,7 +19,7 @@ import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
 import { jobOfPod } from './jobOfPod.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
-import { releaseGuest } from './releaseGuest.ts';
+import { type HandOver, releaseGuest } from './releaseGuest.ts';
 import { annotatedResources } from './taskView.ts';
 
 export interface Launch {
@@ -88,8 +88,7 @@ export interface LauncherOptions {
   readonly retentionMs: number;
   /** Called when a guest was released, with the time since its launch. */
   readonly onReleased?: (tookMs: number) => void;
-  /** Called once a guest is nominated. Its gate is removed afterwards. */
-  readonly onNominated?: ((placed: Pod) => Promise<void>) | undefined;
+  readonly standIns?: HandOver | undefined;
   /** Returns the Pod to create or release, once it may start. The ledger counts it meanwhile. */
   readonly prepare?: ((pod: Pod) => Promise<Pod>) | undefined;
 }

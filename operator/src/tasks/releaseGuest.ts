@@ -16,13 +16,20 @@ import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
 import { podRequests } from './podRequests.ts';
 
 interface ReleaseOptions {
-  readonly kube: Pick<KubeApi, 'get' | 'patch'>;
+  readonly kube: Pick<KubeApi, 'bind' | 'get' | 'patch'>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly observe: (pod: Pod) => void;
   readonly cached: (pod: Pod) => Pod | undefined;
-  /** Called once the Pod is nominated, so that the stand-in of its hold can go. */
-  readonly onNominated?: ((placed: Pod) => Promise<void>) | undefined;
+  readonly standIns?: HandOver | undefined;
+}
+
+/** How a guest takes its room over from a stand-in. */
+export interface HandOver {
+  /** True if only a binding by Mezzo is sure to bring the room to the Pod. */
+  mustBind(placed: Pod): boolean;
+  /** Called once kube-scheduler counts the Pod on its node, so that the stand-in can go. */
+  handOver(placed: Pod): Promise<void>;
 }
 
 type Outcome = 'released' | 'stopped' | LaunchFailure;
@@ -37,7 +44,8 @@ const CHANGED: LaunchFailure = {
 
 /**
  * Nominates the agent of a placed guest, then removes its gate and records its terms in one patch.
- * Guarantees: every write names the Pod's version, so a repeated or late request releases nothing
+ * A guest without a gate is recorded first, and then nominated or bound.
+ * Guarantees: every patch names the Pod's version, so a repeated or late request releases nothing
  * twice. The call ends only when the outcome is known, so the ledger counts the Pod until then.
  */
 export async function releaseGuest(
@@ -45,7 +53,8 @@ export async function releaseGuest(
   placed: Pod,
   places: Semaphore,
 ): Promise<Outcome> {
-  const { kube, clock, signal, observe, cached } = options;
+  const { kube, clock, signal, observe, cached, standIns } = options;
+  const agent = agentOfPod(placed);
   let isInDoubt = false;
   async function tryOnce(isRetry: boolean): Promise<Outcome> {
     if (isRetry) observe(await kube.get<Pod>(PODS, keyOf(placed)));
@@ -53,16 +62,25 @@ export async function releaseGuest(
     if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
     if (pod.guest?.isWaiting !== true) return 'released';
     if (!isAsPlaced(pod, placed)) return CHANGED;
-    // A Pod without a gate would count twice if it were nominated before it is recorded.
-    await (hasAdmissionGate(pod)
-      ? record(await nominateAgent(pod))
-      : nominateAgent(await record(pod)));
+    // A Pod without a gate would count twice if it got its node before it is recorded.
+    if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));
+    else if (agent && standIns?.mustBind(placed)) await bindAgent(await record(pod), agent);
+    else await nominateAgent(await record(pod));
     return 'released';
   }
+  async function bindAgent(pod: Pod, node: string): Promise<void> {
+    try {
+      await kube.bind(keyOf(pod), node, { uid: pod.metadata.uid ?? '' });
+    } catch (error) {
+      if (!isKubeError(error, 'forbidden')) throw error;
+      await nominateAgent(pod);
+      return;
+    }
+    await standIns?.handOver(placed);
+  }
   async function nominateAgent(pod: Pod): Promise<Pod> {
-    const agent = agentOfPod(placed);
     const nominated = await nominate(kube, pod, agent === NO_AGENT ? undefined : agent);
-    await options.onNominated?.(placed);
+    await standIns?.handOver(placed);
     return nominated;
   }
   const record = (pod: Pod): Promise<Pod> =>

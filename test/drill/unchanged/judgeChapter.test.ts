@@ -58,6 +58,10 @@ const GUARANTEE = { reclaim: 'Guarantee', guarantee: 3, step: arrive('claimant',
 const FAIR = { reclaim: 'FairShare', step: arrive('claimant', 4) } as const;
 const FAIRLY = { web: short(2), train: short(1), backlog: whole(2), claimant: short(3) };
 const PAIR = { earlier: [create({ ...WEB, replicas: 2 }, TRAIN)], before: { web: whole(2) } };
+const besideBudget = (job: Workload) => ({
+  earlier: [create({ ...WEB, replicas: 2, traits: ['budget'] }, job)],
+  before: { web: whole(2) },
+});
 const RELIEF = { kind: 'relief' } as const;
 const COMPLETE = { ...short(0), result: 'Complete' } as const;
 
@@ -159,6 +163,16 @@ test.each<[string, Case, string[]]>([
   ['fair shares', { ...FAIR, now: FAIRLY }, []],
   ['a team below its fair share', { ...FAIR, now: { ...FAIRLY, claimant: short(2) } }, ['share']],
   ['a victim below its fair share', { ...FAIR, now: { ...FAIRLY, train: short(0) } }, ['share']],
+  [
+    'a share that yields to a budget and a gang',
+    { ...FAIR, ...besideBudget(GANG), now: { backlog: short(0), claimant: short(2) } },
+    [],
+  ],
+  [
+    'the same without a gang',
+    { ...FAIR, ...besideBudget(TRAIN), now: { backlog: short(0), claimant: short(2) } },
+    ['share'],
+  ],
   ['equal shares at unequal weights', { ...FAIR, weight: 2, now: FAIRLY }, ['share']],
   ['work that completes', { step: RELIEF, now: { train: COMPLETE } }, []],
   ['a Job that never completes', { step: RELIEF }, ['completion']],

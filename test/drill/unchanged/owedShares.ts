@@ -12,12 +12,13 @@ const sum = (amounts: readonly number[]): number => amounts.reduce((all, each) =
 export const workloadsOf = ({ earlier, step }: Chapter, team: Team): readonly Workload[] =>
   workloadsAfter([...earlier, step]).filter((workload) => workload.team === team);
 
-/** Returns the units that cannot be reclaimed: Pods without a controller, or under a budget. */
+/** Returns the units that cannot be reclaimed: Pods without a controller and their gangs, or under a budget. */
 export const protectedUnits = (workloads: readonly Workload[]): number =>
   sum(
     workloads.map(({ kind, traits, replicas, size }) => {
       if (kind === 'Builds' || traits.includes('budget')) return replicas * size;
-      return kind === 'Driver' ? size : 0;
+      if (kind !== 'Driver') return 0;
+      return traits.includes('gang') ? replicas * size : size;
     }),
   );
 
@@ -71,7 +72,12 @@ export function owedShares(chapter: Chapter): Shares {
   const home = workloadsOf(chapter, 'home');
   if (story.reclaim === 'FairShare') {
     const shares = fairShares(chapter);
-    const kept = Math.max(0, protectedUnits(home) - shares.home);
+    // A share covers a gang whole, so the team may borrow with its protected Pods instead.
+    const gangs = home
+      .filter(({ traits }) => traits.includes('gang') && !traits.includes('budget'))
+      .map((gang) => unitsOf([gang]))
+      .filter((units) => units <= shares.home);
+    const kept = Math.max(0, protectedUnits(home) + Math.max(0, ...gangs) - shares.home);
     return {
       home: Math.floor(Math.min(shares.home, steadyUnits(home))) - roundingOf(home),
       backlog: Math.floor(shares.backlog - kept),

@@ -15,7 +15,8 @@ const OPTIONS = {
   from: { type: 'string', default: '1' },
 } as const;
 
-const SIDE_BY_SIDE = 34;
+/** More stories saturate the API server on two cores, and an eviction then takes seconds. */
+const SIDE_BY_SIDE = 18;
 /** The stories begin one after another, so that they are in different steps at each kill. */
 const STAGGER_MS = 1_000;
 /**

@@ -235,6 +235,15 @@ describe('the admission policies', () => {
     check(state, expected, (pod) => admin.evict(keyOf(pod), dryRunAs(OPERATOR))),
   );
 
+  test.each<[State, string]>([
+    ['counted', 'may bind Pods only'],
+    ['system', 'may bind Pods only'],
+    ['own', 'may bind Pods only'],
+    ['pending', ALLOWED],
+  ])('the operator binds a Pod (%s): %s', (state, expected) =>
+    check(state, expected, (pod) => admin.bind(keyOf(pod), 'node-1', dryRunAs(OPERATOR))),
+  );
+
   test('the operator may evict nothing outside watchNamespaces, even where RBAC allows it', async () => {
     const pod = await create({ namespace: 'unwatched', metadata: RECORD });
     const impersonate = { user: OPERATOR, groups: ['system:masters'] };

@@ -53,7 +53,7 @@ const entriesOf = ({ metadata }: Pod, isRecord: boolean) =>
 const authorsPart = (pod: Pod) => [
   entriesOf(pod, false),
   pod.metadata.ownerReferences ?? [],
-  { ...pod.spec, schedulingGates: [] },
+  { ...pod.spec, schedulingGates: [], nodeName: '' },
 ];
 
 function passesLimit(books: Books, pod: Pod): boolean {
@@ -81,6 +81,13 @@ const givesUpRoom = ({ before, after }: Write): boolean =>
   before.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true &&
   ['', '-'].includes(placeOf(after)) &&
   before.metadata.annotations?.[TERMS] === after.metadata.annotations?.[TERMS];
+
+/** Whether a refused Pod without claims is bound to the agent of its record. */
+const getsHeldRoom = ({ before, after }: Write): boolean =>
+  before.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true &&
+  after.spec.nodeName === before.metadata.annotations?.['mezzo.dev/agent'] &&
+  before.spec.resourceClaims === undefined &&
+  !before.spec.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral);
 
 const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => boolean])[] = [
   [
@@ -122,6 +129,11 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
     'untouched',
     "a field of the Pod's author is changed",
     ({ before, after }) => !equalJson(authorsPart(before), authorsPart(after)),
+  ],
+  [
+    'untouched',
+    'a Pod is bound that kube-scheduler should bind',
+    (write) => write.before.spec.nodeName !== write.after.spec.nodeName && !getsHeldRoom(write),
   ],
   ['eviction', 'a waiting Pod is deleted', ({ before, stops }) => stops && !before.spec.nodeName],
   [

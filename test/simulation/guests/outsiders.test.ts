@@ -1,10 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
-import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import {
+  DISRUPTION_BUDGETS,
+  PERSISTENT_VOLUME_CLAIMS,
+  PODS,
+} from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
+import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
 import { isReleased, isStandIn } from './guestFacts.ts';
+import type { GuestPlan } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const AT_ONCE = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 0 };
@@ -107,6 +115,60 @@ describe('Pods that were pending before their namespace was admitted', () => {
     world.namespace('early', 'team/b', 'admitted');
     await world.pass(60);
     expect([counts(first, early), early.created]).toEqual([[2, 2], 4]);
+  });
+
+  /** Pods of another node end all the time, so kube-scheduler keeps retrying the pending Pods. */
+  async function beside(plan: GuestPlan = {}) {
+    const world = await sharing(4, 0.5);
+    const first = await world.deploy('team-a/first', 4);
+    const backlog = world.run(Deployment, 'plain/backlog', 2);
+    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+    const churn = world.run(Deployment, 'plain/churn', 1, { cpus: 0.1, podSpec });
+    await world.pass(2);
+    world.namespace('early', undefined, 'counted');
+    const claim = { namespace: 'early', name: 'data' };
+    const spec = { accessModes: ['ReadWriteMany'] };
+    world.api.create(PERSISTENT_VOLUME_CLAIMS, { metadata: claim, spec } as KubeObject);
+    makeVolume(world.api, claim, 'node-1');
+    const early = world.run(Deployment, 'early/work', 2, plan);
+    await world.pass(5);
+    const binders = new Set<string | undefined>();
+    world.api.onCommit(({ change, by }) => {
+      const [before, after] = [change.previous, change.object] as (Pod | undefined)[];
+      if (after?.metadata.namespace === 'early' && after.spec.nodeName && !before?.spec.nodeName)
+        binders.add(by);
+    });
+    world.network.delayMs = 300;
+    world.namespace('early', 'team/b', 'admitted');
+    for (let round = 0; round < 300; round += 1) {
+      for (const pod of churn.pods) world.api.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+      await world.pass(0.2);
+    }
+    return { counts: counts(first, early, backlog), victims: first.created - 4, binders };
+  }
+
+  test('get the room of victims, although kube-scheduler keeps trying them and outsiders', async () => {
+    expect(await beside()).toMatchObject({ counts: [2, 2, 0], victims: 2 });
+  });
+
+  test('are nominated if the operator may not bind them', async () => {
+    const world = await sharing(4);
+    const first = await world.deploy('team-a/first', 4);
+    world.network.faultOf = (what) => (what.startsWith('bind') ? 'forbidden' : undefined);
+    world.namespace('early', undefined, 'counted');
+    const early = world.run(Deployment, 'early/work', 2);
+    await world.pass(5);
+    world.namespace('early', 'team/b', 'admitted');
+    await world.pass(30);
+    expect([counts(first, early), first.created]).toEqual([[2, 2], 6]);
+    expect(world.network.writes).toContainEqual(expect.stringMatching(/^bind/));
+  });
+
+  test('are bound by kube-scheduler if they have a claim', async () => {
+    const { binders } = await beside({
+      podSpec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+    });
+    expect([...binders]).toEqual(['kube-scheduler']);
   });
 });
 

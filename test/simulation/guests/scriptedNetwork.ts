@@ -9,7 +9,8 @@ export class ScriptedNetwork {
   /** Every write that was sent, such as `patch pods web-0`. Dry runs are included. */
   readonly writes: string[] = [];
   /** Chooses the fault of a call. */
-  faultOf: (what: string) => 'requestLost' | 'replyLost' | undefined = () => undefined;
+  faultOf: (what: string) => 'requestLost' | 'replyLost' | 'forbidden' | undefined = () =>
+    undefined;
   /** Decides after a call has taken effect whether its reply is lost. */
   losesReply: () => boolean = () => false;
   /** The time that each call takes. */
@@ -52,6 +53,7 @@ export class ScriptedNetwork {
       const reply = perform();
       if (!this.losesReply()) return reply;
     }
+    if (fault === 'forbidden') throw kubeError('forbidden', `${what} is forbidden`);
     if (fault === 'replyLost') perform();
     throw kubeError('unknownOutcome', `${what}: connection reset`);
   }

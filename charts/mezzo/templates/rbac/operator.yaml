@@ -159,6 +159,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # To give held room to an admitted Pod that has no gate.
+  - apiGroups: [""]
+    resources: [pods/binding]
+    verbs: [create]
   # For the kubelet's last result of a probe that keeps a task unready.
   - apiGroups: [events.k8s.io]
     resources: [events]

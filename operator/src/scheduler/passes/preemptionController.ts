@@ -44,7 +44,7 @@ export interface PreemptionOptions
    */
   readonly frameworks?: FrameworkParts;
   /** Keeps the room of all holds from kube-scheduler. It is awaited before evictions. */
-  readonly protectHolds?: () => Promise<void>;
+  readonly protectHolds?: (agent: string) => Promise<void>;
   /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
 }
@@ -231,7 +231,7 @@ async function drive(
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
         victims: liveVictims(world, record),
       });
-      if (evict.length > 0) await tools.protectHolds?.();
+      if (evict.length > 0) await tools.protectHolds?.(record.agent);
       const refusal = await evictAll(tools, workload, record, evict);
       steps.push(
         refusal === undefined ? next : finished(record, 'Abandoned', refusal, clock.nowMs()),

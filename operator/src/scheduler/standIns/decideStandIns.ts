@@ -2,7 +2,8 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { STAND_IN_FOR, STAND_IN_GATE } from '../../../../common/model/standIn.ts';
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { advertisedCapacity } from '../../capacity/agents.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { SeenNode } from '../../placement/podRules/seen.ts';
@@ -12,6 +13,7 @@ import {
   RESTRICTED_CONTAINER,
   RESTRICTED_POD,
 } from '../../tasks/buildTaskPod.ts';
+import { podRequests } from '../../tasks/podRequests.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 
@@ -87,6 +89,12 @@ function withoutAwaited(standIns: readonly Pod[], arriving: readonly string[]): 
   const others = standIns.filter((pod) => !arriving.includes(standsFor(pod)));
   return others.slice(Math.max(0, arriving.length - (standIns.length - others.length)));
 }
+
+/** True if kube-scheduler has volumes or devices to prepare for the Pod, so that only it may bind it. */
+export const needsClaims = (pod: Pod, node: Node): boolean =>
+  (pod.spec.resourceClaims ?? []).length > 0 ||
+  (pod.spec.volumes ?? []).some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral) ||
+  !fits(podRequests(pod), advertisedCapacity(node));
 
 export interface StandInSettings {
   readonly namespace: string;

@@ -3,7 +3,7 @@
  * keeps the room of a *nominated* Pod free, even of one that has a gate. So while such Pods wait, each
  * hold gets a *stand-in*: a gated Pod of its size that is nominated for its node. ADR 19 has the reasons.
  *
- * 1. A preemption creates its stand-in before it evicts (`sync`).
+ * 1. A preemption creates its stand-in before it evicts (`protect`).
  * 2. The victims end. Their room stays free, because the stand-in is counted there.
  * 3. The task gets its node, or the guest its own nomination. Then the stand-in is deleted.
  */
@@ -31,13 +31,20 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
+import type { HandOver } from '../../tasks/releaseGuest.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import { FIRST_SUCCESSOR } from '../holds/replacements.ts';
 import type { Workloads } from '../workload.ts';
-import { decideStandIns, type StandInFacts, standInPod, standsFor } from './decideStandIns.ts';
+import {
+  decideStandIns,
+  needsClaims,
+  type StandInFacts,
+  standInPod,
+  standsFor,
+} from './decideStandIns.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods' | 'nodes'>;
@@ -76,7 +83,7 @@ const MAX_TURN_MS = 12_000;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
 
-export class StandIns implements Controller {
+export class StandIns implements Controller, HandOver {
   readonly name = 'standIn';
   readonly watches: readonly Watch[];
   readonly #options: Options;
@@ -104,17 +111,23 @@ export class StandIns implements Controller {
   }
 
   async reconcile(): Promise<WorkResult> {
-    await this.sync();
+    await this.#sync();
     return this.isIdle
       ? { kind: 'awaitChange' }
       : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
   }
 
   /**
-   * Brings the stand-ins into line with the holds of this moment.
+   * Resolves once the holds on an agent have the stand-ins that they need.
    * Errors: failed writes, except refusals. Preemption must go on in a cluster that refuses stand-ins.
    */
-  readonly sync = (): Promise<void> => {
+  readonly protect = async (agent: string): Promise<void> => {
+    const missing = this.isIdle ? [] : decideStandIns(this.#gather()).missing;
+    if (missing.some((request) => request.agent === agent)) await this.#sync();
+  };
+
+  /** Brings the stand-ins into line with the holds of this moment. */
+  #sync(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
     const next = this.#running.then(() => {
       this.#next = undefined;
@@ -123,7 +136,7 @@ export class StandIns implements Controller {
     this.#next = next;
     this.#running = next.catch(() => undefined);
     return next;
-  };
+  }
 
   /**
    * Resolves once a placed Pod may take over from its stand-in. If kube-scheduler tries a Pod while
@@ -144,10 +157,21 @@ export class StandIns implements Controller {
     this.#turns.set(task.agent, pod, MAX_TURN_MS);
     // kube-scheduler is still retrying a Pod without a gate, because of the event that freed the room.
     const cached = world.pods.get(pod.metadata);
-    if (cached !== undefined && isUnschedulable(cached)) await pause(RETRIES_MS);
+    if (cached !== undefined && isUnschedulable(cached) && !this.mustBind(pod))
+      await pause(RETRIES_MS);
   }
 
-  /** Deletes the stand-in of a Pod that has been nominated. Until then, the Pod's room counts twice. */
+  /**
+   * For a guest without a gate: true if Mezzo must bind it. kube-scheduler may try such a Pod at any
+   * time. A try beside its stand-in removes the nomination, and another Pod then gets the room.
+   */
+  mustBind(pod: Pod): boolean {
+    const task = taskViewOf(pod);
+    const node = this.#options.world.nodes.get({ name: task.agent });
+    return node !== undefined && this.#standInOf(task) !== undefined && !needsClaims(pod, node);
+  }
+
+  /** Deletes the stand-in of a Pod that has been nominated or bound. Until then, the Pod's room counts twice. */
   async handOver(pod: Pod): Promise<void> {
     const own = this.#standInOf(taskViewOf(pod));
     if (own !== undefined) await withdraw(this.#options.kube, own);
