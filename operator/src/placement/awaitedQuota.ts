@@ -6,8 +6,9 @@ import type { RoleConsumption } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 
 /**
- * A role pays for a hold only as its victims end. Returns a test for the tasks that would take the
- * quota which the holds will need then. The victims would otherwise be evicted for nothing.
+ * Returns a predicate that is true if a task would take quota that a hold will need later. A role
+ * pays for a hold only as the hold's victims end. If another task took that quota first, the
+ * victims would be evicted for nothing.
  *
  * Example: role `web` has a limit of 6 CPUs and uses 3. It preempts a task of role `batch` for an
  * instance with 3 CPUs. While that victim stops, `web` still consumes 3, but must start nothing.
@@ -26,7 +27,8 @@ export function takesAwaitedQuota(holds: readonly Hold[]) {
         add(use.consumed.get(path) ?? {}, byRole.get(path) ?? {}),
       ]),
     );
-    // A task that was offered room although it exceeds a limit anyway starts in a reservation.
+    // Ignore the limits that the task exceeds even without the holds. If the task was offered room
+    // despite those limits, it starts in a reservation, which is already charged.
     return (
       limitExcesses({ ...use, consumed }, role, resources).length >
       limitExcesses(use, role, resources).length
@@ -34,6 +36,6 @@ export function takesAwaitedQuota(holds: readonly Hold[]) {
   };
 }
 
-/** Returns what a hold will add to the use of its tier, once its victims have ended. */
+/** Returns the size of a hold after its victims have ended. Its tier is charged this amount. */
 export const withAwaited = ({ resources, awaited = [] }: Hold): Resources =>
   sumOf([resources, ...awaited.map((room) => room.resources)]);

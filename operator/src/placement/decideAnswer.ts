@@ -11,9 +11,9 @@ import { servedHolds } from './servedHolds.ts';
 export interface Answer {
   readonly placements: readonly Placement[];
   /**
-   * The offers of the roles that had to leave some room to other roles (`decideWithheld`). The
-   * scheduler declines the unused part of these offers without a filter. So if the other roles do
-   * not use the room, the original role can be offered it again at once.
+   * The offers of each role that had to leave room to other roles (`decideWithheld`). The scheduler
+   * declines the unused part of these offers without a filter. So if the other roles do not use the
+   * room, the allocator can immediately offer it to the first role again.
    */
   readonly shared?: ReadonlySet<OfferId>;
   /**
@@ -44,8 +44,9 @@ export function decideAnswer(
   // many agents, which the allocator has already divided fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
-  // Do not report a hold that covers only a part of its task. The task may have failed to start
-  // only because the rest of the offer is held for another task of the same role.
+  // Find the holds whose room was on offer but whose task was not placed. Skip partial holds: their
+  // task may have failed only because the rest of the offer is held for another task of the same
+  // role.
   const unusable = [...servedHolds(input)].flatMap(([hold, task]) =>
     placed.has(task) || !fits(task.group.resources, hold.resources) ? [] : hold,
   );

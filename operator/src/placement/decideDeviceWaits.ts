@@ -25,8 +25,8 @@ type FreeHost = Host & { readonly isOnOffer: boolean };
 
 /**
  * Returns the placements that should wait for a better agent. A placement waits if its agent has
- * scarce devices that the task does not use, and an agent with fewer such devices has room. Room
- * that is currently on offer counts as free, because most offers are declined.
+ * scarce devices (such as GPUs) that the task does not use, and an agent with fewer of these has
+ * room. Room that is currently on offer counts as free, because most offers are declined.
  * Guarantees: a task does not wait if it has a hold, or if its template prefers the offered agent.
  * Does not: check that the allocator will offer the better agent. If no such offer comes, the wait
  * ends after a maximum time (`mayWait`).
@@ -66,8 +66,8 @@ export function decideDeviceWaits(
 }
 
 /**
- * Returns the hosts to compare. These are the agents on which the `candidates` are placed, plus
- * other agents with fewer kinds of scarce devices. Agents that are too full are left out.
+ * Returns the free room of the agents to compare: the agents on which the `candidates` are placed,
+ * and agents with fewer kinds of scarce devices. Omits agents that are too full.
  */
 function hostsFor(
   input: SpreadInput,

@@ -27,7 +27,10 @@ export interface MatchOffer {
 export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota'> {
   readonly offers: readonly MatchOffer[];
   readonly pending: readonly PendingTask[];
-  /** All waiting tasks, if only some of them are matched now. The others keep their nominations. */
+  /**
+   * All waiting tasks; `pending` may be a subset. A task that is missing from `pending` is not
+   * placed, but if it has a hold, it still counts on the hold's agent. Default: `pending`.
+   */
   readonly queued?: readonly PendingTask[];
   /** Maximum number of tasks to place. If unset, there is no limit. */
   readonly most?: number;
@@ -35,8 +38,8 @@ export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota
   /** The resources that each role uses in each tier. Unset if no role has a limit for a tier. */
   readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
   /**
-   * The resources that each role uses, and the quota that is kept so that running updates of jobs
-   * can roll back. Unset if no update keeps such quota.
+   * The quota that each role uses, and the quota that running updates keep for a rollback. Unset if
+   * no update keeps quota and no hold waits for quota from its victims.
    */
   readonly kept?: QuotaUse | undefined;
   /** The input of `GuaranteeGuard`. Unset if no offer can contain room that a guarantee needs. */
@@ -57,9 +60,8 @@ export interface Placement {
 /**
  * Matches pending tasks to offers.
  *
- * 1. Each offer becomes a host in a `Simulation`. Each pending task that has a hold is *nominated*
- *    on the hold's agent: it counts there for Pod slots, host ports and affinity before it is
- *    placed.
+ * 1. Each offer becomes a `Host` in a `Simulation`. A pending task that has a hold already counts
+ *    on the hold's agent for Pod slots, host ports and affinity (`Simulation.nominate`).
  * 2. The tasks are ordered. Tasks whose held room is on offer go first. The other tasks follow by
  *    tier and priority, and then in their role's job order.
  * 3. A task is skipped if it would exceed a tier's limit, or take quota that is kept for a hold or
@@ -72,7 +74,8 @@ export interface Placement {
  * takes its hold on A. P then fits only on B. Q fits nowhere, and waits for further offers.
  *
  * Guarantees: room that is held for an instance goes to that instance only. No tier exceeds its
- * limit. No task takes quota that a hold will need, or that another job's update keeps for a rollback.
+ * limit. No task takes quota that a hold will need, or that another job's update keeps for a
+ * rollback.
  * Does not: consider agents that are not on offer.
  */
 export function decideMatch(input: MatchInput): readonly Placement[] {
@@ -122,7 +125,10 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
   return placements;
 }
 
-/** A role is already charged for its holds, so a task that fits in its hold consumes no more. */
+/**
+ * Returns the task's request for the quota checks. The request marks the held amounts as paid
+ * (`replaces`), because the role is already charged for the hold.
+ */
 const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =>
   hold === undefined
     ? group
@@ -176,8 +182,8 @@ export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) =>
 
 /**
  * True if the hold forbids a task of `group` to start. A hold with a `guard` protects the quota
- * that its own task will need. It blocks a task that runs in the role `guard.role` or below, but
- * only if the hold's task could preempt that task.
+ * that the hold's task will need. The hold blocks every task in `guard.role` or its sub-roles that
+ * the hold's task could preempt.
  */
 export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
   guard !== undefined &&
@@ -185,8 +191,8 @@ export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Ra
   ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
 
 /**
- * Maps each pending task that has a hold to the hold's agent. On that agent, no other task may take
- * the Pod slot or the host ports that the task needs, or block the task through anti-affinity.
+ * Maps each waiting task that has a hold to the hold's agent. The simulation counts the task there,
+ * so that no other task takes its Pod slot or host ports, or blocks it through anti-affinity.
  */
 function nominationsOf({
   holds,
@@ -203,9 +209,9 @@ function nominationsOf({
 }
 
 /**
- * Returns how many more Pods each agent accepts, after subtracting one for each hold whose task is
- * not pending yet. For example, a successor is not pending until its job has seen the old task end.
- * Holds of pending tasks are not subtracted here, because `Simulation.nominate` counts them.
+ * Returns how many more Pods each agent accepts. Subtracts one Pod slot for each hold whose task is
+ * not pending yet, such as a successor whose job has not yet seen the old task end.
+ * `Simulation.nominate` subtracts the Pod slots of the pending tasks.
  */
 function slotsOf({
   podSlots,
@@ -232,8 +238,9 @@ function quotaOf(
   // tiers' use here.
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
-    // Two holds could block each other, each taking the part of the tier's limit that the other needs.
-    // So if these offers serve any hold, skip each hold that yields to others and is not usable yet.
+    // Two holds could block each other, if each took the part of the tier's limit that the other
+    // needs. So a hold that is not usable yet and yields to other holds counts only if `served` is
+    // empty, that is, if these offers let no task start in its held room.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>((sum, hold) => {
       const { role, tier, revocable = {} } = hold;

@@ -51,8 +51,8 @@ export interface PreemptionNotes {
 interface Verdict extends Shortage {
   readonly host: AgentHost;
   /**
-   * The general veto of the failed fit check, such as `Insufficient`. It is set only if a more
-   * precise cause was found, such as `ReservedForRole`. The field `veto` then holds that cause.
+   * The general veto of the failed fit check, such as `Insufficient`. Set only if the field `veto`
+   * names a more precise cause, such as `ReservedForRole`.
    */
   readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
@@ -66,7 +66,7 @@ interface Row {
   readonly agents: number;
 }
 
-/** The number of rows that the summary describes. */
+/** The maximum number of rejection reasons that the summary describes. */
 const MAX_SUMMARY_ROWS = 4;
 
 /**
@@ -126,8 +126,8 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
     !isEmpty(host.reserved ?? {}) &&
     quotaVeto(quota, requestOn(host, group))?.summary === undefined;
   if (hosts.some(isExempt)) return undefined;
-  // On an agent with a reservation, the task may exceed fewer limits. Choose the shortest text, so
-  // that the message omits the limits that the task can avoid.
+  // A task may exceed fewer limits on an agent with a reservation. Describe the limits for each of
+  // these agents and choose the shortest text, which omits the limits that the task can avoid.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
@@ -141,8 +141,8 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
 }
 
 /**
- * Names the held room that counts against the exceeded limit. Without this remark, the consumption
- * would be higher than all that the role's Pods request, for no visible reason.
+ * Returns a remark about the holds that count against the exceeded limit. Without the remark, a
+ * user could not see why the role consumes more than its Pods request.
  */
 function heldRemark(
   { occupancy }: Simulation,
@@ -157,8 +157,8 @@ function heldRemark(
 }
 
 /**
- * Names the Reservations that count against each exceeded limit. Stopping the tasks in a reservation
- * would not help, because the reservation counts as consumed even when it is idle.
+ * Names the Reservations that count against each exceeded limit. Stopping the tasks in a
+ * reservation would not help, because the reservation counts as consumed even when it is idle.
  */
 function reservedRemark(
   hosts: readonly AgentHost[],
@@ -171,7 +171,10 @@ function reservedRemark(
   return shares.length === 0 ? undefined : shares.map(({ message }) => message).join('; ');
 }
 
-/** Names the budget, if the task could borrow the guaranteed room without it. */
+/**
+ * Returns a remark if only the task's PodDisruptionBudget keeps the task from borrowing room that
+ * is guaranteed to another role.
+ */
 function budgetRemark(
   { quota }: Simulation,
   group: TaskGroup,
@@ -206,8 +209,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       verdicts.push({ host, veto, lacks: check?.lacks?.(host, group) });
       continue;
     }
-    // The veto names a resource that is short even with the room that is gathered for the job. If that
-    // room would suffice, it belongs to another instance, or its instance waits for something else.
+    // Check again with the room that is held for this job (`own`), so that the veto names a
+    // resource that is still missing. If none is, keep the first veto: the held room then belongs
+    // to another instance, or its instance waits for something else.
     const { own } = occupancy.heldOn(host.agent, group.jobKey);
     const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
     const rest = widened === host ? veto : check.veto(widened, context);
@@ -223,9 +227,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
 }
 
 /**
- * Returns a function that gives the quota veto on a host, and caches its results. For a host
- * without reservations, the veto depends only on whether and how guarantees can use the agent's
- * free room (`freeBackingOf`). So that value is the cache key for such hosts.
+ * Returns a function that computes the quota veto for a host and caches it. Hosts without
+ * reservations get the same veto if their free room counts towards guarantees in the same way. So
+ * their cache key is `freeBackingOf(agent)`.
  */
 function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
@@ -237,8 +241,8 @@ function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
 }
 
 /**
- * Groups verdicts by code and then by detail. That is much faster than building a combined string
- * key for each verdict.
+ * Groups verdicts by the `code` and then by the `detail` of a veto. Two steps are much faster than
+ * building a combined string key for each verdict.
  */
 const groupedBy =
   (field: 'veto' | 'check') =>
@@ -266,9 +270,9 @@ function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
 }
 
 /**
- * Returns sentences that say how many agents reject the task for each reason. An agent that is too
- * small is reported as such, whatever its veto, because removing its taints or tasks would not
- * help.
+ * Returns sentences that say how many agents reject the task for each reason. An agent that could
+ * not fit the task even when empty counts as "too small", whatever its veto, because removing its
+ * taints or tasks would not help.
  */
 function describeAgents(
   simulation: Simulation,
@@ -307,8 +311,8 @@ const amountsText = (amounts: Resources): string =>
     .join(', ');
 
 /**
- * Returns a message if the task exceeds the allocatable resources of every node. Agents that take
- * no tasks now, such as cordoned ones, count too, because they may take tasks later.
+ * Returns a message if the task exceeds the allocatable resources of every agent. This includes
+ * agents that are closed now, for example by a cordon, because they may take tasks later.
  */
 function largerThanAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const { hosts } = simulation;

@@ -20,7 +20,7 @@ export interface ReplaceableInput<Task extends ExistingTask> {
   readonly dropped?: readonly Task[] | undefined;
   /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
-  /** Returns the needs of one task's successor, if they differ between the instances. */
+  /** Returns the task group of the successor of `old`. Set only if the instances' needs differ. */
   readonly groupOf?: (old: Task) => TaskGroup;
 }
 
@@ -49,10 +49,12 @@ export interface UnplacedSuccessor {
 }
 
 /**
- * Decides which old tasks an update may stop. It first places the successors of the tasks that were
- * stopped earlier. One that has no room still takes its quota, because it may preempt. It then
- * removes one candidate after the other from the simulation, and chooses a candidate if its
- * successor fits on some agent. `scheduler/answers/roomForUpdate.ts` has the overview.
+ * Decides which old tasks an update may stop.
+ * 1. Place the successors of the tasks that were stopped earlier. A successor that finds no room is
+ *    still charged to the quota, because it may get room by preemption.
+ * 2. Remove the candidates from the simulation one by one. Choose a candidate if its successor fits
+ *    on some agent.
+ * `scheduler/answers/roomForUpdate.ts` has the overview.
  * Does not: protect the successor's room from other jobs; `SuccessorHolds` does that.
  */
 export function decideReplaceable<Task extends ExistingTask>(
@@ -107,9 +109,9 @@ export function decideReplaceable<Task extends ExistingTask>(
       simulation.undo();
     }
   }
-  // Prefer the explanation for an old task whose agent is open to the successor. Stopping a task on
-  // another agent, such as a cordoned one, frees no usable room. The explanation for such a task
-  // would overstate the shortage.
+  // Prefer the explanation for an old task on an agent that allows the successor. Stopping a task
+  // on a closed agent, such as a cordoned one, frees no usable room, so that explanation would
+  // overstate the shortage.
   const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
   const found = { tasks: [...agents.keys()], agents };
   return agents.size >= count || held === undefined
@@ -118,8 +120,9 @@ export function decideReplaceable<Task extends ExistingTask>(
 }
 
 /**
- * A hold may charge only a part of a successor's quota. So while an earlier successor does not fit
- * in the quota, no larger successor may take the rest.
+ * The reason shown while an earlier successor does not fit in the quota. Its hold may cover only a
+ * part of the quota that it needs. So no successor that is larger than its old task may take the
+ * remaining quota.
  */
 const QUOTA_IS_OWED = 'the quota that is left is kept for an instance that was stopped earlier';
 
@@ -131,9 +134,9 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
 }
 
 /**
- * Explains why a successor does not fit. The old task was removed from the simulation, so the
- * role's consumption here is lower than in the Quota's status. If the message is about a limit, it
- * gets a note that says so.
+ * Explains why a successor does not fit. An explanation about a limit gets a note that its figures
+ * omit the old task. That task was removed from the simulation, so the role consumes less here than
+ * the Quota's status shows.
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const { summary } = decidePendingReport(simulation, group);
@@ -157,8 +160,8 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       failedCheck(host, context) === undefined &&
       quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
-    // Search all agents anyway if a placement rule depends on other tasks or Pods. Under such a
-    // rule, removing one task can make other agents eligible too.
+    // Even if `isFull`, search all agents if a placement rule depends on other tasks or Pods.
+    // Removing an old task can then make other agents eligible too.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && accepts(own) ? own : maySearch ? simulation.hosts.find(accepts) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;

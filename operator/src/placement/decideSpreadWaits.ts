@@ -67,8 +67,8 @@ export function decideSpreadWaits(
 }
 
 /**
- * Returns the placements that are candidates for waiting. They belong to small jobs that would have
- * two instances on the same agent or in the same zone.
+ * Returns the placements that may wait for a better agent. A placement qualifies if its job is
+ * small and would have two instances on the same agent or in the same zone.
  */
 function crowdedPlacements(input: SpreadInput, placements: readonly Placement[]): Placement[] {
   const held = new Set(input.holds.map(holdKey));
@@ -96,7 +96,7 @@ function unofferedHosts(
   role: RolePath,
   doRolesCompete: boolean,
 ): readonly Host[] {
-  // The job scheduler may hold offers for other roles. If no roles compete, the room in those
+  // The job scheduler may have open offers for other roles. If no roles compete, the room in those
   // offers counts as free, because the scheduler is about to decline them.
   const isTaken = (allocation: Allocation): boolean =>
     doRolesCompete ||

@@ -45,8 +45,8 @@ interface Queue {
  * 4 CPUs. Two of A's placements are withheld, so that B can be offered 2 CPUs.
  *
  * Guarantees: at least one task starts, and so does every task that has a hold.
- * Does not: check that the other roles can use the room. If a role cannot, the allocator makes it
- * no offer, and the next call of this function ignores that role.
+ * Does not: check that the other roles can use the room. A role that cannot use it gets no offer,
+ * and the next call of this function ignores that role.
  * Source: Ghodsi et al., "Dominant Resource Fairness", algorithm 1.
  */
 export function decideWithheld(input: WithheldInput): readonly Placement[] {
@@ -85,16 +85,16 @@ function rivalsOf(
   const placed = new Set(placements.map(({ task }) => task));
   const offered = new Set(offers.map(({ role }) => role));
   const served = [...new Set(placements.map(({ task }) => task.group.role))];
-  // A role is passed over if it got no offer although it ranks before a role that has placements.
-  // Such a role must have declined the room, or is not allowed to use it.
+  // A role is passed over if the allocator should have served it before a role that has placements,
+  // but made it no offer. The role must have declined the room earlier, or may not use it.
   const isPassedOver = (role: RolePath): boolean =>
     !offered.has(role) && served.some((other) => order.compare(role, other) < 0);
   const roles = [...new Set(pending.map(({ group }) => group.role))];
   const competing = new Set(
     roles.filter((role) => !isPassedOver(role) && !served.some((to) => order.isDrawn(role, to))),
   );
-  // Do not leave room for tasks whose tier is below that of every placement. The withheld tasks
-  // would only preempt them afterwards.
+  // A task competes only if its tier is at least the lowest tier among the placements. If a task of
+  // a lower tier got the room, the withheld tasks would only preempt it afterwards.
   const minRank = Math.min(...placements.map(({ task }) => TIER_RANK[task.group.tier]));
   return pending.filter(
     (task) =>
@@ -126,8 +126,8 @@ function divide(placements: readonly Placement[], { rivals, room, order }: Conte
       placement === undefined
         ? takeUnplaced(room, order, queue)
         : take(room, order, placement.task.group);
-    // A role drops out when its next task finds no room, so that its less urgent tasks do not start
-    // first.
+    // If a role's next task finds no room, remove the role's queue. Otherwise its less urgent tasks
+    // could start before that task.
     if (!hasTaken) queues.splice(queues.indexOf(queue), 1);
     else if (placement !== undefined) withheld.delete(placement);
   }

@@ -17,13 +17,13 @@ export interface Host {
   readonly reserved?: Resources;
   readonly revocable: Resources;
   /**
-   * True if the host stands for free resources that are not offered yet, so a task would have to
-   * wait.
+   * True if these resources are free but not on offer yet. A task that wants them must wait for an
+   * offer.
    */
   readonly isUnoffered?: boolean;
 }
 
-/** A host that has all free resources of an agent, and the complete agent object. */
+/** A `Host` that covers all free resources of an agent. Its `agent` field is the full object. */
 export interface AgentHost extends Host {
   readonly agent: AllocatorAgent;
 }
@@ -46,8 +46,8 @@ export interface FitContext {
 export interface FitCheck {
   readonly name: string;
   /**
-   * The input that the check depends on. Adding or removing tasks can change the result of every
-   * check, except the checks that read `agent`.
+   * The input that the check depends on. If it is `agent`, adding or removing tasks never changes
+   * the result. With any other input, the result can change.
    */
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns undefined if the host passes the check. */
@@ -118,16 +118,16 @@ const FIT_CHECKS: readonly FitCheck[] = [
 ];
 
 /**
- * Only the check of a node's taints and labels. It does not test whether the agent takes new tasks
- * at present, so it ignores, for example, a maintenance window.
+ * A list with one check, which tests the node's taints and labels. The check ignores whether the
+ * agent is closed at present, for example by a maintenance window.
  */
 export const NODE_RULES = FIT_CHECKS.filter(({ name }) => name === 'NodeRules');
 
 export const POD_LIMIT = 'PodLimitReached';
 
 /**
- * Returns why an agent is closed to a task group. A taint closes an agent only for tasks that do
- * not tolerate the taint. The Pod limit has its own check.
+ * Returns why an unschedulable agent rejects a task group. Returns undefined if the tasks tolerate
+ * the agent's taints, or if the reason is the Pod limit, which has its own check.
  */
 function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undefined {
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;

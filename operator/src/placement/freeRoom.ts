@@ -9,16 +9,16 @@ import { freeOn } from '../capacity/agentSums.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
 /**
- * The free resources from which guarantees can be met. They are summed separately for untainted and
- * for tainted agents; an agent's `Backing` says in which sum it counts.
+ * The free resources that can meet guarantees, in two sums: untainted agents and tainted agents. An
+ * agent's `Backing` names the sum in which the agent counts, or is `none`.
  */
 export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
   /** The `Backing` of each agent. */
   readonly backings: ReadonlyMap<AgentId, Backing>;
   /**
-   * The `Backing` that the quota checks assume for a task whose agent is not chosen yet. It is the
-   * most lenient assumption: the checks then veto a task only if they would veto it on every agent
-   * that can be offered.
+   * The `Backing` that the quota checks assume while a task has no agent yet. It is the most
+   * lenient value, so the checks veto the task only if they would veto it on every agent that can
+   * be offered.
    */
   readonly anywhere: Backing;
 }

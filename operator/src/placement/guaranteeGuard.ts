@@ -29,11 +29,11 @@ export interface GuaranteeInput {
 /**
  * Checks that a task which starts on an offer leaves enough room for the guarantees of other roles.
  * The allocator already does so for most offers, but it misses two cases:
- * 1. If reclaim is on, only tasks that can be reclaimed may borrow the room of an unused guarantee. But the
- *    allocator offers that room without knowing the tier of the task that will use it.
- * 2. A victim of preemption counts towards its role's guarantee until it has ended. After that, the
- *    victim's role needs other room to meet its guarantee. The allocator does not keep that room
- *    free yet.
+ * 1. If reclaim is on, only tasks that can be reclaimed may borrow the room of an unused guarantee.
+ *    But the allocator offers that room without knowing the tier of the task that will use it.
+ * 2. A victim counts towards its role's guarantee until it has ended. After that, its role needs
+ *    other room to meet the guarantee. While the victim still runs, the allocator keeps no room
+ *    free for this.
  * The guard reads the snapshot only when it first has to check a task.
  */
 export class GuaranteeGuard {
@@ -42,8 +42,8 @@ export class GuaranteeGuard {
   #agents: ReadonlyMap<AgentId, AllocatorSnapshot['agents'][number]> | undefined;
   #use: QuotaUse | undefined;
   /**
-   * The placed tasks that are not yet counted in `#use`. The next call of `allows` counts them. If
-   * no such call follows, as for the last task placed on a batch of offers, that work is saved.
+   * The placed tasks that are not counted in `#use` yet. `allows` counts them only when it needs
+   * `#use`. That saves the work for the last task of a batch of offers.
    */
   readonly #uncharged: ChargedTask[] = [];
 

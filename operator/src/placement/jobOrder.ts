@@ -73,8 +73,8 @@ export function inJobOrder(
 }
 
 /**
- * Returns the dominant share of `amounts`. It is not rounded, because brief past use gives a tiny
- * share that must still break a tie.
+ * Returns the dominant share of `amounts`, unrounded. A job that ran only briefly has a tiny past
+ * share, and that share must still break a tie.
  */
 function shareOf(amounts: Resources, { total }: JobShares): number {
   let share = 0;

@@ -9,8 +9,8 @@ import type { Simulation } from './simulation.ts';
 export const ZONE = 'topology.kubernetes.io/zone';
 
 /**
- * These checks run once per group: a host that fails one of them fails it for every later task of
- * the group too. The cheapest checks come first.
+ * These checks select the candidate hosts once per group. A host that fails one of them would fail
+ * it for every later task of the group too. The cheapest checks come first.
  */
 const ONCE_PER_GROUP = checksReading('resources', 'agent');
 /**
@@ -25,8 +25,8 @@ interface Candidate<H> {
   holds: readonly Hold[] | undefined;
   /**
    * `onAgent` counts the job's tasks on this agent, and `inZone` counts them in the agent's zone.
-   * Candidates on the same agent or in the same zone share one counter. Both are 0 unless
-   * `group.spread` is set.
+   * Candidates on one agent share `onAgent`, and candidates in one zone share `inZone`. Both counts
+   * are 0 unless `group.spread` is set.
    */
   readonly onAgent: Count;
   readonly inZone: Count;
@@ -130,7 +130,10 @@ export class JobPlaces<H extends Host> {
     return this.#candidates.length === 0;
   }
 
-  /** Calls `Simulation.nominate` for this group, and updates the counters of the ranking. */
+  /**
+   * Counts (`by` = 1) or stops counting (`by` = -1) a task that has a hold on the agent but is not
+   * placed yet. Updates the simulation and the job's counts per agent and zone.
+   */
   nominate(agent: AgentId, by: 1 | -1): void {
     for (const count of Object.values(this.#countsOn(agent)))
       if (count !== UNCOUNTED) count.instances += by;

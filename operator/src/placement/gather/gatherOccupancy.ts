@@ -29,8 +29,8 @@ export interface OccupancySources {
 
 /**
  * Caches, for each agent, the total requests of the Pods that no role pays for. An entry never goes
- * stale: a change of those requests changes `agent.total`, and the agent object (the cache key) is
- * then replaced.
+ * stale: when those requests change, `agent.total` changes too, so a new agent object replaces the
+ * cache key.
  */
 const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
 

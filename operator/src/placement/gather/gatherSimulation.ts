@@ -20,9 +20,9 @@ export interface SimulationSources
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
   /**
-   * If set, the holds of this workload do not count against the role's quota. The simulated task
-   * will use that room, so it would otherwise count twice. The holds of other workloads then count
-   * against the limits of their tiers.
+   * The key of a workload. If set, its holds do not count against the role's quota: the simulated
+   * task will use the held room, which would otherwise count twice. Setting it also charges the
+   * holds of other workloads to their tiers.
    */
   readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
@@ -54,7 +54,10 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
   });
 }
 
-/** The snapshot charges a tier only for tasks, but `decideMatch` charges it for holds too. */
+/**
+ * Charges the holds of other workloads to their tiers, as `decideMatch` does. The snapshot charges
+ * tiers only for tasks.
+ */
 function withOtherHoldsInTiers(use: QuotaUse, { snapshot, holder }: SimulationSources): QuotaUse {
   if (holder === undefined || use.tierUse === undefined) return use;
   const { roomOn } = clusterFigures(snapshot);

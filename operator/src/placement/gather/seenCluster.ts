@@ -14,8 +14,8 @@ import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
 import { seenPodOf } from '../seenPod.ts';
 
 /**
- * The name of the cache index of Pods with required anti-affinity. The index has a single key,
- * which is also `AVOIDING`.
+ * The name of the cache index that lists the Pods with required anti-affinity. The same string is
+ * the index's only key.
  */
 export const AVOIDING = 'avoiding';
 
@@ -125,8 +125,8 @@ export class CachedCluster implements SeenCluster {
 }
 
 /**
- * Caches the scarce devices for each node cache. Heartbeats replace some Node object every few
- * milliseconds, so the result is kept as long as the nodes' capacities are unchanged.
+ * Caches the scarce devices, such as GPUs. An entry stays valid until a node's capacity changes.
+ * Comparing Node objects would not do, because heartbeats replace one every few milliseconds.
  */
 const scarce = new WeakMap<Caches['nodes'], { all: readonly Node[]; found: ScarceDevices }>();
 
@@ -137,9 +137,7 @@ function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolea
   return before === now || (before.length === now.length && now.every(isSame));
 }
 
-/**
- * Caches the conversion of each Node object. Cached objects are immutable, so an entry stays valid.
- */
+/** Caches the `SeenNode` of each Node. Node objects never change, so an entry stays valid. */
 const nodes = attached<Node, SeenNode>();
 
 export function seenNodeOf(node: Node): SeenNode {

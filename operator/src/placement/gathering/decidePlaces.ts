@@ -13,9 +13,8 @@ export interface PlacesInput {
   readonly group: TaskGroup;
   readonly nowMs: number;
   /**
-   * Returns the latest time at which a task ends without being preempted. The result is infinity if
-   * the task will end at an unknown time, and undefined if it never ends, like the task of a
-   * service.
+   * Returns the time by which a task will have ended if it is not preempted. Returns infinity if
+   * the task will end at an unknown time, and undefined if it never ends, like a service's task.
    */
   readonly endOf: (task: TaskView) => number | undefined;
   /**
@@ -36,15 +35,15 @@ export interface Places {
    */
   readonly freeAtMs: number;
   /**
-   * True if an instance also needs quota that tasks on other agents use. The room kept for the
-   * instance would stay idle until those tasks end.
+   * True if an instance must also wait for quota that tasks on other agents use. The instance's
+   * held room would stay idle until those tasks end.
    */
   readonly awaitsQuota: boolean;
 }
 
-/** The search ends after this many agents that had the resources but failed another check. */
+/** The search stops when failed agents outnumber placed instances by more than this. */
 const MAX_FAILURES = 32;
-/** The cost of checking one agent. `Forecast.visits` explains the unit. */
+/** The work that checking one agent adds to `Forecast.visits`, the work counter of a pass. */
 const CHECK_VISITS = 20;
 
 /**
@@ -62,8 +61,8 @@ export function decidePlaces(
 }
 
 /**
- * Narrows `agents` down to the best ones: as many as `decidePlaces` may try for `count` instances,
- * plus `spare` more. It yields after each agent, so that the caller can let other work run.
+ * Returns the best of `agents`: as many as `decidePlaces` may try for `count` instances, plus
+ * `spare` more. The generator yields after each agent, so that the caller can let other work run.
  */
 export function* shortlistPlaces(
   input: PlacesInput,
@@ -94,9 +93,9 @@ function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): Al
 }
 
 /**
- * Checks one instance on each of the given agents, and returns the first `count` agents that pass.
- * An agent passes if the instance passes all fit and quota checks once the tasks in its way have
- * ended. The forecast ends up unchanged.
+ * Tries to place one instance on each entry of `places`, and returns the first `count` agents that
+ * work. An agent works if the instance passes all fit and quota checks once the tasks in its way
+ * have ended. The function undoes its changes to the forecast.
  */
 export function checkPlaces(
   input: PlacesInput,
@@ -163,10 +162,10 @@ function awaitOn(
 /**
  * Returns a function that lists the tasks whose end an instance may wait for.
  *
- * Normally these are only the tasks on the instance's agent. Waiting for a conflicting Pod on
- * another agent is useless, because a hold cannot stop a new one from starting there. If quota is
- * the obstacle, tasks on all agents are listed: a hold is charged to the instance's role, so it
- * keeps quota that is freed anywhere.
+ * Normally it lists only the tasks on the instance's agent. Waiting for a conflicting Pod on
+ * another agent is useless, because a hold cannot stop a new conflicting Pod from starting there.
+ * If the instance lacks quota, it lists the tasks on all agents: a hold is charged to the
+ * instance's role, so the hold keeps quota that is freed on any agent.
  */
 function tasksInTheWay(input: PlacesInput): InTheWay {
   const { forecast } = input;
@@ -195,8 +194,8 @@ function byEnd(input: PlacesInput, tasks: readonly TaskView[]): TaskView[] {
 }
 
 /**
- * A task without a time limit is expected to run about as long again as it has run already. Its age
- * is rounded up to a multiple of this period.
+ * A task without a time limit is expected to run on for as long as it has already run. That
+ * estimate is rounded up to a multiple of this period.
  */
 const GUESS_MS = 1_800_000;
 
@@ -213,11 +212,11 @@ export const compareTimes = (left: number, right: number): number =>
 interface Slot {
   readonly agent: AllocatorAgent;
   readonly expectedMs: number;
-  /** How much of the scarcest resource is missing now, as a multiple of one instance's request. */
+  /** The largest shortage of any one resource now, in units of one instance's request. */
   readonly lack: number;
   /**
-   * The creation time of the oldest task that must end first. Agents with a later time are
-   * preferred, because young tasks suggest that tasks on the agent end often.
+   * The creation time of the oldest task that must end before the instance fits. A later time is
+   * better, because young tasks suggest that tasks on this agent end often.
    */
   readonly oldestMs: number;
 }

@@ -8,8 +8,8 @@ import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
 
 /**
- * Whether a smaller task has started since `sinceMs` although the waiting group should have come
- * first. The group should come before:
+ * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
+ * group should have gone first. The group goes before:
  * - tasks of a lower tier;
  * - tasks of the same tier in another role that has a higher share;
  * - tasks of the same tier and role that have no higher priority.
@@ -22,8 +22,8 @@ export function isOvertaken(
 ): boolean {
   const { index } = forecast;
   const needed = times(group.resources, group.gang?.minCount ?? 1);
-  // Another task of the same role counts as overtaking only if it was created after the waiting
-  // job's own newest task.
+  // A task of the same role overtakes the group only if it is newer than every task that the
+  // group's own job has started.
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
@@ -41,17 +41,20 @@ export function isOvertaken(
 }
 
 /**
- * Two groups that compete for room. The room is being kept for `gatherer` as other tasks end, and
- * the waiting `group` wants to use it.
+ * Two task groups that compete for room. The room is being gathered for `gatherer`, and the waiting
+ * `group` wants to use it.
  */
 interface Rivalry {
   readonly state: PreemptionState;
   readonly group: TaskGroup;
-  /** Returns the latest time at which tasks of the group would have ended, if they started now. */
+  /** Returns the time by which the tasks of `group` will have ended, if they start now. */
   readonly goneByMs: () => number;
   readonly gatherer: TaskGroup;
   readonly startsByMs: number | undefined;
-  /** True for a service or running gang that had all its tasks when the gathering began. */
+  /**
+   * True if `group` belongs to a service or running gang that had all its tasks running when
+   * `gatherer` began to gather room.
+   */
   readonly isEstablished?: boolean;
 }
 
@@ -84,8 +87,8 @@ export const precedes = (state: PreemptionState, group: TaskGroup, gatherer: Tas
   mayUseGathered({ state, group, gatherer, startsByMs: undefined, goneByMs: () => 0 });
 
 /**
- * Whether `group` fits into the unused guarantee of its role or of an ancestor role. A role that
- * also contains `other` does not count, because its guarantee covers both groups.
+ * Whether `group` fits into the unused guarantee of its role or of an ancestor role. Skips each
+ * role that also contains the role of `other`, because its guarantee covers both groups.
  */
 function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
   const { quota } = forecast;
