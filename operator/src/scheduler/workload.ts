@@ -16,7 +16,9 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
-  /** Returns the name of an instance's workload in the events of its victims. Default: `key`. */
+  /**
+   * Returns the name by which victims' events refer to this instance's workload. Default: `key`.
+   */
   readonly titleOf?: (instance: number) => string;
   /** Tells this workload apart from an earlier workload that had the same key. */
   readonly uid: string;
@@ -41,8 +43,8 @@ export interface Workload<Task extends Demand = Demand> {
   /** True while an update or a rollback replaces the workload's tasks. */
   readonly isUpdating?: boolean;
   /**
-   * Returns the latest time at which the workload's tasks are stopped, or infinity if they have no
-   * time limit. If no task runs yet, the result assumes that the tasks start at `startMs`.
+   * Returns the time by which all of the workload's tasks reach their time limit, or infinity if
+   * they have no limit. If no task runs yet, the result assumes that the tasks start at `startMs`.
    * The function is absent if the tasks never end by themselves, as in a service.
    */
   readonly deadlineMs?: ((startMs: number) => number) | undefined;
@@ -53,8 +55,8 @@ export interface Workload<Task extends Demand = Demand> {
   readonly isPendingKnown?: boolean;
   /**
    * Builds the Pod for a placed task. The Pod is complete except for its node.
-   * Guarantees: `jobOfPod` returns the workload's key and uid, and the task's instance, for this
-   * Pod.
+   * Guarantees: given this Pod, `jobOfPod` returns the workload's key, the workload's uid and the
+   * task's instance.
    */
   buildPod(task: Task): Pod;
   /**

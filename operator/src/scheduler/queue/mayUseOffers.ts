@@ -3,8 +3,8 @@ import { fits, max, NO_RESOURCES, sumOf } from '../../../../common/model/resourc
 import type { Offer } from '../../offers/types.ts';
 
 /**
- * Returns a quick test of whether a group might fit on these offers. The test is false if the group
- * needs more of some resource than any single agent has on offer.
+ * Returns a quick test of whether one task of a task group might fit on these offers. The test is
+ * false if the task needs more of some resource than any single agent has on offer.
  */
 export function mayUseOffers(offers: readonly Offer[]): (group: TaskGroup) => boolean {
   let largest = NO_RESOURCES;

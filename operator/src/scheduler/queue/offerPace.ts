@@ -8,16 +8,16 @@ import type { Clock } from '../../../../common/ports/clock.ts';
  */
 const PAUSE_MS_PER_OFFER = 0.5;
 /**
- * A pause shorter than this is skipped. Such a pause stems from fewer than 100 offers, which cost
- * very little.
+ * A pause shorter than this is skipped: it means that the scheduler answered fewer than 100 offers,
+ * which costs very little.
  */
 const MIN_PAUSE_MS = 50;
-/** The pause never exceeds this time, after which declined resources are offered again anyway. */
+/** Maximum pause. After this time, the allocator offers declined resources again anyway. */
 const MAX_PAUSE_MS = 5_000;
 /**
- * In a large cluster, the scheduler does not ask for all agents. It asks for as many agents as its
- * tasks need, plus some spare agents to choose from. `perSecond` spare agents are divided among all
- * requests of one second, but each request gets at least `fewest` and at most `most`.
+ * In a large cluster, the scheduler asks only for as many agents as its tasks need, plus spare
+ * agents to choose from. All requests within one second share `perSecond` spare agents, but each
+ * request gets at least `fewest` and at most `most`.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
 const CHOICES = { most: 100, fewest: 4, perSecond: 200 };
@@ -43,8 +43,8 @@ export class OfferPace {
   }
 
   /**
-   * Lengthens the pause in proportion to the number of answered offers. The pause adds up, because
-   * the offers of one cycle may arrive in several batches.
+   * Lengthens the pause in proportion to the number of answered offers. Each call adds to the
+   * current pause, because the offers of one allocation cycle may arrive in several batches.
    */
   answered(offers: number): void {
     const nowMs = this.#clock.monotonicMs();

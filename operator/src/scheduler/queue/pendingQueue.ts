@@ -14,7 +14,7 @@ interface Options {
   readonly clock: Clock;
   /** Returns true if the task is being launched or already has its Pod. */
   readonly isPlaced: (task: PendingTask) => boolean;
-  /** Returns the shares that order the jobs of a role with `jobOrder: fair`. */
+  /** Returns the share of each job. A role with `jobOrder: fair` sorts its jobs by share. */
   readonly jobShares: () => JobShares;
   /** The queue calls this function when the back-off of a task ends. */
   readonly onBackOffEnd: () => void;

@@ -25,8 +25,8 @@ const byTurn = (left: Turn, right: Turn): number =>
   byShare(left, right) || byUrgency(left.task, right.task);
 
 /**
- * Computes the position of each waiting workload in its role's queue. The order is the one in which
- * `decideMatch` tries the workloads on an offer.
+ * Computes the position of each waiting workload in its role's queue. The queue has the order in
+ * which `decideMatch` tries to place the workloads on an offer.
  */
 export class QueuePositions {
   readonly #sources: QueueSources;

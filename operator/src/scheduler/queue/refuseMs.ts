@@ -3,21 +3,21 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Offer } from '../../offers/types.ts';
 
 /**
- * How long the allocator must not repeat a declined offer that was large enough for a pending task.
- * The time is short, because the reason for declining may go away without any change in the agent's
- * resources, for example when a label changes.
+ * How long a filter lasts if the declined offer was large enough for a pending task. The time is
+ * short, because the reason for declining may go away while the agent's resources stay the same,
+ * for example when a label changes.
  */
 const REFUSE_MS = 5_000;
 /**
- * How long the allocator must not repeat a declined offer that is too small for every pending task.
- * The long time delays no task. The allocator still offers the agent when it has more free room,
+ * How long a filter lasts if the declined offer is too small for every pending task. This long
+ * filter delays no task: the allocator still offers the agent when the agent has more free room,
  * and a new task clears the role's filters.
  */
 const TOO_SMALL_REFUSE_MS = 600_000;
 
 type Size = Pick<TaskGroup, 'role' | 'resources' | 'revocable'>;
 
-/** Returns a function that computes how long to refuse an offer, given the pending groups. */
+/** Returns a function that gives the duration of the filter for a declined offer. */
 export function refuseMsFor(
   groups: Iterable<Size>,
 ): (offer: Pick<Offer, 'role' | 'resources' | 'revocable'>) => number {
@@ -34,8 +34,9 @@ export function refuseMsFor(
 }
 
 /**
- * Returns the groups in `now` that are smaller, in some resource, than each group of their role in
- * `before`. Such a group might fit in an offer that was declined as too small.
+ * Returns the task groups in `now` that might fit in an offer that was declined as too small. A
+ * group qualifies unless it needs at least as much of every resource as some group of the same role
+ * in `before`.
  */
 export const smallerGroups = <Group extends Size>(
   now: Iterable<Group>,

@@ -7,14 +7,14 @@ import type { Demand } from '../workload.ts';
 
 const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of a workload's *probe*. The probe is the workload's first refused task, and it
- * is retried more often than the others. Retries are needed because no watch reports that a
- * permission was granted or that quota was freed.
+ * Maximum back-off of a workload's *probe*: the first of its tasks whose Pod was refused. The probe
+ * is retried more often than the other tasks. Mezzo must retry, because no watch event reports that
+ * a permission was granted or that quota was freed.
  */
 const PROBE_MAX_MS = 10_000;
 /**
- * Maximum back-off of a workload's first refused task while the API server or a webhook is
- * unavailable. The first delays are shorter, so this value gives 60 attempts in the first hour.
+ * Maximum back-off of the probe while the API server or a webhook is unavailable. Together with the
+ * shorter delays at the start, this value gives 60 attempts in the first hour.
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**

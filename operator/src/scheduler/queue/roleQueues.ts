@@ -6,8 +6,8 @@ import { decideRoleDemand } from './decideRoleDemand.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 
 /**
- * If a role has more pending tasks than this, it asks for offers of all agents. Working out after
- * each launch which agents so many tasks can use would cost more than declining useless offers.
+ * A role with more pending tasks than this asks for offers of all agents. For so many tasks,
+ * declining useless offers is cheaper than recomputing the usable agents after each launch.
  */
 const MAX_DESCRIBED = 1_000;
 const ANY_OFFER: RoleDemand = { smallest: {} };
@@ -72,8 +72,8 @@ export class RoleQueues {
   }
 
   /**
-   * Returns the demand of every role. Only the roles that `touch` has marked are computed again;
-   * every other role keeps the same `RoleDemand` object.
+   * Returns which offers each role can use. Only the roles that `touch` has marked are computed
+   * again; every other role keeps the same `RoleDemand` object.
    */
   demands(
     isPlaced: (task: PendingTask) => boolean,

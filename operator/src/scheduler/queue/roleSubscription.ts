@@ -22,8 +22,8 @@ type Queues = Pick<RoleQueues, 'roles' | 'has' | 'tolerations'>;
 
 /**
  * Tells the allocator in which roles the scheduler wants offers. The scheduler subscribes to a role
- * when the role gets a pending task. It *revives* the role to be offered declined agents again. It
- * *suppresses* the role, which stops its offers, when no pending task is left.
+ * when the role gets a pending task. *Reviving* a role makes the allocator offer declined agents
+ * again. *Suppressing* a role stops its offers; the scheduler does so when no pending task is left.
  */
 export class RoleSubscription {
   readonly pace: OfferPace;

@@ -3,7 +3,7 @@ import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Placement } from '../../placement/decideMatch.ts';
 
-/** Maximum time for which a task skips offers to wait for an agent that spreads its job better. */
+/** Maximum time that a task skips offers in the hope of spreading its job more evenly. */
 const MAX_WAIT_MS = 2_000;
 
 /** Limits how long a task waits for a better agent. Forgets a task once it is no longer pending. */
@@ -26,9 +26,9 @@ export class SpreadWaits {
   }
 
   /**
-   * Records that each task in `waiting` skips its offer to wait for a better agent. Returns how
-   * long to refuse each skipped offer: until the earliest time at which one of the tasks that
-   * skipped it must stop waiting. In the meantime, the allocator offers other agents.
+   * Records that each task in `waiting` skips its offer to wait for a better agent. Returns the
+   * duration of the filter for each skipped offer. The filter ends as soon as one of the tasks that
+   * skipped the offer must stop waiting. Until then, the allocator offers other agents.
    */
   record(
     waiting: readonly Placement[],

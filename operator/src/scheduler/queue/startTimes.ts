@@ -20,8 +20,8 @@ interface WantedTask {
 const MAX_STARTING = 50_000;
 
 /**
- * Measures how long a pending task takes to get an agent, and how long it takes to run. Tasks that
- * a former leader launched are not measured.
+ * Measures how long a pending task waits until it gets an agent, and until its Pod is ready. Tasks
+ * that a former leader launched are not measured.
  */
 export class StartTimes {
   readonly #tools: Tools;
@@ -37,7 +37,9 @@ export class StartTimes {
     this.#tools = tools;
   }
 
-  /** Replaces the pending tasks of the job. A task that was already pending keeps its time. */
+  /**
+   * Replaces the job's pending tasks. A task that was already pending keeps its `#waiting` time.
+   */
   want(jobKey: string, wanted: readonly WantedTask[]): void {
     const nowMs = this.#tools.clock.nowMs();
     const before = this.#waiting.get(jobKey);

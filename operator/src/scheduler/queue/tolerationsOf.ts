@@ -19,8 +19,8 @@ const keyedIn = memoize(({ placement, role }: TaskGroup) =>
 );
 
 /**
- * True for the two tolerations that Kubernetes adds to every Pod. They make no further agent
- * usable, because a node with these taints is not ready.
+ * True for the two tolerations that Kubernetes adds to every Pod. They are ignored: a node with one
+ * of these taints is not ready, so tolerating the taint does not make the node usable.
  */
 const isDefault = ({ key, effect }: RoleToleration): boolean =>
   effect === 'NoExecute' &&

@@ -26,7 +26,7 @@ interface Options
 /**
  * Empties the resources of a hold that belongs to an external framework. Offers to this scheduler
  * already exclude those resources, so the scheduler must not subtract them again. The hold stays in
- * the list because its `guard`, which stops other tasks from taking its quota, still applies.
+ * the list, because `Hold.guard` must still keep other tasks from taking the quota it needs.
  */
 const withoutFrameworkRoom = (hold: Hold): Hold =>
   hold.framework === undefined ? hold : { ...hold, resources: {} };
@@ -46,8 +46,8 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     clock,
     log,
     starts,
-    // `unspent` drops each hold whose instance is already placed. Such a hold can still be listed,
-    // because the status from which it is derived is updated later.
+    // `holds()` may still list the hold of an instance that is already placed, because holds come
+    // from a status that is updated later. `unspent` drops those holds.
     holds: () => allocation.unspent(holds()).map(withoutFrameworkRoom),
     onUnusable,
     offerHolds: (role) => options.loop.offerHolds(role),

@@ -8,12 +8,13 @@
  * 4. `decideAnswer` places the ready tasks on the offers. A task may skip an offer for a short time
  *    to wait for a better agent (`SpreadWaits`, `DeviceWaits`).
  * 5. `Launches` accepts the offers that got tasks. The scheduler declines the other offers.
- * 6. The launch ends when the Pod is in the cache. If the API server refuses the Pod, the task stays
- *    in the queue and is retried after a back-off.
+ * 6. The launch ends when the Pod is in the cache. If the API server refuses the Pod, the task
+ *    stays in the queue and is retried after a back-off.
  *
- * Example: a job in role `web` has three pending tasks of 1 CPU. The role is offered 2 CPUs on agent
- * A and 0.5 CPUs on agent B. The scheduler launches two tasks on A and declines B. The third task
- * stays in `waiting()`, where preemption and the placeholders for node autoscalers find it.
+ * Example: a job in role `web` has three pending tasks of 1 CPU. The role is offered 2 CPUs on
+ * agent A and 0.5 CPUs on agent B. The scheduler launches two tasks on A and declines B. The third
+ * task stays in `waiting()`. Preemption reads that list to make room, and the placeholder
+ * controller reads it to ask node autoscalers for nodes.
  */
 import { JOBS_FRAMEWORK, type OfferId, type RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
@@ -53,9 +54,9 @@ export interface WorkloadScheduler {
   sync(key: string): void;
   /** Returns the tasks that may start now but have no agent yet. The list is not sorted. */
   waiting(): readonly PendingTask[];
-  /** The new tasks that updates cannot start for lack of room, by `namespace/name` of their job. */
+  /** The successors for which updates find no room, by `namespace/name` of their job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
-  /** The new tasks for which updates have found room, but that have no hold yet. */
+  /** The successors for which updates have found room, but that have no hold yet. */
   readonly plannedSuccessors: PlannedSuccessors;
   /**
    * Returns the time at which the workload's instances became pending, as of its last `sync`.
@@ -72,11 +73,11 @@ export interface WorkloadScheduler {
   /** Returns why the API server refuses the workload's Pods, or undefined if it does not. */
   rejectionOf(key: string): JobFault | undefined;
   /**
-   * Returns how many of `tasks` the API server would admit now, using a dry run and the
-   * ResourceQuotas. Call it before stopping other tasks to make room for them.
+   * Returns how many of `tasks` the API server would admit now, judged by a dry run and the
+   * ResourceQuotas. Call this method before stopping other tasks to make room for `tasks`.
    * Input: `tasks` share one template. `alreadyPlanned` is the number of the workload's other tasks
    * that have a hold but no Pod yet.
-   * A refusal is cached for up to 10 s, and `rejectionOf` reports it.
+   * If the API server refuses, its answer is cached for up to 10 s, and `rejectionOf` reports it.
    */
   admittedCount(
     workload: Workload,
@@ -99,8 +100,8 @@ export interface WorkloadSchedulerOptions
   readonly agents: SpreadInput['agents'];
   readonly isOffering: () => boolean;
   /**
-   * Returns the use of quota, with the quota that updates keep for their rollbacks. Returns undefined
-   * if they keep none, and none of `holds` awaits quota.
+   * Returns how much quota is in use, and the rollback quotas. Returns undefined if there is no
+   * rollback quota and none of `holds` waits for quota that its victims still use.
    */
   readonly kept?: (holds?: readonly Hold[]) => QuotaUse | undefined;
   readonly guarantees?: () => SpreadInput['guarantees'];
@@ -156,8 +157,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   waiting(): readonly PendingTask[] {
     const tasks = this.#launches.withoutUntried(this.#queue.ready());
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
-    // Leave out the tasks that are blocked by rollback quota, which an update keeps in case it must
-    // roll back. Preemption cannot help those tasks.
+    // Leave out the tasks that exceed a limit only because of the rollback quota of other jobs.
+    // Preemption cannot help those tasks.
     return kept === undefined
       ? tasks
       : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
@@ -205,7 +206,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
     this.#unanswered.push(...offers);
     if (this.#isAnswerScheduled) return;
     this.#isAnswerScheduled = true;
-    // Answering inside the callback would change the offer book while the cycle iterates over it.
+    // Answer after this callback returns. The allocation cycle is still iterating over the open
+    // offers, and an answer would change them.
     void Promise.resolve().then(() => this.#answer());
   }
 
@@ -317,8 +319,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
 
   /**
    * Returns the ready tasks to match against these offers. In a long backlog, most workloads have
-   * tasks that are too large for every offer. Only the first ready task of such a workload is
-   * returned, which keeps matching fast.
+   * tasks that are too large for every offer. To keep matching fast, each of those contributes only
+   * its first ready task, unless it has a hold or one of its tasks waits for a better agent.
    */
   #readyFor(offers: readonly Offer[], holds: readonly Hold[]): readonly PendingTask[] {
     const mayUse = mayUseOffers(offers);

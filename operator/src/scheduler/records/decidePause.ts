@@ -11,7 +11,7 @@ const FREE_ATTEMPTS = 3;
  * never chosen again.
  */
 export const VICTIM_STUCK = 'VictimStuck';
-/** Releases up to 8c42a8d9 stored no `reason`. The message of such a record ends with these words. */
+/** Identifies a stuck victim in the records of older Mezzo versions, which have no `reason`. */
 const RELEASED_STUCK_MESSAGE = 'which does not end';
 const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 

@@ -26,16 +26,17 @@ export interface Step<Victim> {
   readonly next: Preemption;
 }
 
-/** Time after which the hold on freed capacity is released if the capacity is still unused. */
+/** A preemption is abandoned if its task has not used the freed room within this time. */
 const HOLD_MS = 180_000;
 /**
  * A new leader may find a preemption that was recorded but has evicted nothing yet. If the record
- * is older than this, the leader abandons it and decides again, because room may have become free.
+ * is older than this, the leader abandons the preemption and decides again: room may have become
+ * free in the meantime, so that no victim is needed.
  */
 const MAX_INHERITED_MS = 3_000;
 
 /**
- * Decides the next step of an open preemption. The first rule that applies wins.
+ * Decides the next step of an unfinished preemption. The first rule that applies wins.
  * Guarantees: progress is read from the victims' Pods, so repeating a step after a crash is safe.
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(

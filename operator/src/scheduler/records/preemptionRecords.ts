@@ -108,8 +108,8 @@ export async function saveChanges(
 }
 
 /**
- * Abandons the unfinished preemptions of the instances in `causes`. Each `why` completes a
- * message such as "instance 3 is no longer needed", and is the part after "instance 3".
+ * Abandons the unfinished preemptions of the instances in `causes`. Each `why` is the end of the
+ * record's message: "is no longer needed" gives "instance 3 is no longer needed".
  */
 export async function abandon(
   tools: RecordTools,

@@ -14,8 +14,8 @@ export interface Loss {
 }
 
 /**
- * Records on a task's workload why the task is evicted, and which workload or Pod benefits. Called
- * before the eviction.
+ * Records in the victim's workload why the victim is evicted, and which workload or Pod gets its
+ * room. When Mezzo itself evicts, it calls this function first.
  */
 export async function recordLoss(
   { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },
@@ -28,11 +28,11 @@ export async function recordLoss(
     await workload
       ?.saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
       .catch((error: unknown) => {
-        // A workload whose status cannot be written must not be immune to preemption.
+        // Ignore these errors, or a workload with an unwritable status could never be preempted.
         if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
       });
-  // An earlier attempt may have stored the record, and failed before the event. A guest's Pod shows
-  // the cause nowhere else, so its event is repeated.
+  // An earlier attempt may have stored the record but failed to emit the event. For a guest, emit
+  // the event even if the record exists, because nothing else on its Pod shows the cause.
   const [object, subject] = task.pod.guest
     ? [task.pod, `Pod ${task.pod.metadata.name}`]
     : [isNew ? workload?.object : undefined, `instance ${task.instance}`];

@@ -20,12 +20,15 @@ import type { HoldRequest } from '../holds/holdBook.ts';
 export interface StandInFacts {
   /** The hold requests whose instance has no task yet. */
   readonly requests: readonly HoldRequest[];
-  /** One of each kind of the Pods for which kube-scheduler is looking for room. */
+  /** The Pods that wait for kube-scheduler and could take held room. One Pod per controller. */
   readonly rivals: readonly Pod[];
   readonly nodeOf: (agent: string) => (SeenNode & { readonly capacity: Resources }) | undefined;
   /** The stand-ins that exist. */
   readonly existing: readonly Pod[];
-  /** Returns the `holdKey` of each Pod that is being launched there, and that kube-scheduler does not count yet. */
+  /**
+   * Returns the `holdKey` of each *arriving* Pod: one that is being launched on the agent, but that
+   * kube-scheduler does not count there yet.
+   */
   readonly arrivingOn: (agent: string) => readonly string[];
 }
 
@@ -35,20 +38,27 @@ export interface StandInPlan {
   readonly surplus: readonly Pod[];
 }
 
-/** Beyond this number, further holds get their stand-ins as earlier ones end. */
+/** Maximum number of stand-ins. Further holds get a stand-in only when earlier holds end. */
 const MAX_STAND_INS = 1_000;
 
 const sizeOf = ({ needs, resources }: HoldRequest): Resources => needs ?? resources;
 
-/** A new leader computes the same name, and so keeps the stand-in. */
+/** The name depends only on the hold, so a new leader recognizes an existing stand-in. */
 const nameOf = (request: HoldRequest): string =>
   `stand-in-${shortHash(JSON.stringify([holdKey(request), request.agent, sizeOf(request)]), 12)}`;
 
-/** Gathered room and the room of volumes may be held for hours, and no task was stopped for them. */
+/**
+ * True if the hold is *firm*: only a guarantee, or nothing at all, may take its room. Other holds
+ * (room still being gathered, or kept for a volume) get no stand-in, because they may last for
+ * hours and no task was stopped for them.
+ */
 const isFirm = ({ purpose: { yieldsTo } }: HoldRequest): boolean =>
   yieldsTo === 'nothing' || yieldsTo === 'guarantees';
 
-/** Decides which holds need a stand-in: the firm ones on a node that a rival could get. */
+/**
+ * Decides which stand-ins to create and to delete. A hold needs a stand-in if `isFirm` accepts the
+ * hold and one of `facts.rivals` could run on its node.
+ */
 export function decideStandIns(facts: StandInFacts): StandInPlan {
   const { requests, rivals, nodeOf, existing, arrivingOn } = facts;
   const isContested = (agent: string): boolean => {
@@ -82,15 +92,19 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
 export const standsFor = ({ metadata }: Pod): string => metadata.annotations?.[STAND_IN_FOR] ?? '';
 
 /**
- * Leaves one stand-in for each arriving Pod: its own, or else any. A vacancy gets another key when it
- * moves to the PodSet of its successor, which may be launched before the stand-in is renamed.
+ * Returns the stand-ins that may be deleted now. Each arriving Pod keeps one: its own, or else any
+ * other. A successor's stand-in may still have an old `holdKey`, because the key changes when the
+ * vacancy moves to the successor's PodSet.
  */
 function withoutAwaited(standIns: readonly Pod[], arriving: readonly string[]): readonly Pod[] {
   const others = standIns.filter((pod) => !arriving.includes(standsFor(pod)));
   return others.slice(Math.max(0, arriving.length - (standIns.length - others.length)));
 }
 
-/** True if kube-scheduler has volumes or devices to prepare for the Pod, so that only it may bind it. */
+/**
+ * True if the Pod has volumes or devices that kube-scheduler must prepare. Mezzo must not bind such
+ * a Pod itself.
+ */
 export const needsClaims = (pod: Pod, node: Node): boolean =>
   (pod.spec.resourceClaims ?? []).length > 0 ||
   (pod.spec.volumes ?? []).some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral) ||
@@ -100,7 +114,7 @@ export interface StandInSettings {
   readonly namespace: string;
   /** The image is never pulled, but a cluster's admission policies may check its name. */
   readonly image: string;
-  /** kube-scheduler respects a nomination only against Pods that have no higher priority. */
+  /** kube-scheduler keeps a stand-in's room free only from Pods of equal or lower priority. */
   readonly priorityClassName: string | undefined;
   readonly owner: OwnerReference | undefined;
 }

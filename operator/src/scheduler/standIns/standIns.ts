@@ -1,11 +1,12 @@
 /**
- * kube-scheduler knows nothing of holds, and gives free room to any Pod that waits for it. But it
- * keeps the room of a *nominated* Pod free, even of one that has a gate. So while such Pods wait, each
- * hold gets a *stand-in*: a gated Pod of its size that is nominated for its node. ADR 19 has the reasons.
+ * kube-scheduler knows nothing of holds, and gives free room to any pending Pod. But it keeps room
+ * free for a Pod that is *nominated* for a node, even if that Pod has a gate. So while other Pods
+ * wait for kube-scheduler, a hold gets a *stand-in*: a gated Pod of the hold's size that is
+ * nominated for the hold's node. ADR 19 has the reasons.
  *
  * 1. A preemption creates its stand-in before it evicts (`protect`).
- * 2. The victims end. Their room stays free, because the stand-in is counted there.
- * 3. The task gets its node, or the guest its own nomination. Then the stand-in is deleted.
+ * 2. The victims end. Their room stays free, because kube-scheduler counts the stand-in there.
+ * 3. The task's Pod is bound, or the guest is nominated. Then the stand-in is deleted.
  */
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
@@ -66,7 +67,7 @@ interface Options {
   };
 }
 
-/** The name of the index of stand-ins by the node that they are nominated for, and by `ALL`. */
+/** Names the Pod index that lists each stand-in under its nominated node, and under `ALL`. */
 export const STAND_INS = 'standIns';
 const ALL = '*';
 export const standInKeysOf = (pod: Pod): readonly string[] =>
@@ -78,7 +79,10 @@ const REST_MS = 50;
 const RETRY_MS = 10_000;
 const POLL_MS = 50;
 const RETRIES_MS = 1_000;
-/** A turn ends after this time, which exceeds the longest back-off of kube-scheduler. */
+/**
+ * Maximum time for which a Pod that is not bound yet makes the next Pod of its node wait (see
+ * `awaitTurn`). It exceeds the longest back-off of kube-scheduler.
+ */
 const MAX_TURN_MS = 12_000;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
@@ -87,12 +91,12 @@ export class StandIns implements Controller, HandOver {
   readonly name = 'standIn';
   readonly watches: readonly Watch[];
   readonly #options: Options;
-  /** The Pod whose turn it is, by node. */
+  /** For each node, the Pod that was last allowed to take over from its stand-in (`awaitTurn`). */
   readonly #turns: ExpiringCache<Pod>;
   #running: Promise<unknown> = Promise.resolve();
-  /** The pass that begins after the running one. All callers until then share it. */
+  /** The queued run of `#pass`. All calls of `#sync` share this run until it begins. */
   #next: Promise<void> | undefined;
-  /** After a refusal, no stand-in is created before this monotonic time. */
+  /** After the API server refuses a stand-in, none is created before this monotonic time. */
   #retryAtMs = 0;
 
   constructor(options: Options) {
@@ -119,14 +123,15 @@ export class StandIns implements Controller, HandOver {
 
   /**
    * Resolves once the holds on an agent have the stand-ins that they need.
-   * Errors: failed writes, except refusals. Preemption must go on in a cluster that refuses stand-ins.
+   * Errors: a failed write throws, unless the API server refused the stand-in. Preemption must
+   * still work in a cluster that forbids stand-ins.
    */
   readonly protect = async (agent: string): Promise<void> => {
     const missing = this.isIdle ? [] : decideStandIns(this.#gather()).missing;
     if (missing.some((request) => request.agent === agent)) await this.#sync();
   };
 
-  /** Brings the stand-ins into line with the holds of this moment. */
+  /** Creates and deletes stand-ins so that they match the current holds. */
   #sync(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
     const next = this.#running.then(() => {
@@ -139,14 +144,15 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Resolves once a placed Pod may take over from its stand-in. If kube-scheduler tries a Pod while
-   * the node looks too full, it removes the Pod's nomination. The node looks so while other stand-ins
-   * are counted beside their victims, or beside their own Pods. So the Pods of a node take turns.
+   * Resolves once a placed Pod may take over from its stand-in. The Pods of a node take turns,
+   * because kube-scheduler removes a Pod's nomination if it tries the Pod while the node looks too
+   * full. The node looks too full while kube-scheduler counts room twice: for another stand-in, and
+   * also for that stand-in's victims or for the Pod that replaces it.
    */
   async awaitTurn(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
     if (hasNode(pod) || this.isIdle) return;
-    // The running pass may still be creating the Pod's stand-in.
+    // The current run of `#pass` may still be creating the Pod's stand-in.
     await this.#running;
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
@@ -155,15 +161,17 @@ export class StandIns implements Controller, HandOver {
       await pause(POLL_MS);
     if (!isContested()) return;
     this.#turns.set(task.agent, pod, MAX_TURN_MS);
-    // kube-scheduler is still retrying a Pod without a gate, because of the event that freed the room.
+    // The event that freed the room also makes kube-scheduler retry a Pod that has no gate. Give
+    // those retries time to finish.
     const cached = world.pods.get(pod.metadata);
     if (cached !== undefined && isUnschedulable(cached) && !this.mustBind(pod))
       await pause(RETRIES_MS);
   }
 
   /**
-   * For a guest without a gate: true if Mezzo must bind it. kube-scheduler may try such a Pod at any
-   * time. A try beside its stand-in removes the nomination, and another Pod then gets the room.
+   * True if Mezzo itself must bind this guest, which has no gate. kube-scheduler may try to place
+   * such a guest at any time. If the guest's stand-in still exists then, kube-scheduler removes the
+   * guest's nomination, and another Pod gets the room.
    */
   mustBind(pod: Pod): boolean {
     const task = taskViewOf(pod);
@@ -171,13 +179,19 @@ export class StandIns implements Controller, HandOver {
     return node !== undefined && this.#standInOf(task) !== undefined && !needsClaims(pod, node);
   }
 
-  /** Deletes the stand-in of a Pod that has been nominated or bound. Until then, the Pod's room counts twice. */
+  /**
+   * Deletes the stand-in of a Pod that has been nominated or bound. Until the stand-in is gone,
+   * kube-scheduler counts the Pod's room twice.
+   */
   async handOver(pod: Pod): Promise<void> {
     const own = this.#standInOf(taskViewOf(pod));
     if (own !== undefined) await withdraw(this.#options.kube, own);
   }
 
-  /** A vacancy keeps its number when it moves to the PodSet of its successor. */
+  /**
+   * Returns the task's stand-in. A successor may match by instance number alone: when a vacancy
+   * moves to the successor's PodSet, its `holdKey` changes but its number stays.
+   */
   #standInOf(task: TaskView): Pod | undefined {
     const here = this.#options.world.pods.byIndex(STAND_INS, task.agent);
     const isMoved = (pod: Pod): boolean =>
@@ -185,7 +199,7 @@ export class StandIns implements Controller, HandOver {
     return here.find((pod) => standsFor(pod) === holdKeyOf(task)) ?? here.find(isMoved);
   }
 
-  /** True while the Pod whose turn it is on this node is being launched or bound. */
+  /** True while the Pod that `awaitTurn` last let through on this node is launching or unbound. */
   #isTaken(agent: string): boolean {
     const { world, coming } = this.#options;
     const { metadata } = this.#turns.get(agent) ?? {};
@@ -217,7 +231,7 @@ export class StandIns implements Controller, HandOver {
     if (this.isIdle) return;
     const { missing, surplus } = decideStandIns(this.#gather());
     const due = clock.monotonicMs() < this.#retryAtMs ? [] : missing;
-    // A hold that changes its size or owner gets the new stand-in before it loses the old one.
+    // Create before deleting, so that a hold whose size or owner changes always has a stand-in.
     const steps = [
       () => tryEach(due, (request) => this.#create(request), CONCURRENT_WRITES),
       () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
@@ -257,7 +271,8 @@ export class StandIns implements Controller, HandOver {
     const { world, kube, settings } = this.#options;
     const { namespace, identity: name } = settings;
     const uid = world.pods.get({ namespace, name })?.metadata.uid;
-    // Kubernetes deletes the stand-ins with the operator's Pod, also in a rollback or an uninstall.
+    // The operator's Pod owns the stand-ins, so Kubernetes deletes them with that Pod, even when
+    // Mezzo is rolled back or uninstalled.
     const owner = uid === undefined ? undefined : { apiVersion: 'v1', kind: 'Pod', name, uid };
     const priorityClassName = this.#priorityClassOf(request);
     const pod = standInPod(request, { ...settings, priorityClassName, owner });
