@@ -5,8 +5,8 @@
 export type Sentence = readonly [singular: string, plural?: string];
 
 /**
- * The sentence for a role that is at its limit. A limit normally blocks the task on all agents. It
- * is reported per agent only if the task could avoid the limit by using a reservation elsewhere.
+ * The sentence for a role that is at its limit. A limit normally blocks the task on all agents. The
+ * report blames single agents only if another agent has a reservation that avoids the limit.
  */
 const OUTSIDE_RESERVATION: Sentence = [
   "has room only outside the role's reservations, where the role is at its limit",
@@ -35,7 +35,7 @@ const CLOSED = {
   PodLimitReached: ['is at its Pod limit', 'are at their Pod limit'],
 } as const satisfies Record<string, Sentence>;
 
-/** All reasons why an agent does not take a task, by code. Users see the codes in `heldBack`. */
+/** The sentence of each veto code. Users see the codes in the status field `heldBack`. */
 const SENTENCES = {
   ...CLOSED,
   AgentUnschedulable: ['is excluded by %', 'are excluded by %'],

@@ -1,8 +1,8 @@
 import type { WorkloadSource, Workloads } from './workload.ts';
 
 /**
- * Presents several sources as one set of workloads. `get` asks the source that has the kind in the
- * key, and the lists keep the order of `sources`.
+ * Presents several sources as one set of workloads. A key begins with a kind, and `get` asks the
+ * source of that kind. The lists keep the order of `sources`.
  */
 export function combineWorkloads(sources: readonly WorkloadSource[]): Workloads {
   const byKind = new Map(sources.flatMap((source) => source.kinds.map((kind) => [kind, source])));

@@ -108,13 +108,16 @@ export function explainWaiting(
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
 }
 
-/** If no instance fits, the report names the obstacles on the agents, so this sentence need not. */
+/**
+ * Says why preemption has no plan. If no instance fits, the report already names the obstacles on
+ * the agents, so the short form is used.
+ */
 const sentenceOf = (noPlan: NoPlan | undefined, report: Pick<PendingReport, 'fits'>) =>
   report.fits ? noPlan?.why : (noPlan?.briefly ?? noPlan?.why);
 
 /**
- * Returns a test of whether stopping preemptible tasks of a role could let a task of the group start.
- * Quota is freed on any agent, but room only on the agents that the group may use.
+ * Returns a function that tests a role: could the group start a task if that role's preemptible
+ * tasks stopped? Freed quota helps on any agent, but freed room only on agents the group may use.
  */
 function canHelp({ pods }: World, simulation: Simulation, group: TaskGroup) {
   const gatherTest = lazy(() => {

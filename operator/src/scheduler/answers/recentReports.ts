@@ -15,9 +15,9 @@ import {
 } from './explainWaiting.ts';
 
 /**
- * A cached report expires after this time per agent in the cluster: five minutes for 5,000 agents.
- * Reports must expire because they also depend on inputs that the snapshot lacks, such as the time
- * and the labels of Pods that Mezzo does not manage.
+ * The lifetime of a cached report is this time multiplied by the number of agents: five minutes for
+ * 5,000 agents. Reports must expire because they also depend on inputs that the snapshot lacks,
+ * such as the time and the labels of Pods that Mezzo does not manage.
  */
 const MAX_AGE_MS_PER_AGENT = 60;
 /** In a cluster with fewer agents than this, a report is cheap and is never cached. */
@@ -32,8 +32,8 @@ const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
 /**
  * An overloaded operator may postpone any report until the task has waited this long. After that,
- * overload alone does not postpone the first report for an update, because the update learns from
- * that report that its new task does not fit.
+ * overload no longer postpones the first report of an updating job, because the update needs that
+ * report to learn that its new task does not fit.
  */
 const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;

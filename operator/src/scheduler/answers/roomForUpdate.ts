@@ -9,18 +9,18 @@
  * 3. Ask preemption which tasks the successors may stop (`proposeVictims`), and try all agents
  *    without these tasks. Preemption applies its own rules, such as those for gangs and budgets.
  *
- * The steps read a snapshot that all jobs share, and that may be outdated. So if a successor takes
- * any room besides that of its old task, the steps are repeated with a current snapshot, and without
- * the room that the updates of other jobs have planned to use.
+ * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
+ * room that its old task does not free, the steps run again on a current snapshot. This second run
+ * excludes the room that the updates of other jobs plan to use.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
  * passes step 3 with one victim. If the two tasks are a gang whose budget allows one eviction,
- * preemption names no victim, so the update is held and `shop` keeps running.
+ * preemption names no victim, so the update waits and `shop` keeps running.
  *
  * The answer is a prediction, so the job tries the evictions in a dry run before it stops the
- * instance. If the API server refuses one only later, the instance gets its former template back,
- * provided that `hasRoomOnlyFor` finds room for it.
+ * instance. If the API server refuses an eviction after the stop, the instance returns to its
+ * former template, provided that `hasRoomOnlyFor` finds room for that template.
  */
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -45,7 +45,7 @@ import { type ClusterSources, simulate } from './explainWaiting.ts';
 export interface Replacement extends ReplaceableInput<TaskView> {
   /** The needs of the successors. */
   readonly group: TaskGroup;
-  /** When the update began. The delays of preemption and reclaim count from then. */
+  /** When the update began. The waiting times before preemption and reclaim start at this time. */
   readonly sinceMs: number;
 }
 
@@ -89,7 +89,7 @@ function findRoom(
   const inPlace = roomInPlace(sources, replacement, decide);
   if (inPlace !== undefined) return inPlace;
   const withoutPreemption = decide(simulateWithout(sources, group, { victims: [] }));
-  // If only some tasks have room, they go first. The next reconcile asks again for the others.
+  // If only some successors have room, replace their tasks now. The next reconcile tries the rest.
   if (withoutPreemption.held === undefined || withoutPreemption.tasks.length > 0)
     return withoutPreemption;
   const { victims, whyNotMore } = propose();
@@ -105,7 +105,8 @@ function findRoom(
 function roomInPlace(sources: ClusterSources, replacement: Replacement, decide: Decide) {
   const { group, candidates, count, leaving, owed } = replacement;
   const tasks = candidates.slice(0, count);
-  // A larger successor could take room that earlier successors need, and they may be on any agent.
+  // A larger successor could take room that the successors of already stopped tasks still need.
+  // Those successors may use any agent, so this step cannot decide.
   if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
   if (replacement.dropped !== undefined) return undefined;
   const { snapshot } = sources.snapshot();
@@ -135,9 +136,9 @@ function askPreemption(sources: UpdateSources, replacement: Replacement): Propos
 interface Templates {
   readonly former: TaskGroup;
   readonly target: TaskGroup;
-  /** True if the instance already waits with the former template, which may be preempting. */
+  /** True if the instance has returned to the former template. It may already be preempting. */
   readonly isRestoring: boolean;
-  /** True if the successor has waited so long that a possible preemption no longer counts. */
+  /** True if the successor has waited too long to rely on a preemption that has not begun. */
   readonly isOverdue: boolean;
 }
 
@@ -164,12 +165,16 @@ export function hasRoomOnlyFor(
   const canPreempt = (group: TaskGroup): boolean =>
     (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
   if (hasRoom(target)) return false;
-  // The pass that starts the preemption may be late, for example because the API server is slow.
+  // Keep waiting if the target template could preempt. The pass that starts the preemption may just
+  // be late, for example because the API server is slow.
   if (!isRestoring && !isOverdue && canPreempt(target)) return false;
   return hasRoom(former) || ((isRestoring || canPreempt(former)) && !canPreempt(target));
 }
 
-/** The allocations that a simulation leaves out, besides gathered room, which yields to updates. */
+/**
+ * The tasks and holds that a simulation treats as free room. Gathered room always counts as free
+ * too, because an update may take it.
+ */
 interface LeftOut {
   readonly victims: readonly TaskView[];
   readonly holds?: ReadonlySet<Allocation>;

@@ -8,15 +8,15 @@ import { seenPodOf } from '../../placement/seenPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
-/** The Pods of a Deployment or StatefulSet of which some wait. */
+/** A Deployment or StatefulSet that has Pods waiting behind the gate. */
 export interface WaitingService {
   readonly waiting: readonly Pod[];
-  /** The last release of one of its Pods into the room of a predecessor. */
+  /** When Mezzo last released one of the service's Pods into a vacancy. */
   readonly lastSuccessionMs: number;
-  /** The last preemption of one of its Pods. */
+  /** When one of the service's Pods was last preempted. */
   readonly lastPreemptedMs: number;
   readonly hasPlacedPods: boolean;
-  /** The number of its vacancies that this leader knows. */
+  /** How many vacancies of the service this leader already knows. */
   readonly vacancies: number;
 }
 
@@ -26,9 +26,15 @@ export interface FreeAgent {
   readonly free: Resources;
 }
 
-/** The former leader may not have stored its last vacancies, and clocks differ. */
+/**
+ * The time without an operator is taken to begin this much earlier, because the former leader may
+ * not have stored its last vacancies, and because clocks differ.
+ */
 const MARGIN_MS = 10_000;
-/** A rollout whose last Pod started this recently may have deleted another old Pod since. */
+/**
+ * A rollout counts as active if it released a successor at most this long before the operator
+ * stopped. It may have deleted another old Pod since then.
+ */
 const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;
 
@@ -36,7 +42,8 @@ const MAX_MISSED = 200;
 function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod[] {
   const { waiting, lastSuccessionMs, lastPreemptedMs, hasPlacedPods, vacancies } = service;
   const sinceMs = awayFromMs - MARGIN_MS;
-  // The room of a victim is meant for others, and a new service of several Pods has had none.
+  // A preempted service gets no vacancy, because its room is meant for the preemptor. A service
+  // with several waiting Pods and no placed Pod is probably new, so it has left no room.
   if (lastPreemptedMs >= sinceMs || (!hasPlacedPods && waiting.length > 1)) return [];
   const isRollingOut = lastSuccessionMs >= sinceMs - ROLLOUT_STEP_MS;
   return waiting
@@ -45,10 +52,10 @@ function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod
 }
 
 /**
- * A Pod that was deleted and ended while no operator ran has left no trace but free room. Returns the
- * probable successors of such Pods, each on an agent with that room, so that a backlog cannot take it.
- * A wrong guess only lets a new Pod of a service go first. A hold counts against the quota, so a Pod
- * gets none if its role's quota does not allow it.
+ * Guesses which waiting Pods replace a Pod that ended while no operator ran; the only trace of the
+ * old Pod is free room. Returns each guessed successor with an agent that has room for it, so that
+ * the room is held before other waiting tasks take it. A wrong guess only lets a new Pod of a
+ * service go first. A hold uses quota, so a Pod is skipped if its role's quota does not allow it.
  */
 export function decideMissedVacancies(
   services: readonly WaitingService[],

@@ -33,13 +33,13 @@ function isOfService(pod: Pod): boolean {
   return isService && succession !== undefined && !pod.guest?.fault && !hasOtherScheduler(pod);
 }
 
-/** Returns the old Pods that a new leader presumes, as `decideMissedVacancies` describes. */
+/** Returns the guests that probably ended while no operator ran; see `decideMissedVacancies`. */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
   const { pods, podSets } = sources.world;
   const known = Map.groupBy(sources.vacancies, ({ old }) => ownerKey(old.pod));
   const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
   for (const { jobKey } of sources.vacancies) withHolds.delete(jobKey);
-  // A PodSet that is preempting or gathering has stored where its Pods will run.
+  // Skip a PodSet that is preempting or gathering: its status already says where its Pods will run.
   const needy = pods
     .byIndex('unboundGuest', 'gated')
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
@@ -64,7 +64,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
     const jobKey = podSetOf(task.pod);
-    // Another uid tells the old Pod from its successor.
+    // The old Pod is gone, so it is modelled on its successor. A made-up uid tells the two apart.
     const pod = { guest, metadata: { ...metadata, uid: `before-${metadata.uid}` } };
     const instance = guest?.instance ?? 0;
     return { ...task, pod, jobKey, jobUid: jobKey, instance, terminal: true, terminalAtMs: 0 };

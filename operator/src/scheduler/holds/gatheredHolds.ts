@@ -126,7 +126,8 @@ function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest
   const { key: jobKey, role, tier } = workload;
   const pending = record.phase === 'Starting' ? workload.pending : [];
   const resources = parseResources(record.resources);
-  // The room for a Pod that does not exist yet yields, because that Pod may never come.
+  // A member whose Pod does not exist yet gets only a `gathered` hold, whose room other holds may
+  // take, because that Pod may never be created.
   const absent = new Set(pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])));
   const purposeOf = (instance: number) =>
     record.phase === 'Starting' && !absent.has(instance)

@@ -34,12 +34,14 @@ export interface HoldSource {
   addTo(book: HoldBook): void;
 }
 
-/** The decision of a pass about a hold. The hold still waits until all of its victims have ended. */
+/**
+ * A pass's decision about a hold. Even if it is `usable`, the hold waits for its victims to end.
+ */
 export interface Decided {
   readonly state: HoldState;
   /**
-   * The amounts that the instance will get from other terminating tasks, and that are not held for
-   * now. It is set if holding them would take the free room of another hold on the agent.
+   * The amounts that the instance will get from terminating tasks other than its victims. The hold
+   * omits them for now, because they would overlap the free room of another hold on the agent.
    */
   readonly deferred?: Resources | undefined;
 }
@@ -107,7 +109,10 @@ function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided
   };
 }
 
-/** Divides the amounts that a hold lacks among its victims, and leaves out those that it pays for. */
+/**
+ * Returns how much of the `lacking` amounts each victim will supply. Victims in the hold's own role
+ * and tier are omitted, because that role and tier already pay for their room.
+ */
 function awaitedFrom(
   victims: readonly TaskView[],
   request: HoldRequest,
@@ -121,7 +126,6 @@ function awaitedFrom(
   });
 }
 
-/** The first rule that applies gives the state. */
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {
   const { purpose, resources, needs = resources, victims } = request;
   if (verdict === 'idle' || (purpose.covers === 'part' && isEmpty(resources))) return 'idle';

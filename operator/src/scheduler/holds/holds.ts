@@ -13,12 +13,12 @@
  *   1. The instance could start if it had the room, and some of that room is free.
  *   2. A partial hold has no room, or its instance could not start even with enough room.
  *   3. All victims have ended, and the last pass found that the quota admits the instance.
- *   4. A pass found that the instance must wait for quota, or that its room will not come.
+ *   4. A pass found that the instance must wait for quota, or that its room will not become free.
  *
  * The state that a pass decides for a hold is called a *verdict*. Verdicts exist only in the
  * leader's memory. A hold without a verdict, such as one that a new leader has just restored,
- * starts in the state that `purpose.unchecked` names. So does a hold that returns after a gap, because
- * other tasks may have been offered its quota meanwhile.
+ * starts in the state that `purpose.unchecked` names. A hold also loses its verdict if its source
+ * stops requesting it for a while, because other tasks may be offered its quota meanwhile.
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -60,7 +60,7 @@ export class Holds {
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
   #verdicts = new Map<string, Decided>();
-  /** The requests of the last `list`, by `verdictKey`. */
+  /** The `verdictKey` of each request that the last call of `list` saw. */
   #listed: ReadonlySet<string> = new Set();
   #gaps = 0;
   #approvals = 0;
@@ -79,7 +79,7 @@ export class Holds {
 
   /**
    * A new leader calls this method once its caches are complete, before it offers anything.
-   * `formerRenewal` is the last sign of life of the former leader, if there was one.
+   * `formerRenewal` is when the former leader last renewed its lease, if there was a former leader.
    */
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
@@ -103,12 +103,19 @@ export class Holds {
     return book.holds;
   }
 
-  /** Counts the verdicts that were lost with their holds. Such a hold may be back, and need a new one. */
+  /**
+   * Counts the verdicts that were dropped because their hold disappeared. A change of the count
+   * makes the next pass check the holds again, because a hold that has returned needs a new
+   * verdict.
+   */
   get gaps(): number {
     return this.#gaps;
   }
 
-  /** Counts the holds that a pass has made usable. An offer of that time may contain their quota. */
+  /**
+   * Counts how often a pass has made a hold usable. When the count changes, outstanding offers must
+   * be checked again, because they may include the quota that the hold now uses.
+   */
   get approvals(): number {
     return this.#approvals;
   }

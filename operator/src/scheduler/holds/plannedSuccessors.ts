@@ -19,7 +19,7 @@ export interface PlannedSuccessor {
   readonly victims: readonly TaskView[];
 }
 
-/** The part of a job's plan that concerns its successors. */
+/** What one step of a job's update has decided about successors. */
 interface UpdateStep {
   readonly group: TaskGroup;
   /**
@@ -40,7 +40,10 @@ interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
   readonly atMs: number;
 }
 
-/** Maximum time for which an old task that is slow to stop keeps other tasks from its victims. */
+/**
+ * Maximum time for which planned victims are kept for a successor. Without this limit, an old task
+ * that is slow to stop would keep other waiting tasks from preempting these victims.
+ */
 const MAX_RESERVED_MS = 60_000;
 
 /**
@@ -98,8 +101,8 @@ export class PlannedSuccessors {
   }
 
   /**
-   * Maps the key of each planned victim to the successor that will preempt it. A successor that is
-   * pending is left out, because it searches for victims itself, before other tasks do.
+   * Maps the key of each planned victim to the successor that will preempt it. Pending successors
+   * are omitted: they search for their own victims, and a pass serves them before other tasks.
    */
   victims(
     isPending: (jobKey: string, instance: number) => boolean,

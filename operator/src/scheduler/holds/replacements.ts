@@ -15,37 +15,40 @@ import { isReplaced, type Successor, successorOf } from '../../tasks/successor.t
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
-/** A task that its job or owner replaces, and whose successor has no place yet. */
+/** A task that its job or owner replaces, and whose successor has not been placed yet. */
 export interface Replacement {
   readonly jobKey: string;
-  /** The old task when it was first seen stopping. */
+  /** The old task, as it was when it was first seen stopping. */
   readonly old: OldTask;
   readonly successor: Successor;
   /**
-   * True if the task was not stopped, but failed while its role was over-committed. Such a role
-   * would not get the quota back, so an update needs the hold in order to retry or to roll back.
+   * True if the old task failed by itself while its role was over-committed. The role could not get
+   * the freed quota again, so the hold keeps it for an update that retries or rolls back.
    */
   readonly hasFailed: boolean;
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
   readonly stoppedMs: number;
   endedMs?: number;
-  /** The monotonic time since which a guest's successor has waited for the room of the ended Pod. */
+  /** The monotonic time at which the successor was first seen pending after the old Pod ended. */
   claimedMs?: number;
-  /** True if no leader has seen the old Pod. Its successor must then pass all quota checks. */
+  /** True if the old Pod is only a guess of a new leader. The successor then inherits no quota. */
   isPresumed?: boolean;
   /** True if the guest's owner has been seen in a rollout. */
   isForRollout?: boolean;
   /** True if the successor has not been able to start in the room. */
   isUnusable?: boolean;
-  /** True if the last reading of the holds found no room to hold. */
+  /** True if there was no room to hold when the holds were last computed. */
   isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   dueMs?: number | undefined;
-  /** True if, at some time since the stop, this leader did not hold all room of the successor. */
+  /**
+   * True if, at any time since the old task stopped, this leader had no whole hold for the
+   * successor.
+   */
   hasGap: boolean;
   /** True if other tasks may have taken the quota of the old task since it ended. */
   hasLapsed: boolean;
-  /** The room that the successor last had, and the figures from which it was computed. */
+  /** Caches the room available to the successor, with the agent and ledger it was computed from. */
   room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
     readonly resources: Resources;
     readonly slots: number;
@@ -62,8 +65,8 @@ interface Sources {
 const MAX_REPLACEMENTS = 10_000;
 
 /**
- * Follows the Pods. A replacement is added when an update stops a task, and is deleted when its
- * instance has a live Pod again.
+ * Watches the Pods and keeps the replacements in progress. A replacement is added when an update
+ * stops a task or a guest leaves a vacancy. It is deleted when its instance has a live Pod again.
  */
 export class Replacements {
   /** The keys come from `holdKey`. */
@@ -80,9 +83,9 @@ export class Replacements {
   }
 
   /**
-   * Reads the replacements that a former leader has left. That leader may have let a hold expire.
-   * The quota of an old task is certainly unused only if no task has started under the same Quota
-   * since the old task ended.
+   * Restores the replacements of a former leader. That leader may have let a hold expire, so other
+   * tasks may have taken an old task's quota. `hasLapsed` is therefore set if any task has started
+   * under the same Quota since the old task ended.
    */
   inherit(): void {
     const { world, clock } = this.#sources;
@@ -91,7 +94,7 @@ export class Replacements {
       this.#isOld(pod) ? 'old' : 'others',
     );
     if (old.length + this.byInstance.size === 0) return;
-    // The old Pods are read first, so that each successor that exists already ends its hold.
+    // Read the old Pods first, so that an existing successor then deletes their replacement.
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
     const starts = [...lastStartsByRole(others)];
     for (const replacement of this.byInstance.values()) {
@@ -109,8 +112,9 @@ export class Replacements {
   }
 
   /**
-   * Merges the replacements that PodSets store with those that this process saw before it led. It has
-   * not asked any owner yet, so it keeps only recent ones whose PodSet is about to be reconciled.
+   * Merges the replacements stored in PodSets with the ones that this process saw before it became
+   * leader. No owner has confirmed the seen ones yet. So a seen replacement is kept only if it is
+   * recent and its PodSet still has Pods, which means that the PodSet will be reconciled soon.
    */
   #inheritStored(): void {
     const { world, clock } = this.#sources;
@@ -121,7 +125,7 @@ export class Replacements {
     for (const [key] of seen) this.byInstance.delete(key);
     for (const [, replacement] of seen) {
       const { jobKey, old, stoppedMs } = replacement;
-      // A Pod that still exists is read again.
+      // Skip a Pod that still exists: `inherit` reads it again from the cache.
       if (world.pods.get(old.pod.metadata)?.metadata.uid === old.pod.metadata.uid) continue;
       const { holdMs = 0 } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
       const isRecent =
@@ -136,7 +140,7 @@ export class Replacements {
         this.#add({ jobKey, old, successor: old, hasFailed: false });
   }
 
-  /** Adds the replacement of a guest whose successor is to start on `agent`, and returns its key. */
+  /** Adds a guest's replacement, with the successor on `agent`. Returns the replacement's key. */
   addGuest(task: OldGuest, agent: AgentId): Pick<Hold, 'jobKey' | 'instance'> {
     const { resources, revocable } = task;
     const { jobKey, instance } = this.#keyFor(task);
@@ -146,8 +150,9 @@ export class Replacements {
   }
 
   /**
-   * Returns the PodSet and the number by which a guest's successor takes the held room. If the owner
-   * does not number its Pods, this is an unused number, unless a former leader has stored one.
+   * Returns the PodSet and instance number under which room is held for a guest's successor. If the
+   * owner numbers its Pods, the successor keeps the old number. Otherwise it gets the number that a
+   * former leader has stored, or else an unused one.
    */
   #keyFor({ pod, jobKey = '', instance }: OldGuest): Pick<Hold, 'jobKey' | 'instance'> {
     if (ownerKindOf(pod.guest?.owner).succession?.isNumbered === true) return { jobKey, instance };
@@ -176,7 +181,8 @@ export class Replacements {
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
     else {
       const key = holdKey({ jobKey, instance: old.instance });
-      // A new leader may see the successor only after it has ended too.
+      // A later generation ends the replacement even if its task has ended too: a new leader may
+      // never have seen that task running.
       const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
       if (!old.terminal || isSuccessor) this.byInstance.delete(key);
     }
@@ -189,7 +195,7 @@ export class Replacements {
   }
 }
 
-/** The numbers of successors start here, far above those that a PodSet gives to its other Pods. */
+/** The lowest instance number for a guest's successor, far above those of a PodSet's other Pods. */
 export const FIRST_SUCCESSOR = MAX_INDEX / 2;
 
 const byGeneration = (left: Pod, right: Pod): number =>
@@ -214,7 +220,10 @@ const hasEnded = (pod: Pod): boolean =>
 const quotasOver = ({ quotas }: Pick<World, 'quotas'>, role: string) =>
   quotas.list().filter(({ spec }) => isWithin(role, spec.role));
 
-/** True if the Quota of the role, or of a role above it, is not met. */
+/**
+ * True if the Quota of the role, or of an ancestor, has the condition `OverCommitted`: usage
+ * exceeds a limit, or the guarantees exceed the cluster's capacity.
+ */
 export const isOverCommitted = (world: Pick<World, 'quotas'>, role: string): boolean =>
   quotasOver(world, role).some(({ status }) =>
     status?.conditions?.some(

@@ -1,6 +1,6 @@
 /**
- * Mezzo cannot keep the deleted Pod of another controller until its successor runs. So the replacements
- * of such Pods are stored in `status.successors` of their PodSet, where a new leader finds them.
+ * A deleted guest may disappear before its successor runs, and Mezzo cannot delay that. So the
+ * PodSet records the guest in `status.successors`, where a new leader finds it.
  */
 import type { z } from 'zod';
 import { type Guest, podSetKeyOf } from '../../../../common/model/guest.ts';
@@ -13,7 +13,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 
 export type StoredSuccessor = z.infer<typeof SuccessorRecord>;
 
-/** The facts about a replaced task that its hold needs. They outlast the task's Pod. */
+/** The facts that a hold needs about a replaced task. They are kept after the Pod is gone. */
 export interface OldTask
   extends Pick<TaskView, 'instance' | 'agent' | 'role' | 'tier' | 'jobUid'>,
     Pick<TaskView, 'resources' | 'revocable' | 'terminal' | 'terminalAtMs'> {
@@ -27,7 +27,7 @@ export interface OldTask
 
 const REVISION = 'controller-revision-hash';
 
-/** Returns the revision of its StatefulSet or Deployment that a Pod runs. */
+/** Returns the StatefulSet or Deployment revision that a Pod runs. */
 export const revisionOf = ({ metadata }: OldTask['pod']): string | undefined =>
   metadata.labels?.[REVISION] ?? metadata.labels?.[POD_TEMPLATE_HASH];
 
@@ -43,7 +43,7 @@ export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
   revocable: formatResources(old.revocable),
 });
 
-/** Returns the old tasks that a PodSet records. Their end is unknown, so it counts as long ago. */
+/** Returns the old tasks that a PodSet records. Their end time is unknown, and is set to 0. */
 export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
   const { namespace = '', name: set } = metadata;
   const jobKey = podSetKeyOf(namespace, set);

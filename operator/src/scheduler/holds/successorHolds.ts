@@ -25,17 +25,18 @@ const MAX_VACANT_MS = 10_000;
 /** Replaces `MAX_VACANT_MS` for a successor that must preempt, because a pass may be late. */
 const MAX_PREEMPTING_VACANT_MS = 40_000;
 /**
- * Maximum time for which room is held beside a task that is slow to stop. After that, the additional
- * room of a larger successor is free again until the task has ended.
+ * Maximum time for which a successor has a whole hold while the old task is still stopping. After
+ * that, the extra room of a larger successor is free until the old task has ended.
  */
 const MAX_STOPPING_MS = 60_000;
 
-/** Maximum time for a rollout that is stuck: the default `progressDeadlineSeconds` of a Deployment. */
+/** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
 const MAX_ROLLOUT_MS = 600_000;
 
 /**
- * The reasons for which an agent may be closed and still take a successor; `undefined` means that it
- * is open. The old task frees its Pod slot, and the successor usually tolerates the same taints.
+ * The values of `unschedulableReason` with which an agent still takes a successor; `undefined`
+ * means schedulable. The old task frees a Pod slot, and the successor usually tolerates the same
+ * taints.
  */
 const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   undefined,
@@ -43,14 +44,14 @@ const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   POD_LIMIT,
 ]);
 
-/** Returns the figures of an agent, unless it is closed even for the successors of its tasks. */
+/** Returns an agent with its ledger, or undefined if the agent cannot take even a successor. */
 export function agentTakingSuccessors(
   { nodes }: Pick<World, 'nodes'>,
   allocation: Pick<AllocationState, 'lastFigures' | 'agent'>,
   agent: Hold['agent'],
 ) {
   const node = nodes.get({ name: agent });
-  // Before its first cycle, a new leader has no figures.
+  // A new leader has no cached figures before its first allocation cycle, so compute them.
   const figures = node && (allocation.lastFigures(agent) ?? allocation.agent(node));
   return MAY_TAKE_SUCCESSOR.has(figures?.agent.unschedulableReason) ? figures : undefined;
 }
@@ -71,11 +72,11 @@ interface Options {
 }
 
 /**
- * Holds the room and the quota of each task that an update stops for the task's successor.
+ * When an update stops a task, this class holds the task's room and quota for its successor.
  *
  * The holds are read from the annotations of the old Pods. A job keeps its old Pod until the
- * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of another
- * controller, so its PodSet stores the replacement.
+ * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of a guest, so
+ * the guest's PodSet stores the replacement instead.
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
@@ -104,7 +105,8 @@ export class SuccessorHolds implements HoldSource {
         if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
         replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
         this.#noteClaim(replacement, pending.get(instance));
-        // A preemptor already counts on the room and the quota of its victim.
+        // If the old task is also the victim of a preemption, the preemptor gets its room and
+        // quota.
         const isVictim = victims().has(old.pod.metadata.uid);
         replacement.hasLapsed ||= isVictim;
         const isGuest = old.pod.guest !== undefined;
@@ -127,7 +129,8 @@ export class SuccessorHolds implements HoldSource {
         if (live === undefined && (request === undefined || holdsNothing(request)))
           replacement.hasLapsed = true;
         if (request !== undefined) book.add(request);
-        // Room that comes free later is meant for somebody else.
+        // The guest has ended and left no room to hold. Room that becomes free later is for other
+        // tasks.
         else if (isGuest && live === undefined) this.release({ jobKey, instance });
       }
     }
@@ -156,7 +159,7 @@ export class SuccessorHolds implements HoldSource {
       }));
   }
 
-  /** Holds room on `agent` for the successor of a guest that Mezzo is about to evict for it. */
+  /** Holds room on `agent` for the successor of a guest. Call it just before evicting the guest. */
   expect(task: TaskView, agent: Hold['agent']): Pick<Hold, 'jobKey' | 'instance'> {
     return this.#replacements.addGuest(task, agent);
   }
@@ -179,13 +182,15 @@ export class SuccessorHolds implements HoldSource {
     byInstance.set(holdKey({ ...vacancy, jobKey }), { ...replacement, jobKey });
   }
 
-  /** Keeps a vacancy for as long as its owner's rollout may be undone. */
+  /**
+   * Marks a vacancy as part of a rollout. It is then kept longer, in case the rollout is undone.
+   */
   noteRollout(vacancy: Vacancy): void {
     const replacement = this.#replacements.byInstance.get(holdKey(vacancy));
     if (replacement !== undefined) replacement.isForRollout = true;
   }
 
-  /** Ends a hold whose instance cannot start in it, unless a rollout may have to go back there. */
+  /** Ends a hold in which its instance cannot start. A rollout's hold stays, for a rollback. */
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
@@ -204,7 +209,7 @@ export class SuccessorHolds implements HoldSource {
     if (nowMs - replacement.claimedMs >= MAX_VACANT_MS) replacement.isUnusable = true;
   }
 
-  /** Returns the request for all room of the successor, or else for the room of the old task. */
+  /** Requests a whole hold for the successor if possible, or else only the old task's room. */
   #requestOf(
     whole: HoldRequest,
     replacement: Replacement,
@@ -213,11 +218,13 @@ export class SuccessorHolds implements HoldSource {
     const { old, successor, hasGap } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
-    // No update has checked the quota for a guest that has grown.
+    // A guest's successor gets only a partial hold if it is larger or changes role or tier, because
+    // no update has checked the quota for that change.
     const isGuest = old.pod.guest !== undefined;
     const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
     const isPartial = hasOtherRank || (isGuest && (isLarger || replacement.isUnusable === true));
-    // The update has checked the quota for the size that it noted, and only with its victims gone.
+    // The update checked the quota only for the size that it recorded, and assumed that its victims
+    // had ended. So the check does not cover a successor that has grown since, or needs victims.
     const isChecked =
       !isPartial &&
       successor.needsVictims !== true &&
@@ -237,13 +244,13 @@ export class SuccessorHolds implements HoldSource {
     const part = { ...whole, ...terms, agent: old.agent, resources };
     if (this.#hasRoom(part, replacement)) return part;
     if (live !== undefined || old.pod.guest !== undefined) return undefined;
-    // This hold is idle. It only lets the successor preempt elsewhere without waiting again.
+    // An empty hold is `idle`. It only lets the successor preempt elsewhere without a new delay.
     return { ...part, resources: NO_RESOURCES };
   }
 
   /**
-   * True if the successor may use the quota of the old task, even above a limit. Only an update may
-   * do that, and a guest is part of an update if its successor has another revision.
+   * True if the successor takes over the old task's quota. In an over-committed role only an update
+   * may do so. A guest counts as being updated if its successor has another revision.
    */
   #keepsQuota({ old, hasLapsed }: Replacement, pending: Demand | undefined): boolean {
     const { world } = this.#options;
@@ -284,17 +291,18 @@ export class SuccessorHolds implements HoldSource {
     const { holdMs = 0, isNumbered } = succession ?? {};
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
     const live = this.#liveTask(replacement);
-    // The eviction that was to make room has failed.
+    // The guest is still not terminating, so the eviction that `expect` announced has failed.
     if (live?.deleting === false && isLongAgo(stoppedMs)) return true;
-    // A successor with a name of its own need not wait for a stuck Pod, and looks for other room.
+    // A successor that does not reuse the stuck Pod's name can start elsewhere without waiting.
     const isStuck = live && isStuckTerminating(live.pod, this.#options.clock.nowMs());
     if (isStuck === true && isNumbered === false) return true;
-    // The time for a Job is long, and its gang must soon know whether it stays incomplete.
+    // End a Job's unusable hold now. Its `holdMs` is long, and its gang must learn soon whether it
+    // will stay incomplete.
     if (isUnusable && !isService) return true;
     return vacantMs >= (isForRollout === true ? MAX_ROLLOUT_MS : holdMs);
   }
 
-  /** False if the successor cannot start on the agent. A hold there would only use up its quota. */
+  /** False if the successor cannot start on the agent, where a hold would only waste quota. */
   #hasRoom(request: HoldRequest, replacement: Replacement): boolean {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);

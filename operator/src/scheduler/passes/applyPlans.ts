@@ -65,8 +65,8 @@ export async function applyPlans(
   if (workload === undefined || agreed.length === 0) return refusal;
   const { holds } = tools;
   const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
-  // Other tasks may take quota during the calls to the API server, so the next pass must check the
-  // quota again.
+  // Other tasks may take quota during the calls to the API server. So the holds start as `waiting`,
+  // until the next pass has checked the quota again.
   const isUnchecked = evicts && forecast.quota !== undefined;
   holds.expect(
     agreed.map((entry) => ({
@@ -171,7 +171,7 @@ function requestFor({ task: { group, instance }, plan }: PlannedTask): HoldReque
   return { purpose, agent: plan.agent.id, role, tier, jobKey, instance, resources, guard, victims };
 }
 
-/** Returns when a task will have ended at the latest, if it is evicted now. */
+/** Returns the time by which a task will have ended if it is evicted now. */
 const endOf = ({ pod }: TaskView, nowMs: number): number =>
   timeOf(pod.metadata.deletionTimestamp) ??
   nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
@@ -206,9 +206,9 @@ export async function record(
 }
 
 /**
- * True if the record is an abandoned preemption for an earlier gated Pod of the same instance. The
- * Pod's controller has since replaced that Pod with the Pod of `task`. Such a record counts as an
- * earlier attempt for `task`.
+ * True if the record is an abandoned preemption for the same instance as `task`, a gated Pod. The
+ * record may name an earlier Pod that the owner has replaced since. It still counts as an earlier
+ * attempt for `task`.
  */
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;

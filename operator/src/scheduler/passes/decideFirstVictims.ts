@@ -16,13 +16,13 @@ interface GuaranteeFacts {
 }
 
 /**
- * Returns the victims that must end before the other victims are evicted. These are the victims of
- * each role that falls below its guarantee by losing them, except the preemptor's role and its
- * ancestors.
+ * Returns the victims that must end before the other victims are evicted. A victim goes first if
+ * the preemption takes its role below a guarantee. The guarantees of the preemptor's role and of
+ * its ancestors are ignored.
  *
  * The order matters because the allocator keeps room for a guarantee only while the guarantee is
- * unmet. If the other victims ended first, their replacements could take the room that the role is
- * about to need.
+ * unmet. If the other victims ended first, their replacements could take the room that the
+ * guaranteed role is about to need.
  */
 export function decideFirstVictims<V extends Victim>(
   victims: readonly V[],

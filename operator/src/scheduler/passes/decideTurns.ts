@@ -13,7 +13,7 @@ export interface Contender {
   readonly queues: readonly string[];
   /** True if the group's role may not preempt now. */
   readonly stopsNothing?: boolean;
-  /** True if an update has stopped one of the instances, counting on a preemption. */
+  /** True if an update has stopped one of the instances, which may need a preemption to restart. */
   readonly isSuccessor?: boolean;
 }
 
@@ -22,7 +22,7 @@ export type LastTurns = ReadonlyMap<string, number>;
 
 const known = new WeakMap<TaskGroup, readonly string[]>();
 
-/** Returns the nested queues in which a group waits, outermost first: tier, role, requirements, job. */
+/** Returns the nested queues of a group, outermost first: tier, role, requirements, job. */
 export function queuesOf(group: TaskGroup): readonly string[] {
   const queues = known.get(group) ?? readQueues(group);
   known.set(group, queues);
@@ -48,8 +48,8 @@ function readQueues(group: TaskGroup): readonly string[] {
  *
  * At each level of the nested queues (`queuesOf`), the queues contribute one group each, round
  * robin. Queues that were never evaluated go first, then the queues that were evaluated longest
- * ago. Urgency breaks ties. The successors of updates go before all others: their instances are
- * down, and their updates have counted on the victims that exist now.
+ * ago. Urgency breaks ties. The successors of updates go before all others, because their instances
+ * are down, and another group could take the victims that the updates rely on.
  * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
  * single group would.
  */
