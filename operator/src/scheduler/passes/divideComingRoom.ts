@@ -17,9 +17,9 @@ const MAX_VISITS = 50_000;
 
 /**
  * Returns the waiting production groups that compete for the room of terminating tasks. The list is
- * empty unless at least two roles compete. A role is left out if one of its groups is a gang or
- * belongs to a workload in `hasOwnRoom`. Otherwise the role's other groups would overtake that
- * group.
+ * empty unless at least two roles compete. Gangs do not compete, nor do the workloads in
+ * `hasOwnRoom`, which have a partial hold or gather room. Their whole role is left out, so that the
+ * role's other groups do not get room before them.
  */
 export function productionRivals(
   contenders: readonly Contender[],
@@ -36,9 +36,8 @@ export function productionRivals(
 }
 
 /**
- * Divides the room of terminating tasks among production roles by their weighted shares, as the
- * allocator would. The allocator never gets to divide this room, because production tasks hold the
- * room before it is free.
+ * Divides the room of terminating tasks among production roles by their weighted shares. The
+ * allocator cannot do this, because production tasks get holds on the room before it is free.
  * Output: the plans, which are already entered in the forecast. The caller must create a hold for
  * each plan that waits for tasks to end.
  */

@@ -28,7 +28,7 @@ import { VICTIM_STUCK } from '../records/decidePause.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
 
-/** The result of checking one hold: the state that the hold may have, and further findings. */
+/** The result of checking one hold in a pass. `state` is the hold's new state. */
 export interface CheckedHold extends Verdict {
   /** True if the held room is already free, so that no task has to end first. */
   readonly isFree?: boolean;
@@ -48,11 +48,11 @@ export interface EnteredHolds {
   readonly verdicts: readonly CheckedHold[];
   /** The whole holds whose instance has no task yet. */
   readonly whole: readonly HoldRequest[];
-  /** The room of the partial holds that no other work may take. */
+  /** The room of each partial hold that other work must not take. */
   readonly partial: ReadonlyMap<string, Placed>;
-  /** The room of partial holds that work of a higher rank may take. */
+  /** The room of each partial hold that gives way to tasks that could preempt its instance. */
   readonly yielding: Map<string, Placed>;
-  /** The instances that have a partial hold and have already waited for the preemption delay. */
+  /** The successors that have a partial hold. They need not wait again before they preempt. */
   readonly hasWaited: ReadonlySet<string>;
   readonly gathered: GatheredPlaces;
 }
@@ -103,8 +103,8 @@ export function enterHolds(
 }
 
 /**
- * Puts the holds of the instances that an update has stopped first, whatever their purpose is. These
- * instances had quota before, so later work of their role must not keep them down.
+ * Moves a hold to the front if an update has stopped its instance. Earlier holds get quota first. A
+ * stopped instance had quota before the update, and must not lose it to newer work of its role.
  */
 function successorsFirst(
   { pods }: Pick<World, 'pods'>,
@@ -131,7 +131,8 @@ function enterWhole(
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
   const withFreeHold = new Set<string>();
-  // The room of a victim is already left out by the hold for which the victim is evicted.
+  // `awaitedRoom` skips these victims, because each hold already subtracts the room that its own
+  // victims still use.
   const victims = requests.flatMap((request) => request.victims);
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
@@ -141,8 +142,8 @@ function enterWhole(
       : standInFor(workloads, request, request.victims);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
-    // Topology spread cannot be checked yet for a starting gang. The spread depends on the members
-    // that need no victims, and those members are entered in the forecast later.
+    // Skip the topology spread check for a gang that is starting. The spread depends on all
+    // members, and the members that need no victims are not in the forecast yet.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
     const instance = { group, isPending: pending !== undefined, ignoresSpread };
     const deferred = withFreeHold.has(request.agent)
@@ -151,11 +152,12 @@ function enterWhole(
     const verdict = placeWhole(forecast, request, instance);
     if (verdict.isFree === true && instance.isPending && request.victims.length === 0)
       withFreeHold.add(request.agent);
-    // Another hold on this agent already has free room. If this hold also counted room that is still
-    // in use, the agent would seem too full, and the instance of that other hold could not start.
+    // An earlier hold on this agent is ready to use. So this hold waits, and does not yet keep
+    // `deferred`, the room that terminating tasks still use. Otherwise the agent would seem too
+    // full, and the instance of the earlier hold could not start.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
-    // A new leader cannot check an instance completely before it has read the pending tasks,
-    // or before the instance's PodSet exists.
+    // The check is incomplete if a new leader has not read the pending tasks yet, or if the
+    // instance's PodSet does not exist yet. The hold then keeps its initial state, `unchecked`.
     const workload = workloads.get(request.jobKey);
     const isUnread = workload === undefined || workload.isPendingKnown === false;
     const state =
@@ -167,15 +169,15 @@ function enterWhole(
 }
 
 /**
- * Enlarges a group to the size of its hold. An update may change the size of a pending instance
- * after the pass, and the task may then use the whole hold without another quota check.
+ * Enlarges a group to the size of its hold, so that the quota check covers the whole hold. An
+ * update may enlarge the instance after this pass, and its task gets no second quota check.
  */
 const fillingHold = (group: TaskGroup, { resources }: HoldRequest): TaskGroup =>
   fits(resources, group.resources)
     ? group
     : { ...group, resources: max(resources, group.resources) };
 
-/** Returns the amounts that the instance needs from terminating tasks that are not `request.victims`. */
+/** Returns the part of the hold that terminating tasks other than `request.victims` still use. */
 function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return NO_RESOURCES;
@@ -202,8 +204,8 @@ function placeWhole(
   request: HoldRequest,
   { group, isPending, ignoresSpread }: HeldInstance,
 ): Omit<CheckedHold, 'target'> {
-  // A hold that can no longer work keeps its room until its preemption record is abandoned. The
-  // state `waiting` keeps the instance from starting there in the meantime.
+  // A broken hold keeps its room until its preemption record is abandoned. Until then, the state
+  // `waiting` prevents the instance from starting there.
   const broken = (whyBroken: string) => ({ state: 'waiting', whyBroken }) as const;
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined)
@@ -230,7 +232,7 @@ function placeWhole(
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');
 
-/** Places the room of a partial hold, unless the instance could not start even with enough room. */
+/** Enters a partial hold in the forecast, unless a check other than for room stops its instance. */
 function enterPart(
   forecast: Forecast,
   request: HoldRequest,
@@ -255,7 +257,7 @@ function enterPart(
   forecast.forget(group);
   if (failed !== undefined) return { state: 'idle' };
   const state = forecast.awaitsQuota(agent, group) ? 'waiting' : 'usable';
-  // The hold will grow by the room of the tasks that are ending.
+  // `host.resources` includes the room of terminating tasks, because the hold grows as they end.
   const resources = min(needs, host.resources);
   return isEmpty(resources) ? { state } : { state, placed: place(resources) };
 }
@@ -285,9 +287,10 @@ const verdictsOn = ({ gatherers }: GatheredPlaces): readonly Verdict[] =>
   );
 
 /**
- * Returns a group for an instance that is not pending yet, as in an update or after a change of
- * leader. The group has the labels and Pod rules of the workload's pending instances, or else those
- * of the task that it replaces. So no victims are evicted for a task that cannot run beside it.
+ * Builds a substitute group for an instance that is not pending yet, as in an update or after a
+ * change of leader. It copies the labels and Pod rules of the workload's pending instances, or else
+ * the Pod rules of the task that the instance replaces. Without these rules, victims could be
+ * evicted for a task that conflicts with the instance and so cannot run on the same agent.
  */
 function standInFor(
   workloads: Workloads,

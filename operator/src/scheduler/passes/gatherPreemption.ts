@@ -70,7 +70,7 @@ export function gatherPreemption(
   };
 }
 
-/** Returns the terminating tasks whose room is worth waiting for. */
+/** Returns the terminating tasks that are not stuck, and either end soon or were preempted. */
 export function leavingTasks({ pods }: World, nowMs: number): readonly TaskView[] {
   return pods.byIndex(TERMINATING, TERMINATING).flatMap((pod) => {
     const { deletionTimestamp, annotations } = pod.metadata;
@@ -115,8 +115,8 @@ export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'alloc
   allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
 
 /**
- * Returns the quota that tasks use, without holds and offers. In a preview, `roles` may have other
- * reclaim policies than the roles of the snapshot.
+ * Returns the quota that tasks use; holds and offers do not count. `roles` differs from the
+ * snapshot's roles only when a user previews another reclaim policy.
  */
 function quotaOf(
   { world, index }: Pick<PreemptionSources, 'world' | 'index'>,

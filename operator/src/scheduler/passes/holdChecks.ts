@@ -16,8 +16,8 @@ export class HoldChecks {
   readonly #tools: PlanTools;
   readonly #gathering: GatheringPasses;
   /**
-   * The cluster version and the time of the last check. Undefined if a write of that check failed
-   * or changed a gathering record, so that the next pass checks again.
+   * The cluster version and the time of the last check. It is undefined if the next pass must check
+   * again, because a write failed or the last check changed a `status.gathering`.
    */
   #checked: { readonly version: number; readonly atMs: number } | undefined;
 
@@ -55,8 +55,8 @@ export class HoldChecks {
   }
 
   /**
-   * Releases the holds on room that is coming free without evictions, for each instance that has
-   * started or is no longer pending.
+   * Releases each hold in `holds.comingRoom` whose instance has started or is no longer pending.
+   * These holds keep room that comes free without evictions.
    */
   #releaseUnneeded(): void {
     const { holds, allocation, workloads } = this.#tools;

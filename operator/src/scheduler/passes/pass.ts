@@ -62,7 +62,7 @@ export class Pass {
     this.#contenders = undefined;
   }
 
-  /** Returns the current version of a contender, or undefined if its tasks no longer need room. */
+  /** Looks up a contender in the current list. Returns undefined if it no longer needs room. */
   latest(contender: Contender): Contender | undefined {
     const [all, queue] = [this.contenders(), contender.queues.at(-1)];
     return all.includes(contender) ? contender : all.find(({ queues }) => queues.at(-1) === queue);
@@ -84,9 +84,9 @@ export class Pass {
   }
 
   /**
-   * True if the pass should let other work run. That is the case once half of `sliceMs` is used,
-   * because the next decision may take the other half. Slices after the first last longer if the
-   * time budget that all background work shares (`TurnBudget`) is not used up.
+   * True if the pass should let other work run. A slice ends after half of `sliceMs`, because the
+   * next decision may take the other half. Every slice but the first may go on while `TurnBudget`,
+   * the time that all background work shares, is not used up.
    */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;

@@ -16,13 +16,13 @@ import type { GatheredState } from './gatherPreemption.ts';
 import { decideWithoutYielding } from './yieldingHolds.ts';
 
 /**
- * Maximum number of agents and tasks that the search for one group may examine while it keeps
- * finding room. The limit is high, so that the victims of many instances are evicted together and
- * their grace periods overlap.
+ * Maximum number of agents and tasks that the search for one group may examine. The limit is high,
+ * so that one pass can plan for many instances. Their victims are then evicted together, and the
+ * grace periods overlap.
  */
 export const MAX_GROUP_VISITS = 500_000;
 
-/** The result of searching room for one waiting group in a pass. */
+/** The result of one waiting group's search for room in a pass. */
 export interface Turn extends Omit<Decision, 'plans'> {
   /**
    * The plans that need a preemption record or a hold. The other plans use free room, which the
@@ -34,17 +34,17 @@ export interface Turn extends Omit<Decision, 'plans'> {
   readonly hasPlans: boolean;
   /** True if the group was not examined, because there was no victim and no offer to rescind. */
   readonly awaitsOffers: boolean;
-  /** True if the group's own holds were removed from the forecast, which is then outdated. */
+  /** True if the search removed the group's holds from the forecast. Rebuild the forecast then. */
   readonly hasChangedState: boolean;
 }
 
 /**
- * Finds room for the waiting tasks of one group, and places them in the forecast. It writes
- * nothing.
+ * Finds room for the waiting tasks of one group, and places them in the forecast. It writes nothing
+ * to the cluster.
  *
- * A successor that still holds the room of its old task searches alone. In a search for several
- * instances, one instance could take that room from another, which then could not even go back to
- * its former template.
+ * Each successor that still holds the room of its old task gets a search of its own. In a joint
+ * search, one successor could take the room of another. The loser would then have no room even for
+ * a rollback.
  */
 export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { tasks } = contender;
@@ -82,8 +82,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
 function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
-  // An update waits for the delay of reclaim before it stops the old task. The successor therefore
-  // does not wait for that delay again.
+  // `hasWaited` is true for a successor. Its update already waited for the delay of reclaim before
+  // it stopped the old task, so `sinceMs: 0` below skips that delay.
   const hasWaited = contender.tasks.some((task) =>
     state.hasWaited.has(holdKey({ ...group, ...task })),
   );
@@ -97,10 +97,11 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
   const { usable, kept } = splitGatherers(tools, state, group);
-  // Without a hold, another task could take the room of terminating tasks. The room is held only if
-  // this group would then preempt that other task anyway.
+  // Only a group that may preempt may hold the room of terminating tasks. Without the hold, another
+  // task could start in that room, and this group would have to preempt it.
   const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
-  // A partial hold uses up quota, so offers of other agents may be too small until it is replaced.
+  // `needsHold` means that even free room must be held. A successor (`hasWaited`) needs this
+  // because its partial hold uses quota, so offers of other agents may be too small for it.
   const needsHold = isWhole || usable.length > 0 || hasWaited;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
   const awaitsOffers = !(
@@ -124,8 +125,8 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     plan.victims.length > 0 ||
     inHeldRoom !== undefined ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
-  // A failed search is not final if more tasks can be preempted later, once they have reached their
-  // minimum run time.
+  // A failed search is not final if more tasks become possible victims at `changesAtMs`, when they
+  // reach their minimum run time.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
   return {
@@ -180,8 +181,8 @@ const PACED: NoPlan = {
 };
 
 /**
- * Explains why there is nothing to preempt, if the group can expect to preempt: it is production,
- * or a rule of reclaim protects its possible victims.
+ * Explains why the group has no possible victims. There is an explanation only if a user would
+ * expect a preemption: the group is production, or a rule of reclaim protects the tasks in its way.
  */
 function withoutVictims(
   group: TaskGroup,

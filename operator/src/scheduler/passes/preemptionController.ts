@@ -43,7 +43,7 @@ export interface PreemptionOptions
    * evictions.
    */
   readonly frameworks?: FrameworkParts;
-  /** Keeps the room of all holds from kube-scheduler. It is awaited before evictions. */
+  /** Creates stand-ins, so that kube-scheduler leaves held room free. Evictions wait for it. */
   readonly protectHolds?: (agent: string) => Promise<void>;
   /** Watches that enqueue the workloads with an open preemption. */
   readonly watches: readonly Watch[];
@@ -160,10 +160,11 @@ const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
   `${uid} ${id} ${startedAt}`;
 
 /**
- * Returns the preemptions that a former leader recorded and that this leader may drop and decide
- * again. Two sorts are left out:
- * - Preemptions for frameworks, because a framework would have to wait for the delay again.
- * - Preemptions that start a whole gang, because a gang's records work only together.
+ * Returns the preemptions that a former leader planned but did not begin. This leader may drop them
+ * and decide again. Two sorts are left out, and so are never dropped:
+ * - Preemptions for frameworks: the framework would have to wait for the delay of reclaim again.
+ * - Preemptions that start a gang: if one is dropped, a member lacks room and the gang cannot
+ *   start.
  *
  * A gang is recognized by its stored status, because a new leader may not know the gangs yet.
  */
@@ -221,9 +222,8 @@ async function drive(
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
-        // The victims in `first` are evicted before the others. But a victim whose Pod is Pending
-        // is evicted without waiting for them, because its disruption budget would protect the Pod
-        // once it runs.
+        // Other victims wait until the victims in `first` have ended. A victim whose Pod is Pending
+        // does not wait: once the Pod runs, its disruption budget could forbid the eviction.
         isDue: (task) =>
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
@@ -257,8 +257,8 @@ function withShareAfter(
 }
 
 /**
- * Evicts the victims. Each eviction is first recorded on the victim's workload. If the API server
- * refuses one, the function stops and returns the reason.
+ * Evicts the victims, and records each eviction on the victim's workload beforehand. If the API
+ * server refuses an eviction, the function stops and returns the reason.
  */
 async function evictAll(
   tools: PlanTools,

@@ -41,7 +41,7 @@ interface Outcome {
   readonly noPlan: NoPlan | undefined;
   /** True if the group was not examined, because there was no victim and no offer to rescind. */
   readonly awaitsOffers: boolean;
-  /** The time at which the result may change although the cluster does not. */
+  /** The time at which the result may change even if the cluster stays the same. */
   readonly changesAtMs?: number;
   readonly stopsNothing?: boolean | undefined;
   /** The number of waiting members, if the group is a gang. */
@@ -73,11 +73,11 @@ export class PreemptionPasses {
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
   /**
-   * For each queue (see `queuesOf`), the number of the last pass that searched for one of its
-   * groups.
+   * Maps each queue (see `queuesOf`) to the number of the last pass in which a group of that queue
+   * had a turn.
    */
   readonly #turns = new Map<string, number>();
-  /** The last outcome of each waiting group. The key is the last entry of `Contender.queues`. */
+  /** The last outcome of each waiting group, keyed by its innermost queue (see `queuesOf`). */
   readonly #outcomes = new Map<string, Outcome>();
   readonly #whyByJob = new Map<string, NoPlan>();
   readonly #errors: unknown[] = [];
@@ -157,8 +157,8 @@ export class PreemptionPasses {
       const { group, sinceMs } = all[0] as PendingTask;
       const preempting = all.filter(mayPreempt);
       const stopsNothing = preempting.length === 0;
-      // Most tasks get an offer within `delayMs`, so they are skipped until then. A gang is never
-      // skipped, because it can start only in room that a pass has held for it.
+      // Skip a group that has waited less than `delayMs`, because most tasks get an offer by then.
+      // Never skip a gang: it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
       const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
       const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
@@ -215,8 +215,8 @@ export class PreemptionPasses {
       for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
         if (pass.visits - before >= maxVisits) break;
         if (pass.isSliceOver) await pass.yield();
-        // The first production group is likely to get a plan. It gets fresh data, because a plan
-        // from outdated data would have to be made again.
+        // Refresh the data for the first production group. That group is likely to get a plan, and
+        // a plan from outdated data would have to be made again.
         if (lane === 'production' && pass.visits === before) pass.refresh();
         if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
@@ -301,8 +301,8 @@ export class PreemptionPasses {
     const { group } = tasks[0];
     const { jobKey } = group;
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
-    // If an agent has refused a task of the group, the group searches again in every pass. The
-    // refusal expires with time, and the cluster version does not show that.
+    // A settled group searches again only when the cluster changes. A group is not settled if an
+    // agent recently refused one of its Pods: the refusal expires without a change in the cluster.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
     this.#outcomes.set(queue, {

@@ -11,8 +11,8 @@ type BackOff = z.infer<typeof ReclaimBackOff>;
 /** The back-off grows fast, because each wasted attempt may stop the tasks of a whole agent. */
 const BACK_OFF = { firstMs: 300_000, factor: 4, maxMs: 86_400_000 };
 /**
- * A REVIVE call divides the back-off by this number. It does not end the back-off, because some
- * idle frameworks send REVIVE regularly.
+ * If the framework asks for offers again (a Mesos REVIVE call), its back-off is divided by this
+ * number. REVIVE does not end the back-off, because some idle frameworks send it regularly.
  */
 const REVIVED_DIVISOR = 16;
 

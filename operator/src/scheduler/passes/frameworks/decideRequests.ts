@@ -29,10 +29,10 @@ const MAX_AGENTS = 64;
 
 /**
  * Returns inverse offers (Mesos's requests to give resources back) for a task that waits although
- * its role's guarantee covers it. The inverse offers ask frameworks to stop enough production tasks
- * on one agent for the waiting task to fit. Mezzo does not evict these tasks, so the frameworks may
- * ignore the requests. The requests begin only after the delays of reclaim have passed, because
- * reclaim may make room first.
+ * its role's guarantee covers it. They ask frameworks to stop enough production tasks on one agent
+ * for the waiting task to fit. Mezzo does not evict these production tasks, so the frameworks may
+ * refuse. Frameworks are asked only once the task has waited for `afterMs` plus `minRunMs` of the
+ * sharing settings, because reclaim may make room within that time.
  * Guarantees: the forecast is unchanged afterwards.
  */
 export function decideRequests(

@@ -10,8 +10,8 @@ import { type Bound, mapBound } from '../../../sharing/taskClasses.ts';
 /** The smallest offer for which tasks are preempted. */
 const MIN_OFFER: Resources = { cpus: 100, mem: 32 * 2 ** 20 };
 /**
- * The fractions of the full size that are tried, in this order. Smaller sizes are needed because
- * tasks that cannot be preempted may occupy a part of every agent.
+ * The fractions of the largest owed offer that are tried, in this order. Smaller offers are needed
+ * because every agent may run some tasks that cannot be preempted.
  */
 const FRACTIONS = [1, 3 / 4, 1 / 2, 1 / 4, 1 / 8];
 /**
@@ -47,8 +47,8 @@ export function decideSizes(input: SizeInput): readonly Resources[] {
   const guaranteed = mapBound(inProportion(unit, guarantee), (amount, name) =>
     Math.min(amountOf(unit, name), guarantee[name] ?? amount),
   );
-  // An entitlement may include a large amount of a resource that no role wants. So the offer keeps
-  // the proportions of a typical agent, and no task is preempted just to free that resource.
+  // Scale the offer to the proportions of a typical agent. An entitlement may include much of a
+  // resource that no role wants, and no task should be preempted only to free that resource.
   const entitled = within(inProportion(unit, entitlement), entitlement);
   return [guaranteed, entitled]
     .map((size) => limits.reduce(within, size))

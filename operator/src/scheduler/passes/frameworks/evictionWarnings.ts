@@ -23,7 +23,7 @@ export const warningMsOf = (rule: string, { framework }: TaskView): number =>
  * preemptions.
  */
 export class EvictionWarnings {
-  /** Inverse offers that only ask a framework to stop tasks. No eviction follows them. */
+  /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
   requests: readonly InverseRequest[] = [];
   readonly #sources: { readonly world: World; readonly clock: Clock };
   readonly #workloads: Workloads;

@@ -62,14 +62,14 @@ const PASS_MS = 1_000;
 /** The interval at which `gatherRequests` runs. */
 const REQUESTS_MS = 10_000;
 /**
- * The pause before the next search for the same framework. After an offer, the pause gives a
- * framework that has enough room the time to suppress further offers.
+ * The pause before the next search for the same framework. The pause also follows each finished
+ * preemption, so that a framework that now has enough room has time to suppress its offers.
  */
 const RETRY_MS = 5_000;
 /** Maximum number of searches in one pass. The frameworks that were tried longest ago go first. */
 const MAX_SEARCHES = 4;
 
-/** A framework whose role has less than its guarantee or entitlement, and since when. */
+/** A framework whose role has had less than its guarantee or entitlement since `sinceMs`. */
 interface Owed {
   readonly want: Want;
   readonly sinceMs: number;
@@ -125,7 +125,8 @@ export class FrameworkPasses {
   async #finishAnswered(object: FrameworkObject): Promise<void> {
     const [open, used] = [openRecordOf(object), this.#parts.workloads.usedOfHold(object)];
     if (open === undefined || used === undefined || this.#parts.isLaunchingOn(open.agent)) return;
-    // The size is learnt now, because the new task may have been reclaimed before the next search.
+    // This call makes `TaskSizes` remember the size of the new task. By the next search, the task
+    // may already have been reclaimed.
     this.#taskCpuMillis(object.spec.frameworkId ?? '', object.status?.reclaim?.role ?? '*');
     const nowMs = this.#tools.clock.nowMs();
     const unused = `was not launched on the offer for ${open.agent}; the capacity is offered to all roles again`;
@@ -226,8 +227,8 @@ export class FrameworkPasses {
   }
 
   /**
-   * Stores the plan after a dry run of each eviction. A plan without victims is stored too, because
-   * the stored record is what triggers a back-off if the framework ignores the offer.
+   * Stores the plan if every eviction passes a dry run. A plan without victims is stored too:
+   * without a record, a framework that ignores the offer would get no back-off.
    */
   async #apply({ id, object, role }: Want, planned: PlannedTask, { forecast }: GatheredState) {
     const tools = this.#tools;

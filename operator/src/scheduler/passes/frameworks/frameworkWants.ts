@@ -108,9 +108,9 @@ export class FrameworkWants {
     const rules = this.#rulesOf(member, role);
     if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
     const reach = this.#reachOf(rules);
-    // An unanswered offer suggests that the framework has enough room, so the offer counts as
-    // unused. The exception is while a preemption for the framework is in progress: the offer may
-    // then be the room that the preemption has just freed.
+    // Count unanswered offers as unused, because they suggest that the framework has enough room.
+    // Skip this while a preemption for the framework is in progress: an unanswered offer may then
+    // contain the room that the preemption has just freed.
     for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
       if (offer.role === role) unused.push(offer.resources);
     if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return undefined;

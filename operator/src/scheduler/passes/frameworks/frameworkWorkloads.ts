@@ -140,8 +140,8 @@ export class FrameworkWorkloads implements WorkloadSource {
 
   /**
    * True if the framework may still want the room that is being made for it. False if the framework
-   * has completed, has changed its tier, or has left or suppressed the role. A disconnected
-   * framework keeps its hold, because it may be reconnecting to a new leader.
+   * has completed, changed its tier, left the role, or suppressed its offers in the role.
+   * Disconnecting does not count, because the framework may be reconnecting to a new leader.
    */
   #mayWant(object: FrameworkObject): boolean {
     const { completed, reclaim } = object.status ?? {};
@@ -151,7 +151,7 @@ export class FrameworkWorkloads implements WorkloadSource {
     return !member || (member.roles.includes(role) && !member.suppressedRoles.includes(role));
   }
 
-  /** Stores the preemptions. If that ends a preemption, the same write stores the new back-off. */
+  /** Stores the preemptions. If the open one has just ended, also stores the new back-off. */
   async #save(object: FrameworkObject, role: RolePath, preemptions: Preemption[]): Promise<void> {
     const { kube, clock } = this.#options;
     const { spec, status = {} } = object;

@@ -5,7 +5,7 @@ import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
 
-/** Frameworks are asked to stop tasks on behalf of at most this many waiting roles at a time. */
+/** Maximum number of waiting roles for which frameworks are asked to stop tasks. */
 const MAX_ROLES = 8;
 
 /**

@@ -45,8 +45,9 @@ export function sizesOwed(
       boundAfter(spec.limits, quota.consumed.get(spec.path) ?? {}),
       boundAfter(spec.tierLimits?.[tier] ?? {}, quota.tierUse?.get(spec.path)?.[tier] ?? {}),
     ]);
-  // An offer includes all room that the victims free. If the entitlement does not cover one of the
-  // framework's tasks, the new task would be borrowed, and the victims' role would reclaim it again.
+  // Use the entitlement only if it has enough CPU left for one of the framework's tasks. The offer
+  // includes all room that the victims free, so the framework could start a task beyond the
+  // entitlement. That task would count as borrowed, and the victims' role would reclaim the room.
   const entitlement = unusedPart('entitled');
   const coversTask = (entitlement['cpus'] ?? taskCpuMillis) >= taskCpuMillis;
   return decideSizes({

@@ -14,8 +14,8 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { placesInput } from './runTimes.ts';
 
 /**
- * The upper limit on the agents that gather room for tasks outside gangs. Below this limit, a tenth
- * of the cluster's agents may gather, and always at least one.
+ * A tenth of the agents may gather room at one time, but at least one and at most this many. Agents
+ * that gather room for an unstarted gang do not count.
  */
 const MAX_AGENTS = 100;
 
@@ -27,7 +27,7 @@ interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   readonly tasks: number;
   /** True if the group's role may not preempt now. */
   readonly stopsNothing: boolean;
-  /** The agents on which the workload's gathered room recently failed to grow. */
+  /** The agents to skip, because the workload recently gathered there and gained no room. */
   readonly avoided: ReadonlySet<AgentId>;
   /** The result of `shortlistAgents`. */
   readonly shortlist?: ReadonlySet<AgentId> | undefined;
@@ -104,7 +104,7 @@ export function choosePlaces(
   return { ...places, displaced: [...new Set([...here, ...rivals])] };
 }
 
-/** Returns how many more agents may gather room for tasks other than those of an unstarted gang. */
+/** Returns how many more agents may gather room. Unstarted gangs are exempt from this limit. */
 function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]): number {
   const most = Math.min(MAX_AGENTS, Math.max(1, Math.floor(state.forecast.agents.size / 10)));
   const singles = gatherers.filter(({ group }) => !isForming(state, group));
@@ -112,9 +112,9 @@ function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]):
 }
 
 /**
- * Chooses agents without taking any from the workloads in `gatherers`. Each agent gathers room for
- * one workload at a time. An unstarted gang gets no agents at all if another unstarted gang already
- * gathers on any agent that would suit it.
+ * Chooses among the agents on which none of `gatherers` holds room, because an agent gathers room
+ * for one workload at a time. Unstarted gangs take turns: a gang gets no agents while another
+ * unstarted gang gathers on any agent that both could use.
  */
 function placesBeside(
   state: GatheredState,

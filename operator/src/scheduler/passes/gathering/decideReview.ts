@@ -5,24 +5,24 @@ import { encodePlaces, type Place } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 
 /**
- * A workload gives up its gathered room and tries other agents if the room has not grown for this
- * long and no start time is known.
+ * A workload tries other agents if its gathered room has not grown for this long. It stays if the
+ * time by which its instances will start is known.
  */
 export const PROGRESS_MS = 1_800_000;
-/** An earlier estimate replaces the stored start time only if it is earlier by more than this. */
+/** The stored `startsBy` moves to an earlier time only if it would move by more than this. */
 const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
   readonly nowMs: number;
   /** The instances that still wait and whose room will come free, each with its agent. */
   readonly places: readonly Place[];
-  /** Gathering ends if fewer than this many instances are left, as for a gang below its minimum. */
+  /** Gathering ends if `places` has fewer entries than this. A gang may need more than one. */
   readonly minPlaces: number;
   /** The resources that have been gathered so far. */
   readonly held: Resources;
   /**
-   * When the waiting instances will start at the latest. It is infinity if the time limits of the
-   * running tasks give no such bound.
+   * The time by which the waiting instances will have started. It is infinity if unknown, as when a
+   * task in their way has no time limit.
    */
   readonly startsByMs: number;
 }

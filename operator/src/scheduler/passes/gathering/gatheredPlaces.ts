@@ -26,7 +26,7 @@ export interface JudgedPlace {
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
-  /** The needs of a pending instance. If none is pending, the size comes from the stored record. */
+  /** What one instance needs. If none is pending, the size comes from `status.gathering`. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
   /**
@@ -38,10 +38,10 @@ export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
 }
 
 /**
- * Adds the gathered room to the forecast of a pass. An instance that has gathered enough room
- * counts as a running task. The room of the other instances (`JudgedGatherer.open`) is left out of
- * the forecast, except during a call of `beside`. So each workload is checked without the room that
- * other workloads are still gathering, and no two workloads wait for each other.
+ * Enters gathered room in the forecast of a pass. An instance that has gathered enough room counts
+ * as a running task. The room of the other instances (`JudgedGatherer.open`) appears free, except
+ * during a call of `beside`. So a workload's check is not blocked by room that other workloads are
+ * still gathering, and no two workloads wait for each other.
  */
 export class GatheredPlaces {
   readonly gatherers: readonly JudgedGatherer[];
@@ -86,8 +86,9 @@ export class GatheredPlaces {
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
     const members = forecast.stayingOf(workload.uid).length;
     const hasStarted = members > 0;
-    // The start of a gang takes several writes. A guarantee that appears between them does not stop
-    // the start, because the members that already run would be evicted for nothing. Limits still do.
+    // A gang starts in several writes, so it may be half started. Its remaining members then ignore
+    // the veto `HeldForGuarantee`; otherwise the running members would be evicted for nothing.
+    // Quota limits still apply.
     const isHalfStarted =
       hasStarted &&
       gatherer.record.phase === 'Starting' &&
@@ -110,8 +111,8 @@ export class GatheredPlaces {
       places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
       return true;
     });
-    // Room for a Pod that does not exist yet has no task that could be preempted. So the room is
-    // left out of the forecast, and more important work can take it.
+    // The members in `idle` have no Pod yet, so more important work could not get their room by
+    // preemption. Show their room as free in the forecast, so that such work can take it.
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;

@@ -28,8 +28,8 @@ const MAX_VISITS = 50_000;
 /** A workload that found no agents searches again after this time, if the cluster has changed. */
 const RETRY_MS = 5_000;
 /**
- * A workload that found no agents searches again after this time, even if `ClusterVersion` shows no
- * change. That version misses some inputs, such as a job's time limit.
+ * A workload that found no agents searches again after this time, even if the cluster seems
+ * unchanged. `ClusterVersion` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
 
@@ -88,13 +88,13 @@ export class GatheringPasses {
     await tryEach(changes, ({ workload, gathering }) =>
       holds.gathered.save(workload, { gathering }),
     );
-    // While a gang waited, offers were declined for its instances beyond `minCount`. Those
-    // instances now need new offers.
+    // The scheduler declined offers for a gang's instances beyond `minCount` while the gang waited.
+    // `nudge` asks for offers again, so that those instances can start.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
   }
 
-  /** Begins to gather room for at most one waiting group: the first candidate that finds agents. */
+  /** Begins to gather room for at most one waiting group: the first for which agents are found. */
   async begin(pass: Pass, version: number): Promise<void> {
     const { clock, workloads } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
@@ -214,9 +214,9 @@ export class GatheringPasses {
 
 /**
  * Whether gathering is worth leaving room idle. A job is *starving* if smaller tasks overtake it.
- * - If the job's start time is unknown, the job gathers only if it is starving.
- * - If the start time is known, any job gathers, and its status can then show that time.
- * - But a job that also waits for quota must be starving, and must start within `PROGRESS_MS`.
+ * - If the time at which the room is free is unknown, only a starving job gathers.
+ * - If the time is known, any job gathers, and its status can then show a start time.
+ * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
  */
 function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {
   if (!Number.isFinite(freeAtMs)) return isStarving;

@@ -22,11 +22,12 @@ export function reviewGatherer(
   const isWaiting = (place: JudgedPlace): boolean =>
     place.group !== undefined && fits(place.group.resources, place.hold.resources);
   const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
-  // A gang in phase Starting waits only for terminating tasks, so no run times need checking.
+  // `awaiting` lists the instances that wait for running tasks to end. A gang in phase Starting has
+  // none, because it waits only for tasks that are already terminating.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
-  // Another instance may have a whole hold on one of these agents. Its run time is unknown until
-  // its task exists, so `checkPlaces` is skipped until then.
+  // Skip `checkPlaces` while another instance has a whole hold on one of these agents. The check
+  // needs the end time of that instance's task, which is unknown until the task exists.
   const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
   const checked = isLent
     ? { agents, freeAtMs: 0 }

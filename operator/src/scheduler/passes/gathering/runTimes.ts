@@ -9,14 +9,14 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import type { Workload, Workloads } from '../../workload.ts';
 
-/** Estimates of start and end times allow this long for placing and starting a task. */
+/** The time that estimates allow for placing and starting a task. */
 export const START_MARGIN_MS = 10_000;
 
 const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
 /**
- * Returns a function that tells when a task will have ended at the latest (`PlacesInput.endOf`).
- * The function caches the deadlines of workloads, so use it for one pass only.
+ * Returns `PlacesInput.endOf`: a function that gives the time by which a task will have ended. The
+ * function caches the deadlines of workloads, so use it for one pass only.
  */
 export function endsIn(
   workloads: Workloads,
@@ -32,7 +32,7 @@ export function endsIn(
   };
 }
 
-/** Caches the tasks of each agent that end by themselves, for all searches of a pass. */
+/** Filters an agent's tasks to those that end by themselves. The result is cached per pass. */
 const endingBy = memoize((endOf: PlacesInput['endOf']) =>
   memoize((tasks: readonly TaskView[]) => tasks.filter((task) => endOf(task) !== undefined)),
 );
@@ -41,9 +41,9 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
  * Returns the input for `decidePlaces`. A service task never ends by itself, but counts as ending
  * if the group may reclaim it.
  *
- * This matters on an agent that runs both a service and short tasks. The short tasks may always be
- * replaced before they have run long enough to be reclaimed. Reclaim alone then never frees the
- * agent, so the group must be able to gather there.
+ * This lets the group gather on an agent that runs both a service and short tasks. Reclaim alone
+ * may never free that agent: new short tasks keep replacing the old ones, and none runs long enough
+ * to be reclaimed.
  */
 export function placesInput(
   state: PreemptionState,
@@ -55,8 +55,8 @@ export function placesInput(
   }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing'>,
 ): PlacesInput {
   const rights = new Rights(state, group, { isLastResort: true, stopsNothing });
-  // The answer is not cached, because it changes during the search. Once the search has removed a
-  // role's borrowed tasks, the role's remaining tasks may no longer be reclaimed.
+  // `mayReclaim` is not cached, because its result changes during the search. Once the search has
+  // removed a role's borrowed tasks from the forecast, the role's other tasks are protected.
   const mayReclaim = (task: TaskView): boolean =>
     rights.isOwed && rights.ruleFor(task) !== undefined && !state.budgets.limitOf(task.pod);
   const { forecast } = state;
@@ -75,8 +75,8 @@ export function placesInput(
 }
 
 /**
- * Assumes that a pending task of the workload is placed now, and returns the latest time at which
- * another task could start in the same room. Returns infinity if the workload has no time limit.
+ * Returns the time by which the room of a pending task is certainly free again, if the task is
+ * placed now. Returns infinity if the workload has no time limit.
  */
 export function goneByMs(workload: Workload | undefined, nowMs: number): number {
   const deadlineMs = workload?.deadlineMs?.(nowMs + START_MARGIN_MS);

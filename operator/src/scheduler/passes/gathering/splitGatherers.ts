@@ -41,9 +41,8 @@ export function splitGatherers(
 }
 
 /**
- * Whether all tasks of the workload were running at the time `ms`. This is assumed if the workload
- * existed then and began to wait only later. The result is false for a workload that waits because
- * it was preempted.
+ * Estimates whether all tasks of the workload were running at the time `ms`. True if the workload
+ * existed at `ms` and began to wait only later, unless it waits because it was preempted.
  */
 function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;
