@@ -13,8 +13,9 @@ const allowsEverything = ({ spec }: DisruptionBudget): boolean =>
   spec?.maxUnavailable === '100%' || Number.parseInt(String(spec?.minAvailable), 10) === 0;
 
 /**
- * Returns the name of a user's budget that can refuse the eviction of a Pod with these labels. Even
- * `maxUnavailable: 1` can do so for good: it waits for a replacement, which has no room after a reclaim.
+ * Returns the name of a user's PodDisruptionBudget that can block the eviction of a Pod with these
+ * labels. Even `maxUnavailable: 1` can block forever: after one eviction the budget waits for a
+ * replacement Pod, and reclaim has taken the room that the replacement needs.
  */
 export const protectingBudget = (
   { budgets }: Sources,
@@ -26,7 +27,7 @@ export const protectingBudget = (
     .find((budget) => !allowsEverything(budget) && selects(budget.spec?.selector, labels))?.metadata
     .name;
 
-/** Adds the budget that will protect the group's tasks, so that they borrow no guarantee. */
+/** Sets `protectedBy` if a budget selects the group's Pods. `mayBorrow` then returns false. */
 export function withBudget(world: Sources, group: TaskGroup): TaskGroup {
   const { namespace } = parseJobKey(group.jobKey);
   if (group.tier !== 'preemptible' || world.budgets.byIndex(USER_BUDGETS, namespace).length === 0)

@@ -30,24 +30,21 @@ import type { Veto } from './vetoes.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /** The quota that updates keep for their rollbacks. It counts as consumed for other jobs. */
+  /** The rollback quotas of running updates. For other jobs, this quota counts as consumed. */
   readonly kept: readonly RollbackQuota[];
 }
 
 /** A veto by a limit or by a guarantee. */
 export interface QuotaVeto extends Veto {
   /**
-   * Describes the exceeded limit. A veto by a guarantee has no summary, because it depends on the
-   * agent.
+   * Describes the exceeded limit. Unset if a guarantee causes the veto, because such a veto differs
+   * from agent to agent.
    */
   readonly summary?: string;
-  /**
-   * The resource of which there is too little. If a limit causes the veto, the next field,
-   * `limitOf`, names the role that has the limit.
-   */
+  /** The resource that is short. If a limit causes the veto, `limitOf` names the limited role. */
   readonly resource: string;
   readonly limitOf?: string | undefined;
-  /** All limits of the role and of the roles above that the task would exceed, without tier limits. */
+  /** All limits of the role and its ancestors that the task would exceed. Omits tier limits. */
   readonly excesses?: readonly QuotaExcess[];
   /** Returns true if stopping the given task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
@@ -82,8 +79,9 @@ const unreserved = ({
 
 /**
  * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). A
- * successor in another role or a higher tier takes over nothing. The old task may have borrowed room that is
- * guaranteed to another role, and that role could not reclaim the room from the higher tier.
+ * successor in another role takes over nothing. Neither does a successor in a higher tier: the old
+ * task may have borrowed room that is guaranteed to another role, and that role could not reclaim
+ * the room from the higher tier.
  */
 export function replacedBy(
   { role, tier }: Pick<TaskGroup, 'role' | 'tier'>,
@@ -94,7 +92,7 @@ export function replacedBy(
   return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
 }
 
-/** True if a task may use the guarantee of another role, because reclaim can get the room back. */
+/** True if reclaim can evict the task, so it may use room that is guaranteed to another role. */
 export const mayBorrow = ({
   tier,
   protectedBy,
@@ -122,7 +120,7 @@ function rollbackQuotasAgainst(
   return kept.filter((room) => room.jobUid !== request.jobUid && ruleFor(rank, room) === undefined);
 }
 
-/** Returns the request for one more task of a group on a host. It uses reserved resources first. */
+/** Returns the quota request for one more task on an agent. The task uses reserved room first. */
 export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
   ...group,
   agent,
@@ -144,8 +142,8 @@ interface QuotaCheck {
 }
 
 /**
- * The checks that decide whether a role may start one more task on any agent, in the order in which
- * they are reported.
+ * The quota checks that a role must pass to start one more task. They run in this order, and the
+ * first one that fails is reported.
  */
 const QUOTA_CHECKS: readonly QuotaCheck[] = [
   {
@@ -194,9 +192,9 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const { resource, limitOf } = hold;
       const isEasedBy = (task: ChargedTask): boolean =>
         usesUnreserved(task, resource) && (limitOf === undefined || isWithin(task.role, limitOf));
-      // Stopping a task that runs within a guarantee is normally futile, because the freed room is
-      // kept for that guarantee. Tainted agents are an exception: guarantees keep only a part of
-      // the free room there, so the requesting task may get the rest.
+      // Stopping a task that runs within its role's guarantee is normally useless, because the
+      // freed room is kept for that guarantee. The exception is a request for a tainted agent:
+      // guarantees keep only part of the free room there, so the waiting task may get the rest.
       const isFutile = (task: ChargedTask): boolean =>
         (backing !== 'tainted' || limitOf !== undefined) &&
         isGuaranteed(use, task, resource, request.role);
@@ -218,11 +216,11 @@ const usesUnreserved = (
 ): boolean => amountOf(resources, name) > amountOf(reserved, name);
 
 /**
- * Returns true if the task runs within the guarantee of its role or of an ancestor role. If such a
- * task ended, its room would be kept for that guarantee. Two kinds of guarantee are ignored:
- * - A guarantee that also covers `outsider`, the role that asks for the room.
- * - The guarantee of a parent role, if a sub-role that does not contain the task also has a
- *   guarantee. That sub-role may already need more room than the parent's guarantee keeps.
+ * Returns true if the task runs within the guarantee of its role or of an ancestor role. If the
+ * task ended, its room would be kept for that guarantee. The guarantee of a role is ignored if:
+ * - `outsider`, the role that asks for the room, is that role or one of its sub-roles; or
+ * - the role has a sub-role with a guarantee of its own, and the task is outside that sub-role. The
+ *   sub-role's guarantee may already keep more room free than the parent's guarantee does.
  */
 function isGuaranteed(
   { roles, consumed }: QuotaUse,
@@ -327,7 +325,7 @@ export interface ChargedTask extends TierTask {
   readonly reserved?: Resources;
 }
 
-/** Returns the quota usage with one task added (1) or removed (-1). */
+/** Returns the quota usage with one task added (`by` = 1) or removed (`by` = -1). */
 export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
   const charge = by === 1 ? add : subtract;
   const charged = unreserved(task);

@@ -5,14 +5,15 @@ import { isOfTemplate, podFailureOf } from '../tasks/rules/podFailure.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /**
- * An agent has *refused* a task if its kubelet rejected the Pod or the Pod was never bound there.
+ * A task's failure to start on an agent: the kubelet rejected the Pod, or the Pod was never bound
+ * to the node. It is unrelated to the PodSet that is also called a refusal.
  */
 export interface Refusal {
   /** The reason that the kubelet reported, or `NotBound`. */
   readonly reason: string;
   /**
-   * True for a recent refusal, which excludes the agent for all tasks of the job. After an older
-   * refusal, the agent is used only if no other agent fits.
+   * True if the refusal is recent. No task of the job may then use the agent. If the refusal is
+   * older, the job uses the agent only if no other agent fits.
    */
   readonly isFresh: boolean;
 }
@@ -22,7 +23,7 @@ export interface Refusal {
  * first retry, so that the retry uses another agent.
  */
 const FRESH_MS = 45_000;
-/** A task is not started again after this many consecutive refusals caused by its template. */
+/** The number of consecutive failures (`flaps`) after which `withoutHopeless` may drop a slot. */
 const MAX_REFUSALS = 3;
 
 const reasonOf = ({ pod: { status } }: TaskView): string | undefined =>
@@ -42,8 +43,9 @@ export function refusalsOf(
     const isNotBound = wasNotBound(task.pod);
     const reason = isNotBound ? 'NotBound' : reasonOf(task);
     if (reason === undefined) continue;
-    // Find the time of the refusal. A kubelet refuses a Pod right after the Pod's creation, so use
-    // the creation time. A Pod that was never bound is given up minutes later, so use its end time.
+    // Find the time of the refusal. A kubelet rejects a Pod right after it is created, so use the
+    // creation time. Mezzo gives up on an unbound Pod only minutes later, so use that Pod's end
+    // time.
     const sinceMs = isNotBound ? (task.terminalAtMs ?? nowMs) : task.createdAtMs;
     refusals.set(task.agent, { reason, isFresh: sinceMs + FRESH_MS > nowMs });
   }
@@ -51,8 +53,8 @@ export function refusalsOf(
 }
 
 /**
- * Removes the slots whose tasks were refused `MAX_REFUSALS` times in a row because of their
- * template. Such a slot gets no new task until the template changes.
+ * Removes each slot that has failed `MAX_REFUSALS` times in a row, if the kubelet refused its last
+ * task because of the template. Such a slot gets no new task until the template changes.
  */
 export function withoutHopeless(
   slots: readonly PendingSlot[],

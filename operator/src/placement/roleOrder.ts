@@ -23,8 +23,8 @@ export class RoleOrder {
 
   /**
    * `available` is the room that is being divided among the roles. A role counts as below its
-   * guarantee only if this room contains a resource that the role still lacks. Otherwise the room
-   * could not help to meet the guarantee.
+   * guarantee only if `available` contains a resource that the guarantee still lacks. Other
+   * resources could not help to meet the guarantee.
    */
   constructor(tree: ShareTree, available: Resources) {
     this.#tree = tree;
@@ -56,7 +56,7 @@ export class RoleOrder {
     return this.#siblingAncestors(left, right)[0]?.isDrawn === true;
   }
 
-  /** Returns the ancestors of the two roles that are siblings in the role tree. */
+  /** Returns the roles where the two paths split: `eng` and `ops` for `eng/a` and `ops/b`. */
   #siblingAncestors(left: RolePath, right: RolePath): readonly (RankedNode | undefined)[] {
     const [lefts, rights] = [this.#pathOf(left), this.#pathOf(right)];
     const depth = lefts.findIndex((node, at) => node !== rights[at]);

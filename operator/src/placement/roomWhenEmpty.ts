@@ -13,7 +13,7 @@ import type { SeenCluster } from './podRules/seen.ts';
 
 const OF_AGENT = checksReading('agent');
 
-/** Whether the group's constraints and the given checks allow the agent, whatever its size. */
+/** Whether the group's constraints and `checks` allow the empty agent. Ignores the agent's size. */
 export function isAllowedWhenEmpty(
   agent: AllocatorAgent,
   context: FitContext,
@@ -34,7 +34,7 @@ export const fitsWhenEmpty = (
 ): boolean =>
   fits(context.group.resources, agent.total) && isAllowedWhenEmpty(agent, context, checks);
 
-/** Returns how often `size` fits into `room`. */
+/** Returns how many times `size` fits into `room`. */
 export const copiesIn = (room: Resources, size: Resources): number =>
   Math.min(
     ...Object.entries(size)
@@ -50,8 +50,9 @@ interface CountOptions {
   /** Counting stops at this number. */
   readonly enough: number;
   /**
-   * Affinity and spread rules allow more tasks if other Pods match the rules' selectors. If this
-   * option is true, the cluster's Pods are searched for such a match. Otherwise a match is assumed.
+   * If true, the count checks whether any existing Pod matches the group's affinity or spread
+   * rules. If false, the count assumes that one does. With a matching Pod, the rules allow more
+   * tasks.
    */
   readonly readsPods?: boolean;
 }
@@ -63,7 +64,7 @@ interface AgentRoom {
   readonly tasks: number;
 }
 
-/** A maximum number of tasks in each topology domain. It does not apply to agents without a domain. */
+/** A maximum number of tasks per topology domain. Agents outside every domain are not limited. */
 interface DomainLimit {
   readonly domainOf: (room: AgentRoom) => string | undefined;
   readonly tasks: number;
@@ -124,9 +125,9 @@ const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluste
     );
 
 /**
- * Returns a function that counts how many tasks some agents can run under the limits on topology
- * domains (steps 2 and 3 of `roomWhenEmpty`). That function's parameter `isAlone` is true if no
- * other Pod matches the group's affinity and spread rules.
+ * Returns a function that counts how many tasks the given agents can run under the limits on
+ * topology domains (steps 2 and 3 of `roomWhenEmpty`). Pass `isAlone` = true to that function if no
+ * existing Pod matches the group's affinity and spread rules.
  */
 function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const placement = groupPlacement(group);
@@ -188,7 +189,7 @@ interface SpreadInput {
   readonly isAlone: boolean;
 }
 
-/** A spread rule lets each domain have `maxSkew` more tasks than the smallest domain can hold. */
+/** Returns a spread rule's limit: the tasks that fit in the smallest domain, plus `maxSkew`. */
 function spreadLimit(
   { rule, domains }: { readonly rule: SpreadRule; readonly domains: () => ReadonlySet<unknown> },
   { rooms, fixed, isAlone }: SpreadInput,
@@ -196,8 +197,8 @@ function spreadLimit(
   const domainOf = labelOf(rule.topologyKey);
   if (rule.minDomains > 1 && domains().size < rule.minDomains)
     return { domainOf, tasks: rule.maxSkew };
-  // Assume no limit if the smallest domain is uncertain. Other matching Pods may raise that
-  // domain's count, or a taint may exclude the domain from the rule.
+  // Apply no limit if the count of the smallest domain is unknown. That is the case if other
+  // matching Pods may raise the count, or if a taint may exclude the domain from the rule.
   if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
   const usable = [...Map.groupBy(rooms, domainOf).values()];
   const smallest = usable.reduce(
@@ -209,7 +210,7 @@ function spreadLimit(
 
 /**
  * Returns how many tasks the agents can run under all `limits`. The count is exact if the domains
- * of the limits are nested, as hosts are within zones. Otherwise it may be too high.
+ * of the limits are nested, like nodes within zones. Otherwise it may be too high.
  */
 function countWithinLimits(rooms: readonly AgentRoom[], limits: readonly DomainLimit[]): number {
   if (limits.length < 2) return countNested(rooms, limits);

@@ -5,10 +5,10 @@ import { amountOf, isDevice, type Resources } from '../../../common/model/resour
 export type ScarceDevices = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Finds the scarce devices. Tasks that do not need such a device should avoid the nodes that have
+ * Finds the scarce devices. Tasks that do not need a scarce device should avoid the nodes that have
  * it. A GPU is scarce unless every node has one. Any other extended resource is scarce if at most
- * half of the nodes have it. A more common resource, such as a cloud's network interfaces, must not
- * count, or all work would crowd onto the few nodes without it.
+ * half of the nodes have it. If a common resource, such as a cloud's network interfaces, counted as
+ * scarce, all work would crowd onto the few nodes without it.
  */
 export function decideScarceDevices(
   nodes: readonly { readonly name: string; readonly capacity: Resources }[],

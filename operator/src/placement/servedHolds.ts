@@ -11,8 +11,9 @@ interface ServedInput {
 }
 
 /**
- * Returns the *served* holds, each with its task. A hold is served if it is usable now, its task is
- * pending, and the offer of the hold's agent is large enough for the task.
+ * Returns the holds in which a task can start now, each with its task. Such a hold is called
+ * *served*: the hold is usable, its task is pending, and the task's role has a large enough offer
+ * on the hold's agent.
  */
 export function servedHolds({ offers, pending, holds }: ServedInput) {
   const served = new Map<Hold, PendingTask>();

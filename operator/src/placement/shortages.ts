@@ -22,24 +22,24 @@ export interface Occupant {
   readonly resources: Resources;
 }
 
-/** Returns the node's allocatable resources, including the part that unmanaged Pods request. */
+/** Returns the node's allocatable resources, without subtracting what unmanaged Pods request. */
 export const capacityOf = ({ allocatable, total }: AllocatorAgent): Resources =>
   allocatable ?? total;
 
-/** Lists the things besides Mezzo's running tasks that occupy the resources of an agent. */
+/** Reports what occupies an agent's resources, apart from Mezzo's running tasks. */
 export interface Occupancy {
-  /** Returns the unused part of each reservation that the job may not use, with its role. */
+  /** For each reservation that the job may not use, returns its role and its unused resources. */
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
   /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
   /**
-   * Returns what the holds of all other jobs add to the consumption of a role and its sub-roles, or
-   * to the use of one tier there.
+   * Returns the resources that the holds of all other jobs charge to the role `path` and its
+   * sub-roles. With `tier`, returns what these holds charge to that tier.
    */
   heldWithin(path: string, jobKey: string, tier?: Tier): Resources;
-  /** Returns the Pods that still exist although their grace period is over. */
+  /** Returns the Pods that are still terminating although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
-  /** Returns the sum of the requests of `foreignOn`, without reading the Pods again. */
+  /** Returns the total requests of the Pods that `foreignOn` lists, without reading them again. */
   foreignRequestsOn(agent: AllocatorAgent): Resources;
   /** Returns the Pods that Mezzo does not manage. */
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
@@ -56,10 +56,10 @@ export interface Shortage {
 }
 
 /**
- * Explains why a host has too few free resources for a task. It adds to the free room, in this
- * order: reserved room, held room, and the room of Pods stuck in Terminating. The first addition
- * that makes the task fit is the cause. If the task still does not fit, the function checks whether
- * unmanaged Pods leave too little of the node for Mezzo.
+ * Explains why an agent has too few free resources for a task. The function adds three kinds of
+ * room to the free room, one after another: reserved room, held room, and the room of Pods stuck in
+ * Terminating. The first kind that makes the task fit is the cause. If the task still does not fit,
+ * the function checks whether unmanaged Pods leave too little of the node for Mezzo.
  * Returns undefined if the agent is too small, or if running tasks use its resources.
  */
 export function shortageOn(
@@ -87,8 +87,8 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
-  // `agent.total` is reduced by unmanaged Pods, but also by lost tasks. So the second test confirms
-  // that the unmanaged Pods alone leave too little room.
+  // Unmanaged Pods reduce `agent.total`, but lost tasks reduce it too. So the second `isShort`
+  // confirms that the unmanaged Pods alone leave too little room.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return undefined;
   room = agent.total;
@@ -107,9 +107,9 @@ interface PodsInTheWay {
 }
 
 /**
- * Describes the Pods that request one of the missing resources. The message names the largest Pod
- * only if that Pod is in the job's namespace. Users who can read the job may have no access to
- * other namespaces.
+ * Describes the Pods that request the first resource in `lacks`. The message names the largest Pod
+ * only if that Pod is in the job's namespace, because users who can read the job may have no access
+ * to other namespaces.
  */
 function describePods(
   all: readonly Occupant[],

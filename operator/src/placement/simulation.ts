@@ -49,8 +49,9 @@ interface Step {
   readonly jobUid: string | undefined;
   readonly pod: SeenPod | undefined;
   /**
-   * Restores the host and the quota from saved copies. Reversing the arithmetic would not work:
-   * subtracting resources never gives less than zero, so adding them back could give too much.
+   * Restores the agent's free resources and the quota usage from saved copies. Reversing the
+   * arithmetic would not work: `subtract` stops at zero, so adding the same amount back could give
+   * too much.
    */
   readonly restore: () => void;
 }
@@ -128,7 +129,7 @@ export class Simulation<H extends Host = AgentHost> {
     return spread;
   }
 
-  /** Adds one task of the group to a host of this simulation, without checking that it fits. */
+  /** Places one task of the group on `host`, one of `this.hosts`. Does not check that it fits. */
   place(group: TaskGroup, host: H): void {
     const agent = host.agent.id;
     const pod = { node: agent, leaving: false, placement: groupPlacement(group) };
@@ -149,9 +150,9 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /**
-   * Adds (`by` = 1) or removes (`by` = -1) a nomination: a task that has a hold on the agent but is
-   * not placed yet. A nomination counts for Pod slots, spreading and the placement rules. It takes
-   * no resources from the host, and it counts against the quota only if `charged` is given.
+   * Adds (`by` = 1) or removes (`by` = -1) a task that is expected on the agent, such as a task
+   * with a hold there. The task counts for Pod slots, spreading and the placement rules. It does
+   * not reduce the agent's free resources, and it uses quota only if `charged` is given.
    */
   nominate(group: TaskGroup, agent: AgentId, by: 1 | -1, charged?: ChargedTask): void {
     const pod = {
@@ -182,8 +183,9 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /**
-   * Charges one task of the group to its role, in place of `replaced`, without choosing an agent.
-   * Returns false if the quota does not allow the task. `undo` cannot revert it.
+   * Charges one task of the group to its role, without choosing an agent. If `replaced` is given,
+   * its charge is removed. Returns false and changes nothing if the quota does not allow the task.
+   * `undo` cannot revert the charge.
    */
   setQuotaAside(group: TaskGroup, replaced?: ChargedTask): boolean {
     const quota = this.#quota && replaced ? withTask(this.#quota, replaced, -1) : this.#quota;

@@ -15,7 +15,7 @@ export type PreemptionRule = (typeof PREEMPTION_RULES)[number];
 /** The properties that decide which task may preempt which. */
 export type Rank = Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'>;
 
-/** True for work that may preempt all lower tiers, whatever its role's share is. */
+/** True if a task of this rank may preempt all lower tiers, regardless of its role's share. */
 export const preemptsByTier = ({ tier, onlyReclaims }: Rank): boolean =>
   tier === 'production' && onlyReclaims !== true;
 

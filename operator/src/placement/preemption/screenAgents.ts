@@ -7,8 +7,9 @@ import { type PreemptionState } from './state.ts';
 /** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
   /**
-   * The agents to examine first: those that may have room without victims, and those that the sums
-   * in `TaskIndex` cannot judge. The sums ignore reservations and the forecast's changes.
+   * The agents to examine first: those that may have room without victims, and those for which the
+   * resource sums in `TaskIndex` may mislead. The sums mislead if an agent has reservations, or if
+   * the forecast has added or removed tasks there.
    */
   readonly first: readonly AllocatorAgent[];
   /**
@@ -21,7 +22,7 @@ export interface Screening {
    * all possible victims were stopped.
    */
   readonly lacking: ReadonlyMap<string, number>;
-  /** The agents counted in `lacking` that run possible victims of the waiting task's own tier. */
+  /** The agents counted in `lacking` that run a possible victim in the waiting task's tier. */
   readonly short: readonly AllocatorAgent[];
 }
 
@@ -30,8 +31,9 @@ interface ScreenOptions {
   /** True if the tasks below production may be victims. */
   readonly takesLower: boolean;
   /**
-   * The role whose quota limit the waiting task would exceed, if any. A task of that role must then
-   * be stopped. So an agent that runs no such task costs one more victim, on another agent.
+   * The role whose quota limit the waiting task would exceed, if any. One victim must then belong
+   * to that role. If an agent runs no possible victim of the role, its estimate includes one extra
+   * victim on another agent.
    */
   readonly limitOf: string | undefined;
 }
@@ -83,8 +85,8 @@ export function screenAgents(
 }
 
 /**
- * Yields the agents in the order of `Screening.rest`. It sorts each set of agents that need equally
- * many victims only when the search reaches that set.
+ * Yields the agents in the order of `Screening.rest`. `byCount` groups the agents by their
+ * estimated number of victims. A group is sorted only when the search reaches it.
  */
 function* inOrder(
   { forecast, order }: PreemptionState,

@@ -12,21 +12,22 @@ export interface NoPlan {
   /**
    * - `blocked`: victims would make room, but they may not be evicted now.
    * - `noVictims`: the tasks that may be preempted do not make enough room.
-   * - `noAgent`: no agent could run the task even when empty, so only a change of the agents helps.
-   * - `waiting`: a gang waits for room for all its members, or a rule of reclaim protects the tasks.
+   * - `noAgent`: no agent could run the task even when empty, so the agents must change.
+   * - `waiting`: a gang waits until all its members have room, or a rule of reclaim protects the
+   *   possible victims.
    */
   readonly kind: 'blocked' | 'noVictims' | 'noAgent' | 'waiting';
   /** The sentence for the workload's status. */
   readonly why: string;
-  /** Replaces `why` in a report that names the obstacles on the agents already. */
+  /** A shorter `why`, used if the report already lists the obstacles on the agents. */
   readonly briefly?: string;
 }
 
 /** Once the search has found room, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
 /**
- * Many agents can share one obstacle, such as a role's limit. Once the search has failed at such an
- * obstacle on this many agents, it skips the other agents that share the obstacle.
+ * One obstacle, such as a role's limit, can affect many agents. After the obstacle has ruled out
+ * this many agents, the search skips the other agents that it affects in the same way.
  */
 const MAX_SAME_FAILURES = 8;
 
@@ -40,8 +41,8 @@ interface Found {
 type Failures = Map<string, { readonly failure: Failure; agents: number }>;
 
 /**
- * Finds the agent on which one more task causes the least damage. If no agent can take the task, it
- * returns the obstacles instead.
+ * Finds the agent where making room for one waiting task causes the least `Damage`. If no agent can
+ * take the task, returns the obstacles instead.
  */
 export function searchAgents(candidates: Candidates): Found | Failures {
   const { forecast } = candidates;
@@ -101,8 +102,8 @@ class Walls {
   }
 
   /**
-   * Returns an obstacle that has already ruled out `MAX_SAME_FAILURES` agents like this one, if
-   * there is any. The search then skips this agent.
+   * Returns an obstacle that has already ruled out `MAX_SAME_FAILURES` agents with the same key
+   * (`#keyOf`) as `agent`, if any. The search then skips `agent`.
    */
   before(agent: AllocatorAgent): Obstacle | undefined {
     for (const obstacle of this.#obstacles.values())
@@ -113,8 +114,8 @@ class Walls {
 
   /**
    * Returns the key under which failures are counted. Agents share a key if the obstacle affects
-   * them alike. For a Pod rule, these are the agents of one topology domain. For a quota, they are
-   * the agents with equal taints and no reservations.
+   * them alike. For an anti-affinity or spread rule, the agents of one topology domain share a key.
+   * For a quota, agents share a key if they have equal taints and no reservations.
    */
   #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
@@ -124,8 +125,9 @@ class Walls {
 }
 
 /**
- * Explains why `searchAgents` has failed. If a disruption budget or a refused eviction affected the
- * search, it searches again without them to learn whether they are the cause.
+ * Explains why `searchAgents` has failed. If the search met a disruption budget or a refused
+ * eviction, this function repeats the search without those restrictions. If the second search finds
+ * room, the restrictions are the cause.
  */
 export function explain(candidates: Candidates, failures: Failures): NoPlan {
   const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
@@ -137,8 +139,8 @@ export function explain(candidates: Candidates, failures: Failures): NoPlan {
     .map((task) => candidates.limitOf(task)?.cause);
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
   if (causes.length > 0) return { kind: 'blocked', why };
-  // No single victim exceeds a budget. Either the rest of its gang does, or the search that respected
-  // the budgets has reached its step limit.
+  // The budgets allow all of these victims. So the first search failed for one of two reasons: a
+  // budget protects other members of a victim's gang, or the search ran out of steps.
   const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);
   const detail = cause === undefined ? '' : `: it is limited ${cause}`;
   return {

@@ -8,11 +8,11 @@ import type { Forecast } from './forecast.ts';
 import { mayBeCausedByVictims, type Obstacle } from './obstacle.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
-/** Maximum number of victims for one instance. It is above the default Pod limit of a kubelet. */
+/** Maximum number of victims for one instance. It exceeds a kubelet's default limit of 110 Pods. */
 export const MAX_VICTIMS = 128;
 /**
- * Maximum number of steps on one agent. `finding` applies until some set of victims suffices, and
- * `improving` applies to the search for a better set.
+ * Maximum number of search steps on one agent. The limit is `finding` until a set of victims makes
+ * enough room. The limit is `improving` while the search looks for a better set.
  */
 const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
 
@@ -31,7 +31,7 @@ export interface VictimSearch {
 
 export interface SearchResult {
   readonly best: { readonly victims: readonly TaskView[]; readonly damage: Damage } | undefined;
-  /** The obstacle at which the first attempt failed. */
+  /** The first obstacle that the search could not remove with any allowed victim. */
   readonly deadEnd: Obstacle | undefined;
 }
 
@@ -81,9 +81,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
       deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
-      // If no remaining task helps with this obstacle, other sets of victims would fail too, so
-      // stop. The exception is an obstacle that a chosen victim may have caused: then search a
-      // little longer.
+      // If no possible victim helps with this obstacle, other sets of victims would fail too, so
+      // stop. But if a chosen victim may have caused the obstacle, another set may succeed, so
+      // allow up to `MAX_STEPS.improving` more steps.
       if (easing.length + excluded.size === 0)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
@@ -98,7 +98,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
       forecast.toggle(task);
       descend([...chosen, task], damage[ROLES]);
       forecast.undo();
-      // All sets with this task have been tried, and an interchangeable task would be no better.
+      // All sets that contain `task` have been tried. Exclude it and the tasks that are
+      // interchangeable with it, because they would give no better result.
       for (const other of allowed) if (kindOf(other) === kindOf(task)) excluded.add(other);
     }
     for (const task of allowed) excluded.delete(task);
@@ -119,7 +120,7 @@ function withTooMany(obstacle: Obstacle): Obstacle {
   return { ...obstacle, needsTooMany: true, sentence };
 }
 
-/** Whether the task's budget allows its eviction in addition to those of `chosen`. */
+/** Whether the task's disruption budget allows evicting it in addition to the `chosen` victims. */
 export function isAllowed(
   { limitOf }: Pick<VictimSearch, 'limitOf'>,
   chosen: readonly TaskView[],
@@ -150,22 +151,22 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 
 /** The index in a `Damage` at which the number of victims is stored. */
 export const COUNT = 5;
-/** The index in a `Damage` at which the sum of `VictimOrder.placeOf` for the victims is stored. */
+/** The index in a `Damage` of the criterion for role shares (see `VictimOrder.placeOf`). */
 const ROLES = 6;
 
 /**
- * Returns the bound function of the search. Given a task as the next victim, it returns a lower
- * bound on the damage of any sufficient set of victims with that task. If a resource is short, the
- * bound includes the further victims needed to free enough of it. That lets the search skip most
- * sets.
+ * Returns a function that computes a lower bound on the damage if `task` is the next victim. The
+ * search skips `task` if even that damage is no better than the best result so far. If a resource
+ * is short, the lower bound includes the minimum number of further victims needed to free it. That
+ * lets the search skip most sets.
  */
 function lowerBounds(
   { veto: { code, detail: name = '' }, lacks }: Obstacle,
   options: readonly Option[],
   chosen: { readonly count: number; readonly roles: number },
 ): (task: TaskView, damage: Damage) => Damage {
-  // The estimate below assumes that each victim adds 1 to the count. That is false for a victim
-  // that takes its gang below the minimum size, because the whole gang then counts.
+  // The estimate below assumes that each victim adds 1 to `damage[COUNT]`. That is false if a
+  // victim takes its gang below the minimum size, because all members then count as victims.
   const isAdditive = options.every(({ damage }) => damage[COUNT] === chosen.count + 1);
   if (code !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));

@@ -10,7 +10,7 @@ import type { PreemptionRule } from './rules.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import { compareDamage } from './victimOrder.ts';
 
-/** The provisional plan for one task: its placement in the forecast, and its victims. */
+/** The provisional plan for one waiting task: its placement in the forecast, and its victims. */
 export interface Draft {
   placed: Placed;
   victims: readonly TaskView[];
@@ -19,13 +19,13 @@ export interface Draft {
 /** The rule that allows the preemption of each victim. */
 export type VictimRules = ReadonlyMap<TaskView, PreemptionRule | undefined>;
 
-/** The number of agents to which `spareVictims` tries to move a task. */
+/** Maximum number of other agents to which `spareVictims` tries to move a waiting task. */
 const MAX_OTHER_AGENTS = 32;
 
 /**
- * Removes unnecessary victims from the provisional plans (`drafts`), the most damaging first. Tasks
- * are planned one by one. A victim chosen for a later task may free enough room for an earlier task
- * too, which then no longer needs its own victim. Returns the rules for the remaining victims.
+ * Removes unnecessary victims from `drafts`, the most damaging first. A victim can become
+ * unnecessary because waiting tasks are planned one by one: the victim of a later task may free
+ * enough room for an earlier task too. Returns the preemption rule for each remaining victim.
  */
 export function spareVictims(
   state: PreemptionState,
@@ -42,8 +42,9 @@ export function spareVictims(
     )
     .sort((left, right) => compareDamage(right.damage, left.damage));
   if (drafts.length < 2 || worstFirst.length < 2) return rules;
-  // A victim that runs on another agent than its waiting task can help on many agents, for example
-  // by ending an anti-affinity conflict in a zone. Tasks may then move to any agent.
+  // If a victim is not on the agent of its waiting task, its end can help on many agents, for
+  // example by ending an anti-affinity conflict in a zone. Waiting tasks may then move to any
+  // agent, unless their gang must stay in one topology domain.
   const isAnyRemote = worstFirst.some(({ draft, task }) => task.agent !== draft.placed.agent.id);
   const agents = new Set([
     ...drafts.map(({ placed }) => placed.agent),
@@ -74,9 +75,10 @@ export function spareVictims(
 }
 
 /**
- * A spared task of the group's own role still counts in that role's share, so the role may lose its
- * right to reclaim the other victims, or keep only a weaker one. Returns the rules that hold if
- * `spared` keeps running, or undefined if a victim is then left without a rule.
+ * Returns the rule for each victim if the task `spared` keeps running, or undefined if a victim
+ * would then have no rule. The rules can change if `spared` and the waiting group have the same
+ * top-level role. `spared` then still counts in the share of a role that reclaims, so that role may
+ * lose its right to reclaim the other victims, or keep only a weaker right.
  */
 function rulesWithout(
   state: PreemptionState,
@@ -107,9 +109,9 @@ function rulesWithout(
 }
 
 /**
- * Decides again which of the remaining victims belongs to which waiting task, because tasks may
- * have moved to other agents. Each task gets the victims that it needs, and the last task gets all
- * that are left.
+ * Redistributes the remaining victims among the waiting tasks, because waiting tasks may have moved
+ * to other agents. Each waiting task gets the victims that it needs, and the last one gets all
+ * victims that are left.
  */
 function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
   let rest = drafts.flatMap(({ victims }) => victims);

@@ -10,13 +10,14 @@ export interface PreemptionState {
   readonly order: VictimOrder;
   readonly budgets: Budgets;
   /**
-   * Maps a task's key to the successor for which an update plans to preempt the task. Only that job,
-   * or a task that could preempt the successor, may choose the task as a victim.
+   * The tasks that updates plan to preempt. Maps each victim's key to the successor that will get
+   * its room. Another job may choose such a victim only if that job could also preempt the
+   * successor.
    */
   readonly plannedVictims?: ReadonlyMap<string, TaskGroup>;
 }
 
-/** Records in the state that a task will end (1), or that it will stay after all (-1). */
+/** Records that a task will end (`by` = 1), or that it will keep running after all (`by` = -1). */
 export function expectEnd(
   { forecast, order, budgets }: PreemptionState,
   task: TaskView,

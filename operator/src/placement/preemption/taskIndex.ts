@@ -42,9 +42,9 @@ export interface RunningClass extends CountedClass {
 }
 
 /**
- * A *kind* is the set of all tasks with the same current role, tier and priority, and the same tier
- * for quota accounting (`chargedTier`). The rules of preemption treat these tasks alike, so a
- * search can rule out all of them in one step.
+ * A *kind* is the set of all tasks that have the same current role, tier and priority, and whose
+ * quota is charged to the same tier (`chargedTier`). The rules of preemption treat these tasks
+ * alike, so a search can rule out all of them in one step.
  */
 export interface TaskKind {
   readonly rank: Rank;
@@ -57,15 +57,15 @@ export interface TaskKind {
   staying: number;
 }
 
-/** The tasks on one agent, with sums that show how much a production task could preempt there. */
+/** The tasks on one agent. The sums show how much room a production task could free there. */
 export interface Stock {
   readonly tasks: readonly TaskView[];
   readonly used: Resources;
-  /** The total resources of the tasks that are below production and not terminating. */
+  /** The total resources of the preemptible and revocable tasks that are not being deleted. */
   readonly lower: Resources;
-  /** For each resource, the most that any single task summed in `lower` uses. */
+  /** For each resource, the largest amount that one of the tasks counted in `lower` uses. */
   readonly largest: Resources;
-  /** The roles of the tasks summed in `lower`, except tasks whose job has `sla.minAvailable`. */
+  /** The roles of the tasks counted in `lower`. Omits tasks whose job has `sla.minAvailable`. */
   readonly roles: readonly string[];
   /** One entry for each of `tasks`, in the same order. */
   readonly entries: readonly Entry[];
@@ -97,15 +97,15 @@ export class TaskIndex {
     [];
   #kindList: readonly TaskKind[] | undefined;
   /**
-   * The entries whose `RunningClass` lost its last task during the current update. Empty classes
-   * are deleted only at the end of the update. So a class keeps its `newestMs` if the same update
-   * adds another task to it.
+   * The entries whose `RunningClass` lost its last task during the current call of `update`. That
+   * call deletes empty classes only at its end, so that a class keeps its `newestMs` if the same
+   * call adds another task to the class.
    */
   readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
   /** The number of tasks. */
   size = 0;
-  /** Increases whenever an update changes the index. */
+  /** Increases whenever a call of `update` changes the index. */
   changes = 0;
 
   /**
@@ -157,8 +157,8 @@ export class TaskIndex {
   }
 
   /**
-   * Returns a function that sums the resources of these kinds of tasks on one agent. Calls with the
-   * same kinds get the same function, which caches its results.
+   * Returns a function that sums the resources that tasks of `kinds` use on one agent. That
+   * function caches its results, and later calls with the same `kinds` reuse it.
    */
   amountsIn(kinds: readonly TaskKind[]): (stock: Stock) => Resources {
     const known = this.#amounts.find(
@@ -190,9 +190,9 @@ export class TaskIndex {
    * Summarizes all tasks in a few allocations. Each role's consumption and each agent's free
    * resources come out the same as with one allocation per task.
    *
-   * The summary has one allocation per agent, with no role, and one per `TaskKind`, with no agent.
-   * On an agent that has reservations or taints, or is unschedulable, each task keeps an allocation
-   * of its own.
+   * Each agent gets one allocation without a role, and each `TaskKind` gets one without an agent.
+   * The exception is an agent that has reservations or taints, or is unschedulable: each of its
+   * tasks gets a separate allocation.
    */
   condensed(agents: readonly AllocatorAgent[]): readonly Allocation[] {
     const base = { framework: JOBS_FRAMEWORK, revocable: NO_RESOURCES, kind: 'task' } as const;

@@ -39,9 +39,9 @@ export function compareDamage(left: Damage, right: Damage): number {
 }
 
 /**
- * Limits how often the roles are sorted by share: once per `number of roles / ROLES_PER_LOSS`
- * victims. With few roles, that is after every victim. With many roles, sorting is rarer, so its
- * cost per victim stays about the same.
+ * The roles are sorted by share again after every `number of roles / ROLES_PER_LOSS` victims. A
+ * small cluster thus sorts after every victim. A cluster with many roles sorts less often, so the
+ * cost of sorting per victim stays about the same.
  */
 const ROLES_PER_LOSS = 20;
 
@@ -56,11 +56,11 @@ export class VictimOrder {
   /** The number of members that each gang loses as victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
-  /** The number of ready Pods of each PodSet of a service, by job uid. */
+  /** The number of ready Pods in each PodSet of a Deployment or StatefulSet, by job uid. */
   readonly #replicas = new Map<string | undefined, number>();
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
-  /** The removed and restored tasks that are not yet reflected in `#held`. */
+  /** The tasks that `noteLoss` has recorded, but that `#held` does not reflect yet. */
   #unsummed: (readonly [TaskView, 1 | -1])[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
@@ -78,15 +78,15 @@ export class VictimOrder {
   }
 
   /**
-   * Returns when a task started. A member of a gang counts as started no earlier than the time at
-   * which the gang reached its minimum.
+   * Returns when a task started. For a member of a gang, returns the later of two times: when the
+   * member started, and when the gang reached its minimum size.
    */
   runsSinceMs(task: TaskView): number {
     const isMember = this.standingOf(task).gang !== undefined;
     return Math.max(startOf(task), isMember ? this.#gangOf(task).sinceMs : 0);
   }
 
-  /** Returns how many members of the task's gang remain beside the victims chosen so far. */
+  /** Returns how many members the task's gang has without the victims chosen so far. */
   membersLeft(task: TaskView): number {
     return this.#gangOf(task).members - (this.#lostMembers.get(task.jobUid) ?? 0);
   }
@@ -121,19 +121,20 @@ export class VictimOrder {
   }
 
   /**
-   * Returns the damage of stopping the victims. The criteria are, in this order:
-   * 1. the fewest production tasks;
-   * 2. the fewest tasks whose eviction was refused before, so that all others are tried first;
-   * 3. the lowest tier;
-   * 4. the fewest tasks that others depend on: those that a job needs for its `sla.minAvailable` or
-   *    a gang for its minimum, the last ready Pod of a service, and the Pods that a victim owns;
+   * Returns the damage of stopping the victims. A set of victims is better if it has, in this
+   * order:
+   * 1. fewer production tasks;
+   * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
+   * 3. a lower tier (the highest tier among the victims counts);
+   * 4. fewer tasks that others depend on: tasks that a job needs for its `sla.minAvailable` or a
+   *    gang for its minimum size, the last ready Pod of a service, and the Pods that a victim owns;
    * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
-   * 6. the fewest tasks, where a gang that falls below its minimum counts whole, and only once;
-   * 7. the roles that are furthest above their share;
-   * 8. the lowest priorities. Step 7 never ties two roles, so priorities compare within a role;
-   * 9. the greatest `gain` (see `Candidates.#gainOn`), which saves victims for later tasks;
-   * 10. `crowding`, which lets the preempting job spread;
-   * 11. the youngest tasks, then the smallest.
+   * 6. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
+   * 7. roles that are further above their share;
+   * 8. lower priorities. Two roles never tie in step 7, so this compares priorities within a role;
+   * 9. a greater `gain`: more further waiting tasks fit without victims (`Candidates.#gainOn`);
+   * 10. less `crowding`: the agent has fewer tasks of the preempting job, so that the job spreads;
+   * 11. younger tasks, then smaller tasks.
    * Guarantees: adding a victim always increases the damage.
    */
   damageOf(victims: readonly TaskView[], crowding = 0, gain = 0): Damage {
@@ -262,8 +263,8 @@ export class VictimOrder {
   }
 
   /**
-   * Returns the resources that each role uses without the victims. The entry under `ownPath(role)`
-   * excludes the role's sub-roles.
+   * Returns the resources that each role uses once the victims have ended. The entry for a role
+   * includes its sub-roles, and the entry for `ownPath(role)` does not.
    */
   #heldNow(): ReadonlyMap<string, Resources> {
     if (this.#held.size === 0)
@@ -296,8 +297,8 @@ const totalOf = memoize((agents: Forecast['agents']) =>
 );
 
 /**
- * Returns when a task started, by the API server's clock. A node's clock may be wrong, so it is
- * used only for the duration between the Pod's arrival on the node and its start.
+ * Returns when a task started, by the API server's clock. A node's clock may be wrong, so the
+ * node's timestamps only measure how long the Pod took to start after it arrived on the node.
  */
 function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {
   const arrivedMs = timeOf(pod.status?.startTime) ?? createdAtMs;
