@@ -232,7 +232,7 @@ function placeWhole(
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');
 
-/** Enters a partial hold in the forecast, unless a check other than for room stops its instance. */
+/** Enters a partial hold in the forecast, unless its instance could not start even with room. */
 function enterPart(
   forecast: Forecast,
   request: HoldRequest,
