@@ -41,8 +41,8 @@ export class HostPorts {
   }
 
   /**
-   * Returns the veto for the first wanted port that is in use on the node, or undefined if all are
-   * free.
+   * Returns a veto for the first host port of the Pod that is already in use on the node. Returns
+   * undefined if all are free.
    */
   faultOn({ name }: SeenNode): Veto | undefined {
     const taken = this.#takenOn(name);

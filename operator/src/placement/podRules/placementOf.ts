@@ -16,7 +16,7 @@ import type {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** A Pod or a Pod template. A template must already have all labels that its Pod will have. */
+/** A Pod or a Pod template. The caller must give a template every label that its Pod will get. */
 export interface PodLike {
   readonly metadata?: { readonly labels?: Labels | undefined } | undefined;
   readonly spec: PodRules;

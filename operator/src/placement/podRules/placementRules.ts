@@ -22,7 +22,7 @@ export function nodeFaultFor(placement: PodPlacement, node: SeenNode): Veto | un
   if (os === undefined) return undefined;
   if (placement.os !== undefined && placement.os !== os)
     return { code: 'OperatingSystem', detail: placement.os };
-  // The kubelet checks this label of the Pod too.
+  // The kubelet also refuses a Pod whose own `kubernetes.io/os` label differs from the node's.
   const label = placement.labels[OS];
   return label === undefined || label === os
     ? undefined
@@ -62,7 +62,7 @@ export class PlacementRules {
     );
   }
 
-  /** True if `podPoints` depends on other Pods. */
+  /** True if a node's score (`podPoints`) can change when other Pods are added or removed. */
   get hasMovingPreferences(): boolean {
     return this.#preferences.dependOnPods;
   }
@@ -77,7 +77,7 @@ export class PlacementRules {
     this.#affinity?.change(pod, by);
   }
 
-  /** Returns why the node itself cannot run the Pod, or undefined if it can. See `nodeFaultFor`. */
+  /** Returns why the node's taints, labels or operating system exclude the Pod, if they do. */
   nodeFault(name: string): Veto | undefined {
     const node = this.#node(name);
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);

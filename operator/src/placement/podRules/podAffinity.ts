@@ -34,7 +34,7 @@ export class PodAffinity {
   readonly #affinityCounts = new TopologyCounts();
   /** Counts the Pods that match one of this Pod's anti-affinity terms. */
   readonly #antiAffinityCounts = new TopologyCounts();
-  /** Counts the Pods whose anti-affinity excludes this Pod. */
+  /** Counts the existing Pods that have an anti-affinity term that selects this Pod. */
   readonly #existingAntiAffinityCounts = new TopologyCounts();
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
@@ -97,9 +97,9 @@ export class PodAffinity {
   }
 
   /**
-   * True if the Pod may start although no Pod matches its affinity yet. Kubernetes allows this if
-   * the Pod matches its own terms, so that the first of several Pods with mutual affinity can
-   * start.
+   * True if the Pod may start although no existing Pod matches its affinity terms. Kubernetes
+   * allows the start if the Pod matches its own terms. Otherwise Pods that require each other could
+   * never start.
    */
   #mayBeFirst(node: SeenNode): boolean {
     const { podAffinity } = this.#placement;

@@ -7,8 +7,8 @@ import { Spreading } from './spreading.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
 /**
- * The penalty for each PreferNoSchedule taint that the Pod does not tolerate. It outweighs a
- * preferred term, whose weight is 1 to 100.
+ * The penalty for each PreferNoSchedule taint that the Pod does not tolerate. The penalty is larger
+ * than the weight of any preferred affinity term, which is 1 to 100.
  */
 const TAINT_POINTS = 200;
 /**

@@ -7,7 +7,7 @@ export interface SeenNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly Taint[];
-  /** The number of Pods that the kubelet accepts. Default: any number. */
+  /** The maximum number of Pods that the kubelet accepts. Unset means no limit. */
   readonly podLimit?: number;
 }
 
@@ -20,8 +20,8 @@ export interface SeenPod {
    */
   readonly leaving: boolean;
   /**
-   * True if the Pod does not exist yet, and only has a hold on the node. Such a Pod can satisfy the
-   * required Pod affinity only of tasks in the same `TaskGroup`.
+   * True if the Pod does not exist yet, and room on the node is only held or planned for it. Only
+   * tasks of the same task group may rely on this Pod for their required Pod affinity.
    */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
@@ -36,9 +36,9 @@ export interface SeenCluster {
   podsOn(node: string): readonly SeenPod[];
   /** Returns the Pods that have required anti-affinity. */
   podsThatAvoid(): readonly SeenPod[];
-  /** Returns the Pods that were lost with their node. The lists above leave them out. */
+  /** Returns the Pods whose node was lost. The other methods do not return these Pods. */
   lostPods?(): readonly SeenPod[];
-  /** Returns the scarce devices of each node. If the method is absent, no device is scarce. */
+  /** Returns each node's scarce devices, such as GPUs. Without this method, none is scarce. */
   scarceDevices?(): ScarceDevices;
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

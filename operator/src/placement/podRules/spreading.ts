@@ -17,7 +17,7 @@ export class Spreading {
     this.#placement = placement;
     this.#rules = rules.map((rule) => new CountedRule(rule, placement));
     for (const node of cluster.nodes()) {
-      // A node counts only if it has the topology label of every constraint.
+      // Ignore a node unless it has the `topologyKey` label of every constraint.
       if (rules.some(({ topologyKey }) => node.labels[topologyKey] === undefined)) continue;
       for (const rule of this.#rules) rule.admit(node);
     }
@@ -59,7 +59,7 @@ class CountedRule {
   readonly topologyKey: string;
   readonly #rule: SpreadRule;
   readonly #placement: PodPlacement;
-  /** Maps the name of each node that counts for this constraint to its topology domain. */
+  /** Maps a node's name to its topology domain. Omits the nodes that the constraint ignores. */
   readonly #domains = new Map<string, string>();
   readonly #counts = new Map<string, number>();
   #least: number | undefined;

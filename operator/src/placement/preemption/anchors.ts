@@ -14,9 +14,9 @@ interface PlannedTask {
 }
 
 /**
- * Finds the running tasks that planned tasks depend on. Such a task is an *anchor*: without it, a
- * planned task would break its Pod affinity or its topology spread. An anchor is never a victim,
- * because its eviction would waste the evictions for the planned task.
+ * Finds anchors. An *anchor* is a running task that a planned task needs for its Pod affinity or
+ * topology spread. An anchor is never a victim: without the anchor the planned task could not
+ * start, and the victims of the planned task would have been evicted for nothing.
  */
 export class Anchors {
   readonly #cluster: SeenCluster;
@@ -26,8 +26,8 @@ export class Anchors {
   readonly #withAffinity = new Set<PlannedTask>();
 
   /**
-   * `rulesOf` returns a group's placement rules as they apply in the forecast, where the planned
-   * tasks exist and the victims are gone.
+   * `rulesOf` returns a group's placement rules. These rules must see the cluster as the forecast
+   * does: with the planned tasks, and without the victims.
    */
   constructor(cluster: SeenCluster, rulesOf: (group: TaskGroup) => PlacementRules | undefined) {
     this.#cluster = cluster;
@@ -45,12 +45,12 @@ export class Anchors {
     if (placement?.podAffinity.length) this.#withAffinity[method](planned);
   }
 
-  /** False if neither the group nor any planned task can depend on a running task. */
+  /** True if the group has Pod affinity or spread rules, or a planned task has Pod affinity. */
   mayExistFor(group: TaskGroup): boolean {
     return this.#withAffinity.size > 0 || dependsOnPods(group);
   }
 
-  /** Whether a Pod affinity or spread selector of the group matches the task, on any agent. */
+  /** Whether the group's Pod affinity or spread rules select the task, wherever the task runs. */
   countsFor(task: TaskView, { placement }: TaskGroup): boolean {
     if (placement === undefined) return false;
     const pod = seenPodOf(task.pod).placement;
@@ -62,13 +62,13 @@ export class Anchors {
   }
 
   /**
-   * Whether a planned task depends on this running task, which therefore must not be a victim.
-   * `searching` is the group for which victims are being sought.
+   * Whether the running task is an anchor. `searching` is the group that is looking for victims.
    *
-   * For the planned tasks of that group's job, the rules are checked exactly. The rules of other
-   * jobs are no longer kept up to date, so the check is cautious: the running task is an anchor if
-   * it matches a planned task's affinity term and is in the same topology domain.
-   * Assumes: the task has not been chosen as a victim already.
+   * For planned tasks of the same job as `searching`, this method evaluates the placement rules
+   * without the running task. The forecast no longer updates the rules of other jobs, so for those
+   * jobs the check is cautious: the running task is an anchor if it matches an affinity term of a
+   * planned task and runs in that task's topology domain.
+   * Assumes: the running task has not been chosen as a victim already.
    */
   has(task: TaskView, searching: TaskGroup): boolean {
     for (const planned of this.#withAffinity)

@@ -17,9 +17,9 @@ function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): rea
 }
 
 /**
- * A gang that falls below its minimum size is stopped entirely. Returns the victims plus the
- * remaining members of such gangs, and removes those members from the forecast. Members are added
- * only up to a total of `maxVictims` tasks; the gang's controller stops the rest.
+ * Returns the victims plus the remaining members of each gang that falls below its minimum size,
+ * because all members of that gang will stop. Removes the added members from the forecast. Adds
+ * members only until the result has `maxVictims` tasks; the gang's controller stops the rest.
  */
 export function withBrokenGangs(
   state: PreemptionState,
@@ -36,13 +36,13 @@ export function withBrokenGangs(
 }
 
 /**
- * Like `obstacleOn`, but the task must also fit once the gangs that the victims break have stopped
- * entirely. The end of a further member can cause an obstacle in two ways:
- * - A Pod affinity or spread rule needs the member. The rule may belong to the waiting task, or to
- *   a task that was planned earlier.
- * - The member runs on a cordoned or tainted agent, so its room cannot serve its role's guarantee
- *   again. That guarantee then needs room on other agents.
- * The forecast ends up unchanged.
+ * Like `obstacleOn`, but also considers broken gangs. If the victims take a gang below its minimum
+ * size, its other members stop too. Stopping such a member can cause an obstacle in two ways:
+ * - The waiting task, or a task that was planned earlier, needs the member for a Pod affinity or
+ *   spread rule.
+ * - The member runs on a cordoned or tainted agent. Its role then uses less of its guarantee, but
+ *   the freed room cannot serve that guarantee. So more room must stay free on other agents.
+ * Guarantees: the forecast is the same after the call as before.
  */
 export function obstacleAfterGangs(
   state: PreemptionState,
@@ -56,7 +56,8 @@ export function obstacleAfterGangs(
   if (first !== undefined || (anchors ?? backings) === undefined) return first;
   const members = forecast
     .oneVictimPerGang()
-    // The old task of an update is removed like a victim, but its successor keeps the gang whole.
+    // Skip the waiting task's own job. An update removes the old task from the forecast like a
+    // victim, but the successor replaces that task, so the gang does not break.
     .flatMap((victim) => (victim.jobUid === group.jobUid ? [] : strandedBy(state, victim)))
     .filter(
       (task) =>

@@ -2,11 +2,11 @@ import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObject
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import { selects } from '../podRules/labelSelector.ts';
 
-/** A limit on how many Pods may be evicted. All Pods under the same limit share one such object. */
+/** A limit on evictions. All Pods under the same limit share one `EvictionLimit` object. */
 export interface EvictionLimit {
   /** How many of the Pods may be evicted now. */
   left: number;
-  /** Completes "preemption is blocked …" with the cause and its remedy. */
+  /** The text that follows "preemption is blocked" in a message. It gives cause and remedy. */
   readonly cause: string;
 }
 
@@ -18,14 +18,14 @@ export interface Refusals {
   readonly wasRefused: (uid: string) => boolean;
 }
 
-/** Completes "preemption is blocked …" for a refused eviction. */
+/** Returns the text that follows "preemption is blocked" if an eviction was refused. */
 export const refusalCause = ({ metadata }: Pod, answer: string): string =>
   `by the API server, which refused to evict ${metadata.namespace}/${metadata.name}: ${answer}`;
 
 /**
- * Predicts which evictions the API server allows, so that no task is stopped for a preemption whose
- * other victims cannot be evicted. The budget of a job's `sla.minAvailable` does not count, because
- * a preemption overrides it (`evictPod`).
+ * Predicts which evictions the API server allows. Without the prediction, a preemption could stop
+ * one victim and then fail to evict the others. Ignores the PodDisruptionBudget that Mezzo keeps
+ * for a job's `sla.minAvailable`, because preemption overrides that budget (`evictPod`).
  * Source: Kubernetes `pkg/registry/core/pod/storage/eviction.go`.
  */
 export class Budgets {
@@ -36,8 +36,9 @@ export class Budgets {
   readonly #byPod = new Map<Pod, EvictionLimit | undefined>();
 
   /**
-   * `refused` has the messages of the recently refused evictions, by Pod uid. `gated` returns the Pods
-   * behind Mezzo's gate, and is called only to explain a limit.
+   * `refused` maps a Pod's uid to the message with which the API server recently refused to evict
+   * the Pod. `gated` returns the Pods that wait behind Mezzo's gate; it is called only to build the
+   * text of `EvictionLimit.cause`.
    */
   constructor(
     budgets: readonly DisruptionBudget[],
@@ -105,7 +106,10 @@ function limitOfBudget(budget: DisruptionBudget, gated: () => readonly Pod[]): E
   };
 }
 
-/** Names the gated Pods of a budget, if it would allow more evictions once they run. */
+/**
+ * Returns a clause that says how many of the budget's Pods wait behind Mezzo's gate. Returns ''
+ * unless the budget would allow more evictions once these Pods run.
+ */
 function describeGated(
   { metadata, spec, status }: DisruptionBudget,
   gated: readonly Pod[],

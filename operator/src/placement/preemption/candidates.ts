@@ -32,7 +32,7 @@ interface Estimate {
   /** The resources that are free without any victim. */
   readonly free: Resources;
   readonly victims: readonly TaskView[];
-  /** True if a quota or a Pod rule will probably cost a further victim. */
+  /** True if a quota or a Pod rule will probably require one more victim than `victims` has. */
   readonly needsMore: boolean;
 }
 
@@ -44,13 +44,13 @@ const tooLittle = (resource: string): Failure => ({
 
 /** The number of agents whose victims are estimated together. */
 const BATCH = 200;
-/** The cost of reading one task. `Forecast.visits` explains the unit. */
+/** The work that reading one task adds to `Forecast.visits`. */
 const TASK_VISITS = 2;
 /** Maximum number of possible victims on other agents that are considered for one obstacle. */
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
 /**
- * `#shortlist` divides `MAX_SHORTLIST` evenly among roles and disruption budgets. This is the
- * smallest share that the division may give to one of them.
+ * `#shortlist` divides its `MAX_SHORTLIST` entries evenly among roles and disruption budgets. The
+ * result of that division is raised to at least this number.
  */
 const MIN_PER_GROUP = 16;
 /** `freeAgent` gives up after it has rejected this many agents that had enough free resources. */
@@ -64,7 +64,7 @@ export const isReachable = (agent: AllocatorAgent | undefined): boolean =>
   agent.unschedulableReason !== 'NodeNotReady' &&
   agent.unschedulableReason !== 'AgentSuspect';
 
-/** Yields the screened agents in batches. The first batch also contains all agents of `first`. */
+/** Yields the agents of `rest` in batches. The first batch also has all agents of `first`. */
 function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAgent[]> {
   let [batch, count] = [[...first], 0];
   for (const agent of rest()) {
@@ -90,8 +90,8 @@ export class Candidates {
   readonly group: TaskGroup;
   readonly forecast: Forecast;
   /**
-   * True once the search has met a possible victim whose eviction is restricted, either by a
-   * disruption budget or because the API server recently refused it.
+   * True once the search has seen a possible victim that a disruption budget covers, or whose
+   * eviction the API server recently refused.
    */
   hasMetLimit = false;
   readonly #state: PreemptionState;
@@ -101,7 +101,7 @@ export class Candidates {
   #rights: Rights;
   readonly #agents: readonly AllocatorAgent[];
   readonly #estimates = new Map<AgentId, Estimate | Failure>();
-  /** Caches the possible victims on all agents, by obstacle id and then by topology domain. */
+  /** Caches the possible victims in the whole cluster, by `Obstacle.id` and topology domain. */
   readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
   #screening: (Screening & { readonly veto: QuotaVeto | undefined }) | undefined;
   /** The agents that may still have free room, in the order of their ids. */
@@ -145,7 +145,10 @@ export class Candidates {
     return limit;
   }
 
-  /** A gang without spare members is evicted whole, so one refused eviction protects all members. */
+  /**
+   * Returns a limit of 0 if the task's gang has no spare member, and the API server has refused to
+   * evict any one member. Evicting the task would require evicting all members.
+   */
   #refusalInGang(task: TaskView): EvictionLimit | undefined {
     const { budgets, order } = this.#state;
     const gang = budgets.hasRefusals ? order.standingOf(task).gang : undefined;
@@ -161,9 +164,9 @@ export class Candidates {
   }
 
   /**
-   * Returns the damage of placing the task on the agent with these victims. Agents that need no
-   * victims are ranked by how long the task must wait. Free room is best. Next is room in offers
-   * that must be rescinded, and last is room that terminating tasks will free.
+   * Returns the `Damage` (the cost) of placing the task on the agent with these victims. Without
+   * victims, the cost depends on how long the task must wait. Free room costs least, then room in
+   * offers that must be rescinded, then room that terminating tasks will free.
    */
   damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
     const { forecast, group } = this;
@@ -177,9 +180,10 @@ export class Candidates {
   }
 
   /**
-   * Returns how many further waiting tasks fit only because the victims' room joins room that is
-   * free on the agent. For example, a victim of 3 CPUs makes room for one task of 2 CPUs on a full
-   * agent, but for two beside a free CPU. A victim gains nothing by merely being larger.
+   * Returns how many extra waiting tasks fit because the victims' room combines with the agent's
+   * free room. Example: tasks of 2 CPUs wait, and a victim frees 3 CPUs. One task fits on a full
+   * agent, but two fit on an agent with 1 free CPU, so the gain there is 1. Tasks that fit in the
+   * victims' room alone are no gain, so larger victims are not favoured.
    */
   #gainOn({ id }: AllocatorAgent, victims: readonly TaskView[]): number {
     const estimate = this.#estimates.get(id);
@@ -222,7 +226,7 @@ export class Candidates {
   }
 
   #screen() {
-    // As a side effect, this call updates `Rights.changesAtMs`.
+    // Call `hasKinds` whatever the group's tier is, because it also updates `Rights.changesAtMs`.
     const hasKinds = this.#rights.hasKinds();
     const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
     this.forecast.visits += this.#agents.length;
@@ -235,9 +239,9 @@ export class Candidates {
   }
 
   /**
-   * Yields the agents on which victims may free enough resources, the most promising first. Agents
-   * on which even all possible victims free too little are reported to `fail`. Agents for which
-   * `isSkipped` returns true are left out.
+   * Yields the agents on which victims may free enough resources, the most promising first. Calls
+   * `fail` for the agents that would lack resources even after all possible victims had ended.
+   * Omits the agents for which `isSkipped` returns true.
    */
   *promisingAgents(
     fail: (failure: Failure, agents?: number) => void,
@@ -288,8 +292,8 @@ export class Candidates {
   }
 
   /**
-   * Whether the task is a possible victim. If its eviction would break its gang, the disruption
-   * budget must allow the eviction of all members.
+   * Whether the task is a possible victim. If the eviction would take the task's gang below its
+   * minimum size, the disruption budget must allow the eviction of all members.
    */
   #mayStop(task: TaskView): boolean {
     if (this.#rights.ruleFor(task) === undefined || this.#isPlannedForOther(task)) return false;
@@ -309,9 +313,9 @@ export class Candidates {
   }
 
   /**
-   * Whether a guest Pod that belongs to a gang may be evicted. If the gang would fall below
-   * `minCount`, all its members stop, so each of them must be a possible victim. Each is checked,
-   * because guests in one gang can differ in tier, priority and whether they are evictable.
+   * Whether a guest that belongs to a gang may be evicted. If the gang would fall below `minCount`,
+   * all members stop, so every member must be a possible victim. Checking one member is not enough:
+   * the guests of a gang can differ in tier, priority and `isEvictable`.
    */
   #mayBreakGuests({ jobUid, tier, priority }: TaskView, minCount: number): boolean {
     const members = this.forecast.stayingOf(jobUid);
@@ -349,7 +353,8 @@ export class Candidates {
       lacks = shortfall(lacks, next.resources);
       if (!isEmpty(lacks)) left = left.filter((task) => task !== next);
     }
-    // Reservations and taints can exempt an agent from a quota.
+    // `veto` was computed without a specific agent. It may not apply on an agent that has
+    // reservations or taints, so the estimate expects no extra victim there.
     const isUnderVeto = veto !== undefined && agent.schedulable && agent.reservations.length === 0;
     const needsMore =
       (isUnderVeto && !victims.some(veto.isEasedBy)) ||
@@ -366,8 +371,8 @@ export class Candidates {
     const { forecast } = this;
     const ranked = this.#rights.kinds(limitOf).flatMap((kind) => [...kind.tasks]);
     forecast.visits += TASK_VISITS * ranked.length;
-    // This list is cached while the search removes tasks and puts them back. It therefore includes
-    // removed tasks, and `easing` filters them out.
+    // `easing` caches the result, while the search removes tasks from the forecast and puts them
+    // back. So keep the removed tasks here; `easing` filters them out on each call.
     const tasks = ranked.filter(
       (task) =>
         isEasedBy(task) && this.#mayStop(task) && isReachable(forecast.agents.get(task.agent)),
@@ -381,9 +386,9 @@ export class Candidates {
   }
 
   /**
-   * Shortens a long list of possible victims to the most promising ones. The tasks of one role, or
-   * under one disruption budget, may fill only a part of the list. Otherwise the list could consist
-   * of tasks that the role's guarantee or the budget turns out to protect.
+   * Shortens a long list of possible victims to the most promising ones. Each role and each
+   * disruption budget gets only a part of the list. Otherwise one role or budget could fill the
+   * list with tasks that the role's guarantee or the budget later protects from eviction.
    */
   #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
     if (tasks.length <= MAX_VICTIMS) return [...tasks];

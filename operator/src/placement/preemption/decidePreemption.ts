@@ -22,16 +22,16 @@ export interface PreemptionPlan extends Delay {
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
   /**
-   * If quota is scarce, the role whose quota must be kept for the waiting task. Until the waiting
-   * task has started, tasks that it could preempt may not start in this role or its sub-roles,
-   * because they could use up the freed quota.
+   * The role in which quota is kept for the waiting task. Set only if quota is scarce
+   * (`contestedQuota`). Until the waiting task starts, the tasks that it could preempt may not
+   * start in this role or its sub-roles, because they could use up the freed quota.
    */
   readonly quotaRole: string | undefined;
 }
 
 export interface Decision extends Pick<Drafted, 'changesAtMs'> {
   readonly plans: readonly PreemptionPlan[];
-  /** Set if the search failed for a task. It explains why that task gets no room. */
+  /** Why a task gets no room. Set only if the search failed for a task. */
   readonly noPlan: NoPlan | undefined;
 }
 
@@ -74,8 +74,8 @@ export function decidePreemption(
   const { drafts, noPlan, changesAtMs } = drafted;
   const rules = spareVictims(state, group, drafted, wanted);
   for (const draft of drafts) draft.victims = withBrokenGangs(state, draft.victims, MAX_VICTIMS);
-  // `planOf` expects all victims to be removed from the forecast, but the task that it plans not to
-  // be placed yet. So take the tasks out here; `planOf` places each one again.
+  // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
+  // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
   const placed = drafts.map((draft) => planOf(forecast, group, draft, rules));
   const quotaRole = contestedQuota(forecast, group, placed);
@@ -99,9 +99,9 @@ function planOf(
 }
 
 /**
- * If quota is scarce, returns the topmost role with a quota among the group's role and its
- * ancestors. Quota is scarce if a planned task must wait for quota, or if one more task would
- * exceed a limit.
+ * Returns the topmost role that has a quota, among the group's role and its ancestors. Returns
+ * undefined unless quota is scarce. Quota is scarce if a planned task must wait for quota, or if
+ * one more task would exceed a limit.
  */
 function contestedQuota(
   { quota }: Forecast,

@@ -19,11 +19,11 @@ export interface Delay {
   readonly rescind: readonly OfferId[];
   /** True if the task must wait for the end of other tasks. */
   readonly awaitsTasks: boolean;
-  /** True if the task would exceed a quota until those tasks have ended. */
+  /** True if the task would exceed a quota until victims and terminating tasks have ended. */
   readonly awaitsQuota: boolean;
 }
 
-/** Returns the delay of a task that fits on the agent in the forecast. */
+/** Returns what a task must wait for. Assumes: in the forecast, the task fits on the agent. */
 export function delayOn(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): Delay {
   const leaving = forecast.leavingFrom(agent.id);
   for (const task of leaving) forecast.toggle(task);
@@ -80,8 +80,8 @@ const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources
 
 /**
  * Describes an offer as a task, because the quota checks accept only tasks. An offer has no tier,
- * so `revocable` is a placeholder. It is harmless: only the limit of the waiting task's tier is
- * checked, and a task that preempts is never revocable.
+ * so `revocable` is a harmless dummy value: the tier limit is checked only for the waiting task's
+ * tier, and a task that preempts is never revocable.
  */
 const chargeOf = (role: string, resources: Resources): ChargedTask => ({
   role,

@@ -49,9 +49,9 @@ export function draftGang(
   wanted: Wanted,
   allowed: readonly (readonly AllocatorAgent[])[],
 ): Drafted {
-  // If the members have a Pod affinity to each other, all must follow the first member into its
-  // topology domain, which might be too small. So besides each whole list of agents, also try the
-  // part of the list in each domain of that affinity.
+  // If the members have Pod affinity to each other, the first member fixes the topology domain for
+  // all, and that domain may be too small. So try each list of agents in `allowed` as a whole, and
+  // also split by the topology key of the affinity.
   const near = { topologyKey: group.placement?.podAffinity[0]?.topologyKey, members: [] };
   const domains = allowed.flatMap((agents) =>
     near.topologyKey === undefined
@@ -109,8 +109,8 @@ export function draftGang(
 }
 
 /**
- * Names the most common obstacle for the first member that has no room. It is empty if no member
- * fits, because the pending report then names the obstacles.
+ * Describes why the next member does not fit: names the obstacle that most agents have. Returns ''
+ * if no member fits at all, because the job's pending report then names the obstacles.
  */
 function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeRoom): string {
   const context = forecast.contextOf(group);
@@ -127,8 +127,8 @@ function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeR
 }
 
 /**
- * Explains why a gang gets no room. The message omits how many members would fit now, because that
- * number would change the status whenever a task ends.
+ * Explains why a gang gets no room. The message omits how many members would fit now. That number
+ * can change whenever a task ends, and each change would rewrite the job's status.
  */
 function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: string): NoPlan {
   const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
@@ -170,8 +170,8 @@ function draftFreeRoom(
         compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
     )
     .map(({ agent }) => agent);
-  // Leave agents with scarce devices, such as GPUs, for last if the gang does not use those
-  // devices. The exception is an agent that ranks above every agent without such devices.
+  // First skip the agents that have scarce devices, such as GPUs, that the gang does not use. Keep
+  // such an agent in this first round only if it ranks above every agent without these devices.
   const isPlain = (agent: AllocatorAgent): boolean =>
     forecast.unusedDevicesOn(agent.id, group) === 0;
   const firstPlain = ranked.findIndex(isPlain);

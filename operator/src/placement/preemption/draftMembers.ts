@@ -7,9 +7,9 @@ import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Rights } from './rights.ts';
 import type { PreemptionState } from './state.ts';
 
-/** A gang is small if the number of its tasks times the number of agents is at most this. */
+/** A gang counts as small if (tasks that need room) × (agents) is at most this number. */
 const MAX_EXACT = 400;
-/** A small gang tries up to this many orders of the agents, each with a different first agent. */
+/** Maximum number of agent orders to try for a small gang. Each begins with another agent. */
 const MAX_FIRST_AGENTS = 4;
 const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSITIVE_INFINITY };
 
@@ -19,10 +19,10 @@ const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSI
  *
  * There are two methods:
  * 1. Compare the agents anew for each member (`draftRoom`).
- * 2. Rank the agents once, and fill one agent after another. This wastes the least freed room.
+ * 2. Rank the agents once, and fill one agent after another. This leaves less freed room unused.
  *
  * A large gang uses only method 2. A small gang (see `MAX_EXACT`) starts with method 1, and tries
- * method 2 if that placed some members but not all.
+ * method 2 if method 1 placed some members but not all.
  */
 export function draftMembers(
   state: PreemptionState,
@@ -60,9 +60,9 @@ export function draftMembers(
 }
 
 /**
- * Places as many members as possible on each agent in order, choosing victims as needed. In the
- * first round, reclaim takes only tasks beyond their role's entitlement. If `isLastResort` is set,
- * a second round may also take tasks within the entitlement.
+ * Goes through the agents in order, and places as many members as possible on each, choosing
+ * victims as needed. The first round reclaims only borrowed tasks. If `isLastResort` is set, a
+ * second round may also reclaim tasks that are within their role's entitlement.
  */
 function emptyInTurn(
   state: PreemptionState,
@@ -88,7 +88,7 @@ function emptyInTurn(
   };
 }
 
-/** Returns how many tasks the agent's resources could hold if all possible victims were gone. */
+/** Counts the tasks that would fit in the agent's resources if all possible victims were gone. */
 function mostPlaces(
   { forecast }: PreemptionState,
   group: TaskGroup,

@@ -21,7 +21,7 @@ export interface Wanted extends Terms {
 }
 
 export interface Whole {
-  /** Set if the tasks must share a value of this attribute. */
+  /** If set, all members must run on agents that have the same value of this attribute. */
   readonly topologyKey?: string | undefined;
   /**
    * The agents on which other members of the gang already run or have a hold. New members must be
@@ -43,7 +43,7 @@ export interface Drafted {
   readonly drafts: readonly Draft[];
   readonly rules: VictimRules;
   readonly noPlan: NoPlan | undefined;
-  /** The time at which further tasks become possible victims, if nothing else changes. */
+  /** The earliest time at which waiting alone makes more running tasks possible victims. */
   readonly changesAtMs: number;
 }
 
@@ -84,8 +84,8 @@ export function draftRoom(
         terms = { ...terms, fairShareVictims: terms.fairShareVictims - paced.length };
     }
     rights = new Rights(state, group, terms);
-    // Stop once the tasks placed so far bring the role up to its guarantee or fair share. No room
-    // is held for the role's remaining tasks, even if the victims free enough for them too.
+    // Stop once the placed tasks bring the role up to its guarantee or fair share. The role's
+    // remaining tasks get no hold, even if the victims free enough room for them.
     if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
     if (found instanceof Map) candidates = new Candidates(state, group, { ...scope, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);

@@ -30,23 +30,24 @@ export interface ForecastInput
   extends Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'refusedBy' | 'quota'> {
   readonly agents: readonly AllocatorAgent[];
   /**
-   * All tasks that use resources. `quota` must count exactly these tasks, and no offers or holds.
+   * All tasks that use resources. The input `quota` must be the usage of exactly these tasks,
+   * without offers or holds.
    */
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
   readonly possibleAgents?: PossibleAgents;
   /**
-   * Returns the `ShareBook`, which has each role's entitlement and use. This function is set only
-   * while reclaim is enabled, and is called when the book is first needed. The forecast then
-   * updates the book as tasks are removed and placed.
+   * Returns the `ShareBook`, which has each role's entitlement and usage. Set only while reclaim is
+   * enabled. The forecast calls this function when it first needs the book, and then updates the
+   * book as tasks are removed and placed.
    */
   readonly shares?: (() => ShareBook) | undefined;
 }
 
 /**
- * The least work that `agentsFor` adds to `Forecast.visits` in a large cluster, even if its result
- * is cached.
+ * Each call of `agentsFor` adds at least this much to `Forecast.visits`, even on a cache hit. In a
+ * cluster with fewer agents, the minimum is the number of agents.
  */
 const MIN_GROUP_VISITS = 200;
 
@@ -60,16 +61,15 @@ export interface Placed {
   readonly agent: AllocatorAgent;
   readonly allocation: Allocation;
   /**
-   * False if the task has only a partial hold, which keeps just a part of the room it needs. Such a
-   * task does not count in its role's share.
+   * False if the task has only a partial hold. The task then does not count in its role's share.
    */
   readonly isWhole: boolean;
 }
 
 /**
- * The cluster as it will be once offers are rescinded, terminating tasks and victims have ended,
- * and the tasks for which room is held have started. All decisions of a pass share one forecast, so
- * no two of them count on the same room or the same victim.
+ * The future state of the cluster: offers are rescinded, terminating tasks and victims have ended,
+ * and the tasks that have a hold have started. All decisions of a pass share one forecast, so no
+ * two decisions rely on the same room or the same victim.
  */
 export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
@@ -92,12 +92,12 @@ export class Forecast {
   readonly #gangVictims = new Set<TaskView>();
   readonly #steps: TaskView[] = [];
   /**
-   * The use of quota if the placed tasks started now, before the victims and terminating tasks have
-   * ended.
+   * The quota usage if the placed tasks started now, while the victims and terminating tasks still
+   * run.
    */
   #quotaNow: QuotaUse | undefined;
   #shares: ShareBook | undefined;
-  /** Changes to the roles' use, queued until `#shares` is first needed and created. */
+  /** Changes to the roles' usage that were made before `#shares` exists. `shares` applies them. */
   readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
@@ -153,7 +153,7 @@ export class Forecast {
     return this.#simulation.contextOf(group);
   }
 
-  /** Drops the cached `FitContext` of a group, so that later changes need not update it. */
+  /** Drops the group's cached `FitContext`, so that the forecast spends no time on updating it. */
   forget(group: TaskGroup): void {
     this.#simulation.forget(group);
   }
@@ -193,8 +193,8 @@ export class Forecast {
   }
 
   /**
-   * Whether this forecast has ever removed a task from the agent or placed one on it. If not, the
-   * resource sums that `TaskIndex` has for the agent can be used as they are.
+   * Whether this forecast has ever removed a task from the agent or placed a task there. If not,
+   * the agent's resource sums in `TaskIndex` are still correct.
    */
   isChanged(agent: AgentId): boolean {
     return this.#changed.has(agent);
@@ -217,8 +217,8 @@ export class Forecast {
   }
 
   /**
-   * Returns the resources that are free for the group on an agent. `more`, such as offers, counts as
-   * used too.
+   * Returns the resources that are free for the group on an agent. The allocations in `more`, such
+   * as offers, count as used.
    */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, more?: readonly Allocation[]): AgentHost {
     if (more === undefined && agent.reservations.length === 0) {
@@ -231,8 +231,9 @@ export class Forecast {
   }
 
   /**
-   * Returns the task with the `reserved` amount that quotas count for it now. That can be less than
-   * the amount on its Pod, because the reservation may have shrunk or gone since the task started.
+   * Returns the task with `reserved` set to the amount that reservations cover now, as the quota
+   * checks need. This amount can be less than the Pod records, because a reservation may have
+   * shrunk or been deleted since the task started.
    */
   charged(task: TaskView): ExistingTask {
     if (isEmpty(task.reserved)) return task;
@@ -257,7 +258,7 @@ export class Forecast {
     else this.#simulation.putBack(this.charged(task));
   }
 
-  /** Reverts the latest `toggle`. No task may have been placed since. */
+  /** Reverts the latest `toggle`. Assumes: no task was placed after that `toggle`. */
   undo(): void {
     const task = this.#steps.pop();
     if (task === undefined) return;
@@ -326,8 +327,8 @@ export class Forecast {
    */
   awaitsQuota(agent: AllocatorAgent, group: TaskGroup): boolean {
     if (this.#gone.size === 0) return false;
-    // The leaving tasks still use their part of a reservation. A task that starts beside them gets
-    // unreserved room instead, which needs quota.
+    // Victims and terminating tasks still occupy their part of a reservation. A task that starts
+    // before they end must use unreserved room instead, and that room needs quota.
     const leaving = agent.reservations.length === 0 ? [] : this.leavingFrom(agent.id);
     const host = this.hostFor(
       agent,
@@ -338,7 +339,8 @@ export class Forecast {
   }
 
   /**
-   * Returns the resources in use on an agent: the index's sum, adjusted by the forecast's changes.
+   * Returns the resources in use on an agent: the sum in `TaskIndex`, plus the placed tasks, minus
+   * the removed tasks.
    */
   #usedOn(agent: AgentId): Resources {
     const { used } = this.index.stockOn(agent);

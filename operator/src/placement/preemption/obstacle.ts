@@ -9,20 +9,23 @@ import { type Sentence, sentenceOf, type Veto, type VetoCode, vetoText } from '.
 import type { Forecast } from './forecast.ts';
 
 /**
- * Why a waiting task does not fit on an agent: the first check that fails there. It also tells
- * which running tasks could be stopped to pass that check.
+ * Why a waiting task does not fit on an agent: the first check that fails there. An obstacle also
+ * tells which running tasks could be stopped so that the check passes.
  */
 export interface Obstacle {
   readonly veto: Veto;
   /** True if removing the obstacle would take more than `MAX_VICTIMS` victims. */
   readonly needsTooMany?: boolean;
   /**
-   * A cache key. Obstacles with the same id are helped by the same victims on other agents, so the
-   * search lists those victims only once.
+   * A cache key. If two obstacles have the same id, the same victims on other agents can remove
+   * both, so the search lists those victims only once.
    */
   readonly id: string;
   readonly sentence: Sentence;
-  /** The role whose limit is in the way. On other agents, only tasks within that role can help. */
+  /**
+   * The role whose quota limit the waiting task would exceed. A victim on another agent helps only
+   * if it belongs to this role or a sub-role.
+   */
   readonly limitOf?: string | undefined;
   /** Whether the end of the task helps to remove the obstacle. */
   readonly isEasedBy: (task: TaskView) => boolean;
@@ -34,8 +37,8 @@ export interface Obstacle {
   /** The missing resources. The search prefers victims that free more of them. */
   readonly lacks: Resources;
   /**
-   * Where the tasks run whose end can remove the obstacle: on this agent, anywhere in the cluster,
-   * or on the agents that have the same value of `label` as this agent.
+   * Where to look for victims that can remove the obstacle: on this agent, in the whole cluster, or
+   * on the agents that have the same value of `label` as this agent.
    */
   readonly reach: 'agent' | 'cluster' | { readonly label: string };
 }
@@ -43,8 +46,8 @@ export interface Obstacle {
 const CHECKS = checksReading('agent', 'resources', 'podCount', 'otherPods');
 
 /**
- * The vetoes that other Pods in the same topology domain, such as a zone, can cause. The `detail`
- * field of these vetoes holds the topology key.
+ * Vetoes that a Pod anywhere in the agent's topology domain, such as its zone, can cause. The
+ * `detail` field of these vetoes is the topology key.
  */
 const IN_DOMAIN: ReadonlySet<VetoCode> = new Set([
   'PodAntiAffinity',
@@ -74,8 +77,8 @@ export function obstacleOn(
     const veto = quotaVeto(forecast.quota, requestOn(host, group));
     if (veto === undefined) return undefined;
     const sentence = veto.summary === undefined ? sentenceOf(veto) : atLimit(veto, group);
-    // If a victim frees reserved resources on this agent, the new task can use them. That helps,
-    // because the use of reserved resources needs no further quota.
+    // A victim also helps if it frees reserved resources on this agent. The waiting task can use
+    // these resources without needing more quota.
     const freesReserved = (task: TaskView): boolean =>
       task.agent === agent.id && amountOf(task.reserved, veto.resource) > 0;
     return {
@@ -122,5 +125,5 @@ function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): S
 export const mayBeCausedByVictims = ({ veto: { code } }: Obstacle): boolean =>
   ['PodAffinity', 'TopologySpread', 'HeldForGuarantee', 'BreaksNeededGang'].includes(code);
 
-/** The part of an obstacle that is reported if no victim removes it. */
+/** The fields of an obstacle that are reported if no victims can remove the obstacle. */
 export type Failure = Pick<Obstacle, 'veto' | 'sentence' | 'needsTooMany'>;

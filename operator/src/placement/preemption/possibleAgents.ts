@@ -15,7 +15,7 @@ interface Verdicts {
   readonly possible: readonly AllocatorAgent[];
 }
 
-/** Returns the group's cache key, or *shape*. It has every field that `fitsWhenEmpty` reads. */
+/** Returns the group's *shape*: a cache key made of every field that `fitsWhenEmpty` reads. */
 function shapeOf(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
@@ -23,9 +23,9 @@ function shapeOf(group: TaskGroup): string {
 }
 
 /**
- * Caches which agents could run a task if they were empty. Groups with the same resources and node
- * rules share an entry. The cache outlives a pass, and checks an agent again only after it has
- * changed.
+ * Caches the *possible agents* of a task: the agents that could run the task if they were empty.
+ * Groups with the same resources and node rules share an entry. The cache is kept between passes,
+ * and checks an agent again only after the agent has changed.
  */
 export class PossibleAgents {
   readonly #byShape = new BoundedMap<string, Verdicts>(MAX_SHAPES);
@@ -38,7 +38,7 @@ export class PossibleAgents {
     this.#byShape.clear();
   }
 
-  /** Returns the possible agents among `all`, and the number of agents that it had to examine. */
+  /** Returns the possible agents among `all`. `visits` counts the agents that were not cached. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
     const shape = shapeOf(context.group);
     let verdicts = this.#byShape.get(shape);

@@ -15,28 +15,28 @@ export interface Terms {
   /** True if the instance's role may not preempt now. */
   readonly stopsNothing?: boolean;
   /**
-   * When the instance began to wait, and the current time. If unset, the search ignores both the
-   * delay before reclaim and the minimum run time of victims.
+   * When the instance began to wait, and the current time. If unset, the search ignores how long an
+   * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
    */
   readonly times?: { readonly sinceMs: number; readonly nowMs: number };
-  /** The number of tasks that may still be reclaimed for fair shares. Default: any. */
+  /** How many more tasks the rate limit allows to reclaim for fair shares. Default: no limit. */
   readonly fairShareVictims?: number;
   /**
-   * If true, reclaim may also take tasks that are within their role's entitlement, and not only
-   * borrowed tasks. If unset, `draftRoom` sets it once the borrowed tasks turn out not to suffice.
+   * If true, reclaim may take tasks within their role's entitlement as well as borrowed tasks. If
+   * unset, `draftRoom` sets it when the borrowed tasks are not enough and `hasLastResort` is true.
    */
   readonly isLastResort?: boolean;
 }
 
-/** How often to repeat the search for an instance that the rate limit of reclaim holds back. */
+/** If the rate limit on reclaim rules out a victim, the search is repeated after this time. */
 const PACE_CHECK_MS = 2_000;
-/** The cost of reading a role's entitlements. `Forecast.visits` explains the unit. */
+/** The work that reading a role's entitlements adds to `Forecast.visits`. */
 const TAKER_VISITS = 20;
 const KINDS_PER_STEP = 50;
 
 /**
- * Checks cheaply whether the group has any possible victim, without examining single tasks. Returns
- * the answer as `now`, together with `Rights.changesAtMs` and `Rights.isPaced`.
+ * Checks cheaply whether the group has any possible victim, without examining individual tasks.
+ * `now` is the answer. The other fields of the result are copied from `Rights`.
  */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
@@ -51,11 +51,14 @@ export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Term
  * priority.
  */
 export class Rights {
-  /** The earliest time at which a task that was ruled out so far becomes a possible victim. */
+  /** The earliest time at which a task that is ruled out now becomes a possible victim. */
   changesAtMs = Number.POSITIVE_INFINITY;
   /** True once a task was ruled out only by the rate limit, `Terms.fairShareVictims`. */
   isPaced = false;
-  /** True once a task of the group's own role was ruled out only by `Taker.outranks`. */
+  /**
+   * True once a lower-priority task of the group's own role was ruled out only because the role's
+   * guarantee or fair share protects that task (`Taker.outranks`).
+   */
   sparesLowerPriority = false;
   /**
    * Compares the group's role with its guarantees and fair shares. Unset if the group cannot
@@ -95,8 +98,8 @@ export class Rights {
 
   /**
    * Whether the search may also reclaim tasks that are within their role's entitlement
-   * (`Terms.isLastResort`). Reclaim for a guarantee always may. Reclaim for a fair share may do so
-   * only if waiting would bring no further victims, that is, if `changesAtMs` is infinite.
+   * (`Terms.isLastResort`). Reclaim for a guarantee may always take these tasks. Reclaim for a fair
+   * share may take them only if waiting would bring no more victims (`changesAtMs` is infinite).
    */
   hasLastResort(changesAtMs: number): boolean {
     return this.isGuaranteed || (this.isOwed && !Number.isFinite(changesAtMs));
@@ -123,8 +126,8 @@ export class Rights {
   }
 
   /**
-   * Fills the caches of the `ShareBook` for this group, so that the following search is short. It
-   * yields regularly, so that the caller can let other work run.
+   * Fills the caches of the `ShareBook` for this group, so that the later search for victims is
+   * fast. The generator yields regularly, so that the caller can let other work run.
    */
   static *prepare(state: PreemptionState, group: TaskGroup, terms: Terms): Generator<void, void> {
     if (state.forecast.shares === undefined) return;
@@ -136,13 +139,13 @@ export class Rights {
     }
   }
 
-  /** Like `kinds`, but returns only those with the same tier as the waiting group. */
+  /** Like `kinds`, but returns only the `TaskKind`s of the waiting group's tier. */
   kindsInTier(): readonly TaskKind[] {
     const { role, tier } = this.#group;
     return this.kinds(this.taker ? undefined : role).filter(({ rank }) => rank.tier === tier);
   }
 
-  /** Returns false if no task of the kind can be a victim. It is cheaper than calling `ruleFor`. */
+  /** False if no task of the `TaskKind` can be a victim. Cheaper than `ruleFor` on each task. */
   covers(kind: TaskKind): boolean {
     if (this.taker === undefined) return this.#mayHaveVictims(kind);
     return (this.#kindSet ??= new Set(this.kinds())).has(kind);
@@ -160,8 +163,8 @@ export class Rights {
   /**
    * Returns each `TaskKind` in the roles from which the group could take victims:
    * - A production group may preempt in all roles.
-   * - A group may reclaim for its role or for an ancestor. Take the topmost role for which it may;
-   *   the victims are in the subtree of that role's parent.
+   * - A group may reclaim on behalf of its role or of ancestors of that role. The topmost of these
+   *   roles decides: the victims are in the subtree of its parent.
    * - Any other group finds victims only in its own role.
    */
   #kindsInReach(): readonly TaskKind[] {
@@ -183,8 +186,8 @@ export class Rights {
   }
 
   /**
-   * Looks on these agents for a task that cannot be reclaimed only because it has not yet run for
-   * its minimum time. If there is one, sets `changesAtMs` to when that protection ends.
+   * Looks on these agents for a task that could be reclaimed, but has not yet run for `minRunMs`.
+   * If there is one, sets `changesAtMs` to the time at which the task will have run that long.
    * `hasLastResort` reads `changesAtMs` to decide whether to wait.
    */
   noteYoungOn(agents: readonly { readonly id: AgentId }[]): void {
@@ -215,8 +218,9 @@ export class Rights {
   }
 
   /**
-   * True if the task's gang has no spare member, but has room for further members that are about to
-   * start. These count in its role's share, yet reclaiming a running member would stop the whole gang.
+   * True if the task's gang is at its minimum size, and more members have room and are about to
+   * start. The new members already count in the role's share, so a running member can look
+   * borrowed. But reclaiming a running member now would stop the whole gang.
    */
   #awaitsMembers(task: TaskView): boolean {
     const { forecast } = this.#state;
@@ -236,8 +240,8 @@ export class Rights {
       return undefined;
     }
     const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
-    // A shortcut: this victim cannot be reclaimed before `changesAtMs`, which is in the future. So
-    // it is no victim now, and checking it could not make `changesAtMs` earlier.
+    // A shortcut. The task cannot be reclaimed before `dueMs`, and `changesAtMs` is always in the
+    // future. So the task is no victim now, and the checks below could not lower `changesAtMs`.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
     const rule = taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
