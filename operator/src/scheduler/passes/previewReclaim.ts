@@ -25,12 +25,12 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
 
 /**
- * Returns the tasks that would be reclaimed if a role, or the top level, had the given policy. It
- * assumes that all delays and minimum run times are over, and it changes nothing.
+ * Returns the tasks that would be reclaimed if a role, or the top level of the role tree, had the
+ * given reclaim policy. Assumes that all delays and minimum run times are over. Changes nothing.
  *
  * The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks. The generator yields
- * before each waiting group. If the running tasks change during a yield, the search starts again
- * and runs to its end without yielding.
+ * before each group of waiting tasks. If the running tasks change during a yield, the search starts
+ * again and runs to its end without yielding.
  * Does not: predict what frameworks would reclaim, because their demand is unknown.
  */
 export function* previewReclaim(
@@ -67,8 +67,8 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
 }
 
 /**
- * Returns the waiting tasks that may preempt and whose room is not fully held yet. They are
- * grouped, and the most urgent group comes first.
+ * Returns the waiting tasks that may preempt and have no whole hold yet, as one list per task group
+ * or gang. The most urgent list comes first.
  */
 function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());

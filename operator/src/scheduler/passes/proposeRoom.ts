@@ -22,7 +22,10 @@ export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
   return state.gathered.beside(kept, () => decidePreemption(state, group, wanted)).plans.length > 0;
 }
 
-/** Removes one partial hold of the group's workload from the forecast for each of `tasks` new tasks. */
+/**
+ * Removes up to `tasks` of the workload's own partial holds from the forecast, so that the
+ * workload's new tasks can use the held room.
+ */
 function releaseOwnParts(
   { forecast, partial }: GatheredState,
   { jobKey }: TaskGroup,
@@ -32,7 +35,7 @@ function releaseOwnParts(
   for (const placed of own.slice(0, tasks)) forecast.unplace(placed);
 }
 
-/** Returns the plans that a pass would make for tasks of a group, and changes nothing. */
+/** Returns the preemption plans that a pass would make for a group's tasks. Changes nothing. */
 export function proposeRoom(
   tools: PlanTools,
   group: TaskGroup,

@@ -22,29 +22,29 @@ export interface VictimQuestion {
   /** The old tasks, in the order in which to replace them. At most `count` are replaced. */
   readonly candidates: readonly TaskView[];
   readonly count: number;
-  /** Tasks that would be stopped first, and would get no successor. */
+  /** The tasks that the update would stop first, without starting successors for them. */
   readonly dropped?: readonly TaskView[] | undefined;
-  /** When the update began. The delay of reclaim counts from then. */
+  /** When the update began. The delay before a successor may reclaim starts at this time. */
   readonly sinceMs: number;
-  /** Successors that updates have planned earlier. They keep their room and their victims. */
+  /** Successors that are already planned. The search leaves their room and victims to them. */
   readonly planned: readonly PlannedSuccessor[];
 }
 
 export interface ProposedVictims {
   readonly victims: readonly TaskView[];
-  /** Set if preempting more tasks would make room but is not allowed now. It gives the reason. */
+  /** Why no more tasks may be preempted now. Set only if more victims would make room. */
   readonly whyNotMore: string | undefined;
 }
 
-/** The search ends after this many old tasks whose successors get no room. */
+/** The search ends once it has failed to find room for this many successors. */
 const MAX_FAILURES = 64;
 
 /**
  * Returns the tasks that the successors of an update would preempt, by the rules of a real
- * preemption. It decides for one old task after the other, and changes nothing.
+ * preemption. Plans one successor at a time, and changes nothing.
  *
- * A Pod whose eviction was refused since the update began is never a victim. Otherwise the update
- * would stop an old task again and again, each time counting on an eviction that is refused.
+ * A Pod is never a victim if the API server has refused its eviction since the update began.
+ * Otherwise the update would repeatedly stop an old task for a successor that gets no room.
  */
 export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
   const { group, groupOf, candidates, count, sinceMs, planned } = question;
@@ -69,18 +69,19 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (replaced === count || (isSpent && replaced + failures.length > 0)) break;
     const successor = groupOf?.(old) ?? group;
     const terms = { times, fairShareVictims };
-    // Once a search has failed on all agents, later searches examine only the old task's agent.
-    // Ending the old task frees room on no other agent.
+    // After one search has found no room on any agent, search only the old task's agent. Stopping
+    // the old task frees room only there.
     const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
     const ending = inForecast(state, [old]);
     for (const task of ending) expectVacancy(state, task, 1);
-    // The rights to reclaim depend on what the role holds without the old task.
+    // Check only after `expectVacancy`: what the role may reclaim depends on its share without the
+    // old task.
     if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
     const decision = state.gathered.beside(kept, () =>
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
-    // A plan adds the other members of a victim's gang, even if their eviction was refused.
+    // A plan evicts a gang as a whole, so its victims can include a Pod whose eviction was refused.
     const cause = plan?.victims.map(({ pod }) => state.budgets.refusalOf(pod)).find(Boolean)?.cause;
     if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
@@ -96,8 +97,9 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
 }
 
 /**
- * Ends an old task in the forecast (1), or takes that back (-1). The reservation that the task has
- * used becomes idle, and so still counts in the share of its role, as `Shares.read` will count it.
+ * Removes an old task from the forecast if `by` is 1, and puts the task back if `by` is -1. The
+ * task's reserved resources stay in its role's share, because `Shares.read` also counts reserved
+ * resources that no task uses.
  */
 function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
   expectEnd(state, task, by);
@@ -108,8 +110,8 @@ function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
 }
 
 /**
- * Returns the forecast's own objects for these tasks. They are matched by key, because the forecast
- * may have read another version of their Pods.
+ * Returns the forecast's copies of these tasks. Compares keys instead of objects, because the
+ * forecast may have read another version of a task's Pod.
  */
 const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): readonly TaskView[] =>
   tasks.flatMap(({ agent, key }) =>

@@ -5,8 +5,8 @@ const MIN_TASKS = 10;
 const PART_OF_ALL_TASKS = 1 / 20;
 
 /**
- * Limits how many tasks are reclaimed for fair shares per minute, so that a mistaken weight cannot
- * empty a cluster. The count is kept in memory, so a new leader starts from zero.
+ * Limits how many tasks per minute are reclaimed to restore fair shares, so that a wrong role
+ * weight cannot empty a cluster. The count is kept in memory, so a new leader starts from zero.
  */
 export class ReclaimPace {
   readonly #clock: Clock;

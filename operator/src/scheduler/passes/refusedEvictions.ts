@@ -3,7 +3,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Refusals } from '../../placement/preemption/budgets.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
-/** A task whose eviction was refused is not chosen again for this long. */
+/** After a refused eviction, the task is not chosen as a victim for this long. */
 const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
@@ -31,7 +31,7 @@ export class RefusedEvictions {
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 
-  /** Like `current`, but also includes the expired refusals that happened at or after `sinceMs`. */
+  /** Returns the unexpired refusals, plus every refusal that happened at or after `sinceMs`. */
   since(sinceMs: number): Refusals {
     const { answers, wasRefused } = this.current();
     const later = [...this.#ever.values()].filter(({ atMs }) => atMs >= sinceMs);
@@ -39,7 +39,9 @@ export class RefusedEvictions {
     return { answers: new Map([...answers, ...entries]), wasRefused };
   }
 
-  /** Returns the refusals. The result is the same object for as long as they do not change. */
+  /**
+   * Returns the unexpired refusals. Returns the same object until a refusal is added or expires.
+   */
   current(): Refusals {
     const nowMs = this.#clock.monotonicMs();
     for (const [uid, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(uid);

@@ -88,7 +88,7 @@ export class Revoker {
 
   /**
    * Annotates the node's revocable tasks as CPU-limited, if they have a health check. The check may
-   * fail for lack of CPU, and the annotation keeps that from counting as a task failure.
+   * fail for lack of CPU. With the annotation, a failed check does not count as a task failure.
    */
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
@@ -100,8 +100,8 @@ export class Revoker {
     await tryEach(checked, async ({ task: { pod } }) => {
       const { uid, resourceVersion } = pod.metadata;
       try {
-        // With `resourceVersion`, the patch fails if the Pod has changed, so a task that has ended
-        // is never annotated. After such a failure, the actuator's next report causes a retry.
+        // `resourceVersion` makes the patch fail if the Pod has changed, so a task that has just
+        // ended is never annotated. The actuator's next report retries a failed patch.
         await kube.patch(PODS, keyOf(pod), 'merge', {
           metadata: { uid, resourceVersion, annotations },
         });
@@ -127,9 +127,9 @@ export class Revoker {
   }
 
   /**
-   * Evicts the first candidate that no PodDisruptionBudget protects. If an eviction fails for any
-   * other reason, no further candidate is tried, because the eviction may have taken effect anyway.
-   * The actuator will ask again if needed.
+   * Evicts one borrowing Pod. If the eviction is refused, for example by a PodDisruptionBudget,
+   * tries the next Pod. Any other error ends the attempt, because the eviction may have taken
+   * effect anyway. The actuator asks again if the node still lacks CPU or memory.
    */
   async #revoke(node: string, need: Need): Promise<void> {
     const { log } = this.#options;
@@ -148,8 +148,8 @@ export class Revoker {
   }
 
   /**
-   * Evicts the task. On a conflict, retries with the latest Pod version, because the eviction has
-   * already been recorded on the task's job.
+   * Evicts the task. On a conflict, retries with the latest version of the Pod: the task's job may
+   * already have a record of the eviction, so the eviction should be completed.
    */
   async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
     const { world, clock } = this.#options;
@@ -194,7 +194,8 @@ export class Revoker {
   #ownerOf(node: string, need: Need): string | undefined {
     const uid = need.kind === 'cpu' ? need.ownerUid : undefined;
     if (uid === undefined) return undefined;
-    // The cgroup of a static Pod is named after the hash of its manifest.
+    // The actuator reads `uid` from a cgroup's name. For a static Pod, that name contains the hash
+    // of the Pod's manifest instead of the Pod's uid.
     const isOwner = ({ metadata }: Pod): boolean =>
       metadata.uid === uid || metadata.annotations?.[STATIC_POD_HASH] === uid;
     const pod = this.#options.world.pods.byIndex('node', node).find(isOwner);

@@ -7,18 +7,16 @@ import { Simulation } from '../../placement/simulation.ts';
 import { requirementsOf } from './decideTurns.ts';
 
 /**
- * Maximum number of agents that are examined per second. Beyond this limit, `of` returns the
- * group's cached count, even if outdated. Without a usable cached count, all tasks of the group
- * count as runnable.
+ * Maximum number of agents that `RunnableCounts.of` examines per second. Beyond this limit, the
+ * method returns the group's cached count, even if that count is outdated. If no cached count is
+ * usable, the method assumes that all tasks of the group can run.
  */
 const MAX_VISITS = 100_000;
 const MAX_ENTRIES = 20_000;
 
 interface Entry {
   readonly agents: readonly AllocatorAgent[];
-  /**
-   * Counting stops at this number of tasks. So `count` is exact only if it is below this number.
-   */
+  /** The limit at which counting stopped. If `count` reaches it, even more tasks may fit. */
   readonly countedUpTo: number;
   readonly count: number;
 }

@@ -38,15 +38,15 @@ interface Imagined {
   readonly group: TaskGroup;
   readonly tasks: number;
   /**
-   * The running tasks of the same job that an update would stop to start the waiting tasks.
-   * Entitlements leave these running tasks out of the role's demand.
+   * The running tasks that an update would replace with these hypothetical tasks. The replaced
+   * tasks do not count in the role's demand when entitlements are computed.
    */
   readonly replaces?: readonly TaskView[];
 }
 
 interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
-  /** Returns the tasks that external frameworks seem to want in addition to their running tasks. */
+  /** Returns an estimate of the further tasks that external frameworks want to start. */
   readonly ofFrameworks?: () => readonly ClassDemand[];
   readonly fairnessExclude: readonly string[];
 }
@@ -56,8 +56,8 @@ export interface ClassDemand extends CountedClass {
 }
 
 /**
- * How long the method `now` reuses a `ShareBook`. The time grows with the number of task classes,
- * because each class makes the book more expensive to compute.
+ * How long `Shares.now` caches its result. The time grows with the number of task classes (sets of
+ * interchangeable tasks), because each class makes the result more expensive to compute.
  */
 const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
 const AGENTS_PER_STEP = 25;
@@ -94,11 +94,11 @@ export class Shares {
   }
 
   /**
-   * Builds a new `ShareBook` from the task index as of the last `refresh`.
-   * Input: `imagined` adds waiting tasks that do not exist, for a what-if question. `roles`
-   * replaces the snapshot's roles, and may differ from them only in the reclaim policies.
-   * Guarantees: if the input of `decideEntitlements` is unchanged, the new book has the same
-   * `entitlements` object as the last book.
+   * Builds a new `ShareBook` from the running tasks that the last `refresh` has indexed.
+   * Input: `imagined` adds hypothetical waiting tasks. `roles` replaces the snapshot's roles, and
+   * may differ from them only in the reclaim policies.
+   * Guarantees: if the input of `decideEntitlements` has not changed since the last call, the
+   * result has the same `entitlements` object as the last result.
    */
   read(
     snapshot: AllocatorSnapshot,
@@ -144,7 +144,10 @@ export class Shares {
     return new ShareBook(roles ?? snapshot.roles, this.#decided.result, [...staying, ...idle]);
   }
 
-  /** Updates the task index and the agents that `runnable` uses. Returns the current snapshot. */
+  /**
+   * Updates the index of running tasks, and the list of agents on which `runnable` counts room.
+   * Returns the allocator's current snapshot.
+   */
   refresh(): AllocatorSnapshot {
     const { snapshot } = this.#options.allocation.snapshot();
     this.#index([...this.#outdated]);
@@ -208,9 +211,9 @@ export class Shares {
   }
 
   /**
-   * Returns the capacity that is divided among the roles. A schedulable agent counts in full. Of an
-   * unschedulable agent, only the resources of its running tasks count. Of a tainted agent, the
-   * resources that tasks with matching tolerations demand count too, up to the agent's size.
+   * Returns the capacity that is divided among the roles. A schedulable agent adds all its
+   * resources. An unschedulable agent adds only what its running tasks use. A tainted agent also
+   * adds the demand of the tasks that tolerate its taints, but never more than the agent's size.
    */
   #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
     const { index } = this.#options;
@@ -228,14 +231,14 @@ export class Shares {
   }
 }
 
-/** Returns the classes of the running tasks, with counts that leave out `tasks`. */
+/** Returns a copy of `running` in which each class's count excludes the given `tasks`. */
 function without(
   tasks: readonly TaskView[] | undefined,
   running: readonly RunningClass[],
   index: TaskIndex,
 ): readonly RunningClass[] {
   if (tasks === undefined) return running;
-  // The tasks are matched by key, because the index may have read another version of their Pods.
+  // Compare keys instead of objects: the index may have read another version of a task's Pod.
   const keys = new Set(tasks.map(({ key }) => key));
   const indexed = index.tasksOfJob(tasks[0]?.jobUid).filter(({ key }) => keys.has(key));
   const byClass = Map.groupBy(indexed, (task) => index.classOf(task));

@@ -27,16 +27,16 @@ export interface IndexSources {
 }
 
 /**
- * Returns a function that reads a task's current rank (its `Standing`) from the task's workload. So
- * a changed tier or priority applies immediately, even to running tasks. The exception is whether a
- * task is revocable, which is fixed when its Pod is created.
+ * Returns a function that reads a task's current tier and priority from the task's workload. A
+ * change to the workload therefore applies immediately, even to running tasks. However, a running
+ * task never moves into or out of the tier `revocable`.
  */
 export function standingsIn({ world, workloads }: IndexSources): (task: TaskView) => Standing {
   const byJob = new Map<string, Standing | undefined>();
   const ofJob = (jobKey: string, jobUid: string): Standing | undefined => {
     const workload = workloads.get(jobKey);
     if (workload?.uid !== jobUid) return undefined;
-    // This leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
+    // A new leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
     if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
     const { role, tier, priority, gang, minAvailable = 0 } = workload;
     const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
@@ -65,7 +65,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
   };
 }
 
-/** Counts the Pods that a Pod owns, as a Spark driver owns its executors. */
+/** Counts the live Pods that the Pod `key` owns, such as the executors of a Spark driver. */
 function dependantsOf({ pods }: World, key: string): number {
   let count = 0;
   for (const child of pods.byIndex('dependsOn', `Pod/${key}`))

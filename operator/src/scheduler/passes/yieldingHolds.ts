@@ -7,10 +7,10 @@ import { ruleFor } from '../../placement/preemption/rules.ts';
 import type { PreemptionState } from '../../placement/preemption/state.ts';
 
 /**
- * Searches for room again, this time also in room that is held for lower-ranked instances.
- * `yielding` has the holds that give way to higher ranks. A hold is removed from the forecast if
- * `group` could preempt the hold's instance. If `decide` still finds no room, the holds are put
- * back and the result is undefined.
+ * Repeats the search for room (`decide`), and lets it use room that is held for lower-ranked
+ * instances. `yielding` lists the partial holds that higher-ranked work may take. Each of these
+ * holds is removed from the forecast if `group` could preempt the hold's instance. If the search
+ * still finds no room, puts the holds back and returns undefined.
  */
 export function decideWithoutYielding(
   state: PreemptionState,

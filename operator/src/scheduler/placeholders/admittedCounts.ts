@@ -11,15 +11,15 @@ const MAX_CHECKS = 16;
 export class AdmittedCounts {
   readonly #options: AdmissionOptions;
   /**
-   * A separate instance from the scheduler's own `AdmissionCheck`. If the two were shared, a
-   * refusal found for placeholders would also pause the workload's preemptions.
+   * The scheduler has its own `AdmissionCheck`. If this class shared it, a dry run that fails for a
+   * workload's placeholders would also pause the workload's preemptions.
    */
   readonly #check: AdmissionCheck;
   readonly #entries = new Map<string, { count: number; readonly dueMs: number }>();
   readonly #charges = new Map<string, readonly QuotaCharge[]>();
   /**
-   * The free amount of each ResourceQuota entry. It is the value that was last read, minus what the
-   * Pods launched since then use.
+   * The free amount of each ResourceQuota entry, such as `requests.cpu`: the amount at the last
+   * check, minus the needs of the Pods that were launched after that check.
    */
   readonly #free = new Map<string, number>();
 
@@ -54,8 +54,8 @@ export class AdmittedCounts {
   }
 
   /**
-   * Checks each workload that is in `wanted` or in the cache, unless its last check is still
-   * recent. Workloads that have no waiting tasks are removed from the cache.
+   * Recounts the admitted Pods of each workload that is in `wanted` or in the cache, unless its
+   * count is newer than `RECHECK_MS`. Removes the workloads without waiting tasks from the cache.
    */
   async refresh(waiting: readonly PendingTask[], wanted: readonly string[]): Promise<void> {
     const { clock, workloads } = this.#options;

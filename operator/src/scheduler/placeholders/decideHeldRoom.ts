@@ -8,7 +8,7 @@ import type { Simulation } from '../../placement/simulation.ts';
 import type { NodeDemand } from './decideNodeDemand.ts';
 import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
 
-/** Maximum number of demands that are simulated in one pass. */
+/** Maximum number of `NodeDemand`s whose placement is simulated in one pass. */
 const MAX_SIMULATIONS = 32;
 /** The reasons for which Mezzo places no tasks on a node that Kubernetes considers schedulable. */
 const CLOSED_BY_MEZZO: ReadonlySet<string | undefined> = new Set(['AgentFrozen', 'InMaintenance']);
@@ -16,7 +16,7 @@ const OPEN_CHECKS = checksReading('agent', 'podCount', 'otherPods');
 const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulable');
 
 export interface HeldRoomInput {
-  /** The free resources of each agent as an autoscaler sees them, which ignores Mezzo's holds. */
+  /** The free resources of each agent as an autoscaler sees them: held room counts as free. */
   readonly free: ReadonlyMap<AgentId, Resources>;
   readonly simulate: (group: TaskGroup) => Simulation;
   readonly maxPods: number;
@@ -24,8 +24,8 @@ export interface HeldRoomInput {
 
 /**
  * Adds extra placeholders to fill the room that looks free to an autoscaler but that the tasks may
- * not use. Mezzo keeps such room for a guarantee, a reservation or maintenance. An autoscaler adds
- * no node as long as all placeholders would fit in it.
+ * not use. Mezzo keeps this room for a guarantee, a reservation or maintenance. Without the extra
+ * placeholders, the autoscaler would expect the tasks to fit there, and would add no node.
  *
  * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
  * demand grows to 4 placeholders, so that one of them needs a new node.
@@ -95,9 +95,9 @@ function fillFreeRoom(
 
 /**
  * Returns node requirements that keep placeholders out of crowded topology domains, such as zones.
- * A domain is crowded if it has room but already runs too many tasks of the group. A spread
- * constraint on the placeholders would not work: it counts only Pods in the placeholders'
- * namespace, and the running tasks are in another namespace.
+ * A domain is crowded if it has room but already runs too many tasks of the group. A topology
+ * spread constraint cannot replace these requirements: it would count only the Pods in the
+ * placeholders' namespace, and the running tasks are in another namespace.
  */
 function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly NodeRequirement[] {
   const context = simulation.contextOf(group);

@@ -15,8 +15,8 @@ export interface NodeDemand {
   readonly group: TaskGroup;
   readonly count: number;
   /**
-   * Set for an update: the resources of the old task that each new task replaces. Only what the new
-   * task needs beyond these resources counts against the role's limits.
+   * Set for an update: the resources of the old task that each successor replaces. Only the amount
+   * by which a successor exceeds its old task counts against the role's limits.
    */
   readonly replaced?: Resources;
   readonly hasLiveTasks?: boolean;
@@ -45,9 +45,9 @@ const canUseNewNode = ({ group }: NodeDemand): boolean =>
   group.tier !== 'revocable' && group.devices === undefined && newNodeTerms(group).length > 0;
 
 /**
- * Returns the tasks that a new node would let start, at most `maxPods` of them. A task is left out
- * if a limit of its role or a ResourceQuota would block it anyway.
- * Input: `applicants` are sorted in the order in which they may use the remaining quota.
+ * Returns up to `maxPods` tasks that could start if the cluster had more nodes. Leaves out the
+ * tasks that a limit of their role or a ResourceQuota would block anyway.
+ * Input: the order of `applicants` matters, because earlier ones use the remaining quota first.
  */
 export function decideNodeDemand(
   applicants: readonly Applicant[],
@@ -56,8 +56,8 @@ export function decideNodeDemand(
 ): readonly NodeDemand[] {
   const eligible: Applicant[] = [];
   const taken = new Map<string, number>();
-  // Check only the limits. `anywhere: 'none'` turns off the checks that protect the guarantees of
-  // other roles, because the tasks would run on new nodes.
+  // Check only the roles' limits. The tasks would run on new nodes, so they take no room that other
+  // roles are guaranteed. `anywhere: 'none'` turns off the checks of those guarantees.
   let use: QuotaUse = { ...quota, anywhere: 'none' };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;

@@ -25,8 +25,8 @@ export function requestFault(
   { role, resources }: RequestedTask,
   member: AllocatorFramework,
 ): string | undefined {
-  // Limits use the Mesos names of resources. A Kubernetes name, such as `cpu`, would be copied into
-  // the placeholder Pod but would bypass the limits.
+  // Refuse Kubernetes resource names, such as `cpu`. A role's limits use the Mesos names, so a
+  // placeholder could request any amount of `cpu` without reaching a limit.
   for (const [kube, mesos] of FROM_KUBE)
     if (amountOf(resources, kube) > 0)
       return `it uses a resource name of Kubernetes; write ${mesos} instead of ${kube}`;
@@ -65,8 +65,8 @@ export class FrameworkRequests {
   }
 
   /**
-   * Returns the requested tasks of a connected framework. Omits the tasks in roles that the
-   * framework has left or suppressed.
+   * Returns the requested tasks of a connected framework. Omits a task if the framework has left
+   * the task's role, or has paused offers for that role with the Mesos SUPPRESS call.
    */
   demandsOf(
     object: FrameworkObject,

@@ -54,8 +54,8 @@ export function gatherNodeDemand(
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
   const gathered = allocation.snapshot();
-  // Leave out the holds. Each hold is for a waiting task, and that task would otherwise count twice
-  // against its role's limits.
+  // Remove the holds from the snapshot. The waiting tasks are counted separately below, so a task
+  // with a hold would otherwise count twice against its role's limits.
   const snapshot = {
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),

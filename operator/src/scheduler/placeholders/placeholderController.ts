@@ -3,13 +3,13 @@
  * task has no such Pod. This controller therefore creates a *placeholder* for each task: a Pod with
  * the task's size and placement rules that never runs. Every second, a pass does the following:
  *
- * 1. `gatherNodeDemand` collects the waiting tasks that have no hold, the successors that updates
- *    cannot place, and the requests of frameworks.
- * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as those above a
- *    limit.
- * 3. `decideHeldRoom` adds placeholders to fill the room that only looks free to an autoscaler.
- * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods, and
- *    creates the missing Pods and marks them as unschedulable.
+ * 1. `gatherNodeDemand` collects the waiting tasks that have no whole hold, the successors that
+ *    updates cannot place, and the requests of frameworks.
+ * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
+ *    exceed their role's limit.
+ * 3. `decideHeldRoom` adds placeholders to fill room that looks free but that the tasks cannot use.
+ * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods,
+ *    creates the missing Pods, and marks the new Pods as unschedulable.
  * 5. `AdmittedCounts` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder before its first check.
  *
@@ -61,7 +61,7 @@ const PASS_MS = 1_000;
  * A task gets a placeholder only after waiting this long, because most tasks get an offer sooner.
  */
 const GRACE_MS = 1_000;
-/** If a placeholder cannot be written, its workload gets no new placeholders for this long. */
+/** After a write of a placeholder fails, its workload gets no new placeholders for this long. */
 const RETRY_MS = 10_000;
 /** A launch waits at most this long for the deletion of its placeholder. */
 const HAND_OVER_MS = 2_000;
@@ -88,7 +88,7 @@ export class PlaceholderController implements Controller {
   readonly #paused: ExpiringCache<true>;
   /**
    * The keys of the workloads and frameworks that have launched a task during the current pass. The
-   * pass creates no placeholders for them, because its counts are out of date.
+   * pass counted their waiting tasks before the launch, so it creates no placeholders for them.
    */
   readonly #outdated = new Set<string>();
 
@@ -125,8 +125,8 @@ export class PlaceholderController implements Controller {
   }
 
   /**
-   * Prepares the Pod of a placed task for its creation: deletes one of the workload's placeholders,
-   * and returns the Pod with the annotations for autoscalers.
+   * Runs before a task's Pod is created. Deletes one of the workload's placeholders, and returns
+   * the Pod with an annotation that tells autoscalers whether they may evict it.
    */
   async prepare(task: Pod): Promise<Pod> {
     const workload = this.#options.workloads.get(taskViewOf(task).jobKey ?? '');
@@ -214,8 +214,8 @@ export class PlaceholderController implements Controller {
   }
 
   /**
-   * Creates the missing placeholders for at most `PASS_MS`. The next pass decides again whether the
-   * remaining placeholders are still needed.
+   * Creates the missing placeholders, but starts no further write after `PASS_MS`. The next pass
+   * decides again whether the remaining placeholders are still needed.
    */
   async #publish(missing: readonly Pod[]): Promise<void> {
     const { clock, settings } = this.#options;

@@ -20,8 +20,8 @@ interface Options {
 }
 
 /**
- * How long the placeholders' PriorityClass is cached. Placeholders name it as their owner by uid,
- * and the uid changes if the PriorityClass is deleted and created again.
+ * How long the placeholders' PriorityClass is cached. Each placeholder has an owner reference to
+ * the PriorityClass's uid, and that uid changes if the PriorityClass is deleted and created again.
  */
 const OWNER_TTL_MS = 10_000;
 
@@ -106,8 +106,8 @@ export class PlaceholderWriter {
   }
 
   /**
-   * Creates the Pod with the PriorityClass as its owner. Kubernetes therefore deletes all
-   * placeholders when the chart turns the feature off or is uninstalled.
+   * Creates the Pod with the PriorityClass as its owner. Turning placeholders off or uninstalling
+   * the chart deletes the PriorityClass, and Kubernetes then deletes all placeholders.
    */
   async #create(pod: Pod): Promise<void> {
     const { name, uid = '' } = (await this.#priorityClass()).metadata;

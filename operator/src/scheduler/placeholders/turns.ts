@@ -1,17 +1,17 @@
-/** Karpenter and Cluster Autoscaler give up on a new node after this time. */
+/** Karpenter and Cluster Autoscaler stop waiting for a requested node after this time. */
 export const TURN_MINUTES = 15;
 
 /**
- * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. An owner
- * gets placeholders only within the limits of its role and namespace, which other owners share.
- * Without rotation, an owner whose tasks fit on no type of node would use up those limits for ever.
- * So an owner moves to the back of the order when it has had placeholders for `TURN_MINUTES`
- * without launching a task. That period is the owner's *turn*.
+ * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. Placeholders
+ * count against the limits of a role and a namespace, and several owners share these limits. An
+ * owner whose tasks fit on no type of node could use up the limits for ever. So an owner moves to
+ * the back of the order once it has had placeholders for `TURN_MINUTES` without launching a task.
+ * That period is the owner's *turn*.
  */
 export class Turns {
   /** The time since which each owner has had placeholders without launching a task. */
   readonly #startedMs = new Map<string, number>();
-  /** The time at which each owner's last turn ended. */
+  /** The time at which each owner was last moved to the back of the order. */
   readonly #endedMs = new Map<string, number>();
 
   /** Returns the owner's sort key. An owner with a lower value gets placeholders first. */
@@ -23,7 +23,7 @@ export class Turns {
     this.#startedMs.delete(key);
   }
 
-  /** Forgets the place in the order of every owner that is not in `waiting`. */
+  /** Resets the sort key of every owner that is not in `waiting`. */
   keep(waiting: ReadonlySet<string>): void {
     for (const key of this.#endedMs.keys()) if (!waiting.has(key)) this.#endedMs.delete(key);
   }

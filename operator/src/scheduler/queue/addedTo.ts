@@ -20,8 +20,8 @@ export function addedTo(
 const needsHashes = new WeakMap<TaskGroup, string>();
 
 /**
- * Hashes the group's resources and tolerations. Admission webhooks can change both while the
- * template stays the same, so the template's hash does not cover them.
+ * Hashes the group's resources and tolerations. The template's hash is not enough to detect a
+ * change, because admission webhooks can change both while the template stays the same.
  */
 function needsHashOf(group: TaskGroup): string {
   const { resources, placement } = group;

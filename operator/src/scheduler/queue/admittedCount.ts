@@ -25,8 +25,8 @@ export interface AdmissionOptions {
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
   /**
-   * Called during a check with the workload's key, and with what one of the workload's Pods needs
-   * from each ResourceQuota entry.
+   * Called during each check that reads the ResourceQuotas. `key` names the workload. `charges`
+   * lists what one of its Pods needs from each ResourceQuota entry.
    */
   readonly onCharges?: (key: string, charges: readonly QuotaCharge[]) => void;
 }
@@ -50,7 +50,7 @@ const MAX_REFUSALS = 10_000;
  * reports that the API server would admit the Pod again.
  */
 const RETRY: BackOff = { firstMs: 2_000, longestMs: 10_000 };
-/** A refusal expires after this time unless another dry run confirms it. */
+/** A cached refusal of the API server expires after this time, unless a dry run confirms it. */
 const REFUSAL_TTL_MS = 30_000;
 
 /**
@@ -66,7 +66,10 @@ export class AdmissionCheck {
     this.#refusals = new ExpiringCache(options.clock, MAX_REFUSALS);
   }
 
-  /** See `WorkloadScheduler.admittedCount`. */
+  /**
+   * Returns how many of `tasks` the API server would admit now. For the parameters, see
+   * `WorkloadScheduler.admittedCount`.
+   */
   async count(
     workload: Workload,
     tasks: readonly PendingTask[],
@@ -122,8 +125,8 @@ export class AdmissionCheck {
     if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
     const { onCharges } = this.#options;
-    // The dry run has already checked the ResourceQuotas for one Pod, so they are read only if more
-    // Pods are needed.
+    // The dry run has checked the ResourceQuotas for one Pod. Read them only if more than one Pod
+    // must fit, or if `onCharges` needs their amounts.
     if (answer.kind === 'admitted' && wanted + promised.length === 1 && !onCharges)
       return undefined;
     const pod = answer.kind === 'admitted' ? answer.pod : written;

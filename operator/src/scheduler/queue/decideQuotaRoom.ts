@@ -98,8 +98,9 @@ function usageOf({ spec }: Pod, entry: string): number {
 }
 
 /**
- * Returns the Pod's total limits. Limits add up by the same rules as requests, so this function
- * removes the requests and calls `requestsAsked`, which then falls back to the limits.
+ * Returns the Pod's total limits. Kubernetes sums limits in the same way as requests. So this
+ * function removes the requests and calls `requestsAsked`, which uses a limit in place of a missing
+ * request.
  */
 function limitsOf(spec: Pod['spec']): Resources {
   const onlyLimits = (container: Container): Container => ({
@@ -127,8 +128,8 @@ function hasPriorityClass({ spec: { priorityClassName = '' } }: Pod, scope: Scop
 }
 
 /**
- * The scopes that Mezzo can evaluate. A ResourceQuota with any other scope is ignored here, but the
- * dry run still checks that quota for one Pod.
+ * The ResourceQuota scopes that Mezzo can evaluate. This file ignores a ResourceQuota with any
+ * other scope. The dry run in `AdmissionCheck` still checks that quota, but only for one Pod.
  */
 const SCOPES: { readonly [name: string]: (pod: Pod, scope: Scope) => boolean } = {
   Terminating: ({ spec }) => spec.activeDeadlineSeconds !== undefined,

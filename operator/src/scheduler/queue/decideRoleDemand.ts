@@ -3,8 +3,8 @@ import { add, min } from '../../../../common/model/resources.ts';
 import type { RoleDemand } from '../../allocator/types.ts';
 
 /**
- * A role's demand tells the allocator which agents to offer. It lists at most this many attribute
- * values and task sizes, because the allocator compares every free agent with the whole list.
+ * Maximum number of attribute values and task sizes with which a role describes the agents that it
+ * wants. The list must be short, because the allocator compares every free agent with all of it.
  */
 const MAX_VALUES = 32;
 
@@ -12,13 +12,13 @@ const MAX_VALUES = 32;
  * Tells the allocator which offers the unplaced tasks of one role can use, so that it does not
  * offer every agent of a large cluster.
  *
- * 1. `smallest` is the minimum of each resource over all tasks. An agent with less free is useless.
- * 2. A task with an `In` constraint adds the constraint's attribute values to `anyOf`.
- * 3. A task that may run anywhere needs no particular agent, so it asks for a sample of agents. The
- *    sample has one agent per task, plus `choices` spare agents. Without `choices` there is no
- *    sample.
- * 4. If steps 2 and 3 cover every task within `MAX_VALUES`, the demand lists only those agents.
- *    Otherwise it asks for every agent that has `smallest` free.
+ * 1. `smallest` is the minimum of each resource over all tasks. No task fits in less room.
+ * 2. A task with an `In` constraint asks for the agents with those attribute values (`anyOf`).
+ * 3. A task that may run anywhere asks for a *sample*: a number of arbitrary agents that have room
+ *    for it. That number is the count of all `tasks`, plus `choices` spare agents. If `choices` is
+ *    undefined, there is no sample.
+ * 4. If steps 2 and 3 cover every task and need at most `MAX_VALUES` entries, the role asks only
+ *    for those agents. Otherwise it asks for every agent that has `smallest` free.
  *
  * Example: one task needs 4 CPUs and `rack In [r1]`, two tasks need 1 CPU anywhere, and `choices`
  * is 10. The role asks for the agents of rack r1 that have 1 CPU free, and for 13 agents anywhere

@@ -8,30 +8,31 @@ import type { SpreadInput } from '../../placement/decideSpreadWaits.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 
 /**
- * How long a task that needs no scarce device, such as a GPU, may skip the agents that have one.
- * The time grows with the number of such agents. The reason is that a role close to its limit is
- * offered only one agent per allocation cycle, so skipping them all takes many cycles.
+ * How long a task may skip the agents that have a scarce device (such as a GPU) that the task does
+ * not need. The time grows with the number of these agents: a role close to its limit is offered
+ * only one agent per allocation cycle, so skipping all of them takes many cycles.
  */
 const WAIT = { shortestMs: 2_000, perAgentMs: 30, longestMs: 15_000 } as const;
 /**
- * How long a task refuses an agent with scarce devices while the agent that it prefers is on offer
- * to someone else. The time is short, because the preferred agent may be taken at any moment.
+ * How long the scheduler refuses an agent with scarce devices if the task waits for a better agent
+ * that is currently on offer. The time is short, because the receiver of that offer may take the
+ * better agent's room at any moment.
  */
 const UNCERTAIN_MS = 100;
 
 export interface TimedAnswer extends Answer {
-  /** Maps each offer that a task has skipped to the time for which the scheduler refuses it. */
+  /** The offers that tasks have skipped. Each value says how long to refuse the offer, in ms. */
   readonly passedOver?: ReadonlyMap<OfferId, number>;
   /**
    * The roles for which the scheduler must request offers again after it has sent this answer. The
-   * request clears their filters, so the agents that they declined are offered again.
+   * request clears a role's filters, so the allocator offers the declined agents again.
    */
   readonly revived?: readonly RolePath[];
 }
 
 /**
- * Keeps tasks that need no scarce device, such as a GPU, off the agents that have one. A task waits
- * for a limited time, and only while an agent without the device has room.
+ * Keeps the agents that have a scarce device, such as a GPU, for the tasks that need the device.
+ * Other tasks skip these agents for a limited time, and only while an agent without one has room.
  */
 export class DeviceWaits {
   readonly #waits: SpreadWaits;
@@ -74,14 +75,14 @@ export class DeviceWaits {
       shared.delete(offer);
       if (isUncertain) passedOver.set(offer, UNCERTAIN_MS);
     }
-    // Place the remaining tasks again. One of them may have been placed only because of its
-    // affinity to a task that was just removed from the placements.
+    // Match the remaining tasks again. A task may have been placed only because of its affinity to
+    // a task that the loop above has removed.
     const placements = decideMatch({ ...input, pending: [...starting] });
     return { ...answer, placements, passedOver, shared };
   }
 }
 
-/** True if some role starts a part of its pending tasks, but not all of them. */
+/** True if the answer places some, but not all, of the pending tasks of any one role. */
 function leavesBacklog({ pending }: SpreadInput, { placements }: Answer): boolean {
   const served = new Set(placements.map(({ task }) => task.group.role));
   return pending.filter(({ group }) => served.has(group.role)).length > placements.length;

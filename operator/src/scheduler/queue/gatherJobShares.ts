@@ -15,8 +15,9 @@ export interface JobShareSources {
 type Launch = { readonly task: PendingTask };
 
 /**
- * Returns functions that look up how much of the cluster each job uses, for roles that order their
- * jobs fairly. A job's use includes its tasks in `launching`, whose Pods are not in the cache yet.
+ * Returns functions that look up how much of the cluster each job uses. Roles with `jobOrder: fair`
+ * sort their jobs by this use. The use includes the job's tasks in `launching`, whose Pods are not
+ * in the cache yet.
  */
 export function gatherJobShares(
   { world, shareTree, jobUse }: JobShareSources,

@@ -26,16 +26,17 @@ interface Listeners {
 interface Launch {
   readonly task: PendingTask;
   readonly agent: AgentId;
-  /** The time from which the task could have started. */
+  /** The time since which the task has been ready to start. `succeed` measures the wait from it. */
   readonly sinceMs: number | undefined;
 }
 
 /**
- * Maximum number of launches in flight. With a higher limit, many workloads would start slowly side
- * by side and update their statuses many times, and an urgent task would wait behind all of them.
+ * Maximum number of launches in flight (begun, but without a Pod in the cache yet). With a higher
+ * limit, many workloads would start slowly side by side, each would update its status many times,
+ * and an urgent task would wait behind all of them.
  */
 const MAX_IN_FLIGHT = 500;
-/** The scheduler requests offers again when the number of launches in flight drops to this value. */
+/** The scheduler requests offers again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
 
 /**
@@ -74,8 +75,8 @@ export class Launches {
   }
 
   /**
-   * Removes the tasks that the scheduler has not tried to place, because it reached `MAX_IN_FLIGHT`
-   * first. Those tasks may fit in free room, so nothing must be preempted for them yet.
+   * Returns `tasks` without those that the scheduler has not tried because it reached
+   * `MAX_IN_FLIGHT`. An untried task may fit in free room, so it must not preempt anything yet.
    */
   withoutUntried(tasks: readonly PendingTask[]): readonly PendingTask[] {
     const last = this.#inFlight.size > RESUME_AT ? this.#cutOff : undefined;
@@ -122,9 +123,9 @@ export class Launches {
     const { resources, revocable, constraints } = task.group;
     const pod = this.nodeNames.fit(built);
     const added = subtract(resources, taskViewOf(pod).resources);
-    // When kube-scheduler binds a Pod, it respects the Pod's volume and device claims. It does not
-    // know the constraints that the user wrote in the workload, so a task with such constraints is
-    // pinned to the offered agent.
+    // If kube-scheduler binds the Pod, it enforces the constraints that follow from volume and
+    // device claims, but not the constraints that the user wrote in the workload. So a task with
+    // user-written constraints is pinned to the offered agent.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };

@@ -7,8 +7,8 @@ import { groupPlacement } from '../../../placement/groupPlacement.ts';
 
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 /**
- * Maximum number of node selector terms for one placeholder. Each placement rule may allow several
- * alternatives, and every combination of them needs its own term. Further terms are dropped.
+ * Maximum number of node selector terms for one placeholder; further terms are dropped. Each
+ * placement rule may allow several alternatives, and each combination of alternatives is one term.
  */
 const MAX_TERMS = 16;
 
@@ -57,8 +57,8 @@ export function newNodeTerms(group: TaskGroup): readonly (readonly NodeRequireme
         (term) =>
           !term.some((requirement) => isOnNodeName(requirement) && requirement.operator === 'In'),
       )
-      // Drop all other requirements on node names, such as `NotIn`. Karpenter ignores a Pod that
-      // has any requirement on node names.
+      // In the remaining terms, drop every requirement on node names, such as `NotIn`. The
+      // autoscaler Karpenter ignores a Pod that has any requirement on node names.
       .map((term) => term.filter((requirement) => !isOnNodeName(requirement)));
     terms = terms
       .flatMap((term) => alternatives.map((more) => [...term, ...more]))

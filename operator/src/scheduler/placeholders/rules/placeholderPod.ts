@@ -53,8 +53,8 @@ export const isPlaceholder = ({ spec }: Pod): boolean => spec.schedulerName === 
 
 /**
  * Builds the placeholder Pods for all demands. A Pod's name is derived from its workload, its
- * requirements and an index, so a new leader computes the same names and keeps the existing Pods. A
- * placeholder gets none of the task's labels, because a Service could select it by them.
+ * requirements and an index, so a new leader computes the same names and keeps the existing Pods.
+ * The task's labels are not copied, because a Service could then select the placeholder.
  */
 export function placeholderPods(
   demands: readonly NodeDemand[],
@@ -120,9 +120,9 @@ const domainLimits = ({ constraints, placement }: TaskGroup) => [
 ];
 
 /**
- * Returns into how many sets the placeholders are split (see `LANE_LABEL`). With N sets, N
- * placeholders may share a topology domain. Only one such N can be expressed, so if the group has
- * several per-domain limits above 1, the lowest is used.
+ * Returns the number of lanes: the sets into which the placeholders are split (see `LANE_LABEL`).
+ * With N lanes, N placeholders may share a topology domain. A group has only one number of lanes,
+ * so if it has several per-domain limits above 1, the lowest of these limits is used.
  */
 function lanesOf(group: TaskGroup): number {
   const limits = domainLimits(group)
@@ -180,7 +180,10 @@ function placementSpec(
   } as Partial<Pod['spec']>;
 }
 
-/** Expresses `domainLimits` as anti-affinity to other placeholders and to the running tasks. */
+/**
+ * Turns each rule "at most N tasks per topology domain" into anti-affinity terms. The terms select
+ * the workload's other placeholders (`peers`) and, for some rules, its running tasks.
+ */
 function limitTerms(group: TaskGroup, peers: LabelSelector): readonly object[] {
   const { kind, namespace } = parseJobKey(group.jobKey);
   const matchLabels =

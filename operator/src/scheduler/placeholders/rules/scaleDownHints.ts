@@ -12,9 +12,9 @@ const SAFE_TO_EVICT = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
 /**
- * True if the task has placement rules that are not visible in its Pod. An autoscaler must not
- * evict such a task, or this loop could follow: the autoscaler expects the task to fit on another
- * node and evicts it, the rules forbid that node, and the autoscaler adds a node again.
+ * True if the task has placement rules that its Pod does not show. An autoscaler must not evict
+ * this task, or it could loop: it expects the task to fit on another node and removes the task's
+ * node, Mezzo's rules forbid the other node, and the autoscaler adds a node again.
  */
 const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
   !constraints.some(({ perAgent }) => perAgent) &&
@@ -22,8 +22,8 @@ const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
 
 /**
  * Adds an annotation that tells autoscalers whether they may evict a job's Pod to remove its node.
- * A service's Pod may be evicted, within its disruption budget. A batch task is left to finish. A
- * Pod that already has one of the two annotations is not changed.
+ * They may evict a service's Pod within its disruption budget, unless `hasHiddenRules` is true.
+ * They must let a batch task finish. A Pod that already has either annotation is not changed.
  */
 export function withScaleDownHints(pod: Pod, workload: Workload | undefined): Pod {
   const { labels, annotations = {} } = pod.metadata;
