@@ -9,16 +9,16 @@ import { freeOn } from '../capacity/agentSums.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
 /**
- * The free resources that can meet guarantees, in two sums: untainted agents and tainted agents. An
- * agent's `Backing` names the sum in which the agent counts, or is `none`.
+ * The free resources that can meet the guarantees of roles. `free` is the sum over untainted
+ * agents, and `tainted` has the sum over tainted agents.
  */
 export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
-  /** The `Backing` of each agent. */
+  /** Says for each agent which of the two sums includes it. `none` means neither. */
   readonly backings: ReadonlyMap<AgentId, Backing>;
   /**
-   * The `Backing` that the quota checks assume while a task has no agent yet. It is the most
-   * lenient value, so the checks veto the task only if they would veto it on every agent that can
-   * be offered.
+   * The quota checks use this `Backing` for a task that has no agent yet. It is the most lenient
+   * value among the agents that can be offered. So a veto with this value applies to all those
+   * agents.
    */
   readonly anywhere: Backing;
 }
@@ -53,8 +53,8 @@ const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
 });
 
 /**
- * Returns the updated fields of a `FreeRoom` after `amounts` are taken (`by` = 1) or released (`by`
- * = -1) on an agent.
+ * Returns the fields of a `FreeRoom` that change when a task takes or releases `amounts` on an
+ * agent. Pass `by = 1` to take and `by = -1` to release.
  */
 export function freeAfter(
   { free = NO_RESOURCES, tainted, backings }: Partial<FreeRoom>,

@@ -13,9 +13,9 @@ const allowsEverything = ({ spec }: DisruptionBudget): boolean =>
   spec?.maxUnavailable === '100%' || Number.parseInt(String(spec?.minAvailable), 10) === 0;
 
 /**
- * Returns the name of a user's PodDisruptionBudget that can block the eviction of a Pod with these
- * labels. Even `maxUnavailable: 1` can block forever: after one eviction the budget waits for a
- * replacement Pod, and reclaim has taken the room that the replacement needs.
+ * Finds a user's PodDisruptionBudget that can block the eviction of a Pod with these labels, and
+ * returns its name. Even `maxUnavailable: 1` can block forever. After one eviction, the budget
+ * waits for a replacement Pod. But that Pod cannot start, because reclaim has taken its room.
  */
 export const protectingBudget = (
   { budgets }: Sources,
@@ -27,7 +27,10 @@ export const protectingBudget = (
     .find((budget) => !allowsEverything(budget) && selects(budget.spec?.selector, labels))?.metadata
     .name;
 
-/** Sets `protectedBy` if a budget selects the group's Pods. `mayBorrow` then returns false. */
+/**
+ * Sets `protectedBy` if a PodDisruptionBudget protects the Pods of a preemptible group. The group
+ * then may not borrow room (see `mayBorrow`).
+ */
 export function withBudget(world: Sources, group: TaskGroup): TaskGroup {
   const { namespace } = parseJobKey(group.jobKey);
   if (group.tier !== 'preemptible' || world.budgets.byIndex(USER_BUDGETS, namespace).length === 0)

@@ -13,7 +13,10 @@ import type { SeenCluster } from './podRules/seen.ts';
 
 const OF_AGENT = checksReading('agent');
 
-/** Whether the group's constraints and `checks` allow the empty agent. Ignores the agent's size. */
+/**
+ * Whether the group's constraints and `checks` would allow a task on the agent if the agent were
+ * empty. Ignores the agent's size.
+ */
 export function isAllowedWhenEmpty(
   agent: AllocatorAgent,
   context: FitContext,
@@ -26,7 +29,7 @@ export function isAllowedWhenEmpty(
   );
 }
 
-/** Whether the agent could run a task of the context's group if it had no other tasks. */
+/** Whether the agent, if it were empty, could run a task of `context.group`. */
 export const fitsWhenEmpty = (
   agent: AllocatorAgent,
   context: FitContext,
@@ -50,9 +53,8 @@ interface CountOptions {
   /** Counting stops at this number. */
   readonly enough: number;
   /**
-   * If true, the count checks whether any existing Pod matches the group's affinity or spread
-   * rules. If false, the count assumes that one does. With a matching Pod, the rules allow more
-   * tasks.
+   * Affinity and spread rules allow more tasks if an existing Pod matches them. If true, the count
+   * looks for such a Pod. If false, the count assumes that such a Pod exists.
    */
   readonly readsPods?: boolean;
 }
@@ -197,8 +199,8 @@ function spreadLimit(
   const domainOf = labelOf(rule.topologyKey);
   if (rule.minDomains > 1 && domains().size < rule.minDomains)
     return { domainOf, tasks: rule.maxSkew };
-  // Apply no limit if the count of the smallest domain is unknown. That is the case if other
-  // matching Pods may raise the count, or if a taint may exclude the domain from the rule.
+  // The limit depends on the number of Pods in the smallest domain. Apply no limit if that number
+  // is unknown: other matching Pods may raise it, or a taint may exclude the domain from the rule.
   if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
   const usable = [...Map.groupBy(rooms, domainOf).values()];
   const smallest = usable.reduce(

@@ -5,8 +5,9 @@
 export type Sentence = readonly [singular: string, plural?: string];
 
 /**
- * The sentence for a role that is at its limit. A limit normally blocks the task on all agents. The
- * report blames single agents only if another agent has a reservation that avoids the limit.
+ * The sentence for a role that is at its limit. A limit normally blocks the task on all agents.
+ * This sentence is about single agents. It is used only if the task could avoid the limit by using
+ * a reservation on another agent.
  */
 const OUTSIDE_RESERVATION: Sentence = [
   "has room only outside the role's reservations, where the role is at its limit",

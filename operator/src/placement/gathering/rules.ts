@@ -22,8 +22,7 @@ export function isOvertaken(
 ): boolean {
   const { index } = forecast;
   const needed = times(group.resources, group.gang?.minCount ?? 1);
-  // A task of the same role overtakes the group only if it is newer than every task that the
-  // group's own job has started.
+  // A task of the group's own role counts only if it is newer than all tasks of the group's job.
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
     .reduce((latest, task) => Math.max(latest, task.createdAtMs), sinceMs);
@@ -52,8 +51,8 @@ interface Rivalry {
   readonly gatherer: TaskGroup;
   readonly startsByMs: number | undefined;
   /**
-   * True if `group` belongs to a service or running gang that had all its tasks running when
-   * `gatherer` began to gather room.
+   * True if `group` belongs to a service or a running gang, and all tasks of that workload were
+   * running when `gatherer` began to gather room.
    */
   readonly isEstablished?: boolean;
 }
@@ -80,15 +79,15 @@ export const mayUseGathered = (rivalry: Rivalry): boolean =>
   Object.values(MAY_USE_GATHERED).some((applies) => applies(rivalry));
 
 /**
- * Whether the group may take the gatherer's room because of its tier, priority, guarantee or fair
- * share.
+ * Whether `group` may take the room that is gathered for `gatherer`. Only tier, priority, guarantee
+ * and fair share count here.
  */
 export const precedes = (state: PreemptionState, group: TaskGroup, gatherer: TaskGroup): boolean =>
   mayUseGathered({ state, group, gatherer, startsByMs: undefined, goneByMs: () => 0 });
 
 /**
- * Whether `group` fits into the unused guarantee of its role or of an ancestor role. Skips each
- * role that also contains the role of `other`, because its guarantee covers both groups.
+ * Whether `group` fits into the unused guarantee of its role or of an ancestor role. A role that
+ * contains both `group` and `other` is skipped, because its guarantee favors neither group.
  */
 function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
   const { quota } = forecast;

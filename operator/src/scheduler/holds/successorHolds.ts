@@ -22,11 +22,15 @@ import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedRep
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
 const MAX_VACANT_MS = 10_000;
-/** Replaces `MAX_VACANT_MS` for a successor that must preempt, because a pass may be late. */
+/**
+ * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
+ * successor needs a preemption pass, and that pass may run late.
+ */
 const MAX_PREEMPTING_VACANT_MS = 40_000;
 /**
- * Maximum time for which a successor has a whole hold while the old task is still stopping. After
- * that, the extra room of a larger successor is free until the old task has ended.
+ * Maximum time for which a successor has a whole hold while the old task is still stopping. A
+ * larger successor holds extra room. After this time, other tasks may use the extra room until the
+ * old task has ended.
  */
 const MAX_STOPPING_MS = 60_000;
 
@@ -34,9 +38,9 @@ const MAX_STOPPING_MS = 60_000;
 const MAX_ROLLOUT_MS = 600_000;
 
 /**
- * The values of `unschedulableReason` with which an agent still takes a successor; `undefined`
- * means schedulable. The old task frees a Pod slot, and the successor usually tolerates the same
- * taints.
+ * An agent can take a successor if its `unschedulableReason` is in this set. `undefined` means
+ * schedulable. The Pod limit is no obstacle, because the old task frees a Pod slot. A taint is no
+ * obstacle, because the successor usually has the old task's tolerations.
  */
 const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   undefined,
@@ -44,7 +48,7 @@ const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
   POD_LIMIT,
 ]);
 
-/** Returns an agent with its ledger, or undefined if the agent cannot take even a successor. */
+/** Returns an agent with its ledger, or undefined if the agent is closed to successors. */
 export function agentTakingSuccessors(
   { nodes }: Pick<World, 'nodes'>,
   allocation: Pick<AllocationState, 'lastFigures' | 'agent'>,
@@ -74,9 +78,9 @@ interface Options {
 /**
  * When an update stops a task, this class holds the task's room and quota for its successor.
  *
- * The holds are read from the annotations of the old Pods. A job keeps its old Pod until the
- * successor exists, so a new leader finds the holds too. Mezzo cannot keep the Pod of a guest, so
- * the guest's PodSet stores the replacement instead.
+ * The holds survive a change of leader. For a job, they are read from the annotations of the old
+ * Pod, and the job keeps that Pod until the successor exists. Mezzo cannot keep the Pod of a guest,
+ * so the guest's PodSet stores the hold in its status.
  */
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
@@ -91,7 +95,7 @@ export class SuccessorHolds implements HoldSource {
     this.#replacements.inherit();
   }
 
-  /** The cost depends only on the number of updates in progress. */
+  /** Adds the successors' holds to `book`. The cost depends only on the number of updates. */
   addTo(book: HoldBook): void {
     const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
     const victims = lazy(() => openVictimsOf(this.#options.workloads.preempting()));
@@ -114,7 +118,8 @@ export class SuccessorHolds implements HoldSource {
           this.release({ jobKey, instance });
           continue;
         }
-        // The template may have changed again since the task was stopped.
+        // Prefer the size of the pending task. The job's template may have changed again since the
+        // update stopped the old task.
         const { resources, revocable } = pending.get(instance)?.task.group ?? successor;
         const { role, tier } = workload ?? old;
         const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
@@ -129,14 +134,14 @@ export class SuccessorHolds implements HoldSource {
         if (live === undefined && (request === undefined || holdsNothing(request)))
           replacement.hasLapsed = true;
         if (request !== undefined) book.add(request);
-        // The guest has ended and left no room to hold. Room that becomes free later is for other
-        // tasks.
+        // The guest has ended, and there is no room to hold for its successor. End the hold, so
+        // that other tasks get any room that becomes free later.
         else if (isGuest && live === undefined) this.release({ jobKey, instance });
       }
     }
   }
 
-  /** Returns the holds of a PodSet as its status stores them, or undefined if it has none. */
+  /** Returns a PodSet's holds in the format of its status, or undefined if there are no holds. */
   storedFor(podSetKey: string): StoredSuccessor[] | undefined {
     const stored = [...this.#replacements.byInstance.values()]
       .filter(({ jobKey }) => jobKey === podSetKey)
@@ -190,7 +195,10 @@ export class SuccessorHolds implements HoldSource {
     if (replacement !== undefined) replacement.isForRollout = true;
   }
 
-  /** Ends a hold in which its instance cannot start. A rollout's hold stays, for a rollback. */
+  /**
+   * Call this when an instance cannot start in its held room. The hold then ends. During a rollout
+   * the hold is only marked as unusable, because a rollback may still need the room.
+   */
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
@@ -209,7 +217,10 @@ export class SuccessorHolds implements HoldSource {
     if (nowMs - replacement.claimedMs >= MAX_VACANT_MS) replacement.isUnusable = true;
   }
 
-  /** Requests a whole hold for the successor if possible, or else only the old task's room. */
+  /**
+   * Requests a whole hold for the successor if possible. Otherwise requests a partial hold on the
+   * old task's room.
+   */
   #requestOf(
     whole: HoldRequest,
     replacement: Replacement,
@@ -223,8 +234,9 @@ export class SuccessorHolds implements HoldSource {
     const isGuest = old.pod.guest !== undefined;
     const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
     const isPartial = hasOtherRank || (isGuest && (isLarger || replacement.isUnusable === true));
-    // The update checked the quota only for the size that it recorded, and assumed that its victims
-    // had ended. So the check does not cover a successor that has grown since, or needs victims.
+    // An update checks the quota before it stops the old task. That check does not cover a
+    // successor that has grown since then. It also assumes that all victims have ended, so it does
+    // not cover a successor that needs victims.
     const isChecked =
       !isPartial &&
       successor.needsVictims !== true &&
@@ -244,13 +256,14 @@ export class SuccessorHolds implements HoldSource {
     const part = { ...whole, ...terms, agent: old.agent, resources };
     if (this.#hasRoom(part, replacement)) return part;
     if (live !== undefined || old.pod.guest !== undefined) return undefined;
-    // An empty hold is `idle`. It only lets the successor preempt elsewhere without a new delay.
+    // There is no room to hold, so request an empty hold. With this hold, the successor may preempt
+    // on another agent without waiting for the reclaim delay again.
     return { ...part, resources: NO_RESOURCES };
   }
 
   /**
-   * True if the successor takes over the old task's quota. In an over-committed role only an update
-   * may do so. A guest counts as being updated if its successor has another revision.
+   * True if the successor takes over the old task's quota. If the role is over-committed, a guest
+   * passes its quota on only in an update, that is, to a successor of another revision.
    */
   #keepsQuota({ old, hasLapsed }: Replacement, pending: Demand | undefined): boolean {
     const { world } = this.#options;
@@ -293,16 +306,17 @@ export class SuccessorHolds implements HoldSource {
     const live = this.#liveTask(replacement);
     // The guest is still not terminating, so the eviction that `expect` announced has failed.
     if (live?.deleting === false && isLongAgo(stoppedMs)) return true;
-    // A successor that does not reuse the stuck Pod's name can start elsewhere without waiting.
+    // End the hold if the old Pod is stuck terminating and the successor gets a new name. Such a
+    // successor need not wait for the old Pod, and can start on another agent.
     const isStuck = live && isStuckTerminating(live.pod, this.#options.clock.nowMs());
     if (isStuck === true && isNumbered === false) return true;
-    // End a Job's unusable hold now. Its `holdMs` is long, and its gang must learn soon whether it
-    // will stay incomplete.
+    // If the guest belongs to a Kubernetes Job, end an unusable hold now. A Job's `holdMs` is long,
+    // and the guest's gang must learn soon whether it will stay incomplete.
     if (isUnusable && !isService) return true;
     return vacantMs >= (isForRollout === true ? MAX_ROLLOUT_MS : holdMs);
   }
 
-  /** False if the successor cannot start on the agent, where a hold would only waste quota. */
+  /** True if the successor has room on the agent. A hold without room would only waste quota. */
   #hasRoom(request: HoldRequest, replacement: Replacement): boolean {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);

@@ -17,9 +17,11 @@ const MAX_VISITS = 50_000;
 
 /**
  * Returns the waiting production groups that compete for the room of terminating tasks. The list is
- * empty unless at least two roles compete. Gangs do not compete, nor do the workloads in
- * `hasOwnRoom`, which have a partial hold or gather room. Their whole role is left out, so that the
- * role's other groups do not get room before them.
+ * empty unless at least two roles compete.
+ *
+ * Gangs do not compete. Nor does a workload that has a partial hold or gathers room (`hasOwnRoom`).
+ * In both cases the whole role is left out. Otherwise the role's other groups would overtake that
+ * gang or workload.
  */
 export function productionRivals(
   contenders: readonly Contender[],

@@ -125,8 +125,8 @@ function quotaOf(
 ): QuotaUse | undefined {
   if (!roles.some(hasQuota)) return undefined;
   const { agents, sums, roles: actual } = gathered.snapshot;
-  // The running sums track preemptible tasks only while reclaim is on. So a preview that turns
-  // reclaim on or off cannot use the sums.
+  // A user may preview a policy that turns reclaim on or off. Such a preview cannot use the running
+  // sums, because they track preemptible tasks only while reclaim is on.
   const ofTasks =
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()

@@ -32,9 +32,15 @@ export interface Turn extends Omit<Decision, 'plans'> {
   /** True if the plans are those of a gang, and must be applied together or not at all. */
   readonly isWhole: boolean;
   readonly hasPlans: boolean;
-  /** True if the group was not examined, because there was no victim and no offer to rescind. */
+  /**
+   * True if the search was skipped, because the group has no possible victim and no offer can be
+   * rescinded. The group then waits for the allocator to offer free room.
+   */
   readonly awaitsOffers: boolean;
-  /** True if the search removed the group's holds from the forecast. Rebuild the forecast then. */
+  /**
+   * True if the search removed the group's holds from the forecast. The caller must then rebuild
+   * the forecast.
+   */
   readonly hasChangedState: boolean;
 }
 
@@ -82,8 +88,8 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
 function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
-  // `hasWaited` is true for a successor. Its update already waited for the delay of reclaim before
-  // it stopped the old task, so `sinceMs: 0` below skips that delay.
+  // Reclaim normally begins only after a delay. For a successor, the update has already waited that
+  // long before it stopped the old task. So `sinceMs: 0` below skips the delay.
   const hasWaited = contender.tasks.some((task) =>
     state.hasWaited.has(holdKey({ ...group, ...task })),
   );
@@ -97,11 +103,12 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
   const { usable, kept } = splitGatherers(tools, state, group);
-  // Only a group that may preempt may hold the room of terminating tasks. Without the hold, another
-  // task could start in that room, and this group would have to preempt it.
+  // A group may hold the room of terminating tasks only if the group may preempt. Without a hold,
+  // another task could start in that room, and the group would have to preempt that task.
   const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
-  // `needsHold` means that even free room must be held. A successor (`hasWaited`) needs this
-  // because its partial hold uses quota, so offers of other agents may be too small for it.
+  // If `needsHold` is true, the group gets a hold even on free room. A successor (`hasWaited`)
+  // cannot rely on offers: its partial hold uses quota, so the offers of other agents may be too
+  // small.
   const needsHold = isWhole || usable.length > 0 || hasWaited;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
   const awaitsOffers = !(
@@ -125,8 +132,8 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     plan.victims.length > 0 ||
     inHeldRoom !== undefined ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
-  // A failed search is not final if more tasks become possible victims at `changesAtMs`, when they
-  // reach their minimum run time.
+  // More tasks may become possible victims at `changesAtMs`, when they reach their minimum run
+  // time. A failed search is then not final.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
   return {
@@ -181,8 +188,9 @@ const PACED: NoPlan = {
 };
 
 /**
- * Explains why the group has no possible victims. There is an explanation only if a user would
- * expect a preemption: the group is production, or a rule of reclaim protects the tasks in its way.
+ * Explains why the group has no possible victims. Returns undefined unless a user would expect a
+ * preemption. A user expects one if the group is in the production tier, or if only a rule of
+ * reclaim protects the running tasks.
  */
 function withoutVictims(
   group: TaskGroup,

@@ -20,7 +20,10 @@ export interface NodeDemand {
    */
   readonly replaced?: Resources;
   readonly hasLiveTasks?: boolean;
-  /** Node requirements that exclude the topology domains with too many tasks of the workload. */
+  /**
+   * Node requirements that keep new nodes out of crowded topology domains. A domain is crowded if
+   * it has too many tasks of the workload.
+   */
   readonly excluded?: readonly NodeRequirement[];
 }
 
@@ -56,8 +59,8 @@ export function decideNodeDemand(
 ): readonly NodeDemand[] {
   const eligible: Applicant[] = [];
   const taken = new Map<string, number>();
-  // Check only the roles' limits. The tasks would run on new nodes, so they take no room that other
-  // roles are guaranteed. `anywhere: 'none'` turns off the checks of those guarantees.
+  // Check only the roles' limits; `anywhere: 'none'` turns off the checks of guarantees. The tasks
+  // would run on new nodes, so they take no room that is guaranteed to other roles.
   let use: QuotaUse = { ...quota, anywhere: 'none' };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;

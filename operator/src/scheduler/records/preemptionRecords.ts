@@ -108,8 +108,8 @@ export async function saveChanges(
 }
 
 /**
- * Abandons the unfinished preemptions of the instances in `causes`. Each `why` is the end of the
- * record's message: "is no longer needed" gives "instance 3 is no longer needed".
+ * Abandons the unfinished preemptions of the instances in `causes`. The text in `why` completes the
+ * record's message. For example, "is no longer needed" gives "instance 3 is no longer needed".
  */
 export async function abandon(
   tools: RecordTools,

@@ -80,8 +80,9 @@ const RETRY_MS = 10_000;
 const POLL_MS = 50;
 const RETRIES_MS = 1_000;
 /**
- * Maximum time for which a Pod that is not bound yet makes the next Pod of its node wait (see
- * `awaitTurn`). It exceeds the longest back-off of kube-scheduler.
+ * The Pods of a node take over from their stand-ins one at a time (see `awaitTurn`). Each Pod waits
+ * at most this long for the previous Pod to be bound. The time exceeds the longest back-off of
+ * kube-scheduler.
  */
 const MAX_TURN_MS = 12_000;
 const MAX_NODES = 10_000;
@@ -144,10 +145,11 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Resolves once a placed Pod may take over from its stand-in. The Pods of a node take turns,
-   * because kube-scheduler removes a Pod's nomination if it tries the Pod while the node looks too
-   * full. The node looks too full while kube-scheduler counts room twice: for another stand-in, and
-   * also for that stand-in's victims or for the Pod that replaces it.
+   * Resolves once a placed Pod may take over from its stand-in. The Pods of a node take turns.
+   *
+   * kube-scheduler can count the room of another hold twice: once for the stand-in, and once for
+   * the hold's victims or its new Pod. The node then looks too full. If kube-scheduler tries to
+   * place `pod` at that moment, it removes the Pod's nomination.
    */
   async awaitTurn(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
@@ -161,8 +163,8 @@ export class StandIns implements Controller, HandOver {
       await pause(POLL_MS);
     if (!isContested()) return;
     this.#turns.set(task.agent, pod, MAX_TURN_MS);
-    // The event that freed the room also makes kube-scheduler retry a Pod that has no gate. Give
-    // those retries time to finish.
+    // When room becomes free, kube-scheduler retries each unschedulable Pod that has no gate. If
+    // this Pod is one of them, give the retries time to finish.
     const cached = world.pods.get(pod.metadata);
     if (cached !== undefined && isUnschedulable(cached) && !this.mustBind(pod))
       await pause(RETRIES_MS);
@@ -189,8 +191,9 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Returns the task's stand-in. A successor may match by instance number alone: when a vacancy
-   * moves to the successor's PodSet, its `holdKey` changes but its number stays.
+   * Returns the task's stand-in. For a guest's successor, a matching instance number is enough. The
+   * reason is that a vacancy can move to another PodSet. The move changes the vacancy's `holdKey`,
+   * but not its instance number.
    */
   #standInOf(task: TaskView): Pod | undefined {
     const here = this.#options.world.pods.byIndex(STAND_INS, task.agent);
@@ -199,7 +202,10 @@ export class StandIns implements Controller, HandOver {
     return here.find((pod) => standsFor(pod) === holdKeyOf(task)) ?? here.find(isMoved);
   }
 
-  /** True while the Pod that `awaitTurn` last let through on this node is launching or unbound. */
+  /**
+   * True if a Pod still has its turn on this node (see `awaitTurn`). A turn lasts while the Pod is
+   * launching or unbound.
+   */
   #isTaken(agent: string): boolean {
     const { world, coming } = this.#options;
     const { metadata } = this.#turns.get(agent) ?? {};

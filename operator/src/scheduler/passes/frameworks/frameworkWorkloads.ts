@@ -41,8 +41,8 @@ export const reclaimingAmong = filterOnce(
 );
 
 /**
- * Returns an imaginary pending task that has the size of the wanted offer. Preemption works on
- * tasks, so this task represents the offer.
+ * Returns an imaginary pending task with these resources. A framework waits for an offer, but
+ * preemption makes room only for tasks. So this task represents the offer.
  */
 export function standInOf(
   object: FrameworkObject,
@@ -100,15 +100,15 @@ export class FrameworkWorkloads implements WorkloadSource {
     return [];
   }
 
-  /** Returns a watch that enqueues each changed framework that has an unfinished preemption. */
+  /** Returns a watch that enqueues a changed framework if it has an unfinished preemption. */
   watch(): Watch {
     const { frameworks } = this.#options.world;
     return watch(frameworks, ({ object }) => (openRecordOf(object) ? [frameworkKey(object)] : []));
   }
 
   /**
-   * Returns the resources that the framework used from the offer of its held room. Returns
-   * undefined until the framework has answered that offer or the offer has timed out.
+   * Held room reaches a framework as an offer. Returns how much of that offer the framework used.
+   * The result is undefined until the framework answers or the offer times out.
    */
   usedOfHold(object: FrameworkObject): Resources | undefined {
     return this.#options.allocation().answers.of(idOf(object), storedRole(object)).usedOfHold;
@@ -151,7 +151,10 @@ export class FrameworkWorkloads implements WorkloadSource {
     return !member || (member.roles.includes(role) && !member.suppressedRoles.includes(role));
   }
 
-  /** Stores the preemptions. If the open one has just ended, also stores the new back-off. */
+  /**
+   * Stores the preemptions in the framework's status. If a preemption has just ended, also updates
+   * the framework's back-off for the role.
+   */
   async #save(object: FrameworkObject, role: RolePath, preemptions: Preemption[]): Promise<void> {
     const { kube, clock } = this.#options;
     const { spec, status = {} } = object;

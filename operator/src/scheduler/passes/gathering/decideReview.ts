@@ -5,24 +5,28 @@ import { encodePlaces, type Place } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 
 /**
- * A workload tries other agents if its gathered room has not grown for this long. It stays if the
- * time by which its instances will start is known.
+ * A workload moves to other agents if its gathered room has not grown for this long. It does not
+ * move if Mezzo knows by when its instances will start.
  */
 export const PROGRESS_MS = 1_800_000;
-/** The stored `startsBy` moves to an earlier time only if it would move by more than this. */
+/** The stored `startsBy` is replaced by an earlier time only if the difference exceeds this. */
 const MIN_GAIN_MS = 10_000;
 
 export interface ReviewFacts {
   readonly nowMs: number;
-  /** The instances that still wait and whose room will come free, each with its agent. */
+  /**
+   * Each waiting instance with its agent. An instance is listed only if its room will come free.
+   */
   readonly places: readonly Place[];
-  /** Gathering ends if `places` has fewer entries than this. A gang may need more than one. */
+  /**
+   * Gathering ends if `places` has fewer entries than this. The value exceeds 1 only for a gang.
+   */
   readonly minPlaces: number;
   /** The resources that have been gathered so far. */
   readonly held: Resources;
   /**
-   * The time by which the waiting instances will have started. It is infinity if unknown, as when a
-   * task in their way has no time limit.
+   * The time by which the waiting instances will have started, or infinity if unknown. For example,
+   * the time is unknown if a task without a time limit occupies the room.
    */
   readonly startsByMs: number;
 }

@@ -22,8 +22,8 @@ export function reviewGatherer(
   const isWaiting = (place: JudgedPlace): boolean =>
     place.group !== undefined && fits(place.group.resources, place.hold.resources);
   const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
-  // `awaiting` lists the instances that wait for running tasks to end. A gang in phase Starting has
-  // none, because it waits only for tasks that are already terminating.
+  // `awaiting` lists the instances that wait for running tasks to end. The list is empty for a gang
+  // in phase Starting, because such a gang waits only for terminating tasks.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
   const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
   // Skip `checkPlaces` while another instance has a whole hold on one of these agents. The check
