@@ -27,8 +27,9 @@ export function takesAwaitedQuota(holds: readonly Hold[]) {
         add(use.consumed.get(path) ?? {}, byRole.get(path) ?? {}),
       ]),
     );
-    // Ignore the limits that the task exceeds even without the holds. If the task was offered room
-    // despite those limits, it starts in a reservation, which is already charged.
+    // Count only the limits that are exceeded because of the holds. A task may exceed a limit even
+    // without them, and still get an offer. Such a task starts in a reservation, and the role
+    // already pays for the reservation.
     return (
       limitExcesses({ ...use, consumed }, role, resources).length >
       limitExcesses(use, role, resources).length
@@ -36,6 +37,9 @@ export function takesAwaitedQuota(holds: readonly Hold[]) {
   };
 }
 
-/** Returns the size of a hold after its victims have ended. Its tier is charged this amount. */
+/**
+ * Returns the size that a hold will have once its victims have ended. This whole amount already
+ * counts against the limit of the hold's tier.
+ */
 export const withAwaited = ({ resources, awaited = [] }: Hold): Resources =>
   sumOf([resources, ...awaited.map((room) => room.resources)]);

@@ -16,7 +16,7 @@ export interface ReplaceableInput<Task extends ExistingTask> {
    * successors.
    */
   readonly leaving: readonly Task[];
-  /** Tasks that would be stopped first, and would get no successor. */
+  /** Tasks to treat as already stopped. They get no successor, so their room counts as free. */
   readonly dropped?: readonly Task[] | undefined;
   /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
@@ -27,7 +27,7 @@ export interface ReplaceableInput<Task extends ExistingTask> {
 export interface Replaceable<Task> {
   /** Up to `count` candidates whose successors all fit at the same time. */
   readonly tasks: readonly Task[];
-  /** The agent on which the successor of each of `tasks` fits. */
+  /** Maps each task in `tasks` to the agent on which its successor fits. */
   readonly agents?: ReadonlyMap<Task, AgentId>;
   /** The tasks of other jobs that these successors must preempt first, if there are any. */
   readonly victims?: readonly Task[];
@@ -109,9 +109,9 @@ export function decideReplaceable<Task extends ExistingTask>(
       simulation.undo();
     }
   }
-  // Prefer the explanation for an old task on an agent that allows the successor. Stopping a task
-  // on a closed agent, such as a cordoned one, frees no usable room, so that explanation would
-  // overstate the shortage.
+  // Prefer an explanation from an open agent. An agent is closed if it would refuse the successor
+  // anyway, for example because it is cordoned. Stopping an old task there frees no usable room, so
+  // an explanation from a closed agent would overstate the shortage.
   const held = reasons.onOpenAgent ?? reasons.onClosedAgent;
   const found = { tasks: [...agents.keys()], agents };
   return agents.size >= count || held === undefined
@@ -120,9 +120,9 @@ export function decideReplaceable<Task extends ExistingTask>(
 }
 
 /**
- * The reason shown while an earlier successor does not fit in the quota. Its hold may cover only a
- * part of the quota that it needs. So no successor that is larger than its old task may take the
- * remaining quota.
+ * Explains why an update waits: an instance was stopped earlier, and its successor still lacks
+ * quota. A hold may protect only part of the quota for that successor. So the update replaces no
+ * other task with a larger one, which would take the remaining quota.
  */
 const QUOTA_IS_OWED = 'the quota that is left is kept for an instance that was stopped earlier';
 
@@ -134,9 +134,9 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
 }
 
 /**
- * Explains why a successor does not fit. An explanation about a limit gets a note that its figures
- * omit the old task. That task was removed from the simulation, so the role consumes less here than
- * the Quota's status shows.
+ * Explains why a successor does not fit. If the cause is a limit, the message adds that its figures
+ * leave out the old task. The simulation has removed that task, so the figures are lower than those
+ * in the Quota's status.
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const { summary } = decidePendingReport(simulation, group);
@@ -152,7 +152,8 @@ function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
 function successorPlacer(simulation: Simulation, group: TaskGroup) {
   const context = simulation.contextOf(group);
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
-  // After one search of all agents has failed, later successors try only their old task's agent.
+  // True if the last successor had enough quota but fit on no agent. The next successor then tries
+  // only the agent of its old task.
   let isFull = false;
   return (old?: ExistingTask): AgentId | undefined => {
     const successor = { ...group, replaces: old && replacedBy(group, old) };
@@ -160,8 +161,8 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       failedCheck(host, context) === undefined &&
       quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
     const own = old && simulation.hostOn(old.agent);
-    // Even if `isFull`, search all agents if a placement rule depends on other tasks or Pods.
-    // Removing an old task can then make other agents eligible too.
+    // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an
+    // old task can make any agent eligible. So search all agents even if `isFull` is true.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
     const host = own && accepts(own) ? own : maySearch ? simulation.hosts.find(accepts) : undefined;
     isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;

@@ -10,8 +10,8 @@ import { JobPlaces, ZONE } from './jobPlaces.ts';
 import { Simulation } from './simulation.ts';
 
 /**
- * A job with more instances than this never waits for a better agent. Each agent that a job waits
- * for costs one allocation cycle, which would be too slow for a large job.
+ * A job with more instances than this never waits for an agent that would spread it better. Waiting
+ * takes one allocation cycle per agent, which is too slow for a large job.
  */
 const MAX_INSTANCES = 20;
 /**
@@ -88,8 +88,8 @@ function crowdedPlacements(input: SpreadInput, placements: readonly Placement[])
 }
 
 /**
- * Returns the free room that could still be offered to the role, as hosts. Room that is already
- * offered to the role, or to a competitor, is left out.
+ * Returns one `Host` per agent, with the room that could still be offered to `role`. This excludes
+ * the room in open offers to `role` or to its competitors.
  */
 function unofferedHosts(
   input: SpreadInput,

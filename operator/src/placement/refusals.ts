@@ -53,8 +53,9 @@ export function refusalsOf(
 }
 
 /**
- * Removes each slot that has failed `MAX_REFUSALS` times in a row, if the kubelet refused its last
- * task because of the template. Such a slot gets no new task until the template changes.
+ * Returns `slots` without the hopeless ones. A slot is hopeless if it has failed `MAX_REFUSALS`
+ * times in a row, and the kubelet refused its last task because of the job's template. Such a slot
+ * gets no new task until the template changes.
  */
 export function withoutHopeless(
   slots: readonly PendingSlot[],

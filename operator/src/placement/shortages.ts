@@ -33,13 +33,13 @@ export interface Occupancy {
   /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
   /**
-   * Returns the resources that the holds of all other jobs charge to the role `path` and its
-   * sub-roles. With `tier`, returns what these holds charge to that tier.
+   * Sums the holds in the role `path` and its sub-roles, except the holds of the job `jobKey`. If
+   * `tier` is given, the sum covers only what is charged to that tier.
    */
   heldWithin(path: string, jobKey: string, tier?: Tier): Resources;
   /** Returns the Pods that are still terminating although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
-  /** Returns the total requests of the Pods that `foreignOn` lists, without reading them again. */
+  /** Returns the total requests of the agent's unmanaged Pods. The sum is cached. */
   foreignRequestsOn(agent: AllocatorAgent): Resources;
   /** Returns the Pods that Mezzo does not manage. */
   foreignOn(agent: AllocatorAgent): readonly Occupant[];
@@ -49,8 +49,8 @@ export interface Occupancy {
 export interface Shortage {
   readonly veto: Veto;
   /**
-   * Describes the Pods that occupy the room. The call is expensive, so a report makes it only for a
-   * few agents.
+   * Describes the Pods that occupy the room. This function is expensive, so a report calls it for
+   * only a few agents.
    */
   readonly details?: () => string | undefined;
 }
@@ -87,8 +87,8 @@ export function shortageOn(
     describePods(pods, { agent: agent.id, kind, group, lacks: shortfall(needed, room) });
   if (stuck.length > 0 && !isShort(add(room, sumOf(stuck.map((pod) => pod.resources)))))
     return { veto: { code: 'StuckTerminating' }, details: () => describe(stuck, 'stuck') };
-  // Unmanaged Pods reduce `agent.total`, but lost tasks reduce it too. So the second `isShort`
-  // confirms that the unmanaged Pods alone leave too little room.
+  // Blame unmanaged Pods only if they alone leave too little room. A small `agent.total` does not
+  // prove that, because lost tasks reduce it too.
   if (!isShort(agent.total) || !isShort(subtract(capacity, occupancy.foreignRequestsOn(agent))))
     return undefined;
   room = agent.total;

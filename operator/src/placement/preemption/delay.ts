@@ -80,8 +80,8 @@ const unreservedOf = ({ resources, reserved = {} }: RescindableOffer): Resources
 
 /**
  * Describes an offer as a task, because the quota checks accept only tasks. An offer has no tier,
- * so `revocable` is a harmless dummy value: the tier limit is checked only for the waiting task's
- * tier, and a task that preempts is never revocable.
+ * so `revocable` serves as a dummy value. The value is harmless: the checks read only the limit of
+ * the preempting task's tier, and that tier is never `revocable`.
  */
 const chargeOf = (role: string, resources: Resources): ChargedTask => ({
   role,

@@ -38,7 +38,7 @@ export class PossibleAgents {
     this.#byShape.clear();
   }
 
-  /** Returns the possible agents among `all`. `visits` counts the agents that were not cached. */
+  /** Returns the possible agents among `all`. The field `visits` is the number of cache misses. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
     const shape = shapeOf(context.group);
     let verdicts = this.#byShape.get(shape);

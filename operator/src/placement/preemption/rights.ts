@@ -19,24 +19,25 @@ export interface Terms {
    * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
    */
   readonly times?: { readonly sinceMs: number; readonly nowMs: number };
-  /** How many more tasks the rate limit allows to reclaim for fair shares. Default: no limit. */
+  /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
   readonly fairShareVictims?: number;
   /**
-   * If true, reclaim may take tasks within their role's entitlement as well as borrowed tasks. If
-   * unset, `draftRoom` sets it when the borrowed tasks are not enough and `hasLastResort` is true.
+   * Normally only borrowed tasks may be reclaimed. If true, tasks within their role's entitlement
+   * may be reclaimed too. If unset, `draftRoom` tries the borrowed tasks first. If they are not
+   * enough, it asks `hasLastResort` whether to try the others.
    */
   readonly isLastResort?: boolean;
 }
 
 /** If the rate limit on reclaim rules out a victim, the search is repeated after this time. */
 const PACE_CHECK_MS = 2_000;
-/** The work that reading a role's entitlements adds to `Forecast.visits`. */
+/** The cost of reading a role's entitlements. `Forecast.visits` explains the unit. */
 const TAKER_VISITS = 20;
 const KINDS_PER_STEP = 50;
 
 /**
- * Checks cheaply whether the group has any possible victim, without examining individual tasks.
- * `now` is the answer. The other fields of the result are copied from `Rights`.
+ * Checks whether the task group may have a victim now, and returns the answer in the field `now`.
+ * The check is cheap, because it examines no individual tasks. `Rights` explains the other fields.
  */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const rights = new Rights(state, group, { ...terms, isLastResort: true });
@@ -56,13 +57,13 @@ export class Rights {
   /** True once a task was ruled out only by the rate limit, `Terms.fairShareVictims`. */
   isPaced = false;
   /**
-   * True once a lower-priority task of the group's own role was ruled out only because the role's
-   * guarantee or fair share protects that task (`Taker.outranks`).
+   * True if a task was spared although it has the same role as the waiting instance and a lower
+   * priority. The role's guarantee or fair share protected that task (`Taker.outranks`).
    */
   sparesLowerPriority = false;
   /**
-   * Compares the group's role with its guarantees and fair shares. Unset if the group cannot
-   * reclaim.
+   * Says what the waiting instance may reclaim, given the guarantees and fair shares of its role.
+   * Unset if the instance cannot reclaim.
    */
   readonly taker: Taker | undefined;
   readonly #state: PreemptionState;
@@ -106,9 +107,8 @@ export class Rights {
   }
 
   /**
-   * Returns each `TaskKind` (the tasks with one role, tier and priority) that may contain victims.
-   * `within` restricts the result to a role and its sub-roles. If the group can reclaim, the list
-   * is computed once and then reused.
+   * Returns each `TaskKind` that may contain victims. The argument restricts the result to one role
+   * and its sub-roles.
    */
   kinds(within?: string): readonly TaskKind[] {
     if (this.taker === undefined && within !== undefined) {
@@ -152,8 +152,8 @@ export class Rights {
   }
 
   /**
-   * Whether any `TaskKind` may contain victims. If the group can reclaim, the check does not stop
-   * at the first match, because examining each kind also updates `changesAtMs`.
+   * Whether any `TaskKind` may contain victims. If the waiting instance can reclaim, this method
+   * examines every kind, because any kind may lower `changesAtMs`.
    */
   hasKinds(): boolean {
     if (this.taker !== undefined) return this.kinds().length > 0;
@@ -161,11 +161,11 @@ export class Rights {
   }
 
   /**
-   * Returns each `TaskKind` in the roles from which the group could take victims:
-   * - A production group may preempt in all roles.
-   * - A group may reclaim on behalf of its role or of ancestors of that role. The topmost of these
-   *   roles decides: the victims are in the subtree of its parent.
-   * - Any other group finds victims only in its own role.
+   * Returns each `TaskKind` of the roles in which the waiting instance may look for victims:
+   * - A production instance looks in all roles.
+   * - An instance may reclaim for its own role or for ancestor roles. It takes the highest such
+   *   role, and looks in the whole subtree of that role's parent.
+   * - Any other instance looks only in its own role and its sub-roles.
    */
   #kindsInReach(): readonly TaskKind[] {
     const { forecast } = this.#state;
@@ -186,9 +186,9 @@ export class Rights {
   }
 
   /**
-   * Looks on these agents for a task that could be reclaimed, but has not yet run for `minRunMs`.
-   * If there is one, sets `changesAtMs` to the time at which the task will have run that long.
-   * `hasLastResort` reads `changesAtMs` to decide whether to wait.
+   * Searches the agents for a task that is still too young to be reclaimed (`minRunMs`). If it
+   * finds one, it sets `changesAtMs` to the time when that task is old enough. Reclaim for a fair
+   * share then waits, instead of taking tasks within an entitlement (`hasLastResort`).
    */
   noteYoungOn(agents: readonly { readonly id: AgentId }[]): void {
     const { forecast } = this.#state;
@@ -240,8 +240,8 @@ export class Rights {
       return undefined;
     }
     const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
-    // A shortcut. The task cannot be reclaimed before `dueMs`, and `changesAtMs` is always in the
-    // future. So the task is no victim now, and the checks below could not lower `changesAtMs`.
+    // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
+    // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
     const rule = taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;

@@ -21,11 +21,11 @@ export interface VictimSearch {
   readonly forecast: Forecast;
   /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
   readonly obstacle: () => Obstacle | undefined;
-  /** Returns the tasks that may be preempted and whose end helps to remove the obstacle. */
+  /** Returns the possible victims that would help to remove the obstacle. */
   readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
   readonly damageOf: (victims: readonly TaskView[]) => Damage;
-  /** The damage of the best result on other agents. Only sets with less damage are returned. */
+  /** The lowest damage found on other agents. The search returns victims only if they do less. */
   readonly bound: Damage | undefined;
 }
 
@@ -81,9 +81,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
     forecast.visits += STEP_VISITS + easing.length;
     if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
       deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
-      // If no possible victim helps with this obstacle, other sets of victims would fail too, so
-      // stop. But if a chosen victim may have caused the obstacle, another set may succeed, so
-      // allow up to `MAX_STEPS.improving` more steps.
+      // No task helps to remove this obstacle, so other sets of victims would fail too. Stop the
+      // search, unless a chosen victim may have caused the obstacle. In that case another set may
+      // succeed, so allow a few more steps.
       if (easing.length + excluded.size === 0)
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
@@ -112,7 +112,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
 /** The cost of one step of the search. `Forecast.visits` explains the unit. */
 const STEP_VISITS = 50;
 
-/** Adds to the obstacle's sentence that removing it would take more than `MAX_VICTIMS` victims. */
+/** Adds a note to the obstacle's message: one instance may have at most `MAX_VICTIMS` victims. */
 function withTooMany(obstacle: Obstacle): Obstacle {
   const [singular, plural = singular] = obstacle.sentence;
   const cap = ` (one instance may preempt at most ${MAX_VICTIMS} tasks)`;
@@ -133,8 +133,8 @@ export function isAllowed(
 }
 
 /**
- * Returns the chosen victims without those that are not needed. It tries to spare the most damaging
- * victim first.
+ * Drops unnecessary victims from `chosen`, and returns the rest. The function tries to drop the
+ * most damaging victim first.
  */
 function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly TaskView[] {
   const { forecast } = search;
@@ -151,14 +151,17 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 
 /** The index in a `Damage` at which the number of victims is stored. */
 export const COUNT = 5;
-/** The index in a `Damage` of the criterion for role shares (see `VictimOrder.placeOf`). */
+/**
+ * The index in a `Damage` that favors victims from roles with a high share. See
+ * `VictimOrder.placeOf`.
+ */
 const ROLES = 6;
 
 /**
- * Returns a function that computes a lower bound on the damage if `task` is the next victim. The
- * search skips `task` if even that damage is no better than the best result so far. If a resource
- * is short, the lower bound includes the minimum number of further victims needed to free it. That
- * lets the search skip most sets.
+ * Returns a function that gives the least possible damage if a given task is the next victim. The
+ * search skips the task unless this lower bound beats the best result so far. One victim may not
+ * free enough of a missing resource. The bound then also counts the fewest further victims that
+ * could free the rest. This lets the search skip most sets of victims.
  */
 function lowerBounds(
   { veto: { code, detail: name = '' }, lacks }: Obstacle,
@@ -179,7 +182,7 @@ function lowerBounds(
   };
 }
 
-/** A task that could be the next victim. The damage includes that of the victims chosen so far. */
+/** A possible next victim. `damage` covers this task and the victims that are already chosen. */
 export interface Option {
   readonly task: TaskView;
   readonly damage: Damage;

@@ -54,8 +54,8 @@ export class Holds {
   readonly successors: SuccessorHolds;
   readonly gathered: GatheredHolds;
   /**
-   * The sources, in order of precedence. A source cannot hold room that an earlier source holds, or
-   * add a hold for an instance that already has one.
+   * Everything that requests holds, in order of precedence. If two sources request the same room,
+   * or room for the same instance, the earlier source wins.
    */
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
@@ -66,8 +66,8 @@ export class Holds {
   #approvals = 0;
 
   /**
-   * `laterSources` are extra sources that depend on a kind of job, such as the holds for local
-   * volumes. Their precedence is below the scheduler's own sources, but above gathered room.
+   * `laterSources` request holds for particular kinds of jobs, such as jobs with local volumes.
+   * They rank below the scheduler's own sources, but above gathered room.
    */
   constructor(options: HoldsOptions, laterSources: readonly HoldSource[] = []) {
     this.#options = options;
@@ -104,9 +104,8 @@ export class Holds {
   }
 
   /**
-   * Counts the verdicts that were dropped because their hold disappeared. A change of the count
-   * makes the next pass check the holds again, because a hold that has returned needs a new
-   * verdict.
+   * Counts how often a hold has disappeared and so lost its verdict. Such a hold may come back, and
+   * then needs a new verdict. So the next pass checks the holds again if this count has changed.
    */
   get gaps(): number {
     return this.#gaps;

@@ -1,6 +1,7 @@
 /**
- * A deleted guest may disappear before its successor runs, and Mezzo cannot delay that. So the
- * PodSet records the guest in `status.successors`, where a new leader finds it.
+ * The Pod of a deleted guest may disappear before its successor runs. Mezzo cannot keep that Pod,
+ * so it records the deleted guest in the PodSet's `status.successors`. A new leader reads these
+ * records.
  */
 import type { z } from 'zod';
 import { type Guest, podSetKeyOf } from '../../../../common/model/guest.ts';

@@ -49,8 +49,9 @@ export interface PlannedTask {
 }
 
 /**
- * Carries out those plans of one workload that the API server accepts in a dry run. It records the
- * preemptions in one write and changes no Pod; the preemption controller evicts the victims later.
+ * Carries out the preemption plans of one workload, as far as the API server accepts them in a dry
+ * run. The function records the preemptions in one write and changes no Pod. The preemption
+ * controller evicts the victims later.
  * Output: the reason, if the API server has refused an eviction.
  */
 export async function applyPlans(
@@ -118,9 +119,9 @@ export async function applyWhole(
 }
 
 /**
- * Each plan becomes one preemption record. If there are more than `most` plans, merges them, so
- * that one record evicts the victims of several gang members. A member that is left without a
- * record still has a hold, because `status.gathering` stores its agent.
+ * Merges the plans of a gang if their number exceeds `most`. Each resulting plan becomes one
+ * preemption record, and may evict victims for several members. A member without its own record
+ * still has a hold, because `status.gathering` stores the member's agent.
  */
 function inFewRecords(planned: readonly PlannedTask[], most: number): readonly PlannedTask[] {
   if (planned.length <= most) return planned;
@@ -206,9 +207,9 @@ export async function record(
 }
 
 /**
- * True if the record is an abandoned preemption for the same instance as `task`, a gated Pod. The
- * record may name an earlier Pod that the owner has replaced since. It still counts as an earlier
- * attempt for `task`.
+ * True if `task` is a gated Pod, and the record is an abandoned preemption for the same instance.
+ * Such a record counts as an earlier attempt for `task`. The Pod names may differ, because the
+ * owner may have replaced the Pod since.
  */
 const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): boolean =>
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;

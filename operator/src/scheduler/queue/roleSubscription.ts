@@ -12,8 +12,8 @@ export interface SubscriptionOptions {
 }
 
 /**
- * Maximum number of roles that stay subscribed although they have no pending tasks. The limit keeps
- * requests for offers (`revive`) cheap, because each makes the allocator read all subscribed roles.
+ * Maximum number of roles that stay subscribed without pending tasks. The limit keeps `revive`
+ * cheap: on every call, the allocator reads all subscribed roles.
  */
 const MAX_IDLE_ROLES = 32;
 const NO_TOLERATIONS = JSON.stringify([]);
@@ -39,8 +39,8 @@ export class RoleSubscription {
     this.#queues = queues;
     this.#framework = framework;
     this.pace = new OfferPace(options.clock, (roles) => {
-      // A role may have lost its last pending task while its request was delayed. Do not turn the
-      // offers for such a role back on.
+      // `OfferPace` may delay a request for offers, and the role may lose its last pending task
+      // meanwhile. Do not turn offers back on for such a role.
       const waiting = roles.filter((role) => queues.has(role));
       if (waiting.length > 0) options.scheduling.revive(JOBS_FRAMEWORK, waiting);
     });

@@ -15,7 +15,7 @@ export interface Loss {
 
 /**
  * Records in the victim's workload why the victim is evicted, and which workload or Pod gets its
- * room. When Mezzo itself evicts, it calls this function first.
+ * room. If the eviction is Mezzo's own, call this function before evicting.
  */
 export async function recordLoss(
   { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },
@@ -31,8 +31,8 @@ export async function recordLoss(
         // Ignore these errors, or a workload with an unwritable status could never be preempted.
         if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
       });
-  // An earlier attempt may have stored the record but failed to emit the event. For a guest, emit
-  // the event even if the record exists, because nothing else on its Pod shows the cause.
+  // A guest gets the event even if the record already exists. An earlier call may have stored the
+  // record and then failed to emit the event. Only the event shows the cause on a guest's Pod.
   const [object, subject] = task.pod.guest
     ? [task.pod, `Pod ${task.pod.metadata.name}`]
     : [isNew ? workload?.object : undefined, `instance ${task.instance}`];

@@ -26,22 +26,21 @@ export interface JudgedPlace {
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
-  /** What one instance needs. If none is pending, the size comes from `status.gathering`. */
+  /** What one instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
   /**
-   * The entries of `places` whose instance cannot start yet, because they are `short` or `isIdle`.
-   * If a gang has not started and one member is `short`, this lists all entries, because the
-   * members start only together.
+   * The places where the instance cannot start yet: those that are `short` or `isIdle`. The members
+   * of a gang start only together. So until a gang has started, one `short` place puts all its
+   * places in this list.
    */
   readonly open: readonly JudgedPlace[];
 }
 
 /**
- * Enters gathered room in the forecast of a pass. An instance that has gathered enough room counts
- * as a running task. The room of the other instances (`JudgedGatherer.open`) appears free, except
- * during a call of `beside`. So a workload's check is not blocked by room that other workloads are
- * still gathering, and no two workloads wait for each other.
+ * Adds gathered room to the forecast of a pass. An instance with enough room counts as a running
+ * task. The room of the other instances (`JudgedGatherer.open`) appears free, except during a call
+ * of `beside`. If that room appeared occupied, two gathering workloads could block each other.
  */
 export class GatheredPlaces {
   readonly gatherers: readonly JudgedGatherer[];
@@ -86,9 +85,9 @@ export class GatheredPlaces {
     const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
     const members = forecast.stayingOf(workload.uid).length;
     const hasStarted = members > 0;
-    // A gang starts in several writes, so it may be half started. Its remaining members then ignore
-    // the veto `HeldForGuarantee`; otherwise the running members would be evicted for nothing.
-    // Quota limits still apply.
+    // Starting a gang takes several writes, so some members may run while others still wait. The
+    // waiting members may then use room that is guaranteed to other roles (`HeldForGuarantee`).
+    // Otherwise the running members would be evicted for nothing. Quota limits still apply.
     const isHalfStarted =
       hasStarted &&
       gatherer.record.phase === 'Starting' &&
@@ -111,8 +110,8 @@ export class GatheredPlaces {
       places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
       return true;
     });
-    // The members in `idle` have no Pod yet, so more important work could not get their room by
-    // preemption. Show their room as free in the forecast, so that such work can take it.
+    // Show the room of the `idle` members as free, so that more important work can take it. Such
+    // work could not get the room by preemption, because these members have no Pod to evict yet.
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;

@@ -9,7 +9,7 @@ import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
 import type { Workload, Workloads } from '../../workload.ts';
 
-/** The time that estimates allow for placing and starting a task. */
+/** The estimated time that it takes to place and start a task. */
 export const START_MARGIN_MS = 10_000;
 
 const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
@@ -38,12 +38,12 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
 );
 
 /**
- * Returns the input for `decidePlaces`. A service task never ends by itself, but counts as ending
- * if the group may reclaim it.
+ * Returns the input for `decidePlaces`. A service task never ends by itself. It still counts as
+ * ending if the waiting task group may reclaim it.
  *
- * This lets the group gather on an agent that runs both a service and short tasks. Reclaim alone
- * may never free that agent: new short tasks keep replacing the old ones, and none runs long enough
- * to be reclaimed.
+ * The group can thus gather room on an agent where a service runs next to short tasks. Reclaim
+ * alone might never free such an agent. New short tasks keep arriving there, and each ends before
+ * it is old enough to be reclaimed.
  */
 export function placesInput(
   state: PreemptionState,
@@ -75,7 +75,7 @@ export function placesInput(
 }
 
 /**
- * Returns the time by which the room of a pending task is certainly free again, if the task is
+ * Returns the latest time at which a task of the workload would free its room, if the task were
  * placed now. Returns infinity if the workload has no time limit.
  */
 export function goneByMs(workload: Workload | undefined, nowMs: number): number {
