@@ -11,9 +11,9 @@ import { servedHolds } from './servedHolds.ts';
 export interface Answer {
   readonly placements: readonly Placement[];
   /**
-   * The offers of each role that had to leave room to other roles (`decideWithheld`). The scheduler
-   * declines the unused part of these offers without a filter. So if the other roles do not use the
-   * room, the allocator can immediately offer it to the first role again.
+   * The offers to decline without a filter, as far as they are unused. They belong to roles that
+   * had to give way to other roles (`decideWithheld`). If the other roles do not take the room, the
+   * allocator can then offer it back at once.
    */
   readonly shared?: ReadonlySet<OfferId>;
   /**
@@ -22,8 +22,8 @@ export interface Answer {
    */
   readonly waiting?: readonly Placement[];
   /**
-   * The holds that turned out to be useless: the held room was on offer, but the task that it is
-   * held for cannot run on that agent.
+   * The holds that turned out to be useless. The held room was on offer, but the hold's task cannot
+   * run on that agent.
    */
   readonly unusable?: readonly Hold[];
 }
@@ -40,13 +40,13 @@ export function decideAnswer(
 ): Answer {
   const input = { ...offered, pending: withoutWaitingGangs(offered) };
   const all = decideMatch(input);
-  // Skip steps 2 to 4 if the maximum number of tasks was placed. That many tasks are spread over
-  // many agents, which the allocator has already divided fairly among the roles.
+  // Skip steps 2 to 4 if the match reached the task limit (`input.most`). Such a large batch covers
+  // many agents, and the allocator has already divided those agents fairly among the roles.
   if (all.length === input.most) return { placements: all };
   const placed = new Set(all.map(({ task }) => task));
-  // Find the holds whose room was on offer but whose task was not placed. Skip partial holds: their
-  // task may have failed only because the rest of the offer is held for another task of the same
-  // role.
+  // A hold is unusable if its room was on offer and its task still was not placed. Partial holds
+  // are exempt. Their task also needs the rest of the offer, and that rest may be held for another
+  // task of the same role.
   const unusable = [...servedHolds(input)].flatMap(([hold, task]) =>
     placed.has(task) || !fits(task.group.resources, hold.resources) ? [] : hold,
   );

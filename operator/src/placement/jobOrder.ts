@@ -2,7 +2,7 @@ import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 
-/** The inputs that order the jobs within a role that has `jobOrder: fair`. */
+/** The data needed to sort the jobs of a role that has `jobOrder: fair`. */
 export interface JobShares {
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
@@ -46,8 +46,9 @@ export const byShare = (left: Turn, right: Turn): number =>
 
 /**
  * Reorders the tasks of the roles that have `jobOrder: fair`. Within one tier and priority, the
- * next task always comes from the job with the lowest share, assuming that all earlier tasks in the
- * list have started. For example, two equal jobs A and B that hold nothing alternate: A, B, A, B.
+ * next task always comes from the job with the lowest share. Each task in the list raises its job's
+ * share as if it had started. For example, if two equal jobs A and B run no tasks yet, the order is
+ * A, B, A, B.
  * Input: `tasks` are sorted by urgency.
  * Guarantees: tasks swap positions only with tasks of the same role.
  */

@@ -5,10 +5,10 @@ import { amountOf, isDevice, type Resources } from '../../../common/model/resour
 export type ScarceDevices = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Finds the scarce devices. Tasks that do not need a scarce device should avoid the nodes that have
- * it. A GPU is scarce unless every node has one. Any other extended resource is scarce if at most
- * half of the nodes have it. If a common resource, such as a cloud's network interfaces, counted as
- * scarce, all work would crowd onto the few nodes without it.
+ * Finds the scarce devices. A task should avoid nodes with a scarce device unless it needs that
+ * device. A GPU is scarce unless every node has one. Any other extended resource is scarce if at
+ * most half of the nodes have it. This threshold excludes common resources, such as a cloud's
+ * network interfaces. Otherwise all work would crowd onto the few nodes without them.
  */
 export function decideScarceDevices(
   nodes: readonly { readonly name: string; readonly capacity: Resources }[],
@@ -29,7 +29,7 @@ export function decideScarceDevices(
   return scarce;
 }
 
-/** Counts the kinds of scarce devices on the agent that a task of the group does not use. */
+/** Counts how many kinds of the agent's scarce devices a task of the group would leave unused. */
 export const unusedDevices = (
   scarce: ScarceDevices | undefined,
   agent: string,

@@ -18,8 +18,8 @@ export interface PlacesInput {
    */
   readonly endOf: (task: TaskView) => number | undefined;
   /**
-   * Returns false if no task on the agent ends by itself. It lets the search skip such agents
-   * cheaply.
+   * Returns whether any task on the agent will end by itself. If none will, the search saves time
+   * by not reading the agent's tasks.
    */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
 }
@@ -30,20 +30,20 @@ export interface PlacesInput {
 export interface Places {
   readonly agents: readonly AllocatorAgent[];
   /**
-   * The time by which all tasks in the way will have ended. It is 0 if no task is in the way, and
-   * infinity if the time is unknown.
+   * The time by which the room will be free on all of `agents`. It is 0 if no task has to end
+   * first, and infinity if the time is unknown.
    */
   readonly freeAtMs: number;
   /**
-   * True if an instance must also wait for quota that tasks on other agents use. The instance's
-   * held room would stay idle until those tasks end.
+   * True if an instance needs quota that is still in use on other agents. Room held for the
+   * instance would stay idle until the tasks on those agents end.
    */
   readonly awaitsQuota: boolean;
 }
 
-/** The search stops when failed agents outnumber placed instances by more than this. */
+/** `checkPlaces` gives up when (rejected agents) − (placed instances) exceeds this number. */
 const MAX_FAILURES = 32;
-/** The work that checking one agent adds to `Forecast.visits`, the work counter of a pass. */
+/** Each check of an agent adds this amount to `Forecast.visits`, the work counter of a pass. */
 const CHECK_VISITS = 20;
 
 /**
@@ -61,8 +61,9 @@ export function decidePlaces(
 }
 
 /**
- * Returns the best of `agents`: as many as `decidePlaces` may try for `count` instances, plus
- * `spare` more. The generator yields after each agent, so that the caller can let other work run.
+ * Returns a shortlist of the best agents. The list is long enough for `decidePlaces` to place
+ * `count` instances, and has `spare` extra entries. The generator yields after each agent, so that
+ * the caller can let other work run.
  */
 export function* shortlistPlaces(
   input: PlacesInput,
@@ -71,7 +72,7 @@ export function* shortlistPlaces(
 ): Generator<void, readonly AllocatorAgent[]> {
   const slots: Slot[] = [];
   for (const agent of agents) {
-    // A second instance never fits earlier than the first, so one estimate for each agent suffices.
+    // Rank each agent by when one instance fits there. Further instances cannot fit any sooner.
     slots.push(...slotsOn(input, agent, 1));
     yield;
   }
@@ -93,9 +94,9 @@ function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): Al
 }
 
 /**
- * Tries to place one instance on each entry of `places`, and returns the first `count` agents that
- * work. An agent works if the instance passes all fit and quota checks once the tasks in its way
- * have ended. The function undoes its changes to the forecast.
+ * Tries to place one instance on each entry of `places`. Returns the first `count` entries that
+ * succeed. The instance must pass all fit and quota checks, but may wait for running tasks to end
+ * by themselves. The function undoes its changes to the forecast.
  */
 export function checkPlaces(
   input: PlacesInput,
@@ -105,7 +106,7 @@ export function checkPlaces(
   const { forecast, group, endOf } = input;
   const placed: Placed[] = [];
   const awaited: TaskView[] = [];
-  // The last round in which each agent failed a check.
+  // `inRounds` may try an agent in several rounds. This map has each agent's last failed round.
   const failed = new Map<AllocatorAgent, number>();
   const inTheWay = tasksInTheWay(input);
   inRounds(group, places, (agent, round) => {
@@ -160,12 +161,13 @@ function awaitOn(
 }
 
 /**
- * Returns a function that lists the tasks whose end an instance may wait for.
+ * Returns a function that lists the running tasks that an instance may wait for.
  *
- * Normally it lists only the tasks on the instance's agent. Waiting for a conflicting Pod on
+ * Normally the list has only the tasks on the instance's agent. Waiting for a conflicting Pod on
  * another agent is useless, because a hold cannot stop a new conflicting Pod from starting there.
- * If the instance lacks quota, it lists the tasks on all agents: a hold is charged to the
- * instance's role, so the hold keeps quota that is freed on any agent.
+ *
+ * If the instance lacks quota, the list has the tasks on all agents. A hold counts against the
+ * role's quota, so other work cannot take the quota that these tasks free.
  */
 function tasksInTheWay(input: PlacesInput): InTheWay {
   const { forecast } = input;
@@ -194,8 +196,8 @@ function byEnd(input: PlacesInput, tasks: readonly TaskView[]): TaskView[] {
 }
 
 /**
- * A task without a time limit is expected to run on for as long as it has already run. That
- * estimate is rounded up to a multiple of this period.
+ * The rounding step for guessing when a task ends. If a task has no time limit, Mezzo guesses that
+ * its remaining run time equals its age.
  */
 const GUESS_MS = 1_800_000;
 
@@ -212,7 +214,10 @@ export const compareTimes = (left: number, right: number): number =>
 interface Slot {
   readonly agent: AllocatorAgent;
   readonly expectedMs: number;
-  /** The largest shortage of any one resource now, in units of one instance's request. */
+  /**
+   * How much room the agent lacks now, measured in instances. The resource with the largest
+   * shortage decides.
+   */
   readonly lack: number;
   /**
    * The creation time of the oldest task that must end before the instance fits. A later time is
@@ -221,7 +226,10 @@ interface Slot {
   readonly oldestMs: number;
 }
 
-/** Estimates from resources alone when the first, second and further instances fit on an agent. */
+/**
+ * Estimates when each additional instance will fit on the agent, for up to `most` instances. The
+ * estimate considers only resources.
+ */
 function slotsOn(input: PlacesInput, agent: AllocatorAgent, most: number): readonly Slot[] {
   const { forecast, group } = input;
   const free = forecast.hostFor(agent, group).resources;

@@ -4,9 +4,9 @@ import { selects } from '../podRules/labelSelector.ts';
 
 /** A limit on evictions. All Pods under the same limit share one `EvictionLimit` object. */
 export interface EvictionLimit {
-  /** How many of the Pods may be evicted now. */
+  /** The number of evictions that the limit still allows. */
   left: number;
-  /** The text that follows "preemption is blocked" in a message. It gives cause and remedy. */
+  /** Completes the message "preemption is blocked …" with the cause and the remedy. */
   readonly cause: string;
 }
 
@@ -18,7 +18,7 @@ export interface Refusals {
   readonly wasRefused: (uid: string) => boolean;
 }
 
-/** Returns the text that follows "preemption is blocked" if an eviction was refused. */
+/** Completes the message "preemption is blocked …" for a refused eviction. */
 export const refusalCause = ({ metadata }: Pod, answer: string): string =>
   `by the API server, which refused to evict ${metadata.namespace}/${metadata.name}: ${answer}`;
 
@@ -107,8 +107,8 @@ function limitOfBudget(budget: DisruptionBudget, gated: () => readonly Pod[]): E
 }
 
 /**
- * Returns a clause that says how many of the budget's Pods wait behind Mezzo's gate. Returns ''
- * unless the budget would allow more evictions once these Pods run.
+ * Returns a message fragment that says how many of the budget's Pods wait behind Mezzo's gate.
+ * Returns '' if starting these Pods would not let the budget allow more evictions.
  */
 function describeGated(
   { metadata, spec, status }: DisruptionBudget,

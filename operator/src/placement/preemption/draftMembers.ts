@@ -9,7 +9,7 @@ import type { PreemptionState } from './state.ts';
 
 /** A gang counts as small if (tasks that need room) × (agents) is at most this number. */
 const MAX_EXACT = 400;
-/** Maximum number of agent orders to try for a small gang. Each begins with another agent. */
+/** For a small gang, `draftMembers` tries up to this many different agents as the first to fill. */
 const MAX_FIRST_AGENTS = 4;
 const UNBOUNDED = { maxVictims: Number.POSITIVE_INFINITY, maxVisits: Number.POSITIVE_INFINITY };
 
@@ -88,7 +88,10 @@ function emptyInTurn(
   };
 }
 
-/** Counts the tasks that would fit in the agent's resources if all possible victims were gone. */
+/**
+ * Returns how many gang members would fit on the agent if all possible victims were gone. Considers
+ * only resources.
+ */
 function mostPlaces(
   { forecast }: PreemptionState,
   group: TaskGroup,

@@ -30,8 +30,8 @@ export interface ForecastInput
   extends Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'refusedBy' | 'quota'> {
   readonly agents: readonly AllocatorAgent[];
   /**
-   * All tasks that use resources. The input `quota` must be the usage of exactly these tasks,
-   * without offers or holds.
+   * All tasks that use resources. `ForecastInput.quota` must count exactly these tasks, and no
+   * offers or holds.
    */
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
@@ -46,8 +46,8 @@ export interface ForecastInput
 }
 
 /**
- * Each call of `agentsFor` adds at least this much to `Forecast.visits`, even on a cache hit. In a
- * cluster with fewer agents, the minimum is the number of agents.
+ * The minimum work that one call of `agentsFor` adds to `Forecast.visits`, even on a cache hit. If
+ * the cluster has fewer agents than this number, the number of agents is the minimum.
  */
 const MIN_GROUP_VISITS = 200;
 
@@ -97,7 +97,9 @@ export class Forecast {
    */
   #quotaNow: QuotaUse | undefined;
   #shares: ShareBook | undefined;
-  /** Changes to the roles' usage that were made before `#shares` exists. `shares` applies them. */
+  /**
+   * Queues changes to the roles' usage until `#shares` exists. The getter `shares` applies them.
+   */
   readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
@@ -231,9 +233,9 @@ export class Forecast {
   }
 
   /**
-   * Returns the task with `reserved` set to the amount that reservations cover now, as the quota
-   * checks need. This amount can be less than the Pod records, because a reservation may have
-   * shrunk or been deleted since the task started.
+   * Returns the task with an up-to-date `reserved` amount, for the quota checks. The Pod records
+   * how much reserved room the task got at its start. The reservation may since have shrunk or been
+   * deleted.
    */
   charged(task: TaskView): ExistingTask {
     if (isEmpty(task.reserved)) return task;

@@ -42,9 +42,10 @@ export function spareVictims(
     )
     .sort((left, right) => compareDamage(right.damage, left.damage));
   if (drafts.length < 2 || worstFirst.length < 2) return rules;
-  // If a victim is not on the agent of its waiting task, its end can help on many agents, for
-  // example by ending an anti-affinity conflict in a zone. Waiting tasks may then move to any
-  // agent, unless their gang must stay in one topology domain.
+  // Choose the agents to which waiting tasks may move. Normally these are the agents in `drafts`.
+  // But a victim may run on a different agent than its waiting task. Evicting it can then open many
+  // agents, for example by ending an anti-affinity conflict in a zone. In that case all agents
+  // qualify, unless the tasks form a gang that must stay in one topology domain.
   const isAnyRemote = worstFirst.some(({ draft, task }) => task.agent !== draft.placed.agent.id);
   const agents = new Set([
     ...drafts.map(({ placed }) => placed.agent),
@@ -75,10 +76,12 @@ export function spareVictims(
 }
 
 /**
- * Returns the rule for each victim if the task `spared` keeps running, or undefined if a victim
- * would then have no rule. The rules can change if `spared` and the waiting group have the same
- * top-level role. `spared` then still counts in the share of a role that reclaims, so that role may
- * lose its right to reclaim the other victims, or keep only a weaker right.
+ * Recomputes each victim's preemption rule, assuming that the task `spared` keeps running. Returns
+ * undefined if some victim may no longer be preempted.
+ *
+ * The rules can change only if `spared` and the waiting tasks have the same top-level role. In that
+ * case `spared` adds to the share of the reclaiming role. A higher share can weaken or end that
+ * role's right to reclaim the other victims.
  */
 function rulesWithout(
   state: PreemptionState,
@@ -110,8 +113,8 @@ function rulesWithout(
 
 /**
  * Redistributes the remaining victims among the waiting tasks, because waiting tasks may have moved
- * to other agents. Each waiting task gets the victims that it needs, and the last one gets all
- * victims that are left.
+ * to other agents. Each waiting task gets only the victims that it needs. The last waiting task
+ * gets all the rest.
  */
 function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
   let rest = drafts.flatMap(({ victims }) => victims);
@@ -132,9 +135,8 @@ function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: reado
 }
 
 /**
- * Tries to keep the victim `task` running. That succeeds if each waiting task in `affected` still
- * fits, either on its planned agent or on one of the `roomy` agents. Returns whether the victim was
- * spared.
+ * Tries to keep one victim (`task`) running, and returns true on success. Each waiting task in
+ * `affected` must still fit, either on its planned agent or on an agent in `roomy`.
  */
 function trySparing(
   state: PreemptionState,

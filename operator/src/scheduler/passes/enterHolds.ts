@@ -37,22 +37,23 @@ export interface CheckedHold extends Verdict {
    * message, as in "cannot start on node-1, which no longer exists".
    */
   readonly whyBroken?: string;
-  /** The code for `whyBroken` that a preemption record stores, if there is one. */
+  /** The reason code for a broken hold, if it has one. The preemption record stores this code. */
   readonly reason?: string;
 }
 
-/**
- * The holds that a pass has entered in its forecast. `holdKey` gives the keys of the collections.
- */
+/** The holds that a pass has entered in its forecast. The maps and sets are keyed by `holdKey`. */
 export interface EnteredHolds {
   readonly verdicts: readonly CheckedHold[];
   /** The whole holds whose instance has no task yet. */
   readonly whole: readonly HoldRequest[];
-  /** The room of each partial hold that other work must not take. */
+  /** The room of the protected partial holds. Other work must not take this room. */
   readonly partial: ReadonlyMap<string, Placed>;
-  /** The room of each partial hold that gives way to tasks that could preempt its instance. */
+  /**
+   * The room of the other partial holds. A task may take this room if it could preempt the hold's
+   * instance.
+   */
   readonly yielding: Map<string, Placed>;
-  /** The successors that have a partial hold. They need not wait again before they preempt. */
+  /** The successors that have a partial hold. They have already waited out the preemption delay. */
   readonly hasWaited: ReadonlySet<string>;
   readonly gathered: GatheredPlaces;
 }
@@ -64,12 +65,13 @@ interface Sources {
 }
 
 /**
- * Enters the held room in the forecast, and checks whether each hold can still be used. Each check
- * takes the holds that were entered earlier into account. The order is:
+ * Enters the holds in the forecast, and checks whether each hold can still be used. Each check
+ * counts the holds that were entered before. The order is:
  *
- * 1. The room that ended tasks have left to their successors. It is used without a further check.
- * 2. Whole holds, and then the other partial holds.
- * 3. The room that is being gathered for large tasks and gangs.
+ * 1. Partial holds for successors whose old task has ended. These holds need no check.
+ * 2. Whole holds.
+ * 3. The remaining partial holds.
+ * 4. Holds that gather room for large tasks and gangs.
  */
 export function enterHolds(
   forecast: Forecast,
@@ -103,8 +105,9 @@ export function enterHolds(
 }
 
 /**
- * Moves a hold to the front if an update has stopped its instance. Earlier holds get quota first. A
- * stopped instance had quota before the update, and must not lose it to newer work of its role.
+ * Sorts the holds so that instances stopped by an update come first, because quota is given out in
+ * this order. Such an instance had quota before the update. It must not lose that quota to newer
+ * work of the same role.
  */
 function successorsFirst(
   { pods }: Pick<World, 'pods'>,
@@ -131,8 +134,8 @@ function enterWhole(
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
   const withFreeHold = new Set<string>();
-  // `awaitedRoom` skips these victims, because each hold already subtracts the room that its own
-  // victims still use.
+  // Collect the victims of all whole holds, so that `awaitedRoom` ignores them. Their room is
+  // already subtracted from their own hold (`holdOf`).
   const victims = requests.flatMap((request) => request.victims);
   const verdicts = requests.map((request): CheckedHold => {
     const pending = pendingGroupOf(workloads, request);
@@ -152,12 +155,13 @@ function enterWhole(
     const verdict = placeWhole(forecast, request, instance);
     if (verdict.isFree === true && instance.isPending && request.victims.length === 0)
       withFreeHold.add(request.agent);
-    // An earlier hold on this agent is ready to use. So this hold waits, and does not yet keep
-    // `deferred`, the room that terminating tasks still use. Otherwise the agent would seem too
-    // full, and the instance of the earlier hold could not start.
+    // If an earlier hold on this agent is ready to use, this hold leaves out the room that
+    // terminating tasks still use (`deferred`), and waits. Holding that room now would make the
+    // agent seem too full for the earlier hold's instance.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
-    // The check is incomplete if a new leader has not read the pending tasks yet, or if the
-    // instance's PodSet does not exist yet. The hold then keeps its initial state, `unchecked`.
+    // Do not approve a hold while its workload's pending tasks are unknown. Use the hold's initial
+    // state (`purpose.unchecked`) instead. The tasks are unknown if a new leader has not read them
+    // yet, or if the PodSet does not exist yet.
     const workload = workloads.get(request.jobKey);
     const isUnread = workload === undefined || workload.isPendingKnown === false;
     const state =
@@ -169,15 +173,19 @@ function enterWhole(
 }
 
 /**
- * Enlarges a group to the size of its hold, so that the quota check covers the whole hold. An
- * update may enlarge the instance after this pass, and its task gets no second quota check.
+ * Enlarges a task group to the size of its hold, so that the quota check covers all of the held
+ * room. An update may enlarge the instance after this pass. The larger task would then start in the
+ * hold without another quota check.
  */
 const fillingHold = (group: TaskGroup, { resources }: HoldRequest): TaskGroup =>
   fits(resources, group.resources)
     ? group
     : { ...group, resources: max(resources, group.resources) };
 
-/** Returns the part of the hold that terminating tasks other than `request.victims` still use. */
+/**
+ * Returns the part of the held room that terminating tasks still use. Ignores the tasks in
+ * `request.victims`.
+ */
 function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return NO_RESOURCES;
@@ -204,8 +212,8 @@ function placeWhole(
   request: HoldRequest,
   { group, isPending, ignoresSpread }: HeldInstance,
 ): Omit<CheckedHold, 'target'> {
-  // A broken hold keeps its room until its preemption record is abandoned. Until then, the state
-  // `waiting` prevents the instance from starting there.
+  // A hold is *broken* if its instance will never be able to start there. The hold remains until
+  // Mezzo abandons the preemption. Meanwhile the state `waiting` keeps the instance from using it.
   const broken = (whyBroken: string) => ({ state: 'waiting', whyBroken }) as const;
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined)
@@ -232,7 +240,10 @@ function placeWhole(
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');
 
-/** Enters a partial hold in the forecast, unless its instance could not start even with room. */
+/**
+ * Enters a partial hold in the forecast. Skips the hold if something other than a lack of room
+ * blocks its instance.
+ */
 function enterPart(
   forecast: Forecast,
   request: HoldRequest,
@@ -244,8 +255,8 @@ function enterPart(
     forecast.place(standInFor(workloads, { ...request, resources }, request.victims), agent, {
       isWhole: false,
     });
-  // A hold that is usable without a check keeps the room of a task that an update replaces. The
-  // role already had that room and the quota for it, so neither is checked again.
+  // A partial hold starts as `usable` only if it keeps a replaced task's room for the successor.
+  // The role already had that room and the quota for it, so skip both checks.
   if (request.purpose.unchecked === 'usable')
     return { state: 'usable', placed: place(request.resources) };
   const { needs = request.resources } = request;
@@ -257,7 +268,8 @@ function enterPart(
   forecast.forget(group);
   if (failed !== undefined) return { state: 'idle' };
   const state = forecast.awaitsQuota(agent, group) ? 'waiting' : 'usable';
-  // `host.resources` includes the room of terminating tasks, because the hold grows as they end.
+  // `host.resources` counts the room of terminating tasks as free. That is intended: the hold takes
+  // over their room when they end.
   const resources = min(needs, host.resources);
   return isEmpty(resources) ? { state } : { state, placed: place(resources) };
 }
@@ -287,10 +299,12 @@ const verdictsOn = ({ gatherers }: GatheredPlaces): readonly Verdict[] =>
   );
 
 /**
- * Builds a substitute group for an instance that is not pending yet, as in an update or after a
- * change of leader. It copies the labels and Pod rules of the workload's pending instances, or else
- * the Pod rules of the task that the instance replaces. Without these rules, victims could be
- * evicted for a task that conflicts with the instance and so cannot run on the same agent.
+ * Builds a substitute task group for an instance that is not pending yet. That happens during an
+ * update or after a change of leader.
+ *
+ * The group copies the labels and Pod rules of a pending instance of the same workload. If none is
+ * pending, the group copies the Pod rules of the replaced task. The rules reveal which tasks cannot
+ * share an agent with the instance. Mezzo must not evict victims there for such a task.
  */
 function standInFor(
   workloads: Workloads,

@@ -3,8 +3,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Demand } from '../workload.ts';
 
 /**
- * Returns the tasks in `demand` that are new or have changed since `before`. A task whose group is
- * in `resized` always counts as changed.
+ * Compares `demand` with the earlier list `before`, and returns the new and changed tasks. A task
+ * always counts as changed if the set `resized` contains its group.
  */
 export function addedTo(
   demand: readonly Demand[],

@@ -50,7 +50,7 @@ const MAX_REFUSALS = 10_000;
  * reports that the API server would admit the Pod again.
  */
 const RETRY: BackOff = { firstMs: 2_000, longestMs: 10_000 };
-/** A cached refusal of the API server expires after this time, unless a dry run confirms it. */
+/** How long a refusal stays in the cache. Each refused dry run restarts this time. */
 const REFUSAL_TTL_MS = 30_000;
 
 /**
@@ -103,7 +103,8 @@ export class AdmissionCheck {
   }
 
   /**
-   * Returns why the last check refused the workload's pending tasks, or undefined if it did not.
+   * Returns why the API server would refuse the workload's pending Pods, according to the last
+   * check. Returns undefined if no refusal is cached.
    */
   refusalOf(workload: Workload): JobFault | undefined {
     return [...new Set(workload.pending.map(({ templateHash }) => templateHash))]
@@ -125,8 +126,8 @@ export class AdmissionCheck {
     if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
     const { onCharges } = this.#options;
-    // The dry run has checked the ResourceQuotas for one Pod. Read them only if more than one Pod
-    // must fit, or if `onCharges` needs their amounts.
+    // The dry run has shown that one Pod fits the ResourceQuotas. Fetch the ResourceQuotas only if
+    // several Pods must fit, or if the `onCharges` callback is set.
     if (answer.kind === 'admitted' && wanted + promised.length === 1 && !onCharges)
       return undefined;
     const pod = answer.kind === 'admitted' ? answer.pod : written;

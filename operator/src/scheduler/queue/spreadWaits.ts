@@ -26,9 +26,9 @@ export class SpreadWaits {
   }
 
   /**
-   * Records that each task in `waiting` skips its offer to wait for a better agent. Returns the
-   * duration of the filter for each skipped offer. The filter ends as soon as one of the tasks that
-   * skipped the offer must stop waiting. Until then, the allocator offers other agents.
+   * Records that the given tasks (`waiting`) skip their offers to wait for a better agent. Returns
+   * a filter duration for each skipped offer. While the filter lasts, the allocator offers other
+   * agents. If several tasks skip one offer, the shortest remaining wait sets the duration.
    */
   record(
     waiting: readonly Placement[],

@@ -28,8 +28,8 @@ export interface Reach {
   readonly agents: ReadonlySet<string>;
   readonly total: Resources;
   /**
-   * The capacity of a typical agent: the median by CPU. If some agents have all of the guaranteed
-   * resources, the median is taken among those agents only.
+   * The capacity of a typical agent: the median by CPU. Only agents that have every resource named
+   * in `ReachRules.guaranteed` count. If no agent has them all, every agent in the reach counts.
    */
   readonly unit: Resources;
 }

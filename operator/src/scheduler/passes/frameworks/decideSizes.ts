@@ -7,11 +7,11 @@ import {
 import { parseResources } from '../../../../../common/schema/quantity.ts';
 import { type Bound, mapBound } from '../../../sharing/taskClasses.ts';
 
-/** The smallest offer for which tasks are preempted. */
+/** Mezzo does not preempt tasks to make an offer smaller than this. */
 const MIN_OFFER: Resources = { cpus: 100, mem: 32 * 2 ** 20 };
 /**
- * The fractions of the largest owed offer that are tried, in this order. Smaller offers are needed
- * because every agent may run some tasks that cannot be preempted.
+ * Mezzo first tries to make room for the largest offer that the role is owed, and then for smaller
+ * fractions of that offer. The full size may fit nowhere, because some tasks cannot be preempted.
  */
 const FRACTIONS = [1, 3 / 4, 1 / 2, 1 / 4, 1 / 8];
 /**
@@ -47,8 +47,9 @@ export function decideSizes(input: SizeInput): readonly Resources[] {
   const guaranteed = mapBound(inProportion(unit, guarantee), (amount, name) =>
     Math.min(amountOf(unit, name), guarantee[name] ?? amount),
   );
-  // Scale the offer to the proportions of a typical agent. An entitlement may include much of a
-  // resource that no role wants, and no task should be preempted only to free that resource.
+  // Give the offer the proportions of a typical agent. The entitlement may include a large amount
+  // of a resource that is not in demand. Mezzo should not preempt a task only to free that
+  // resource.
   const entitled = within(inProportion(unit, entitlement), entitlement);
   return [guaranteed, entitled]
     .map((size) => limits.reduce(within, size))
@@ -61,8 +62,8 @@ const within = (size: Bound, bound: Bound): Bound =>
   mapBound(size, (amount, name) => Math.min(amount, bound[name] ?? amount));
 
 /**
- * Scales `unit` down until its CPU is within `bound`. If `bound` has no CPU, scales `unit` down
- * until every resource is within `bound`.
+ * Scales all amounts in `unit` down by one factor, until the CPU amount fits `bound`. If `bound`
+ * has no CPU entry, scales until every amount fits.
  */
 function inProportion(unit: Resources, bound: Bound): Bound {
   const names = 'cpus' in bound ? ['cpus'] : Object.keys(unit).filter((name) => name in bound);

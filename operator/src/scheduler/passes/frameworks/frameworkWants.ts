@@ -108,8 +108,8 @@ export class FrameworkWants {
     const rules = this.#rulesOf(member, role);
     if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
     const reach = this.#reachOf(rules);
-    // Count unanswered offers as unused, because they suggest that the framework has enough room.
-    // Skip this while a preemption for the framework is in progress: an unanswered offer may then
+    // Count unanswered offers as unused: a framework that ignores an offer probably has enough
+    // room. Do not count them while Mezzo preempts for the framework. An unanswered offer may then
     // contain the room that the preemption has just freed.
     for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
       if (offer.role === role) unused.push(offer.resources);
