@@ -15,8 +15,8 @@ const MAX_AGENTS = 1_000;
 
 export interface DeviceWait extends Placement {
   /**
-   * True if the agent that the task waits for is currently on offer. The receiver of that offer may
-   * take the room at any moment.
+   * True if the task waits for an agent that is currently on offer. The framework with that offer
+   * may take the room at any moment.
    */
   readonly isUncertain: boolean;
 }
@@ -24,9 +24,9 @@ export interface DeviceWait extends Placement {
 type FreeHost = Host & { readonly isOnOffer: boolean };
 
 /**
- * Returns the placements that should wait for a better agent. A placement waits if its agent has
- * scarce devices (such as GPUs) that the task does not use, and an agent with fewer of these has
- * room. Room that is currently on offer counts as free, because most offers are declined.
+ * Returns the placements that should wait for a better agent. A task can leave scarce devices, such
+ * as GPUs, unused on its agent. Another agent is better if it has room and fewer such devices would
+ * stay unused there. Offered room counts as free, because most offers are declined.
  * Guarantees: a task does not wait if it has a hold, or if its template prefers the offered agent.
  * Does not: check that the allocator will offer the better agent. If no such offer comes, the wait
  * ends after a maximum time (`mayWait`).
@@ -66,8 +66,8 @@ export function decideDeviceWaits(
 }
 
 /**
- * Returns the free room of the agents to compare: the agents on which the `candidates` are placed,
- * and agents with fewer kinds of scarce devices. Omits agents that are too full.
+ * Returns the agents to compare, each with its free room. These are the agents of `candidates`,
+ * plus agents with fewer kinds of scarce devices. Omits agents that are too full.
  */
 function hostsFor(
   input: SpreadInput,

@@ -31,15 +31,15 @@ interface Queue {
 }
 
 /**
- * Decides which placements are *withheld*: their tasks do not start now, because fairness gives the
- * room to waiting tasks of other roles. An offer contains all free resources of an agent, so one
- * role could otherwise fill the agent.
- * 1. Subtract all offers from their roles' shares. Add up the offers that the placements use; this
- *    is the room to divide.
+ * Returns the placements to *withhold*. The task of a withheld placement does not start now, so
+ * that waiting tasks of other roles get a fair part of the room. An offer contains all free
+ * resources of an agent, so one role could otherwise fill the agent.
+ * 1. Subtract each offer from its role's share. The room to divide is the sum of the offers that
+ *    have placements.
  * 2. Give room to the tasks that have a hold.
  * 3. Give out the rest one task at a time. Each time, choose the role that the allocator would
  *    serve next.
- * 4. Withhold the placements that got no room. The allocator offers that room to the other roles.
+ * 4. Withhold the placements that got no room. The allocator offers their resources to other roles.
  *
  * Example: roles A and B have equal shares, and each has four waiting tasks of 1 CPU. A is offered
  * 4 CPUs. Two of A's placements are withheld, so that B can be offered 2 CPUs.
@@ -85,16 +85,16 @@ function rivalsOf(
   const placed = new Set(placements.map(({ task }) => task));
   const offered = new Set(offers.map(({ role }) => role));
   const served = [...new Set(placements.map(({ task }) => task.group.role))];
-  // A role is passed over if the allocator should have served it before a role that has placements,
-  // but made it no offer. The role must have declined the room earlier, or may not use it.
+  // A role is *passed over* if it got no offer although it ranks ahead of a role with placements.
+  // Such a role does not compete: it has declined the room earlier, or is not allowed to use it.
   const isPassedOver = (role: RolePath): boolean =>
     !offered.has(role) && served.some((other) => order.compare(role, other) < 0);
   const roles = [...new Set(pending.map(({ group }) => group.role))];
   const competing = new Set(
     roles.filter((role) => !isPassedOver(role) && !served.some((to) => order.isDrawn(role, to))),
   );
-  // A task competes only if its tier is at least the lowest tier among the placements. If a task of
-  // a lower tier got the room, the withheld tasks would only preempt it afterwards.
+  // Ignore a task if its tier is lower than that of every placement. If such a task got the room,
+  // the withheld tasks would preempt it afterwards.
   const minRank = Math.min(...placements.map(({ task }) => TIER_RANK[task.group.tier]));
   return pending.filter(
     (task) =>
@@ -126,8 +126,8 @@ function divide(placements: readonly Placement[], { rivals, room, order }: Conte
       placement === undefined
         ? takeUnplaced(room, order, queue)
         : take(room, order, placement.task.group);
-    // If a role's next task finds no room, remove the role's queue. Otherwise its less urgent tasks
-    // could start before that task.
+    // A role gets no more room once its next task does not fit. This keeps the role's less urgent
+    // tasks from overtaking that task.
     if (!hasTaken) queues.splice(queues.indexOf(queue), 1);
     else if (placement !== undefined) withheld.delete(placement);
   }
@@ -151,7 +151,7 @@ function takeUnplaced(room: Room, order: RoleOrder, { unplaced }: Queue): boolea
   return false;
 }
 
-/** Takes the room of one task and charges its role. Returns false if the task does not fit. */
+/** Subtracts one task from `room` and charges the task's role. False if the task does not fit. */
 function take(room: Room, order: RoleOrder, { role, resources, revocable }: TaskGroup): boolean {
   if (room.pods <= 0 || !fits(resources, room.resources) || !fits(revocable, room.revocable))
     return false;

@@ -27,13 +27,12 @@ export interface GuaranteeInput {
 }
 
 /**
- * Checks that a task which starts on an offer leaves enough room for the guarantees of other roles.
- * The allocator already does so for most offers, but it misses two cases:
- * 1. If reclaim is on, only tasks that can be reclaimed may borrow the room of an unused guarantee.
- *    But the allocator offers that room without knowing the tier of the task that will use it.
- * 2. A victim counts towards its role's guarantee until it has ended. After that, its role needs
- *    other room to meet the guarantee. While the victim still runs, the allocator keeps no room
- *    free for this.
+ * Checks that a launch leaves enough room for the guarantees of other roles. The allocator protects
+ * guarantees when it makes offers, but it misses two cases:
+ * 1. If reclaim is on, a task may borrow the room of an unused guarantee only if the task can be
+ *    reclaimed. That depends on the task's tier, which the allocator does not know in advance.
+ * 2. A victim counts towards its role's guarantee until it has ended. So the allocator keeps no
+ *    room free for that role, although the role will soon need other room.
  * The guard reads the snapshot only when it first has to check a task.
  */
 export class GuaranteeGuard {
@@ -42,8 +41,8 @@ export class GuaranteeGuard {
   #agents: ReadonlyMap<AgentId, AllocatorSnapshot['agents'][number]> | undefined;
   #use: QuotaUse | undefined;
   /**
-   * The placed tasks that are not counted in `#use` yet. `allows` counts them only when it needs
-   * `#use`. That saves the work for the last task of a batch of offers.
+   * The placed tasks that `#use` does not include yet. The method `allows` adds them just before it
+   * reads `#use`. No check follows the last task of a batch of offers, so that task is never added.
    */
   readonly #uncharged: ChargedTask[] = [];
 

@@ -17,7 +17,8 @@ export interface Workload<Task extends Demand = Demand> {
   /** `kind/namespace/name`. */
   readonly key: string;
   /**
-   * Returns the name by which victims' events refer to this instance's workload. Default: `key`.
+   * Returns a name for the preemptor when tasks are evicted for this instance. The events of the
+   * victims show that name. Default: `key`.
    */
   readonly titleOf?: (instance: number) => string;
   /** Tells this workload apart from an earlier workload that had the same key. */
@@ -28,7 +29,7 @@ export interface Workload<Task extends Demand = Demand> {
   readonly role: RolePath;
   /**
    * Set if the workload represents an external framework. The scheduler launches no task for a
-   * framework, but offers it the freed room.
+   * framework. When preemption frees room, the framework gets an offer instead.
    */
   readonly framework?: FrameworkId;
   /**
@@ -43,9 +44,9 @@ export interface Workload<Task extends Demand = Demand> {
   /** True while an update or a rollback replaces the workload's tasks. */
   readonly isUpdating?: boolean;
   /**
-   * Returns the time by which all of the workload's tasks reach their time limit, or infinity if
-   * they have no limit. If no task runs yet, the result assumes that the tasks start at `startMs`.
-   * The function is absent if the tasks never end by themselves, as in a service.
+   * Returns when the workload's last task reaches its time limit, or infinity if there is no limit.
+   * If no task runs yet, assumes that the tasks start at `startMs`. The function is absent if the
+   * tasks never end by themselves, as in a service.
    */
   readonly deadlineMs?: ((startMs: number) => number) | undefined;
 
@@ -60,9 +61,9 @@ export interface Workload<Task extends Demand = Demand> {
    */
   buildPod(task: Task): Pod;
   /**
-   * Asks the workload to update its report of why its tasks wait. The scheduler calls this method
-   * when the API server starts or stops refusing the workload's Pods. The workload reads the reason
-   * from `WorkloadScheduler.rejectionOf` or `explainWaiting`, and writes it where users see it.
+   * Asks the workload to report again why its tasks wait. The scheduler calls this method when the
+   * API server starts or stops refusing the workload's Pods. The workload reads the reason from
+   * `WorkloadScheduler.rejectionOf` or `explainWaiting`, and shows that reason to users.
    */
   requestReport(): void;
 
@@ -73,8 +74,8 @@ export interface Workload<Task extends Demand = Demand> {
   needs(instance: number): boolean;
   readonly records: PreemptionRecords;
   /**
-   * Replaces the given records in durable storage.
-   * Errors: `conflict` if the object has changed since this view was read.
+   * Stores the given records durably, in place of their previous values.
+   * Errors: `conflict` if the Kubernetes object has changed since this `Workload` was read.
    */
   saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
 }
@@ -99,7 +100,7 @@ export interface Workloads {
   readonly version: number;
 }
 
-/** Provides the workloads of some kinds. `combineWorkloads` joins several sources. */
+/** Provides the workloads of the kinds in `kinds`. `combineWorkloads` joins several sources. */
 export interface WorkloadSource extends Workloads {
   /**
    * The kinds of workload that this source provides, such as `PodSet`. A workload's key begins
@@ -119,7 +120,10 @@ export const pendingGroupOf = (
 export interface Demand {
   readonly task: PendingTask;
   readonly notBeforeMs: number | undefined;
-  /** A hash of the task's Pod template. When it changes, a refused task is retried immediately. */
+  /**
+   * A hash of the task's Pod template. If the API server has refused the Pod, a new hash causes an
+   * immediate retry.
+   */
   readonly templateHash: string;
 }
 

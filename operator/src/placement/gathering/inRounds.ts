@@ -1,9 +1,9 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 
 /**
- * Calls `tryPlace` once for each item. If the group has a topology spread constraint, it retries
- * the failed items in further rounds, until a round places nothing. The reason is that a second
- * task on one agent may be allowed only after other agents have got tasks.
+ * Calls `tryPlace` for each item. If the task group has a topology spread constraint, retries the
+ * failed items until a round places nothing. Such a constraint can refuse a second task on an agent
+ * until other agents have tasks too.
  */
 export function inRounds<Item>(
   { placement }: TaskGroup,

@@ -34,7 +34,7 @@ export class PodAffinity {
   readonly #affinityCounts = new TopologyCounts();
   /** Counts the Pods that match one of this Pod's anti-affinity terms. */
   readonly #antiAffinityCounts = new TopologyCounts();
-  /** Counts the existing Pods that have an anti-affinity term that selects this Pod. */
+  /** Counts the existing Pods whose anti-affinity selects this Pod. */
   readonly #existingAntiAffinityCounts = new TopologyCounts();
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
@@ -98,8 +98,8 @@ export class PodAffinity {
 
   /**
    * True if the Pod may start although no existing Pod matches its affinity terms. Kubernetes
-   * allows the start if the Pod matches its own terms. Otherwise Pods that require each other could
-   * never start.
+   * allows this if the Pod matches its own terms. Without this exception, a set of Pods with
+   * affinity to each other could never start its first Pod.
    */
   #mayBeFirst(node: SeenNode): boolean {
     const { podAffinity } = this.#placement;

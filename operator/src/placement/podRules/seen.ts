@@ -20,8 +20,8 @@ export interface SeenPod {
    */
   readonly leaving: boolean;
   /**
-   * True if the Pod does not exist yet, and room on the node is only held or planned for it. Only
-   * tasks of the same task group may rely on this Pod for their required Pod affinity.
+   * True if the Pod does not exist yet, but has held or planned room on the node. Such a Pod
+   * satisfies required Pod affinity only for tasks of its own task group.
    */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
@@ -38,7 +38,7 @@ export interface SeenCluster {
   podsThatAvoid(): readonly SeenPod[];
   /** Returns the Pods whose node was lost. The other methods do not return these Pods. */
   lostPods?(): readonly SeenPod[];
-  /** Returns each node's scarce devices, such as GPUs. Without this method, none is scarce. */
+  /** Returns each node's scarce devices, such as GPUs. Default: no device is scarce. */
   scarceDevices?(): ScarceDevices;
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

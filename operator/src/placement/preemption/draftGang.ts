@@ -20,8 +20,8 @@ import { compareDamage } from './victimOrder.ts';
 const MAX_DOMAINS_COMPARED = 4;
 
 /**
- * Groups the agents into the topology domains in which a gang may run. If the gang has a member
- * already, only the domain of that member is returned.
+ * Groups the agents by the gang's topology domain. If a member of the gang already has an agent,
+ * returns only the domain of that agent.
  */
 export function domainsOf(
   forecast: Forecast,
@@ -37,11 +37,12 @@ export function domainsOf(
 }
 
 /**
- * Finds room for all wanted members of a gang within one topology domain, or for none of them.
+ * Finds room for `wanted.tasks` members of a gang in one topology domain. Either all of these
+ * members get room, or none does.
  *
- * 1. Order the domains, so that those that could run all waiting instances come first.
+ * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances.
  * 2. Take the first domain that has enough room without victims.
- * 3. Otherwise try the domains with victims, and take the one with the least damage.
+ * 3. Otherwise allow victims. Take the domain where the evictions do the least harm (`damageOf`).
  */
 export function draftGang(
   state: PreemptionState,
@@ -49,9 +50,9 @@ export function draftGang(
   wanted: Wanted,
   allowed: readonly (readonly AllocatorAgent[])[],
 ): Drafted {
-  // If the members have Pod affinity to each other, the first member fixes the topology domain for
-  // all, and that domain may be too small. So try each list of agents in `allowed` as a whole, and
-  // also split by the topology key of the affinity.
+  // The members may have Pod affinity to each other. Then all must follow the first member into its
+  // topology domain, which may be too small. So try each list in `allowed` in two ways: undivided,
+  // and divided by the topology key of the affinity.
   const near = { topologyKey: group.placement?.podAffinity[0]?.topologyKey, members: [] };
   const domains = allowed.flatMap((agents) =>
     near.topologyKey === undefined
@@ -109,8 +110,8 @@ export function draftGang(
 }
 
 /**
- * Describes why the next member does not fit: names the obstacle that most agents have. Returns ''
- * if no member fits at all, because the job's pending report then names the obstacles.
+ * Explains why only a part of the gang fits, by naming the most common obstacle among the agents.
+ * Returns '' if no member fits, because the job's pending report already explains that case.
  */
 function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeRoom): string {
   const context = forecast.contextOf(group);
@@ -142,13 +143,13 @@ function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: st
 
 interface FreeRoom {
   readonly drafts: readonly Draft[];
-  /** Why each agent takes no further task. */
+  /** For each agent, the reason why another task does not fit there. */
   readonly obstacles: ReadonlyMap<AllocatorAgent, Obstacle>;
 }
 
 /**
- * Places up to `count` tasks in room that needs no victims. It ranks the agents only once, which
- * costs far less than one search for each task.
+ * Places up to `count` tasks without preempting. The agents are ranked only once, because a new
+ * search for each task would cost far more.
  */
 function draftFreeRoom(
   forecast: Forecast,
@@ -170,8 +171,8 @@ function draftFreeRoom(
         compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
     )
     .map(({ agent }) => agent);
-  // First skip the agents that have scarce devices, such as GPUs, that the gang does not use. Keep
-  // such an agent in this first round only if it ranks above every agent without these devices.
+  // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused. The
+  // first round fills the plain agents, and any agent that ranks above all of them.
   const isPlain = (agent: AllocatorAgent): boolean =>
     forecast.unusedDevicesOn(agent.id, group) === 0;
   const firstPlain = ranked.findIndex(isPlain);

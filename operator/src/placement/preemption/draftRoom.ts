@@ -43,7 +43,7 @@ export interface Drafted {
   readonly drafts: readonly Draft[];
   readonly rules: VictimRules;
   readonly noPlan: NoPlan | undefined;
-  /** The earliest time at which waiting alone makes more running tasks possible victims. */
+  /** The earliest time at which a task that is ruled out now becomes a possible victim. */
   readonly changesAtMs: number;
 }
 
@@ -84,8 +84,8 @@ export function draftRoom(
         terms = { ...terms, fairShareVictims: terms.fairShareVictims - paced.length };
     }
     rights = new Rights(state, group, terms);
-    // Stop once the placed tasks bring the role up to its guarantee or fair share. The role's
-    // remaining tasks get no hold, even if the victims free enough room for them.
+    // Stop once the role has reached its guarantee or fair share. Its remaining tasks get no hold,
+    // even if the victims free enough room for them.
     if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
     if (found instanceof Map) candidates = new Candidates(state, group, { ...scope, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);

@@ -25,26 +25,26 @@ import type { Rank } from './rules.ts';
 export interface Standing extends Rank, Pick<TaskGroup, 'gang'> {
   /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
   readonly spare: number;
-  /** The number of live Pods that the task owns, and that are deleted with it. Default: 0. */
+  /** The task can own other Pods, which are deleted with it. Counts the live ones. Default: 0. */
   readonly dependants?: number;
 }
 
 /** Counts the running tasks that have the same `TaskClass` and tolerate the same taints. */
 export interface RunningClass extends CountedClass {
-  /** The key in `TaskKind.classes`. */
+  /** The key of this class in `TaskKind.classes`. */
   readonly id: string;
   readonly tolerations: readonly Toleration[];
   count: number;
   /** The number of tasks that are not being deleted. */
   staying: number;
-  /** When the latest task of the class was created, even if that task has ended. */
+  /** The creation time of the newest task in this class. That task may have ended since. */
   newestMs: number;
 }
 
 /**
- * A *kind* is the set of all tasks that have the same current role, tier and priority, and whose
- * quota is charged to the same tier (`chargedTier`). The rules of preemption treat these tasks
- * alike, so a search can rule out all of them in one step.
+ * A *kind* is a set of tasks with the same current role, tier and priority. They also count against
+ * the quota of the same tier (`chargedTier`). Preemption treats all tasks of a kind alike, so a
+ * search can rule out a whole kind in one step.
  */
 export interface TaskKind {
   readonly rank: Rank;
@@ -63,7 +63,7 @@ export interface Stock {
   readonly used: Resources;
   /** The total resources of the preemptible and revocable tasks that are not being deleted. */
   readonly lower: Resources;
-  /** For each resource, the largest amount that one of the tasks counted in `lower` uses. */
+  /** Per resource, the largest amount of any single task in `lower`. */
   readonly largest: Resources;
   /** The roles of the tasks counted in `lower`. Omits tasks whose job has `sla.minAvailable`. */
   readonly roles: readonly string[];
@@ -97,9 +97,9 @@ export class TaskIndex {
     [];
   #kindList: readonly TaskKind[] | undefined;
   /**
-   * The entries whose `RunningClass` lost its last task during the current call of `update`. That
-   * call deletes empty classes only at its end, so that a class keeps its `newestMs` if the same
-   * call adds another task to the class.
+   * An entry is listed here if its removal left its `RunningClass` empty. `update` deletes empty
+   * classes only as its last step. So a class keeps its `newestMs` if one call of `update` removes
+   * its last task and adds a new one.
    */
   readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
@@ -131,7 +131,7 @@ export class TaskIndex {
     return this.#stocks.get(agent) ?? NO_STOCK;
   }
 
-  /** Returns the same array until a kind is added or removed. */
+  /** Returns all kinds. The same array is reused until a kind is added or removed. */
   kinds(): readonly TaskKind[] {
     return (this.#kindList ??= [...this.#kinds.values()]);
   }
@@ -142,9 +142,9 @@ export class TaskIndex {
   }
 
   /**
-   * Returns a function that tests whether an agent runs a task of one of `kinds`. `calls` is how
-   * often the caller expects to call that function. If the kinds have at most that many tasks, the
-   * set of their agents is built in advance.
+   * Returns a test of whether an agent runs a task of any kind in `kinds`. The parameter `calls`
+   * estimates how often the test will run. If there are no more tasks than calls, it is cheaper to
+   * collect the agents of these tasks in advance.
    */
   agentsWith(kinds: readonly TaskKind[], calls: number): (agent: AgentId) => boolean {
     if (kinds.length === 0) return () => false;
@@ -157,8 +157,8 @@ export class TaskIndex {
   }
 
   /**
-   * Returns a function that sums the resources that tasks of `kinds` use on one agent. That
-   * function caches its results, and later calls with the same `kinds` reuse it.
+   * Returns a function that sums the resources of one agent's tasks. Only tasks of the given kinds
+   * count. The function is cached for these kinds, and so are its results.
    */
   amountsIn(kinds: readonly TaskKind[]): (stock: Stock) => Resources {
     const known = this.#amounts.find(
@@ -187,12 +187,12 @@ export class TaskIndex {
   }
 
   /**
-   * Summarizes all tasks in a few allocations. Each role's consumption and each agent's free
-   * resources come out the same as with one allocation per task.
+   * Summarizes all tasks in a few allocations. The summary preserves each role's consumption and
+   * each agent's free resources.
    *
-   * Each agent gets one allocation without a role, and each `TaskKind` gets one without an agent.
-   * The exception is an agent that has reservations or taints, or is unschedulable: each of its
-   * tasks gets a separate allocation.
+   * Each agent gets one allocation without a role. Each `TaskKind` gets one allocation without an
+   * agent. A task keeps its own allocation only if its agent has reservations, has taints or is
+   * unschedulable.
    */
   condensed(agents: readonly AllocatorAgent[]): readonly Allocation[] {
     const base = { framework: JOBS_FRAMEWORK, revocable: NO_RESOURCES, kind: 'task' } as const;

@@ -45,7 +45,7 @@ import { type ClusterSources, simulate } from './explainWaiting.ts';
 export interface Replacement extends ReplaceableInput<TaskView> {
   /** The needs of the successors. */
   readonly group: TaskGroup;
-  /** When the update began. The waiting times before preemption and reclaim start at this time. */
+  /** When the update began. The delays before preemption and reclaim are measured from then. */
   readonly sinceMs: number;
 }
 
@@ -89,7 +89,7 @@ function findRoom(
   const inPlace = roomInPlace(sources, replacement, decide);
   if (inPlace !== undefined) return inPlace;
   const withoutPreemption = decide(simulateWithout(sources, group, { victims: [] }));
-  // If only some successors have room, replace their tasks now. The next reconcile tries the rest.
+  // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (withoutPreemption.held === undefined || withoutPreemption.tasks.length > 0)
     return withoutPreemption;
   const { victims, whyNotMore } = propose();
@@ -105,8 +105,8 @@ function findRoom(
 function roomInPlace(sources: ClusterSources, replacement: Replacement, decide: Decide) {
   const { group, candidates, count, leaving, owed } = replacement;
   const tasks = candidates.slice(0, count);
-  // A larger successor could take room that the successors of already stopped tasks still need.
-  // Those successors may use any agent, so this step cannot decide.
+  // Skip step 1 if a successor needs more than its old task while earlier successors still wait. It
+  // could take their room. They may use any agent, and step 1 sees only a few agents.
   if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
   if (replacement.dropped !== undefined) return undefined;
   const { snapshot } = sources.snapshot();
@@ -136,18 +136,18 @@ function askPreemption(sources: UpdateSources, replacement: Replacement): Propos
 interface Templates {
   readonly former: TaskGroup;
   readonly target: TaskGroup;
-  /** True if the instance has returned to the former template. It may already be preempting. */
+  /** True if the instance is back on its former template. It may already be preempting tasks. */
   readonly isRestoring: boolean;
-  /** True if the successor has waited too long to rely on a preemption that has not begun. */
+  /** True if the successor has waited so long that a preemption is no longer expected to begin. */
   readonly isOverdue: boolean;
 }
 
 /**
- * Returns true if a stopped instance can get room with its former template, but not with the target
- * template. Free room counts, and so does room that preemption can make.
+ * Returns true if a stopped instance can get room with its former template, but not with the
+ * update's target template. Free room counts, and so does room that preemption can make.
  *
- * The job holds room for each stopped instance. The target template is tried in only one of these
- * holds, so that it cannot take the room of another instance. The former template is tried in all.
+ * The job has one hold for each stopped instance. The target template may use only one hold, so
+ * that it cannot take the room of another instance. The former template may use all of the holds.
  */
 export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
@@ -172,8 +172,8 @@ export function hasRoomOnlyFor(
 }
 
 /**
- * The tasks and holds that a simulation treats as free room. Gathered room always counts as free
- * too, because an update may take it.
+ * A simulation treats the room of these tasks and holds as free. It also treats all gathered room
+ * as free, because an update may take that room.
  */
 interface LeftOut {
   readonly victims: readonly TaskView[];
@@ -201,7 +201,7 @@ function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: Lef
   );
 }
 
-/** Counts the Pod slots of each agent that are free and not held, once the victims have ended. */
+/** Counts each agent's free Pod slots as if the victims had ended. A held slot is not free. */
 function slotsWithout(sources: ClusterSources, leftOut: LeftOut) {
   const { snapshot, ledger } = sources.snapshot();
   const victims = new Map(leftOut.victims.map((task) => [task.key, task]));

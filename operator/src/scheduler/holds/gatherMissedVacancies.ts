@@ -39,7 +39,8 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   const known = Map.groupBy(sources.vacancies, ({ old }) => ownerKey(old.pod));
   const withHolds = new Set(sources.holds.map(({ jobKey }) => jobKey));
   for (const { jobKey } of sources.vacancies) withHolds.delete(jobKey);
-  // Skip a PodSet that is preempting or gathering: its status already says where its Pods will run.
+  // Skip the PodSets in `withHolds`. They are preempting or gathering, so their status already says
+  // where their Pods will run.
   const needy = pods
     .byIndex('unboundGuest', 'gated')
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
@@ -64,7 +65,7 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
   return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;
     const jobKey = podSetOf(task.pod);
-    // The old Pod is gone, so it is modelled on its successor. A made-up uid tells the two apart.
+    // The old Pod is gone, so copy the fields of its successor. Give the copy a uid of its own.
     const pod = { guest, metadata: { ...metadata, uid: `before-${metadata.uid}` } };
     const instance = guest?.instance ?? 0;
     return { ...task, pod, jobKey, jobUid: jobKey, instance, terminal: true, terminalAtMs: 0 };

@@ -11,18 +11,18 @@ interface GuaranteeFacts {
   readonly roles: readonly RoleSpec[];
   /** The role of the preempting workload. */
   readonly preemptor: string;
-  /** Called only for a role that has both a guarantee and victims. */
+  /** Returns what a role consumes. Called only if the role has both a guarantee and victims. */
   readonly consumedBy: (role: string) => Resources;
 }
 
 /**
- * Returns the victims that must end before the other victims are evicted. A victim goes first if
- * the preemption takes its role below a guarantee. The guarantees of the preemptor's role and of
- * its ancestors are ignored.
+ * Returns the victims to evict first. The other victims are evicted only after these have ended. A
+ * victim goes first if the preemption takes its role below a guarantee. The guarantees of the
+ * preemptor's role and of that role's ancestors are ignored.
  *
  * The order matters because the allocator keeps room for a guarantee only while the guarantee is
- * unmet. If the other victims ended first, their replacements could take the room that the
- * guaranteed role is about to need.
+ * unmet. If the other victims ended first, the guarantee would still be met. Their replacements
+ * could then take the room that the guarantee will soon need.
  */
 export function decideFirstVictims<V extends Victim>(
   victims: readonly V[],

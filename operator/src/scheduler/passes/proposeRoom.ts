@@ -23,8 +23,8 @@ export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
 }
 
 /**
- * Removes up to `tasks` of the workload's own partial holds from the forecast, so that the
- * workload's new tasks can use the held room.
+ * Removes the workload's partial holds from the forecast, so that its new tasks can use that room.
+ * The parameter `tasks` limits how many holds are removed.
  */
 function releaseOwnParts(
   { forecast, partial }: GatheredState,

@@ -26,13 +26,13 @@ export interface VictimQuestion {
   readonly dropped?: readonly TaskView[] | undefined;
   /** When the update began. The delay before a successor may reclaim starts at this time. */
   readonly sinceMs: number;
-  /** Successors that are already planned. The search leaves their room and victims to them. */
+  /** The successors that are already planned. The search does not take their room or victims. */
   readonly planned: readonly PlannedSuccessor[];
 }
 
 export interface ProposedVictims {
   readonly victims: readonly TaskView[];
-  /** Why no more tasks may be preempted now. Set only if more victims would make room. */
+  /** The reason why preemption cannot take more victims now. Set only if more would make room. */
   readonly whyNotMore: string | undefined;
 }
 
@@ -40,11 +40,12 @@ export interface ProposedVictims {
 const MAX_FAILURES = 64;
 
 /**
- * Returns the tasks that the successors of an update would preempt, by the rules of a real
- * preemption. Plans one successor at a time, and changes nothing.
+ * Returns the tasks that an update would preempt for its successors. Applies the rules of a real
+ * preemption to one successor at a time, but changes nothing.
  *
  * A Pod is never a victim if the API server has refused its eviction since the update began.
- * Otherwise the update would repeatedly stop an old task for a successor that gets no room.
+ * Without this rule, the update would stop an old task again and again, and the successor would
+ * never get room.
  */
 export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
   const { group, groupOf, candidates, count, sinceMs, planned } = question;
@@ -69,19 +70,20 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (replaced === count || (isSpent && replaced + failures.length > 0)) break;
     const successor = groupOf?.(old) ?? group;
     const terms = { times, fairShareVictims };
-    // After one search has found no room on any agent, search only the old task's agent. Stopping
-    // the old task frees room only there.
+    // If an earlier successor found no room on any agent, search only the agent of this old task.
+    // Stopping this task frees no room on other agents.
     const only = failures.length > 0 && groupOf === undefined && { agents: new Set([old.agent]) };
     const ending = inForecast(state, [old]);
     for (const task of ending) expectVacancy(state, task, 1);
-    // Check only after `expectVacancy`: what the role may reclaim depends on its share without the
-    // old task.
+    // Call `hasVictims` after `expectVacancy`. The role's share decides what the role may reclaim,
+    // and that share must not include the old task.
     if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
     const decision = state.gathered.beside(kept, () =>
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
-    // A plan evicts a gang as a whole, so its victims can include a Pod whose eviction was refused.
+    // Check the victims for refused evictions. The search avoids such Pods, but a plan can still
+    // include one, because a gang is evicted as a whole.
     const cause = plan?.victims.map(({ pod }) => state.budgets.refusalOf(pod)).find(Boolean)?.cause;
     if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
@@ -98,8 +100,8 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
 
 /**
  * Removes an old task from the forecast if `by` is 1, and puts the task back if `by` is -1. The
- * task's reserved resources stay in its role's share, because `Shares.read` also counts reserved
- * resources that no task uses.
+ * task's reserved resources stay in its role's share. This matches `Shares.read`, which counts a
+ * reservation even while it is unused.
  */
 function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
   expectEnd(state, task, by);

@@ -11,15 +11,15 @@ const MAX_CHECKS = 16;
 export class AdmittedCounts {
   readonly #options: AdmissionOptions;
   /**
-   * The scheduler has its own `AdmissionCheck`. If this class shared it, a dry run that fails for a
-   * workload's placeholders would also pause the workload's preemptions.
+   * This class does not share the scheduler's `AdmissionCheck`, because a check backs off after a
+   * refused dry run. A dry run for placeholders must not pause the workload's preemptions.
    */
   readonly #check: AdmissionCheck;
   readonly #entries = new Map<string, { count: number; readonly dueMs: number }>();
   readonly #charges = new Map<string, readonly QuotaCharge[]>();
   /**
-   * The free amount of each ResourceQuota entry, such as `requests.cpu`: the amount at the last
-   * check, minus the needs of the Pods that were launched after that check.
+   * The free amount of each ResourceQuota entry, such as `requests.cpu`. A check reads the amount,
+   * and each later launch subtracts what its Pod needs.
    */
   readonly #free = new Map<string, number>();
 
@@ -54,8 +54,9 @@ export class AdmittedCounts {
   }
 
   /**
-   * Recounts the admitted Pods of each workload that is in `wanted` or in the cache, unless its
-   * count is newer than `RECHECK_MS`. Removes the workloads without waiting tasks from the cache.
+   * Checks again how many Pods the API server would admit for each workload. Covers the cached
+   * workloads and those listed in `wanted`. Skips a workload if its count is newer than
+   * `RECHECK_MS`. Forgets a workload if it has no waiting tasks.
    */
   async refresh(waiting: readonly PendingTask[], wanted: readonly string[]): Promise<void> {
     const { clock, workloads } = this.#options;

@@ -2,7 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import type { RoleToleration } from '../../allocator/types.ts';
 
-/** Returns the distinct pairs of role and toleration among the groups, each under a unique key. */
+/** Collects the tolerations of the task groups. The map has one entry per role and toleration. */
 export function tolerationsOf(groups: Iterable<TaskGroup>): ReadonlyMap<string, RoleToleration> {
   const tolerations = new Map<string, RoleToleration>();
   for (const group of groups)
@@ -19,8 +19,8 @@ const keyedIn = memoize(({ placement, role }: TaskGroup) =>
 );
 
 /**
- * True for the two tolerations that Kubernetes adds to every Pod. They are ignored: a node with one
- * of these taints is not ready, so tolerating the taint does not make the node usable.
+ * True for the two tolerations that Kubernetes adds to every Pod: `not-ready` and `unreachable`.
+ * `tolerationsOf` ignores both, because a node in either state is unusable even for such a Pod.
  */
 const isDefault = ({ key, effect }: RoleToleration): boolean =>
   effect === 'NoExecute' &&

@@ -24,16 +24,14 @@ interface Options
 }
 
 /**
- * Empties the resources of a hold that belongs to an external framework. Offers to this scheduler
- * already exclude those resources, so the scheduler must not subtract them again. The hold stays in
- * the list, because `Hold.guard` must still keep other tasks from taking the quota it needs.
+ * Empties a hold's resources if the hold belongs to an external framework. Offers to this scheduler
+ * already exclude those resources, so the scheduler must not subtract them again. The hold itself
+ * is kept, because its `guard` stops other tasks from taking the quota that the framework needs.
  */
 const withoutFrameworkRoom = (hold: Hold): Hold =>
   hold.framework === undefined ? hold : { ...hold, resources: {} };
 
-/**
- * Creates the scheduler and connects it to the allocation loop and to the metrics of start times.
- */
+/** Creates the scheduler. Connects it to the allocation loop and to the start-time metrics. */
 export function wireScheduler(options: Options): WorkloadScheduler {
   const { world, clock, log, metrics, workloads, holds, kube, priorityClasses, onUnusable } =
     options;
@@ -73,9 +71,9 @@ export function wireScheduler(options: Options): WorkloadScheduler {
 }
 
 /**
- * Returns the data with which `GuaranteeGuard` checks that a launch leaves enough room for the
- * guarantees of other roles. Returns undefined if no check is needed. A check is needed only if
- * roles may borrow unused guarantees, or while a task preempts lower-tier tasks of another role.
+ * Returns the input for `GuaranteeGuard`, or undefined if no launch can endanger a guarantee. A
+ * guarantee is in danger only if roles may borrow unused guarantees, or while a task preempts
+ * lower-tier tasks of another role.
  */
 function guaranteesAtRisk({
   world,

@@ -11,16 +11,16 @@ import type { Preemption, Workloads } from '../../workload.ts';
 const WARNING_MS = 30_000;
 
 /**
- * Returns how long a victim is warned before its eviction. Only a task of an external framework is
- * warned, and only if it is reclaimed.
+ * Returns the time between a victim's warning and its eviction. Only reclaimed tasks of external
+ * frameworks get a warning.
  */
 export const warningMsOf = (rule: string, { framework }: TaskView): number =>
   rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? WARNING_MS : 0;
 
 /**
- * Warns external frameworks before reclaim evicts their tasks. A warning is a Mesos inverse offer
- * that names the agent and the time of the eviction. The warnings are derived from the stored
- * preemptions.
+ * Warns external frameworks before their tasks are reclaimed. A warning is a Mesos *inverse offer*:
+ * a message that asks a framework to give resources back. It names the agent and the time of the
+ * eviction. The warnings are derived from the stored preemptions.
  */
 export class EvictionWarnings {
   /** Inverse offers that ask a framework to stop tasks voluntarily. No eviction follows. */
@@ -40,9 +40,9 @@ export class EvictionWarnings {
   }
 
   /**
-   * Returns the inverse offers to send: `requests`, and one warning for each pair of framework and
-   * agent that has victims. A warning names the summed resources of those victims and the time of
-   * the first eviction. Every allocation cycle calls this method.
+   * Returns the inverse offers to send: those in `this.requests`, plus the warnings. A framework
+   * gets one warning for each agent on which it has victims. The warning names the total resources
+   * of those victims and the time of the first eviction. Every allocation cycle calls this method.
    */
   list(): readonly InverseRequest[] {
     this.#leadsSinceMs ??= this.#sources.clock.nowMs();

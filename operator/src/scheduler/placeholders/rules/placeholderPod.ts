@@ -18,11 +18,12 @@ import type { NodeDemand } from '../decideNodeDemand.ts';
 import { HOSTNAME_LABEL, labelFor, newNodeTerms } from './nodeTerms.ts';
 
 /**
- * The `schedulerName` of placeholders. No scheduler has this name, so a placeholder is never bound.
- * The chart's admission policy requires this name.
+ * The `schedulerName` of placeholders. A *placeholder* is a Pod that asks node autoscalers for
+ * room. No scheduler has this name, so a placeholder is never bound. The chart's admission policy
+ * requires this name.
  */
 const NO_SCHEDULER = 'mezzo-placeholder';
-/** The label that the placeholders of one workload or framework share. */
+/** All placeholders of one workload or framework have the same value of this label. */
 export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';
 /** The annotation that holds the key of a placeholder's workload or framework. */
 export const PLACEHOLDER_FOR = 'mezzo.dev/placeholder-for';
@@ -120,9 +121,9 @@ const domainLimits = ({ constraints, placement }: TaskGroup) => [
 ];
 
 /**
- * Returns the number of lanes: the sets into which the placeholders are split (see `LANE_LABEL`).
- * With N lanes, N placeholders may share a topology domain. A group has only one number of lanes,
- * so if it has several per-domain limits above 1, the lowest of these limits is used.
+ * Returns the number of lanes (see `LANE_LABEL`). With N lanes, N placeholders may share a topology
+ * domain. A task group can have several per-domain limits, but only one number of lanes. So the
+ * lowest limit above 1 is used.
  */
 function lanesOf(group: TaskGroup): number {
   const limits = domainLimits(group)
@@ -135,8 +136,8 @@ const copied = ({ selector, ...term }: PodTerm) => ({ ...term, labelSelector: se
 const required = <Rule>(rule: Rule) => ({ requiredDuringSchedulingIgnoredDuringExecution: rule });
 
 /**
- * Copies the task's placement rules to its placeholder. If a rule selects the group's own tasks,
- * the copy selects the other placeholders of the workload (`peers`).
+ * Copies a task's placement rules to its placeholder. A rule may select the tasks of its own task
+ * group. The copy of such a rule selects the workload's other placeholders (`peers`).
  */
 function placementSpec(
   { group, excluded = [], hasLiveTasks }: NodeDemand,
@@ -181,8 +182,9 @@ function placementSpec(
 }
 
 /**
- * Turns each rule "at most N tasks per topology domain" into anti-affinity terms. The terms select
- * the workload's other placeholders (`peers`) and, for some rules, its running tasks.
+ * Turns each rule "at most N tasks per topology domain" into anti-affinity terms. One term selects
+ * the workload's other placeholders (`peers`). If N is 1 or the domain is a node, a second term
+ * selects the workload's running tasks.
  */
 function limitTerms(group: TaskGroup, peers: LabelSelector): readonly object[] {
   const { kind, namespace } = parseJobKey(group.jobKey);
