@@ -51,8 +51,8 @@ export interface PreemptionNotes {
 interface Verdict extends Shortage {
   readonly host: AgentHost;
   /**
-   * The general veto of the failed fit check, such as `Insufficient`. Set only if the field `veto`
-   * names a more precise cause, such as `ReservedForRole`.
+   * The general reason for the rejection, such as `Insufficient`. Set only if the field `veto`
+   * holds a more precise reason, such as `ReservedForRole`.
    */
   readonly check?: Veto;
   /** The missing amounts, if resources are the reason. */
@@ -115,8 +115,8 @@ export function decidePendingReport(
 
 /**
  * Describes the quota limits that the task would exceed. Returns undefined if the task stays within
- * the limits on at least one agent. The agent matters because of reservations: a role is already
- * charged for its reserved resources, so a task is not charged for using them.
+ * the limits on at least one agent. Agents differ because of reservations: the role already pays
+ * for reserved resources, so using them takes no more quota.
  */
 function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | undefined {
   const { quota, hosts } = simulation;
@@ -126,8 +126,8 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
     !isEmpty(host.reserved ?? {}) &&
     quotaVeto(quota, requestOn(host, group))?.summary === undefined;
   if (hosts.some(isExempt)) return undefined;
-  // A task may exceed fewer limits on an agent with a reservation. Describe the limits for each of
-  // these agents and choose the shortest text, which omits the limits that the task can avoid.
+  // Name only the limits that the task cannot avoid. On an agent with a reservation, the task may
+  // exceed fewer limits. So build a text for each such agent too, and choose the shortest text.
   const requests = hosts
     .filter(({ reserved = {} }) => !isEmpty(reserved))
     .map((host) => requestOn(host, group));
@@ -141,8 +141,8 @@ function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | un
 }
 
 /**
- * Returns a remark about the holds that count against the exceeded limit. Without the remark, a
- * user could not see why the role consumes more than its Pods request.
+ * Returns a remark that says how much of the exceeded limit is used by holds. Without the remark, a
+ * user could not see why the role consumes more than the sum of its Pods' requests.
  */
 function heldRemark(
   { occupancy }: Simulation,
@@ -172,8 +172,8 @@ function reservedRemark(
 }
 
 /**
- * Returns a remark if only the task's PodDisruptionBudget keeps the task from borrowing room that
- * is guaranteed to another role.
+ * Returns a remark if the task's PodDisruptionBudget is the only obstacle. A task with such a
+ * budget may not borrow room that is guaranteed to another role.
  */
 function budgetRemark(
   { quota }: Simulation,
@@ -209,9 +209,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       verdicts.push({ host, veto, lacks: check?.lacks?.(host, group) });
       continue;
     }
-    // Check again with the room that is held for this job (`own`), so that the veto names a
-    // resource that is still missing. If none is, keep the first veto: the held room then belongs
-    // to another instance, or its instance waits for something else.
+    // Repeat the check with the job's held room (`own`) counted as free, so that the veto names a
+    // resource that is really missing. If the check now passes, keep the first veto. In that case,
+    // the room is held for another instance, or the instance waits for something else.
     const { own } = occupancy.heldOn(host.agent, group.jobKey);
     const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
     const rest = widened === host ? veto : check.veto(widened, context);
@@ -227,9 +227,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
 }
 
 /**
- * Returns a function that computes the quota veto for a host and caches it. Hosts without
- * reservations get the same veto if their free room counts towards guarantees in the same way. So
- * their cache key is `freeBackingOf(agent)`.
+ * Returns a function that computes the quota veto for a host and caches the result. Without
+ * reservations, the veto depends only on how the host's free room counts towards guarantees
+ * (`freeBackingOf`). So hosts without reservations share cache entries.
  */
 function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
@@ -270,9 +270,9 @@ function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
 }
 
 /**
- * Returns sentences that say how many agents reject the task for each reason. An agent that could
- * not fit the task even when empty counts as "too small", whatever its veto, because removing its
- * taints or tasks would not help.
+ * Returns sentences that say how many agents reject the task for each reason. If the task exceeds
+ * an agent's whole capacity, the agent counts as "too small", whatever its veto. Removing taints or
+ * tasks from that agent would not help.
  */
 function describeAgents(
   simulation: Simulation,

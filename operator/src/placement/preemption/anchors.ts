@@ -45,7 +45,10 @@ export class Anchors {
     if (placement?.podAffinity.length) this.#withAffinity[method](planned);
   }
 
-  /** True if the group has Pod affinity or spread rules, or a planned task has Pod affinity. */
+  /**
+   * Whether a search for the group's victims must check for anchors. It must if the group has Pod
+   * affinity or spread rules, or if any planned task has Pod affinity.
+   */
   mayExistFor(group: TaskGroup): boolean {
     return this.#withAffinity.size > 0 || dependsOnPods(group);
   }
@@ -62,13 +65,13 @@ export class Anchors {
   }
 
   /**
-   * Whether the running task is an anchor. `searching` is the group that is looking for victims.
-   *
-   * For planned tasks of the same job as `searching`, this method evaluates the placement rules
-   * without the running task. The forecast no longer updates the rules of other jobs, so for those
-   * jobs the check is cautious: the running task is an anchor if it matches an affinity term of a
-   * planned task and runs in that task's topology domain.
-   * Assumes: the running task has not been chosen as a victim already.
+   * Whether `task` is an anchor. `searching` is the task group that is looking for victims.
+   * - For planned tasks of the searching job, the check is exact. It evaluates their placement
+   *   rules as if `task` were gone.
+   * - For planned tasks of other jobs, the check is cautious, because the forecast no longer
+   *   updates their rules. It returns true if `task` matches a planned task's affinity term and
+   *   both tasks are in the same topology domain.
+   * Assumes: `task` is running and has not been chosen as a victim.
    */
   has(task: TaskView, searching: TaskGroup): boolean {
     for (const planned of this.#withAffinity)

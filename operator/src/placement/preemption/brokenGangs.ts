@@ -17,9 +17,9 @@ function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): rea
 }
 
 /**
- * Returns the victims plus the remaining members of each gang that falls below its minimum size,
- * because all members of that gang will stop. Removes the added members from the forecast. Adds
- * members only until the result has `maxVictims` tasks; the gang's controller stops the rest.
+ * Returns the victims plus the remaining members of broken gangs. A gang *breaks* when it falls
+ * below its minimum size, and all its members then stop. This function removes the added members
+ * from the forecast. It stops adding at `maxVictims` tasks; the gang's controller stops the rest.
  */
 export function withBrokenGangs(
   state: PreemptionState,
@@ -36,12 +36,11 @@ export function withBrokenGangs(
 }
 
 /**
- * Like `obstacleOn`, but also considers broken gangs. If the victims take a gang below its minimum
- * size, its other members stop too. Stopping such a member can cause an obstacle in two ways:
- * - The waiting task, or a task that was planned earlier, needs the member for a Pod affinity or
- *   spread rule.
- * - The member runs on a cordoned or tainted agent. Its role then uses less of its guarantee, but
- *   the freed room cannot serve that guarantee. So more room must stay free on other agents.
+ * Like `obstacleOn`, but also considers broken gangs. If evictions take a gang below its minimum
+ * size, the remaining members stop too. Stopping such a member can cause an obstacle in two ways:
+ * - The waiting task or a planned task needs the member for a Pod affinity or spread rule.
+ * - The member runs on a cordoned or tainted agent. The member's role then has more unused
+ *   guarantee, but room on that agent cannot serve it. So more room must stay free on other agents.
  * Guarantees: the forecast is the same after the call as before.
  */
 export function obstacleAfterGangs(

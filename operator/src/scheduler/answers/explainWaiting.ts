@@ -52,7 +52,10 @@ export interface WaitingGroup {
   readonly preemptions: readonly Preemption[];
   readonly gathering?: Gathering | undefined;
   readonly preemption?: PreemptionAnswers | undefined;
-  /** True if the workload has running tasks and no update, so its report may be postponed. */
+  /**
+   * True if the workload has running tasks and is not being updated. An overloaded operator may
+   * postpone the pending report of such a workload.
+   */
   readonly isRoutine?: boolean;
 }
 
@@ -109,15 +112,16 @@ export function explainWaiting(
 }
 
 /**
- * Says why preemption has no plan. If no instance fits, the report already names the obstacles on
- * the agents, so the short form is used.
+ * Says why preemption has no plan. If no instance fits, it prefers the short text (`briefly`),
+ * because the pending report already names the obstacles on the agents.
  */
 const sentenceOf = (noPlan: NoPlan | undefined, report: Pick<PendingReport, 'fits'>) =>
   report.fits ? noPlan?.why : (noPlan?.briefly ?? noPlan?.why);
 
 /**
- * Returns a function that tests a role: could the group start a task if that role's preemptible
- * tasks stopped? Freed quota helps on any agent, but freed room only on agents the group may use.
+ * Returns a function that tests whether stopping a role's preemptible tasks could help the task
+ * group to start. If the group lacks quota, the stopped tasks may be on any agent. If the group
+ * lacks room, they must be on agents that the group may use.
  */
 function canHelp({ pods }: World, simulation: Simulation, group: TaskGroup) {
   const gatherTest = lazy(() => {

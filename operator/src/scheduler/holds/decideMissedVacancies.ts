@@ -27,13 +27,13 @@ export interface FreeAgent {
 }
 
 /**
- * The time without an operator is taken to begin this much earlier, because the former leader may
- * not have stored its last vacancies, and because clocks differ.
+ * The operator is assumed to have stopped this much earlier than recorded. The former leader may
+ * not have stored its last vacancies, and clocks differ.
  */
 const MARGIN_MS = 10_000;
 /**
- * A rollout counts as active if it released a successor at most this long before the operator
- * stopped. It may have deleted another old Pod since then.
+ * A rollout counts as active if Mezzo released one of its successors within this time before the
+ * operator stopped. An active rollout may have deleted another old Pod since that release.
  */
 const ROLLOUT_STEP_MS = 60_000;
 const MAX_MISSED = 200;
@@ -42,8 +42,8 @@ const MAX_MISSED = 200;
 function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod[] {
   const { waiting, lastSuccessionMs, lastPreemptedMs, hasPlacedPods, vacancies } = service;
   const sinceMs = awayFromMs - MARGIN_MS;
-  // A preempted service gets no vacancy, because its room is meant for the preemptor. A service
-  // with several waiting Pods and no placed Pod is probably new, so it has left no room.
+  // A recently preempted service gets no vacancy, because the freed room is for the preemptor. A
+  // service with several waiting Pods and no placed Pod is probably new, so it had no old Pods.
   if (lastPreemptedMs >= sinceMs || (!hasPlacedPods && waiting.length > 1)) return [];
   const isRollingOut = lastSuccessionMs >= sinceMs - ROLLOUT_STEP_MS;
   return waiting
@@ -52,10 +52,12 @@ function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod
 }
 
 /**
- * Guesses which waiting Pods replace a Pod that ended while no operator ran; the only trace of the
- * old Pod is free room. Returns each guessed successor with an agent that has room for it, so that
- * the room is held before other waiting tasks take it. A wrong guess only lets a new Pod of a
- * service go first. A hold uses quota, so a Pod is skipped if its role's quota does not allow it.
+ * Guesses which waiting Pods are successors of Pods that ended while no operator ran. It must
+ * guess, because an ended Pod leaves no trace but free room. A wrong guess does little harm: a
+ * service's new Pod starts ahead of other waiting tasks.
+ *
+ * Returns each successor with an agent that has enough room. The caller can then hold that room
+ * before other tasks take it. A hold uses quota, so Pods that would exceed a quota are skipped.
  */
 export function decideMissedVacancies(
   services: readonly WaitingService[],

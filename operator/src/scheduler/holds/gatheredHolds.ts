@@ -42,8 +42,8 @@ export interface Gatherer {
 export class GatheredHolds implements HoldSource {
   readonly #options: Options;
   /**
-   * The `status.gathering` values that are still being written, by workload key. Their room is held
-   * already, because other work could otherwise take it during the write.
+   * The `status.gathering` values that are still being written, by workload key. The room that they
+   * describe is already held, because other work could otherwise take it during the write.
    */
   readonly #assumed = new Map<string, Gathering>();
 
@@ -55,7 +55,7 @@ export class GatheredHolds implements HoldSource {
     return this.#assumed.size === 0 && this.#options.workloads.gathering().length === 0;
   }
 
-  /** Stores the records of a workload. The gathered room is held from the start of the write. */
+  /** Stores a workload's records. The room in `records.gathering` is held before the write ends. */
   async save(workload: Workload, records: Partial<PreemptionRecords>): Promise<void> {
     if (records.gathering !== undefined) this.#assumed.set(workload.key, records.gathering);
     try {
@@ -126,8 +126,8 @@ function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest
   const { key: jobKey, role, tier } = workload;
   const pending = record.phase === 'Starting' ? workload.pending : [];
   const resources = parseResources(record.resources);
-  // A member whose Pod does not exist yet gets only a `gathered` hold, whose room other holds may
-  // take, because that Pod may never be created.
+  // If a gang member's Pod does not exist yet, the Pod may never be created. So the member's hold
+  // keeps the weaker purpose `gathered`, which lets other holds take the room.
   const absent = new Set(pending.flatMap(({ task }) => (task.isExpected ? task.instance : [])));
   const purposeOf = (instance: number) =>
     record.phase === 'Starting' && !absent.has(instance)

@@ -21,7 +21,7 @@ export interface HoldRequest extends HoldTarget {
   /** The amounts to hold, including the part that `victims` still use. */
   readonly resources: Resources;
   readonly revocable?: Resources;
-  /** The size of the instance, if the hold may grow up to it. Default: `resources`. */
+  /** The full size of the instance. A growing hold grows up to this size. Default: `resources`. */
   readonly needs?: Resources;
   /** The live tasks that must end before the instance can start. */
   readonly victims: readonly TaskView[];
@@ -34,14 +34,13 @@ export interface HoldSource {
   addTo(book: HoldBook): void;
 }
 
-/**
- * A pass's decision about a hold. Even if it is `usable`, the hold waits for its victims to end.
- */
+/** A pass's decision about a hold. A hold with live victims waits even if `state` is `usable`. */
 export interface Decided {
   readonly state: HoldState;
   /**
-   * The amounts that the instance will get from terminating tasks other than its victims. The hold
-   * omits them for now, because they would overlap the free room of another hold on the agent.
+   * Room that the instance needs, but that is still used by tasks that are ending and are not
+   * victims. The hold does not keep this room yet. Otherwise the agent would seem too full, and the
+   * instance of an earlier hold could not start there.
    */
   readonly deferred?: Resources | undefined;
 }
@@ -89,8 +88,8 @@ export class HoldBook {
 function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided): Hold {
   const { victims, needs: _needs, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  // If the victim is in another role, its reserved resources do not count as room for this hold,
-  // because the hold's role may not be allowed to use them.
+  // Leave out the reserved resources of victims from other roles. The hold's role may not be
+  // allowed to use those resources.
   const used = here.map(({ role, resources, reserved }) =>
     role === request.role ? resources : subtract(resources, reserved),
   );
@@ -110,8 +109,9 @@ function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided
 }
 
 /**
- * Returns how much of the `lacking` amounts each victim will supply. Victims in the hold's own role
- * and tier are omitted, because that role and tier already pay for their room.
+ * Returns how much of the hold's missing room (`lacking`) each victim will free. A victim is
+ * omitted if it has the same role and tier as the hold, because its room is already charged to that
+ * role and tier.
  */
 function awaitedFrom(
   victims: readonly TaskView[],

@@ -62,7 +62,9 @@ export class Pass {
     this.#contenders = undefined;
   }
 
-  /** Looks up a contender in the current list. Returns undefined if it no longer needs room. */
+  /**
+   * Returns the current version of a contender, or undefined if the contender no longer needs room.
+   */
   latest(contender: Contender): Contender | undefined {
     const [all, queue] = [this.contenders(), contender.queues.at(-1)];
     return all.includes(contender) ? contender : all.find(({ queues }) => queues.at(-1) === queue);
@@ -84,9 +86,9 @@ export class Pass {
   }
 
   /**
-   * True if the pass should let other work run. A slice ends after half of `sliceMs`, because the
-   * next decision may take the other half. Every slice but the first may go on while `TurnBudget`,
-   * the time that all background work shares, is not used up.
+   * True if the pass should let other work run. A slice normally ends after half of `sliceMs`,
+   * because the next decision may take the other half. The first slice always ends then. Later
+   * slices continue as long as `TurnBudget` has time left. All background work shares that budget.
    */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;

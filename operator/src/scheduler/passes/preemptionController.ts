@@ -43,13 +43,16 @@ export interface PreemptionOptions
    * evictions.
    */
   readonly frameworks?: FrameworkParts;
-  /** Creates stand-ins, so that kube-scheduler leaves held room free. Evictions wait for it. */
+  /**
+   * Creates stand-ins, so that kube-scheduler leaves the agent's held room free. The controller
+   * awaits this call before it evicts victims.
+   */
   readonly protectHolds?: (agent: string) => Promise<void>;
-  /** Watches that enqueue the workloads with an open preemption. */
+  /** These watches enqueue each workload that has an unfinished preemption. */
   readonly watches: readonly Watch[];
 }
 
-/** A controller whose `reconcile` continues the open preemptions of one workload. */
+/** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
 export interface PreemptionController extends Controller {
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
@@ -59,14 +62,14 @@ export interface PreemptionController extends Controller {
   shares(): ShareBook;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   /**
-   * Returns the plans that a pass would make for tasks of a group, and changes nothing. The answer
-   * assumes that one more task of the group starts now on each agent in `besides`. Waiting times
-   * and minimum run times do not apply.
+   * Returns the plans that a pass would make for the group's tasks, and changes nothing. It ignores
+   * waiting times and minimum run times.
+   * Input: `besides` lists agents. Each is assumed to start one more task of the group now.
    */
   propose(group: TaskGroup, besides: readonly AgentId[], tasks?: number): Decision;
   /** Returns the tasks that the successors of an update would preempt now, and changes nothing. */
   proposeVictims(question: VictimQuestion): ProposedVictims;
-  /** Whether a gang without tasks could start now without victims. It changes nothing. */
+  /** Whether `minCount` members of a gang could start now without evicting any task. */
   hasRoomForGang(group: TaskGroup): boolean;
   /**
    * Asks the API server in dry runs whether it would evict all of the tasks. Preemption then avoids
@@ -160,13 +163,12 @@ const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
   `${uid} ${id} ${startedAt}`;
 
 /**
- * Returns the preemptions that a former leader planned but did not begin. This leader may drop them
- * and decide again. Two sorts are left out, and so are never dropped:
- * - Preemptions for frameworks: the framework would have to wait for the delay of reclaim again.
- * - Preemptions that start a gang: if one is dropped, a member lacks room and the gang cannot
- *   start.
+ * Returns the preemptions that a former leader planned but did not begin. The current leader may
+ * drop these preemptions and decide again. The result omits two kinds, which must be kept:
+ * - Preemptions for a framework. The framework would have to wait again before it may reclaim.
+ * - Preemptions that start a gang. A member would lack room, so the gang could not start.
  *
- * A gang is recognized by its stored status, because a new leader may not know the gangs yet.
+ * A gang is recognized by `status.gathering`, because a new leader may not know the gangs yet.
  */
 function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
   const single = workloads
@@ -216,14 +218,16 @@ async function drive(
   const steps: Preemption[] = [];
   try {
     await tryEach(open, async (record) => {
-      // A pass may have abandoned this record while the victims of earlier records were evicted.
+      // Read the record again. A pass may have abandoned this preemption while the loop was
+      // evicting the victims of earlier records.
       const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
       if (stored === undefined || !isOpen(stored)) return;
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
         placedOn: agents.get(record.instance) ?? ranOn(world, record),
-        // Other victims wait until the victims in `first` have ended. A victim whose Pod is Pending
-        // does not wait: once the Pod runs, its disruption budget could forbid the eviction.
+        // The victims in the set `first` must end before other victims are evicted. A Pending Pod
+        // is evicted without this wait: once it runs, its disruption budget could forbid the
+        // eviction.
         isDue: (task) =>
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
@@ -257,8 +261,8 @@ function withShareAfter(
 }
 
 /**
- * Evicts the victims, and records each eviction on the victim's workload beforehand. If the API
- * server refuses an eviction, the function stops and returns the reason.
+ * Evicts the victims. Before each eviction, it records the loss on the victim's workload. If the
+ * API server refuses an eviction, the function stops and returns the reason.
  */
 async function evictAll(
   tools: PlanTools,

@@ -7,10 +7,10 @@ import { ruleFor } from '../../placement/preemption/rules.ts';
 import type { PreemptionState } from '../../placement/preemption/state.ts';
 
 /**
- * Repeats the search for room (`decide`), and lets it use room that is held for lower-ranked
- * instances. `yielding` lists the partial holds that higher-ranked work may take. Each of these
- * holds is removed from the forecast if `group` could preempt the hold's instance. If the search
- * still finds no room, puts the holds back and returns undefined.
+ * Searches for room again, this time also in room that is held for lower-ranked instances. A hold
+ * is removed from the forecast if the task group could preempt the hold's instance. If the search
+ * still fails, the function restores the holds and returns undefined.
+ * Input: `yielding` has the partial holds that may be removed. `decide` runs the search.
  */
 export function decideWithoutYielding(
   state: PreemptionState,

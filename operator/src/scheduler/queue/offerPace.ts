@@ -23,14 +23,14 @@ const MAX_PAUSE_MS = 5_000;
 const CHOICES = { most: 100, fewest: 4, perSecond: 200 };
 
 /**
- * Rate-limits the scheduler's requests for offers: after many offers, the next request waits for a
- * pause. One request may make the allocator offer all agents again. Without a limit, those offers
- * would use a whole CPU core while hundreds of jobs are changing.
+ * Rate-limits the scheduler's requests for offers. After answering many offers, the scheduler
+ * pauses before its next request. Each request may make the allocator offer all agents again.
+ * Without the pauses, offers would use a whole CPU core while hundreds of jobs are changing.
  */
 export class OfferPace {
   readonly #clock: Clock;
   readonly #revive: (roles: readonly RolePath[]) => void;
-  /** The roles whose request for offers waits for the end of the pause. */
+  /** The roles that will request offers when the current pause ends. */
   readonly #delayed = new Set<RolePath>();
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #requestedMs = Number.NEGATIVE_INFINITY;
@@ -70,9 +70,9 @@ export class OfferPace {
   ask(role: RolePath): void {
     const nowMs = this.#clock.monotonicMs();
     this.#rate = { value: this.#rateAt(nowMs) + 1, atMs: nowMs };
-    // While some job fits nowhere, the allocator offers all agents every few seconds without being
-    // asked. Answering those offers starts a pause, which must not delay a new job. So a request
-    // cancels the pause if no other request was sent in the last `MAX_PAUSE_MS`.
+    // Cancel the pause if no request was sent in the last `MAX_PAUSE_MS`. Such a pause comes from
+    // unrequested offers, and must not delay a new job. The allocator sends unrequested offers
+    // every few seconds as long as some job fits nowhere.
     if (nowMs - this.#requestedMs >= MAX_PAUSE_MS)
       this.#pausedUntilMs = Math.min(this.#pausedUntilMs, nowMs);
     const pauseMs = this.#pausedUntilMs - nowMs;

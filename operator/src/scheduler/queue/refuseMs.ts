@@ -3,9 +3,9 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Offer } from '../../offers/types.ts';
 
 /**
- * How long a filter lasts if the declined offer was large enough for a pending task. The time is
- * short, because the reason for declining may go away while the agent's resources stay the same,
- * for example when a label changes.
+ * How long a filter lasts if the declined offer was large enough for a pending task. This filter is
+ * short, because the agent may soon suit the task without gaining resources. For example, a node
+ * label may change.
  */
 const REFUSE_MS = 5_000;
 /**
@@ -34,9 +34,9 @@ export function refuseMsFor(
 }
 
 /**
- * Returns the task groups in `now` that might fit in an offer that was declined as too small. A
- * group qualifies unless it needs at least as much of every resource as some group of the same role
- * in `before`.
+ * Returns the current task groups (`now`) that might fit in an offer that was too small for the
+ * former groups (`before`). A group is left out if it is at least as large, in every resource, as a
+ * former group of its role.
  */
 export const smallerGroups = <Group extends Size>(
   now: Iterable<Group>,

@@ -54,16 +54,18 @@ export interface WorkloadScheduler {
   sync(key: string): void;
   /** Returns the tasks that may start now but have no agent yet. The list is not sorted. */
   waiting(): readonly PendingTask[];
-  /** The successors for which updates find no room, by `namespace/name` of their job. */
+  /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
-  /** The successors for which updates have found room, but that have no hold yet. */
+  /** The successors that have planned room but no hold yet. */
   readonly plannedSuccessors: PlannedSuccessors;
   /**
    * Returns the time at which the workload's instances became pending, as of its last `sync`.
    * Returns undefined if no instance is pending.
    */
   pendingSinceMs(key: string): number | undefined;
-  /** Returns the time from which each pending instance of the workload could have started. */
+  /**
+   * Maps the number of each pending instance to the earliest time at which it could have started.
+   */
   queuedSince(key: string): ReadonlyMap<number, number | undefined>;
   /**
    * Returns the workload's position in its role's queue, starting at 1. Returns undefined if none
@@ -95,13 +97,13 @@ export interface WorkloadSchedulerOptions
     SubscriptionOptions {
   readonly log: Logger;
   readonly holds: () => readonly Hold[];
-  /** Called with a hold whose task was offered the held room but cannot run on that agent. */
+  /** Called when a task is offered its held room but cannot run on that agent. */
   readonly onUnusable?: ((hold: Hold) => void) | undefined;
   readonly agents: SpreadInput['agents'];
   readonly isOffering: () => boolean;
   /**
-   * Returns how much quota is in use, and the rollback quotas. Returns undefined if there is no
-   * rollback quota and none of `holds` waits for quota that its victims still use.
+   * Returns the quota in use and the rollback quotas. Returns undefined if the scheduler needs
+   * neither: no job keeps rollback quota, and no hold waits for victims to free quota.
    */
   readonly kept?: (holds?: readonly Hold[]) => QuotaUse | undefined;
   readonly guarantees?: () => SpreadInput['guarantees'];
@@ -157,8 +159,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   waiting(): readonly PendingTask[] {
     const tasks = this.#launches.withoutUntried(this.#queue.ready());
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
-    // Leave out the tasks that exceed a limit only because of the rollback quota of other jobs.
-    // Preemption cannot help those tasks.
+    // Leave out a task if only the rollback quota of other jobs blocks it. Preemption cannot free
+    // rollback quota.
     return kept === undefined
       ? tasks
       : tasks.filter(({ group }) => !isKeptForRollback(kept, group));
@@ -238,8 +240,8 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Returns true if the task is being launched or has its Pod. The Pod may reach the cache before
-   * `onLaunched` is called, so this check also ends the launch.
+   * Returns true if the task is being launched or has its Pod. If the Pod is in the cache, this
+   * method also marks the launch as finished, because `onLaunched` may be called only later.
    */
   #checkPlaced(task: PendingTask): boolean {
     const hasPod = isLaunched(this.#options.world, task);
@@ -318,9 +320,11 @@ class Scheduler implements WorkloadScheduler, FrameworkCallbacks {
   }
 
   /**
-   * Returns the ready tasks to match against these offers. In a long backlog, most workloads have
-   * tasks that are too large for every offer. To keep matching fast, each of those contributes only
-   * its first ready task, unless it has a hold or one of its tasks waits for a better agent.
+   * Returns the ready tasks to match against these offers. To keep matching fast in a long backlog,
+   * a workload contributes only its first ready task if all of these conditions are true:
+   * - Its tasks are too large for every offer.
+   * - It has no hold.
+   * - None of its tasks waits for a better agent.
    */
   #readyFor(offers: readonly Offer[], holds: readonly Hold[]): readonly PendingTask[] {
     const mayUse = mayUseOffers(offers);

@@ -20,8 +20,8 @@ export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing
   [...pathAndAncestors(role), undefined].map((path) => sharingAt(roles, path));
 
 /**
- * Returns the sizes of the offers that the framework's role is owed, in the order in which to try
- * them. The role's limits reduce the sizes only if `quota` is given.
+ * Returns the offer sizes that the framework's role is owed. Try the sizes in the returned order.
+ * If `quota` is given, the role's limits cap the sizes.
  */
 export function sizesOwed(
   want: Want,
@@ -45,9 +45,9 @@ export function sizesOwed(
       boundAfter(spec.limits, quota.consumed.get(spec.path) ?? {}),
       boundAfter(spec.tierLimits?.[tier] ?? {}, quota.tierUse?.get(spec.path)?.[tier] ?? {}),
     ]);
-  // Use the entitlement only if it has enough CPU left for one of the framework's tasks. The offer
-  // includes all room that the victims free, so the framework could start a task beyond the
-  // entitlement. That task would count as borrowed, and the victims' role would reclaim the room.
+  // Ignore the entitlement if its unused CPU is too little for one task of the framework. The offer
+  // includes all freed room, so the framework could still start that task. But the task would count
+  // as borrowed, and the victims' role would reclaim the room.
   const entitlement = unusedPart('entitled');
   const coversTask = (entitlement['cpus'] ?? taskCpuMillis) >= taskCpuMillis;
   return decideSizes({

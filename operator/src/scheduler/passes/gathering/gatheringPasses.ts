@@ -37,8 +37,8 @@ const REST_RETRY_MS = 300_000;
  * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
  * room as it comes free, and a large task would never start. Gathering stops no task.
  *
- * 1. A workload becomes a candidate after it has waited for `GATHER_AFTER_MS`, if smaller tasks
- *    overtake it or if it is first in line (`begin`).
+ * 1. `begin` considers the workloads that have waited for `GATHER_AFTER_MS`. A workload qualifies
+ *    if it is first in line, or if smaller tasks start ahead of it.
  * 2. `choosePlaces` picks the agents on which ending tasks will free enough room soonest. They are
  *    stored in the workload's `status.gathering`. The workload is now a *gatherer*.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
@@ -54,7 +54,7 @@ const REST_RETRY_MS = 300_000;
  */
 export class GatheringPasses {
   readonly #tools: PlanTools;
-  /** The cluster version and the time of the last search, for each workload that still waits. */
+  /** When each waiting workload last searched for agents, and the `ClusterVersion` at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
 
@@ -88,13 +88,16 @@ export class GatheringPasses {
     await tryEach(changes, ({ workload, gathering }) =>
       holds.gathered.save(workload, { gathering }),
     );
-    // The scheduler declined offers for a gang's instances beyond `minCount` while the gang waited.
-    // `nudge` asks for offers again, so that those instances can start.
+    // Request offers again, so that a gang's instances beyond `minCount` can start. The scheduler
+    // declined the offers for those instances while the gang was waiting.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
   }
 
-  /** Begins to gather room for at most one waiting group: the first for which agents are found. */
+  /**
+   * Searches for agents for each waiting task group in turn. Begins to gather room for the first
+   * group that finds suitable agents, and then returns.
+   */
   async begin(pass: Pass, version: number): Promise<void> {
     const { clock, workloads } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
@@ -128,8 +131,8 @@ export class GatheringPasses {
   }
 
   /**
-   * Returns the waiting groups that should search for agents now. It also forgets the last search
-   * of workloads that no longer need one.
+   * Returns the waiting task groups that should search for agents now. Also removes the entries of
+   * `#searches` that are no longer needed.
    */
   #due(contenders: readonly Contender[], version: number): Contender[] {
     const { clock, workloads, holds, shares } = this.#tools;
@@ -213,9 +216,10 @@ export class GatheringPasses {
 }
 
 /**
- * Whether gathering is worth leaving room idle. A job is *starving* if smaller tasks overtake it.
- * - If the time at which the room is free is unknown, only a starving job gathers.
- * - If the time is known, any job gathers, and its status can then show a start time.
+ * Whether a job should gather room, although gathered room stays idle. A job is *starving* if
+ * smaller tasks start ahead of it. `freeAtMs` is the time at which enough room will be free.
+ * - If that time is unknown, only a starving job gathers.
+ * - If that time is known, any job gathers, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
  */
 function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {

@@ -12,18 +12,21 @@ const SAFE_TO_EVICT = 'cluster-autoscaler.kubernetes.io/safe-to-evict';
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
 /**
- * True if the task has placement rules that its Pod does not show. An autoscaler must not evict
- * this task, or it could loop: it expects the task to fit on another node and removes the task's
- * node, Mezzo's rules forbid the other node, and the autoscaler adds a node again.
+ * True if the task has placement rules that an autoscaler cannot see in the Pod. Evicting such a
+ * task could cause a loop:
+ * 1. The autoscaler expects the task to fit on another node, and removes the task's node.
+ * 2. The hidden rules forbid the other node, so the task stays pending.
+ * 3. The autoscaler adds a node again.
  */
 const hasHiddenRules = ({ gang, constraints }: TaskGroup): boolean =>
   !constraints.some(({ perAgent }) => perAgent) &&
   (gang !== undefined || constraints.some(isWritten));
 
 /**
- * Adds an annotation that tells autoscalers whether they may evict a job's Pod to remove its node.
- * They may evict a service's Pod within its disruption budget, unless `hasHiddenRules` is true.
- * They must let a batch task finish. A Pod that already has either annotation is not changed.
+ * Annotates a job's Pod to tell autoscalers whether they may evict the Pod when they remove a node.
+ * - A service's Pod may be evicted within its disruption budget, unless `hasHiddenRules` is true.
+ * - A batch task must be left to finish.
+ * A Pod is not changed if it already has `SAFE_TO_EVICT` or `DO_NOT_DISRUPT`.
  */
 export function withScaleDownHints(pod: Pod, workload: Workload | undefined): Pod {
   const { labels, annotations = {} } = pod.metadata;
