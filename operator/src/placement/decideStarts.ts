@@ -16,7 +16,7 @@ export function decideStarts(
 ): readonly AgentId[] {
   const group = pending[0]?.group;
   if (group === undefined) return [];
-  // Pass no holds, because held room is already subtracted from the hosts' free resources.
+  // The list of holds is empty, because the simulation's free resources already exclude held room.
   const ranking = new JobPlaces(simulation, group, []);
   const isAllowed = (host: AgentHost): boolean =>
     quotaVeto(simulation.quota, requestOn(host, group)) === undefined;

@@ -4,7 +4,7 @@ import { type Hold, isUsable } from '../capacity/hold.ts';
 export interface GangInput {
   readonly pending: readonly PendingTask[];
   readonly holds: readonly Hold[];
-  /** Returns true if the job has a task that runs or is being created, and is not being stopped. */
+  /** Returns true if any task of the job is running or being created. Ignores stopping tasks. */
   readonly hasStayingTask: (jobUid: string) => boolean;
 }
 
@@ -41,8 +41,8 @@ export function withoutWaitingGangs({
 }
 
 /**
- * True if the gang needs no topology domain, or is already constrained to one. The job controller
- * adds that constraint only after it has seen in which domain the first members run.
+ * True if the gang is already constrained to one topology domain, or needs no such constraint. The
+ * job controller adds the constraint only after it has seen where the gang's first members run.
  */
 export const isPinned = ({ gang, constraints }: TaskGroup): boolean =>
   gang?.topologyKey === undefined || constraints.some(({ ofGang }) => ofGang);

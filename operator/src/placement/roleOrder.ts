@@ -22,9 +22,9 @@ export class RoleOrder {
   readonly #paths = new Map<RolePath, readonly RankedNode[]>();
 
   /**
-   * `available` is the room that is being divided among the roles. A role counts as below its
-   * guarantee only if `available` contains a resource that the guarantee still lacks. Other
-   * resources could not help to meet the guarantee.
+   * The parameter `available` is the room to divide among the roles. A role counts as below its
+   * guarantee only if this room has a resource that the role needs to reach the guarantee. Other
+   * resources would not help the role to reach it.
    */
   constructor(tree: ShareTree, available: Resources) {
     this.#tree = tree;

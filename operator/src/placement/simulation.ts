@@ -25,7 +25,7 @@ export interface SimulationInput<H extends Host> {
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
   /** The number of further Pods that each agent accepts. */
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
-  /** The nodes and Pods against which the placement rules of Pod templates are evaluated. */
+  /** The cluster's nodes and Pods. The checks of a Pod template's placement rules need them. */
   readonly cluster?: SeenCluster | undefined;
   readonly quota?: QuotaUse | undefined;
   /** Tells what occupies each agent. Only the report that explains a pending task needs it. */
@@ -96,8 +96,8 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /**
-   * Returns the input of the fit checks for a group. The returned context also reflects all later
-   * simulation steps.
+   * Returns the context that the fit checks need for a task group. Later steps of the simulation
+   * keep this context up to date.
    */
   contextOf(group: TaskGroup): FitContext {
     const known = this.#contexts.get(group);
@@ -183,9 +183,9 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /**
-   * Charges one task of the group to its role, without choosing an agent. If `replaced` is given,
-   * its charge is removed. Returns false and changes nothing if the quota does not allow the task.
-   * `undo` cannot revert the charge.
+   * Charges one task of the group to the group's role, without choosing an agent. Also removes the
+   * charge of the task `replaced`, if given. Returns false and changes nothing if the quota does
+   * not allow the new task. `undo` cannot revert the charge.
    */
   setQuotaAside(group: TaskGroup, replaced?: ChargedTask): boolean {
     const quota = this.#quota && replaced ? withTask(this.#quota, replaced, -1) : this.#quota;

@@ -28,18 +28,18 @@ export interface OccupancySources {
 }
 
 /**
- * Caches, for each agent, the total requests of the Pods that no role pays for. An entry never goes
- * stale: when those requests change, `agent.total` changes too, so a new agent object replaces the
- * cache key.
+ * Caches the total requests of each agent's foreign Pods. A Pod is foreign if no role pays for it.
+ * An entry never goes stale: a change of these requests changes `agent.total`, so the agent gets a
+ * new object, which is a new key.
  */
 const foreignRequests = new WeakMap<AllocatorAgent, Resources>();
 
 const NOTHING_HELD = { own: NO_RESOURCES, all: NO_RESOURCES };
 
 /**
- * Returns lookups that tell what occupies each agent from the viewpoint of a job in `role`:
- * reservations, holds, Pods that are stuck terminating, and Pods that are charged to no role. Each
- * lookup reads its data only when it is called.
+ * Returns functions that tell what occupies an agent, as seen by a job in `role`. They cover
+ * reservations, holds, Pods stuck in termination, and Pods charged to no role. Each function reads
+ * its data only when it is called.
  */
 export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySources): Occupancy {
   const { roomOn } = clusterFigures(snapshot);

@@ -7,14 +7,15 @@ import { type PreemptionState } from './state.ts';
 /** A rough classification of the agents, which decides the order of the search for victims. */
 export interface Screening {
   /**
-   * The agents to examine first: those that may have room without victims, and those for which the
-   * resource sums in `TaskIndex` may mislead. The sums mislead if an agent has reservations, or if
-   * the forecast has added or removed tasks there.
+   * The agents to examine first. An agent is listed if it may have room without victims. It is also
+   * listed if its resource sums in `TaskIndex` are unreliable. The sums are unreliable if the agent
+   * has reservations, or if the forecast has added or removed tasks there.
    */
   readonly first: readonly AllocatorAgent[];
   /**
-   * The agents that need victims, ordered by the estimated number of victims, fewest first. On a
-   * tie, an agent comes first if it runs a task of a role that is further above its share.
+   * The agents that need victims, ordered by the estimated number of victims, fewest first. Ties
+   * are broken by the roles on each agent: the role furthest above its share should lose tasks
+   * first.
    */
   readonly rest: () => Iterable<AllocatorAgent>;
   /**
@@ -22,18 +23,21 @@ export interface Screening {
    * all possible victims were stopped.
    */
   readonly lacking: ReadonlyMap<string, number>;
-  /** The agents counted in `lacking` that run a possible victim in the waiting task's tier. */
+  /**
+   * A subset of the agents counted in `lacking`. Each runs a possible victim of the same tier as
+   * the waiting task.
+   */
   readonly short: readonly AllocatorAgent[];
 }
 
 interface ScreenOptions {
   readonly rights: Rights;
-  /** True if the tasks below production may be victims. */
+  /** True if tasks in the tiers below `production` may be victims. */
   readonly takesLower: boolean;
   /**
-   * The role whose quota limit the waiting task would exceed, if any. One victim must then belong
-   * to that role. If an agent runs no possible victim of the role, its estimate includes one extra
-   * victim on another agent.
+   * Set if the waiting task would exceed a quota limit: names the role with that limit. One victim
+   * must then belong to this role. If an agent runs no such victim, one must be found elsewhere, so
+   * the agent's estimated number of victims grows by one.
    */
   readonly limitOf: string | undefined;
 }

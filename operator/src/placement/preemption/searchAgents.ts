@@ -19,15 +19,15 @@ export interface NoPlan {
   readonly kind: 'blocked' | 'noVictims' | 'noAgent' | 'waiting';
   /** The sentence for the workload's status. */
   readonly why: string;
-  /** A shorter `why`, used if the report already lists the obstacles on the agents. */
+  /** A shorter form of `why`, for a pending report that already lists the obstacles. */
   readonly briefly?: string;
 }
 
 /** Once the search has found room, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
 /**
- * One obstacle, such as a role's limit, can affect many agents. After the obstacle has ruled out
- * this many agents, the search skips the other agents that it affects in the same way.
+ * One obstacle, such as a role's limit, can affect many agents alike. Once the search has failed on
+ * this many of those agents, it skips the rest.
  */
 const MAX_SAME_FAILURES = 8;
 
@@ -37,7 +37,9 @@ interface Found {
   readonly damage: Damage;
 }
 
-/** The obstacles that victims could not remove, each with the number of agents it ruled out. */
+/**
+ * The obstacles that no choice of victims removed. `agents` counts the agents that each ruled out.
+ */
 type Failures = Map<string, { readonly failure: Failure; agents: number }>;
 
 /**
@@ -82,8 +84,9 @@ export function searchAgents(candidates: Candidates): Found | Failures {
 }
 
 /**
- * Counts the failures at obstacles that many agents share, such as a role's limit or a conflicting
- * Pod in a zone. The search uses the counts to skip agents on which it would fail in the same way.
+ * Counts how often the search has failed because of a shared obstacle. A shared obstacle affects
+ * many agents: for example a role's limit, or a conflicting Pod in a zone. The counts let the
+ * search skip agents on which it would fail in the same way.
  */
 class Walls {
   readonly #candidates: Candidates;
@@ -102,8 +105,8 @@ class Walls {
   }
 
   /**
-   * Returns an obstacle that has already ruled out `MAX_SAME_FAILURES` agents with the same key
-   * (`#keyOf`) as `agent`, if any. The search then skips `agent`.
+   * Returns the obstacle that justifies skipping `agent`, if any. The obstacle must already have
+   * ruled out `MAX_SAME_FAILURES` similar agents. `#keyOf` defines which agents are similar.
    */
   before(agent: AllocatorAgent): Obstacle | undefined {
     for (const obstacle of this.#obstacles.values())
@@ -139,8 +142,8 @@ export function explain(candidates: Candidates, failures: Failures): NoPlan {
     .map((task) => candidates.limitOf(task)?.cause);
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
   if (causes.length > 0) return { kind: 'blocked', why };
-  // The budgets allow all of these victims. So the first search failed for one of two reasons: a
-  // budget protects other members of a victim's gang, or the search ran out of steps.
+  // The disruption budgets allow all of these victims, yet the search with budgets failed. Either a
+  // budget protects other members of a victim's gang, or that search reached its step limit.
   const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);
   const detail = cause === undefined ? '' : `: it is limited ${cause}`;
   return {

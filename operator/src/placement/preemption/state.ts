@@ -10,9 +10,8 @@ export interface PreemptionState {
   readonly order: VictimOrder;
   readonly budgets: Budgets;
   /**
-   * The tasks that updates plan to preempt. Maps each victim's key to the successor that will get
-   * its room. Another job may choose such a victim only if that job could also preempt the
-   * successor.
+   * Maps the key of each victim planned by an update to the successor that will get the victim's
+   * room. Another job may take such a victim only if it could also preempt the successor.
    */
   readonly plannedVictims?: ReadonlyMap<string, TaskGroup>;
 }

@@ -15,25 +15,24 @@ import {
 } from './explainWaiting.ts';
 
 /**
- * The lifetime of a cached report is this time multiplied by the number of agents: five minutes for
- * 5,000 agents. Reports must expire because they also depend on inputs that the snapshot lacks,
- * such as the time and the labels of Pods that Mezzo does not manage.
+ * A cached report lasts this long per agent: five minutes in a cluster of 5,000 agents. Reports
+ * must expire, because some of their inputs are not in the cluster snapshot. Examples are the time
+ * and the labels of Pods outside Mezzo.
  */
 const MAX_AGE_MS_PER_AGENT = 60;
 /** In a cluster with fewer agents than this, a report is cheap and is never cached. */
 const MIN_AGENTS = 200;
 /**
- * How many agents all reports together may examine per second. Each report examines every agent.
- * When the operator is slow, more tasks wait and need reports, which would slow it further.
- * Refreshes get a smaller budget than first reports, so that first reports take precedence.
+ * Limits the agents examined per second, summed over all reports. Each report examines every agent.
+ * Without a limit, a slow operator would get slower, because more tasks would wait and need
+ * reports. Refreshing a report has the lower limit, so that a job's first report takes precedence.
  */
 const VISITS_PER_SECOND = { first: 40_000, refresh: 10_000 };
 /** Limits how long a report is postponed. The limit grows with the number of agents. */
 const PATIENCE = { shortestMs: 10_000, perAgentMs: 12 };
 /**
- * An overloaded operator may postpone any report until the task has waited this long. After that,
- * overload no longer postpones the first report of an updating job, because the update needs that
- * report to learn that its new task does not fit.
+ * An overloaded operator may postpone the first report of an updating job only until the task has
+ * waited this long. The update needs the report to learn that its new task does not fit.
  */
 const OVERLOAD_PATIENCE_MS = 5_000;
 const MAX_REPORTS = 10_000;

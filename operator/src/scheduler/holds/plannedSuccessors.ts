@@ -7,13 +7,10 @@ import type { RoomOnAgent } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 
-/**
- * A new task with which an update will replace an old task. No hold covers all of the new task's
- * room yet.
- */
+/** A successor that an update plans to start. Its room is not yet fully held. */
 export interface PlannedSuccessor {
   readonly group: TaskGroup;
-  /** The room that the successor needs and that neither the old task nor a hold occupies. */
+  /** The additional room that the successor needs, beyond the old task's room and any held room. */
   readonly room: RoomOnAgent;
   /** The tasks that will be preempted for this successor or for others in the same update batch. */
   readonly victims: readonly TaskView[];
@@ -22,12 +19,10 @@ export interface PlannedSuccessor {
 /** What one step of a job's update has decided about successors. */
 interface UpdateStep {
   readonly group: TaskGroup;
-  /**
-   * Maps each old task that the update wants to replace to the agent on which its successor fits.
-   */
+  /** For each task to be replaced, the agent on which its successor fits. */
   readonly agents: ReadonlyMap<TaskView, AgentId>;
   readonly victims: readonly TaskView[];
-  /** The tasks that the plan stops. */
+  /** The job's own tasks that are stopped in this step. */
   readonly stopped: readonly TaskView[];
   /** The instances that have no task and have not begun a preemption. */
   readonly waiting: ReadonlySet<number>;
@@ -41,8 +36,8 @@ interface Planned extends Pick<UpdateStep, 'group' | 'victims'> {
 }
 
 /**
- * Maximum time for which planned victims are kept for a successor. Without this limit, an old task
- * that is slow to stop would keep other waiting tasks from preempting these victims.
+ * A successor reserves its planned victims for at most this long. Without this limit, a slow stop
+ * of the old task would keep other waiting tasks from preempting these victims.
  */
 const MAX_RESERVED_MS = 60_000;
 
@@ -65,8 +60,8 @@ export class PlannedSuccessors {
   }
 
   /**
-   * Records a successor for each task that the job is stopping now. Forgets the job's earlier
-   * successors whose replacement is no longer in progress.
+   * Records a successor for each task that the job is stopping now. Also forgets the job's earlier
+   * entries, unless their replacement is still in progress.
    */
   record(job: string, { group, agents, victims, stopped, waiting }: UpdateStep): void {
     const atMs = this.#clock.monotonicMs();
@@ -101,8 +96,9 @@ export class PlannedSuccessors {
   }
 
   /**
-   * Maps the key of each planned victim to the successor that will preempt it. Pending successors
-   * are omitted: they search for their own victims, and a pass serves them before other tasks.
+   * Maps the key of each planned victim to the successor that will preempt the victim. Omits a
+   * successor once it is pending. A pending successor searches for victims itself, and a pass
+   * serves it before other tasks.
    */
   victims(
     isPending: (jobKey: string, instance: number) => boolean,

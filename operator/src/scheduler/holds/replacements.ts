@@ -15,15 +15,16 @@ import { isReplaced, type Successor, successorOf } from '../../tasks/successor.t
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
-/** A task that its job or owner replaces, and whose successor has not been placed yet. */
+/** The replacement of one old task by a successor. It lasts until the successor is placed. */
 export interface Replacement {
   readonly jobKey: string;
   /** The old task, as it was when it was first seen stopping. */
   readonly old: OldTask;
   readonly successor: Successor;
   /**
-   * True if the old task failed by itself while its role was over-committed. The role could not get
-   * the freed quota again, so the hold keeps it for an update that retries or rolls back.
+   * True if the old task failed by itself while its role was over-committed (`isOverCommitted`).
+   * Such a role could not get the task's quota back once it is freed. So a hold keeps the quota,
+   * and an update can still retry or roll back.
    */
   readonly hasFailed: boolean;
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
@@ -31,24 +32,30 @@ export interface Replacement {
   endedMs?: number;
   /** The monotonic time at which the successor was first seen pending after the old Pod ended. */
   claimedMs?: number;
-  /** True if the old Pod is only a guess of a new leader. The successor then inherits no quota. */
+  /**
+   * True if a new leader has only inferred that the old Pod existed. The successor then inherits no
+   * quota.
+   */
   isPresumed?: boolean;
-  /** True if the guest's owner has been seen in a rollout. */
+  /** True if the old task is a guest, and Mezzo has seen its owner in a rollout. */
   isForRollout?: boolean;
-  /** True if the successor has not been able to start in the room. */
+  /** True if the successor has been unable to start in the room that is held for it. */
   isUnusable?: boolean;
   /** True if there was no room to hold when the holds were last computed. */
   isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   dueMs?: number | undefined;
   /**
-   * True if, at any time since the old task stopped, this leader had no whole hold for the
-   * successor.
+   * True if the successor has lacked a whole hold at some time since the old task stopped. Only the
+   * holds of the current leader count.
    */
   hasGap: boolean;
   /** True if other tasks may have taken the quota of the old task since it ended. */
   hasLapsed: boolean;
-  /** Caches the room available to the successor, with the agent and ledger it was computed from. */
+  /**
+   * Caches the room that the successor can use. `agent` and `ledger` are the inputs of that
+   * computation.
+   */
   room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
     readonly resources: Resources;
     readonly slots: number;
@@ -65,14 +72,15 @@ interface Sources {
 const MAX_REPLACEMENTS = 10_000;
 
 /**
- * Watches the Pods and keeps the replacements in progress. A replacement is added when an update
- * stops a task or a guest leaves a vacancy. It is deleted when its instance has a live Pod again.
+ * Tracks the replacements that are in progress, by watching Pods. A replacement begins when an
+ * update stops a task, or when a guest leaves a vacancy. It ends when the instance has a live Pod
+ * again.
  */
 export class Replacements {
   /** The keys come from `holdKey`. */
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
   readonly #sources: Sources;
-  /** The keys of the replacements that a former leader has stored, by the uid of the old Pod. */
+  /** Maps the uid of an old Pod to the key of its replacement, as stored by a former leader. */
   readonly #stored = new Map<string | undefined, Pick<Hold, 'jobKey' | 'instance'>>();
 
   constructor(sources: Sources) {
@@ -94,7 +102,8 @@ export class Replacements {
       this.#isOld(pod) ? 'old' : 'others',
     );
     if (old.length + this.byInstance.size === 0) return;
-    // Read the old Pods first, so that an existing successor then deletes their replacement.
+    // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
+    // come later to delete that replacement.
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
     const starts = [...lastStartsByRole(others)];
     for (const replacement of this.byInstance.values()) {
@@ -112,9 +121,10 @@ export class Replacements {
   }
 
   /**
-   * Merges the replacements stored in PodSets with the ones that this process saw before it became
-   * leader. No owner has confirmed the seen ones yet. So a seen replacement is kept only if it is
-   * recent and its PodSet still has Pods, which means that the PodSet will be reconciled soon.
+   * Merges the guests' replacements from two sources. A former leader stored some in PodSets. This
+   * process observed others before it became leader. An observed replacement has not been checked
+   * against the guest's owner yet. So it is kept only if it is recent and its PodSet still has
+   * Pods. Such a PodSet will be reconciled soon.
    */
   #inheritStored(): void {
     const { world, clock } = this.#sources;
@@ -150,9 +160,9 @@ export class Replacements {
   }
 
   /**
-   * Returns the PodSet and instance number under which room is held for a guest's successor. If the
-   * owner numbers its Pods, the successor keeps the old number. Otherwise it gets the number that a
-   * former leader has stored, or else an unused one.
+   * Returns the key of the hold for a guest's successor: a PodSet and an instance number. If the
+   * guest's owner numbers its Pods, the successor keeps the guest's number. Otherwise the successor
+   * gets an unused number, unless a former leader has already stored a key.
    */
   #keyFor({ pod, jobKey = '', instance }: OldGuest): Pick<Hold, 'jobKey' | 'instance'> {
     if (ownerKindOf(pod.guest?.owner).succession?.isNumbered === true) return { jobKey, instance };
@@ -181,8 +191,8 @@ export class Replacements {
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
     else {
       const key = holdKey({ jobKey, instance: old.instance });
-      // A later generation ends the replacement even if its task has ended too: a new leader may
-      // never have seen that task running.
+      // A task of a later generation completes the replacement, even if that task has already
+      // ended. A new leader may never have seen it running.
       const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
       if (!old.terminal || isSuccessor) this.byInstance.delete(key);
     }
@@ -195,7 +205,10 @@ export class Replacements {
   }
 }
 
-/** The lowest instance number for a guest's successor, far above those of a PodSet's other Pods. */
+/**
+ * Instance numbers for the successors of guests start here, far above the numbers of a PodSet's
+ * other Pods.
+ */
 export const FIRST_SUCCESSOR = MAX_INDEX / 2;
 
 const byGeneration = (left: Pod, right: Pod): number =>
@@ -211,7 +224,7 @@ function isNews(event: CacheEvent<Pod>): boolean {
   return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
 }
 
-/** True for a task of a job that has ended without being stopped. */
+/** True if the Pod is a job's task and has ended by itself. */
 const hasEnded = (pod: Pod): boolean =>
   pod.guest === undefined &&
   pod.metadata.deletionTimestamp === undefined &&

@@ -19,10 +19,10 @@ import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
 /**
- * A pass sorts the waiting groups into these *lanes*, and serves the lanes in this order. Each lane
- * may examine at most `maxVisits` agents and tasks. That bounds the time of a pass, and keeps one
- * lane from starving the next. The lane `retried` has the production groups whose last search found
- * no room.
+ * A pass sorts the waiting task groups into these *lanes*, and serves the lanes in this order. In
+ * each lane, the pass examines at most `maxVisits` agents and tasks. This limit keeps the pass
+ * short, and keeps one lane from starving the next. A production group is in the lane `retried` if
+ * its last search found no room.
  */
 const LANES = [
   { lane: 'production', maxVisits: 150_000 },
@@ -30,7 +30,7 @@ const LANES = [
   { lane: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
-/** The result of the last search for room for a group. It decides when the group searches again. */
+/** The result of a task group's last search for room. It determines when to search again. */
 interface Outcome {
   readonly jobKey: string;
   /**
@@ -39,7 +39,7 @@ interface Outcome {
    */
   readonly version: ClusterVersion | undefined;
   readonly noPlan: NoPlan | undefined;
-  /** True if the group was not examined, because there was no victim and no offer to rescind. */
+  /** True if the search was skipped: there was no task to preempt and no offer to rescind. */
   readonly awaitsOffers: boolean;
   /** The time at which the result may change even if the cluster stays the same. */
   readonly changesAtMs?: number;
@@ -73,11 +73,11 @@ export class PreemptionPasses {
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
   /**
-   * Maps each queue (see `queuesOf`) to the number of the last pass in which a group of that queue
-   * had a turn.
+   * For each queue, the number of the last pass that gave a turn to a task group in the queue.
+   * `queuesOf` names the queues of a group.
    */
   readonly #turns = new Map<string, number>();
-  /** The last outcome of each waiting group, keyed by its innermost queue (see `queuesOf`). */
+  /** The last outcome of each waiting task group. The key is the last element of `queuesOf`. */
   readonly #outcomes = new Map<string, Outcome>();
   readonly #whyByJob = new Map<string, NoPlan>();
   readonly #errors: unknown[] = [];
@@ -92,14 +92,14 @@ export class PreemptionPasses {
     this.#holdChecks = new HoldChecks(tools, this.#gathering);
   }
 
-  /** Returns why the last decision found no preemption for the workload, if it found none. */
+  /** If the workload's last search for room failed, returns the reason. */
   whyNot(key: string): NoPlan | undefined {
     return this.#whyByJob.get(key);
   }
 
   /**
    * Runs one pass.
-   * Errors: the first failed write, after all other workloads have had their turn.
+   * Errors: a failed write does not stop the pass. The first such error is thrown at the end.
    */
   async run(): Promise<void> {
     const { refusedEvictions, scheduler, holds, shares } = this.#tools;
@@ -173,7 +173,8 @@ export class PreemptionPasses {
   }
 
   /**
-   * Holds the room of terminating tasks for waiting production tasks, unless it is held already.
+   * Holds the room of terminating tasks for waiting production tasks. Skips room that is already
+   * held.
    */
   async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
     const { world, clock, holds, workloads, allocation } = this.#tools;
@@ -200,8 +201,8 @@ export class PreemptionPasses {
   }
 
   /**
-   * Searches for room for each group whose last result may be outdated. The groups of a lane are
-   * skipped once the lane has reached its `maxVisits`.
+   * Repeats the search for room for each task group whose last result may be outdated. Once a lane
+   * has reached its `maxVisits`, its remaining groups are skipped.
    */
   async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
@@ -215,8 +216,8 @@ export class PreemptionPasses {
       for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
         if (pass.visits - before >= maxVisits) break;
         if (pass.isSliceOver) await pass.yield();
-        // Refresh the data for the first production group. That group is likely to get a plan, and
-        // a plan from outdated data would have to be made again.
+        // Read the cluster again before the first production group searches. That group is likely
+        // to get a plan, and a plan based on an outdated forecast would have to be made again.
         if (lane === 'production' && pass.visits === before) pass.refresh();
         if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
@@ -235,8 +236,8 @@ export class PreemptionPasses {
   async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
     const contender = pass.latest(next);
     if (contender === undefined || this.#isPaused(contender)) return;
-    // Move the group to the back of its queues before any write. Otherwise a workload whose writes
-    // fail would be first in every pass.
+    // Record the turn before any write to the API server. Otherwise a workload with failing writes
+    // would stay first in its queues in every pass.
     for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
     const state = pass.state();
     const turn = planRoom(this.#tools, state, contender);
@@ -249,8 +250,8 @@ export class PreemptionPasses {
   }
 
   /**
-   * If the search found no room for the missing members of a gang, returns the gang's unfinished
-   * preemptions. They are useless, because the gang cannot start without those members.
+   * Returns a gang's unfinished preemptions if they have become useless. They are useless when the
+   * search finds no room for the other members, because the gang then cannot start.
    */
   #uselessOf({ tasks }: Contender, turn: Turn) {
     return turn.isWhole && turn.noPlan
@@ -301,8 +302,9 @@ export class PreemptionPasses {
     const { group } = tasks[0];
     const { jobKey } = group;
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
-    // A settled group searches again only when the cluster changes. A group is not settled if an
-    // agent recently refused one of its Pods: the refusal expires without a change in the cluster.
+    // A *settled* group does not search again until the cluster changes. A group is not settled if
+    // an agent has recently refused a Pod of the group. Such a refusal expires with time, even if
+    // the cluster stays the same.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = queues.at(-1) ?? '';
     this.#outcomes.set(queue, {
@@ -329,7 +331,7 @@ export class PreemptionPasses {
     return false;
   }
 
-  /** Asks each workload whose reason for waiting has changed to update its status. */
+  /** Asks a workload to update its status if its reason for waiting has changed. */
   #publishOutcomes(): void {
     const { workloads, recorder } = this.#tools;
     const now = new Map<string, NoPlan>();

@@ -1,15 +1,15 @@
-/** Karpenter and Cluster Autoscaler stop waiting for a requested node after this time. */
+/** Matches how long Karpenter and Cluster Autoscaler wait for a node that they have requested. */
 export const TURN_MINUTES = 15;
 
 /**
- * Rotates the order in which workloads and frameworks (the *owners*) get placeholders. Placeholders
- * count against the limits of a role and a namespace, and several owners share these limits. An
- * owner whose tasks fit on no type of node could use up the limits for ever. So an owner moves to
- * the back of the order once it has had placeholders for `TURN_MINUTES` without launching a task.
- * That period is the owner's *turn*.
+ * Rotates the order in which *owners* (workloads and frameworks) get placeholders. A placeholder is
+ * a Pod that asks a node autoscaler for room. Placeholders count against the limits of a role and a
+ * namespace, and several owners share these limits. If an owner's tasks fit on no type of node, its
+ * placeholders could use up the limits for ever. So each owner gets a *turn* of `TURN_MINUTES`. If
+ * it launches no task in its turn, it moves to the back of the order.
  */
 export class Turns {
-  /** The time since which each owner has had placeholders without launching a task. */
+  /** For each owner, the time at which its current turn began. A launch restarts the turn. */
   readonly #startedMs = new Map<string, number>();
   /** The time at which each owner was last moved to the back of the order. */
   readonly #endedMs = new Map<string, number>();

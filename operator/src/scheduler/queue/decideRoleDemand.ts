@@ -3,8 +3,8 @@ import { add, min } from '../../../../common/model/resources.ts';
 import type { RoleDemand } from '../../allocator/types.ts';
 
 /**
- * Maximum number of attribute values and task sizes with which a role describes the agents that it
- * wants. The list must be short, because the allocator compares every free agent with all of it.
+ * A role's demand lists at most this many attribute values and task sizes in total. The list must
+ * be short, because the allocator compares every free agent with every entry.
  */
 const MAX_VALUES = 32;
 
@@ -38,8 +38,8 @@ export function decideRoleDemand(
     return rule === undefined ? [] : { attribute: rule.attribute, values: rule.values ?? [] };
   });
   const sampled = choices === undefined ? [] : groups.filter(mayRunAnywhere);
-  // Each size gets its own sample. In a shared sample, agents that fit only a small task could
-  // crowd out the agents that fit a large task.
+  // Each task size gets its own sample of agents. A shared sample could fill up with agents that
+  // are too small for the large tasks.
   const sizes = new Map(sampled.map(sizeOf).map((size) => [JSON.stringify(size), size]));
   const isDescribed =
     anyOf.length + sampled.length === groups.length &&

@@ -26,7 +26,7 @@ interface Listeners {
 interface Launch {
   readonly task: PendingTask;
   readonly agent: AgentId;
-  /** The time since which the task has been ready to start. `succeed` measures the wait from it. */
+  /** When the task became ready to start. `succeed()` measures the task's wait from this time. */
   readonly sinceMs: number | undefined;
 }
 
@@ -67,15 +67,15 @@ export class Launches {
   }
 
   /**
-   * Records the last task that was placed before the scheduler reached `MAX_IN_FLIGHT`. Pass
-   * undefined if the scheduler did not reach that limit.
+   * Records where the scheduler stopped on reaching `MAX_IN_FLIGHT`: `task` is the last task that
+   * it placed. `task` is undefined if the scheduler did not reach that limit.
    */
   setCutOff(task: PendingTask | undefined): void {
     this.#cutOff = task;
   }
 
   /**
-   * Returns `tasks` without those that the scheduler has not tried because it reached
+   * Filters out the untried tasks. The scheduler stops trying tasks when it reaches
    * `MAX_IN_FLIGHT`. An untried task may fit in free room, so it must not preempt anything yet.
    */
   withoutUntried(tasks: readonly PendingTask[]): readonly PendingTask[] {
@@ -83,7 +83,7 @@ export class Launches {
     return last === undefined ? tasks : tasks.filter((task) => byUrgency(task, last) < 0);
   }
 
-  /** Accepts the offer to launch these Pods. The rest of the offer is refused for `refuseMs`. */
+  /** Launches the Pods on the offer. Declines the unused resources for `refuseMs`. */
   accept(offer: Offer, pods: ReadonlyMap<PendingTask, Pod>, refuseMs: number): void {
     const { scheduling, starts } = this.#options;
     const outcome = scheduling.perform(
@@ -123,9 +123,9 @@ export class Launches {
     const { resources, revocable, constraints } = task.group;
     const pod = this.nodeNames.fit(built);
     const added = subtract(resources, taskViewOf(pod).resources);
-    // If kube-scheduler binds the Pod, it enforces the constraints that follow from volume and
-    // device claims, but not the constraints that the user wrote in the workload. So a task with
-    // user-written constraints is pinned to the offered agent.
+    // Pin the task to the offered agent if the user wrote constraints in the workload.
+    // kube-scheduler may be the one to bind the Pod, and it does not enforce those constraints.
+    // Constraints from volume and device claims need no pinning: kube-scheduler enforces them.
     const isOnlyHere = constraints.some(isWritten);
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };

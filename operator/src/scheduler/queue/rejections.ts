@@ -7,19 +7,19 @@ import type { Demand } from '../workload.ts';
 
 const REJECTION_BASE_MS = 2_000;
 /**
- * Maximum back-off of a workload's *probe*: the first of its tasks whose Pod was refused. The probe
- * is retried more often than the other tasks. Mezzo must retry, because no watch event reports that
- * a permission was granted or that quota was freed.
+ * Maximum back-off of a *probe*. When the API server refuses Pods of a workload, the first refused
+ * task becomes the probe. Mezzo retries the probe more often than the other tasks. Retries are
+ * needed because no watch event reports a new permission or freed quota.
  */
 const PROBE_MAX_MS = 10_000;
 /**
- * Maximum back-off of the probe while the API server or a webhook is unavailable. Together with the
- * shorter delays at the start, this value gives 60 attempts in the first hour.
+ * Replaces `PROBE_MAX_MS` while the API server or a webhook is unavailable. The back-off grows up
+ * to this value, which gives 60 attempts in the first hour.
  */
 const UNAVAILABLE_MAX_MS = 66_000;
 /**
- * Maximum back-off of all refused tasks of a workload except the first. The back-off ends early if
- * any refused task of the same workload starts.
+ * Maximum back-off of a refused task other than the probe (see `PROBE_MAX_MS`). The back-off ends
+ * early if any refused task of the same workload starts.
  */
 const REJECTION_MAX_MS = 120_000;
 
@@ -38,7 +38,7 @@ export class Rejections {
   /** The rejections, by `taskKey`. */
   readonly #byTask = new Map<string, Rejection>();
 
-  /** Returns why the API server refused the workload's first refused task. */
+  /** Returns the fault of a workload: why the API server refused the Pod of its probe task. */
   faultOf(key: string): JobFault | undefined {
     const found = this.#probeOf(key)?.[1];
     if (found === undefined) return undefined;
@@ -76,8 +76,8 @@ export class Rejections {
   }
 
   /**
-   * Forgets the rejections of the workload's tasks that are no longer pending or have a new
-   * template.
+   * Forgets the outdated rejections of one workload. A rejection is outdated if the task is no
+   * longer pending or has a new template.
    */
   retain(key: string, demand: readonly Demand[]): void {
     if (this.#byTask.size === 0) return;

@@ -4,10 +4,7 @@ import type { Preemption } from '../workload.ts';
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
 
-/**
- * If the victims may take longer than this to stop, the message names the end of their grace
- * period.
- */
+/** If the victims' grace period is longer than this, `roomBeingMade` says when it ends. */
 const USUAL_GRACE_MS = 60_000;
 
 /**

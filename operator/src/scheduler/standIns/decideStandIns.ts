@@ -20,20 +20,23 @@ import type { HoldRequest } from '../holds/holdBook.ts';
 export interface StandInFacts {
   /** The hold requests whose instance has no task yet. */
   readonly requests: readonly HoldRequest[];
-  /** The Pods that wait for kube-scheduler and could take held room. One Pod per controller. */
+  /**
+   * The Pods that wait for kube-scheduler and could take held room. Lists only one Pod of each
+   * controller.
+   */
   readonly rivals: readonly Pod[];
   readonly nodeOf: (agent: string) => (SeenNode & { readonly capacity: Resources }) | undefined;
   /** The stand-ins that exist. */
   readonly existing: readonly Pod[];
   /**
-   * Returns the `holdKey` of each *arriving* Pod: one that is being launched on the agent, but that
-   * kube-scheduler does not count there yet.
+   * Returns the `holdKey` of each Pod that is *arriving* on the agent. An arriving Pod is being
+   * launched, but kube-scheduler does not count it on the node yet.
    */
   readonly arrivingOn: (agent: string) => readonly string[];
 }
 
 export interface StandInPlan {
-  /** The requests whose stand-in must be created or nominated. */
+  /** The hold requests whose stand-in does not exist yet, or is not yet nominated for a node. */
   readonly missing: readonly HoldRequest[];
   readonly surplus: readonly Pod[];
 }
@@ -48,9 +51,9 @@ const nameOf = (request: HoldRequest): string =>
   `stand-in-${shortHash(JSON.stringify([holdKey(request), request.agent, sizeOf(request)]), 12)}`;
 
 /**
- * True if the hold is *firm*: only a guarantee, or nothing at all, may take its room. Other holds
- * (room still being gathered, or kept for a volume) get no stand-in, because they may last for
- * hours and no task was stopped for them.
+ * True if the hold is *firm*: it gives up its room only to meet a role's guarantee, or never. Only
+ * firm holds get a stand-in. The other holds gather room, or keep room next to a volume. They may
+ * last for hours, and no task was stopped for them.
  */
 const isFirm = ({ purpose: { yieldsTo } }: HoldRequest): boolean =>
   yieldsTo === 'nothing' || yieldsTo === 'guarantees';
@@ -92,9 +95,9 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
 export const standsFor = ({ metadata }: Pod): string => metadata.annotations?.[STAND_IN_FOR] ?? '';
 
 /**
- * Returns the stand-ins that may be deleted now. Each arriving Pod keeps one: its own, or else any
- * other. A successor's stand-in may still have an old `holdKey`, because the key changes when the
- * vacancy moves to the successor's PodSet.
+ * Returns the stand-ins that may be deleted now. One stand-in stays for each Pod in `arriving`,
+ * preferably the one with the Pod's `holdKey`. Any other will do, because a successor's stand-in
+ * may still have an old key. The key changes when a vacancy moves to the successor's PodSet.
  */
 function withoutAwaited(standIns: readonly Pod[], arriving: readonly string[]): readonly Pod[] {
   const others = standIns.filter((pod) => !arriving.includes(standsFor(pod)));

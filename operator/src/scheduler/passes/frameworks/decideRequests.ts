@@ -16,8 +16,8 @@ const guaranteesOf = ({ roles }: ShareBook, path: string) =>
   guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
 
 /**
- * Returns the roles whose unused guarantee is large enough for one more task of the group. Only the
- * group's role and its ancestors are considered.
+ * Checks the task group's role and the ancestors of that role. Returns those with enough unused
+ * guarantee for one more task of the group.
  */
 export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): readonly string[] =>
   pathAndAncestors(role).filter(
@@ -28,11 +28,12 @@ export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): r
 const MAX_AGENTS = 64;
 
 /**
- * Returns inverse offers (Mesos's requests to give resources back) for a task that waits although
- * its role's guarantee covers it. They ask frameworks to stop enough production tasks on one agent
- * for the waiting task to fit. Mezzo does not evict these production tasks, so the frameworks may
- * refuse. Frameworks are asked only once the task has waited for `afterMs` plus `minRunMs` of the
- * sharing settings, because reclaim may make room within that time.
+ * Returns the inverse offers for one waiting task. An inverse offer is Mesos's request to give
+ * resources back. Here it asks a framework to stop production tasks on one agent, so that the
+ * waiting task fits. Mezzo does not evict these tasks, so the framework may refuse.
+ *
+ * A guarantee must cover the waiting task. The task must also have waited for the sum of the
+ * sharing settings `afterMs` and `minRunMs`, because reclaim may make room within that time.
  * Guarantees: the forecast is unchanged afterwards.
  */
 export function decideRequests(
@@ -83,8 +84,8 @@ export function decideRequests(
 }
 
 /**
- * Returns the tasks that must end for one task of the group to fit on the agent. Returns undefined
- * if ending all eligible tasks is not enough.
+ * Returns the tasks that must end so that one task of `group` fits on the agent. Only tasks that
+ * pass both `rules` may end. Returns undefined if that does not free enough room.
  */
 function blockingTasks(
   forecast: Forecast,

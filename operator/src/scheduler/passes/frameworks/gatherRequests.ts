@@ -5,7 +5,7 @@ import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
 
-/** Maximum number of waiting roles for which frameworks are asked to stop tasks. */
+/** Frameworks are asked to make room for at most this many roles at a time. */
 const MAX_ROLES = 8;
 
 /**
