@@ -13,7 +13,7 @@ export interface Host {
   readonly agent: Pick<AllocatorAgent, 'id' | 'schedulable' | 'unschedulableReason' | 'taints'>;
   readonly role: RolePath;
   readonly resources: Resources;
-  /** The part of `resources` that is reserved. Offers omit it. */
+  /** The part of `resources` that is reserved. Unset if this host is an offer. */
   readonly reserved?: Resources;
   readonly revocable: Resources;
   /**
@@ -23,7 +23,7 @@ export interface Host {
   readonly isUnoffered?: boolean;
 }
 
-/** A `Host` that covers all free resources of an agent. Its `agent` field is the full object. */
+/** A `Host` that covers all free resources of an agent. */
 export interface AgentHost extends Host {
   readonly agent: AllocatorAgent;
 }
@@ -46,13 +46,15 @@ export interface FitContext {
 export interface FitCheck {
   readonly name: string;
   /**
-   * The input that the check depends on. If it is `agent`, adding or removing tasks never changes
-   * the result. With any other input, the result can change.
+   * The input that the check depends on. A check that reads `agent` keeps its result when tasks are
+   * added or removed. The result of any other check can change.
    */
   readonly reads: 'agent' | 'otherPods' | 'podCount' | 'resources';
   /** Returns undefined if the host passes the check. */
   readonly veto: (host: Host, context: FitContext) => Veto | undefined;
-  /** Returns the missing amounts. Only resource checks define it. */
+  /**
+   * Returns the resources that the host lacks for one task. Only resource checks have this field.
+   */
   readonly lacks?: (host: Host, group: TaskGroup) => Resources;
 }
 
@@ -127,7 +129,8 @@ export const POD_LIMIT = 'PodLimitReached';
 
 /**
  * Returns why an unschedulable agent rejects a task group. Returns undefined if the tasks tolerate
- * the agent's taints, or if the reason is the Pod limit, which has its own check.
+ * the agent's taints. Also returns undefined if the agent is unschedulable because of its Pod
+ * limit; the `PodLimit` check reports that case.
  */
 function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undefined {
   const { unschedulableReason: reason = 'AgentUnschedulable', taints } = agent;

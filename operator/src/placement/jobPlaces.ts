@@ -13,13 +13,11 @@ export const ZONE = 'topology.kubernetes.io/zone';
  * it for every later task of the group too. The cheapest checks come first.
  */
 const ONCE_PER_GROUP = checksReading('resources', 'agent');
-/**
- * These checks run for each task, but only on a host that ranks above the best host found so far.
- */
+/** These checks run for each task. They skip a host unless it ranks above the best host so far. */
 const PER_TASK = checksReading('podCount', 'otherPods', 'resources');
 const RESOURCES = checksReading('resources');
 
-/** A host that may take a task of the group, with the values that rank it. */
+/** A host that may take a task of the group. Most fields serve to rank the host. */
 interface Candidate<H> {
   readonly host: H;
   holds: readonly Hold[] | undefined;
@@ -42,7 +40,7 @@ interface Candidate<H> {
    */
   readonly nodePoints: number;
   points: number;
-  /** The number of kinds of scarce devices on the agent that the group does not use. */
+  /** Counts the kinds of scarce devices that the agent has and the group does not use. */
   readonly unusedDevices: number;
 }
 
@@ -72,15 +70,15 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
 }
 
 /**
- * Ranks the hosts for the tasks of one group, and places each task on the best host. The first of
- * these criteria that differs decides:
+ * Ranks the hosts for the tasks of one group, and places each task on the best host. Two hosts are
+ * compared by these criteria, in order, until one host wins:
  *
  * 1. The agent has not refused a task of the job.
- * 2. The agent has the higher score from the template's preferences.
+ * 2. The agent has the higher score from the Pod template's preferences.
  * 3. The agent has fewer kinds of scarce devices that the task does not use.
- * 4. If the group spreads: the agent, and then its zone, has fewer tasks of the job. In a tie, a
- *    host that is on offer wins.
- * 5. The host has less room left after the task (best fit).
+ * 4. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
+ *    fewer. In a tie, a host that is on offer wins.
+ * 5. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -131,8 +129,8 @@ export class JobPlaces<H extends Host> {
   }
 
   /**
-   * Counts (`by` = 1) or stops counting (`by` = -1) a task that has a hold on the agent but is not
-   * placed yet. Updates the simulation and the job's counts per agent and zone.
+   * Adds (`by` = 1) or removes (`by` = -1) a nominated task. Such a task has a hold on the agent
+   * but is not placed yet. Updates the simulation and the job's counts per agent and zone.
    */
   nominate(agent: AgentId, by: 1 | -1): void {
     for (const count of Object.values(this.#countsOn(agent)))
@@ -141,8 +139,9 @@ export class JobPlaces<H extends Host> {
   }
 
   /**
-   * True if a task on `agent` would spread the job less evenly than a task on `other`. Always false
-   * if the Pod template's preferences give `agent` the higher score.
+   * Compares two agents for the job's next task. True if the first agent would spread the job less
+   * evenly than the second. Always false if the Pod template's preferences give the first agent the
+   * higher score.
    */
   spreadsLess(agent: AgentId, other: AgentId): boolean {
     const { rules } = this.#context;

@@ -30,21 +30,27 @@ import type { Veto } from './vetoes.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /** The rollback quotas of running updates. For other jobs, this quota counts as consumed. */
+  /**
+   * The rollback quotas of running updates. A job's rollback quota counts as consumed when another
+   * job asks for room.
+   */
   readonly kept: readonly RollbackQuota[];
 }
 
 /** A veto by a limit or by a guarantee. */
 export interface QuotaVeto extends Veto {
   /**
-   * Describes the exceeded limit. Unset if a guarantee causes the veto, because such a veto differs
+   * Describes the exceeded limit. A veto by a guarantee has no summary, because such a veto differs
    * from agent to agent.
    */
   readonly summary?: string;
-  /** The resource that is short. If a limit causes the veto, `limitOf` names the limited role. */
+  /**
+   * The name of the lacking resource. If a limit causes the veto, `limitOf` names the role with
+   * that limit.
+   */
   readonly resource: string;
   readonly limitOf?: string | undefined;
-  /** All limits of the role and its ancestors that the task would exceed. Omits tier limits. */
+  /** The exceeded limits of the task's role and of its ancestor roles. Omits tier limits. */
   readonly excesses?: readonly QuotaExcess[];
   /** Returns true if stopping the given task can help to lift the veto. */
   readonly isEasedBy: (task: ChargedTask) => boolean;
@@ -79,9 +85,9 @@ const unreserved = ({
 
 /**
  * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). A
- * successor in another role takes over nothing. Neither does a successor in a higher tier: the old
- * task may have borrowed room that is guaranteed to another role, and that role could not reclaim
- * the room from the higher tier.
+ * successor takes over nothing if it is in another role or in a higher tier. The tier matters
+ * because the old task may have borrowed another role's guaranteed room. That role could not
+ * reclaim the room from a task of a higher tier.
  */
 export function replacedBy(
   { role, tier }: Pick<TaskGroup, 'role' | 'tier'>,
@@ -92,7 +98,10 @@ export function replacedBy(
   return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
 }
 
-/** True if reclaim can evict the task, so it may use room that is guaranteed to another role. */
+/**
+ * True if the task may use another role's guaranteed room. A task may do so only if Mezzo can evict
+ * it to reclaim the room.
+ */
 export const mayBorrow = ({
   tier,
   protectedBy,
@@ -107,9 +116,9 @@ const exceededLimits = (use: RoleConsumption, request: QuotaRequest): readonly Q
   limitExcesses(use, request.role, unreserved(request), request.replaces?.inRole);
 
 /**
- * Returns the rollback quotas that a task must not use. These are the rollback quotas of all other
- * jobs, except the jobs that the task may preempt. Without that exception, preempting a task of
- * such a job would not help: the freed quota would at once be kept for that job's rollback.
+ * Returns the rollback quotas that a task must not use. A task may use the rollback quota of its
+ * own job, and of every job that it may preempt. Otherwise preempting such a job would not help:
+ * the freed quota would at once be kept for that job's rollback.
  */
 function rollbackQuotasAgainst(
   { kept }: QuotaUse,
@@ -181,7 +190,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     name: 'Guarantees',
     isAppliedToOffers: true,
     veto: (use, request) => {
-      // A successor that needs no more than its old task never waits for another role's guarantee.
+      // Guarantees never block a successor that needs no more resources than the old task.
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
       const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
@@ -217,10 +226,11 @@ const usesUnreserved = (
 
 /**
  * Returns true if the task runs within the guarantee of its role or of an ancestor role. If the
- * task ended, its room would be kept for that guarantee. The guarantee of a role is ignored if:
- * - `outsider`, the role that asks for the room, is that role or one of its sub-roles; or
- * - the role has a sub-role with a guarantee of its own, and the task is outside that sub-role. The
- *   sub-role's guarantee may already keep more room free than the parent's guarantee does.
+ * task ended, its room would be kept for that guarantee. `outsider` is the role that asks for the
+ * room. The guarantee of a role R is ignored in two cases:
+ * - `outsider` is R or a sub-role of R.
+ * - A sub-role of R has its own guarantee, and the task is outside that sub-role. The sub-role's
+ *   guarantee may already keep more room free than R's guarantee does.
  */
 function isGuaranteed(
   { roles, consumed }: QuotaUse,
@@ -263,8 +273,9 @@ export function quotaVeto(
 }
 
 /**
- * Returns true if the task exceeds a limit only because of the rollback quota of other jobs. If the
- * task exceeds the limit even without that quota, the check `RoleLimit` reports it instead.
+ * Returns true if the task exceeds a limit only because of the rollback quota of other jobs.
+ * Returns false if the task exceeds a limit even without that quota; the `RoleLimit` check reports
+ * that case.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
   return (
@@ -308,7 +319,10 @@ function excessText({ resource, limit, consumed, requested }: QuotaExcess): stri
   return `${resource} limit ${text(limit)}, consumed ${text(consumed)}, one instance needs ${text(requested)}`;
 }
 
-/** Describes all limits that a request exceeds, because raising only one of them does not help. */
+/**
+ * Describes every limit that a request exceeds. The user needs the full list, because raising only
+ * one limit would not let the task start.
+ */
 export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
   const summaries = QUOTA_CHECKS.flatMap((check) => {
     return check.veto(use, request)?.summary ?? [];

@@ -1,8 +1,9 @@
 import type { WorkloadSource, Workloads } from './workload.ts';
 
 /**
- * Presents several sources as one set of workloads. A key begins with a kind, and `get` asks the
- * source of that kind. The lists keep the order of `sources`.
+ * Presents several sources as one set of workloads. A workload's key begins with its kind, so `get`
+ * asks only the source of that kind. `preempting` and `gathering` list the workloads in the order
+ * of `sources`.
  */
 export function combineWorkloads(sources: readonly WorkloadSource[]): Workloads {
   const byKind = new Map(sources.flatMap((source) => source.kinds.map((kind) => [kind, source])));

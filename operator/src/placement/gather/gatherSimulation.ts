@@ -20,9 +20,10 @@ export interface SimulationSources
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
   /**
-   * The key of a workload. If set, its holds do not count against the role's quota: the simulated
-   * task will use the held room, which would otherwise count twice. Setting it also charges the
-   * holds of other workloads to their tiers.
+   * The key of the simulated workload. Setting it has two effects:
+   * - The workload's own holds do not count against the role's quota. The simulated task will use
+   *   the held room, so that room would otherwise count twice.
+   * - The holds of other workloads are charged to their tiers.
    */
   readonly holder?: string | undefined;
   /** The agents on which tasks may be placed. Default: all. */
@@ -55,8 +56,8 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
 }
 
 /**
- * Charges the holds of other workloads to their tiers, as `decideMatch` does. The snapshot charges
- * tiers only for tasks.
+ * Charges the holds of other workloads to their tiers, as `decideMatch` does. The tier usage in the
+ * allocator's snapshot includes only tasks, not holds.
  */
 function withOtherHoldsInTiers(use: QuotaUse, { snapshot, holder }: SimulationSources): QuotaUse {
   if (holder === undefined || use.tierUse === undefined) return use;

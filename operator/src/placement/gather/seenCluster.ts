@@ -126,7 +126,8 @@ export class CachedCluster implements SeenCluster {
 
 /**
  * Caches the scarce devices, such as GPUs. An entry stays valid until a node's capacity changes.
- * Comparing Node objects would not do, because heartbeats replace one every few milliseconds.
+ * The cache compares capacities instead of Node objects, because heartbeats replace some Node
+ * object every few milliseconds.
  */
 const scarce = new WeakMap<Caches['nodes'], { all: readonly Node[]; found: ScarceDevices }>();
 

@@ -41,8 +41,8 @@ export class HostPorts {
   }
 
   /**
-   * Returns a veto for the first host port of the Pod that is already in use on the node. Returns
-   * undefined if all are free.
+   * Checks the Pod's host ports on the node. Returns a veto for the first port that is in use, or
+   * undefined if all ports are free.
    */
   faultOn({ name }: SeenNode): Veto | undefined {
     const taken = this.#takenOn(name);

@@ -24,13 +24,16 @@ export class Spreading {
     for (const pod of cluster.pods()) this.change(pod, 1);
   }
 
-  /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
+  /**
+   * Updates the Pod counts per topology domain after a Pod was added (`by` = 1) or removed
+   * (`by` = -1).
+   */
   change(pod: SeenPod, by: 1 | -1): void {
     if (pod.leaving || pod.placement.namespace !== this.#placement.namespace) return;
     for (const rule of this.#rules) rule.change(pod, by);
   }
 
-  /** True if one of the required spread constraints selects the other Pod. */
+  /** True if one of the required spread constraints selects the given Pod. */
   conflictsWith({ placement: { namespace, labels } }: SeenPod): boolean {
     const own = this.#placement;
     return (

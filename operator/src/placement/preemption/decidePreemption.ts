@@ -18,13 +18,16 @@ import { type PreemptionState } from './state.ts';
 /** The agent on which one waiting task can run, and what must happen before it starts there. */
 export interface PreemptionPlan extends Delay {
   readonly agent: AllocatorAgent;
-  /** The tasks to evict. They may run on other agents if a quota or a Pod rule is the obstacle. */
+  /**
+   * The tasks to evict. If a quota or a Pod rule blocks the waiting task, the victims may be on
+   * other agents than `agent`.
+   */
   readonly victims: readonly TaskView[];
   readonly rule: PreemptionRule | undefined;
   /**
-   * The role in which quota is kept for the waiting task. Set only if quota is scarce
-   * (`contestedQuota`). Until the waiting task starts, the tasks that it could preempt may not
-   * start in this role or its sub-roles, because they could use up the freed quota.
+   * The role that keeps quota for the waiting task. Set only if quota is scarce (see
+   * `contestedQuota`). Until the waiting task starts, this role and its sub-roles start no task
+   * that the waiting task could preempt. Such a task could use up the freed quota.
    */
   readonly quotaRole: string | undefined;
 }
@@ -39,12 +42,12 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
  * Chooses agents and victims for the waiting tasks of one group, and adds these tasks to the
  * forecast.
  *
- * 1. Keep only the agents that could run such a task if they were empty.
+ * 1. Keep only the agents that would fit one waiting task if they were empty.
  * 2. Take the tasks one by one (`draftRoom`). Use free room if an agent has some. Otherwise search
  *    the most promising agents for victims (`searchAgents`, `searchVictims`), and choose the agent
  *    whose victims cause the least damage (`VictimOrder`). The members of a gang get room all
  *    together or not at all (`draftGang`).
- * 3. Spare the victims that the plans for later tasks have made unnecessary (`spareVictims`).
+ * 3. Spare a victim if the plans for later tasks free enough room without it (`spareVictims`).
  * 4. If the victims take a gang below its minimum, add its other members to the victims.
  * 5. Work out what each task must wait for: victims, other terminating tasks, or rescinded offers.
  *
@@ -52,10 +55,12 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
  * of 2 CPUs. Step 2 chooses the task on A as the victim for the first waiting task, and the task on
  * B for the second. Step 3 finds that both waiting tasks fit on B, and spares the task on A.
  *
- * The search stops early once the plans have `maxVictims` victims or have cost `maxVisits` visits.
- * Guarantees: a plan has victims only if no agent has room without them, even after offers are
- * rescinded and terminating tasks have ended. Once the victims are gone, the task passes all fit
- * and quota checks.
+ * The search stops early once it has chosen `maxVictims` victims or has done `maxVisits` units of
+ * work (see `Forecast.visits`).
+ *
+ * A plan has victims only if no agent has room without them. The room of offers and of terminating
+ * tasks counts as free here. Once the victims are gone, the waiting task passes all fit and quota
+ * checks.
  */
 export function decidePreemption(
   state: PreemptionState,
@@ -99,9 +104,9 @@ function planOf(
 }
 
 /**
- * Returns the topmost role that has a quota, among the group's role and its ancestors. Returns
- * undefined unless quota is scarce. Quota is scarce if a planned task must wait for quota, or if
- * one more task would exceed a limit.
+ * Returns the role that must keep quota for the planned tasks, or undefined if quota is not scarce.
+ * Quota is scarce if a planned task must wait for quota, or if one more task of the group would
+ * exceed a limit. The result is the topmost role with a quota on the path of the group's role.
  */
 function contestedQuota(
   { quota }: Forecast,

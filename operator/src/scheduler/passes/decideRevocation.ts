@@ -13,7 +13,10 @@ export interface BorrowingTask {
   /** The task's recent usage, or 0 if unknown. */
   readonly usedMillis: number;
   readonly usedBytes: number;
-  /** True if the task uses more memory than it requested. No limit prevents that. */
+  /**
+   * True if the task uses more memory than it requested. This can happen because no memory limit
+   * enforces the request.
+   */
   readonly isGreedy: boolean;
 }
 
@@ -28,13 +31,14 @@ export interface Revocation<Task extends BorrowingTask> {
 }
 
 /**
- * Decides which revocable task on a node to evict. Under memory pressure, tasks that use more than
- * they requested go first. After that, the order is: lowest priority, highest use of the scarce
- * resource (so that few evictions are enough), newest task.
+ * Decides which revocable task on a node to evict. The tasks are ordered by these criteria:
+ * 1. Under memory pressure only: tasks that use more memory than they requested.
+ * 2. The lowest priority.
+ * 3. The highest use of the scarce resource, so that few evictions are enough.
+ * 4. The newest task.
  *
- * Guarantees: only tasks of tier `revocable` are chosen. If CPU is scarce, no task is chosen while
- * a revocable task is terminating, because its exit may free enough. If memory is scarce, the next
- * task is chosen without waiting for that exit.
+ * If CPU is scarce, no task is chosen while a revocable task is terminating, because its exit may
+ * free enough CPU. If memory is scarce, the next task is chosen without waiting.
  */
 export function decideRevocation<Task extends BorrowingTask>(
   need: RevocationNeed,

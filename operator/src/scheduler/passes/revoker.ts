@@ -52,8 +52,9 @@ const STATIC_POD_HASH = 'kubernetes.io/config.hash';
 const RETRY_MS = 200;
 
 /**
- * Tells the actuator on each node which Pods borrow revocable capacity. Evicts a borrowing Pod if
- * throttling the borrowers did not free enough for the Pods that own the capacity.
+ * Tells the actuator on each node which Pods borrow revocable capacity. The actuator throttles
+ * these borrowers when a lender needs its capacity back. If throttling does not free enough, this
+ * class evicts a borrower.
  */
 export class Revoker {
   readonly #options: RevokerOptions;
@@ -87,8 +88,9 @@ export class Revoker {
   }
 
   /**
-   * Annotates the node's revocable tasks as CPU-limited, if they have a health check. The check may
-   * fail for lack of CPU. With the annotation, a failed check does not count as a task failure.
+   * Annotates the node's revocable tasks as CPU-limited, if they have a health check. A task may
+   * fail its health check for lack of CPU. The annotation keeps that failure from counting as a
+   * task failure.
    */
   async #noteLimits(node: string): Promise<void> {
     const { kube, clock } = this.#options;
@@ -148,8 +150,8 @@ export class Revoker {
   }
 
   /**
-   * Evicts the task. On a conflict, retries with the latest version of the Pod: the task's job may
-   * already have a record of the eviction, so the eviction should be completed.
+   * Evicts the task. On a conflict, retries with the latest version of the Pod. The retry matters
+   * because the failed attempt may already have recorded the eviction in the task's job.
    */
   async #evictWithRetry(task: TaskView, cause: Cause): Promise<string | undefined> {
     const { world, clock } = this.#options;
@@ -194,8 +196,8 @@ export class Revoker {
   #ownerOf(node: string, need: Need): string | undefined {
     const uid = need.kind === 'cpu' ? need.ownerUid : undefined;
     if (uid === undefined) return undefined;
-    // The actuator reads `uid` from a cgroup's name. For a static Pod, that name contains the hash
-    // of the Pod's manifest instead of the Pod's uid.
+    // The actuator has read `uid` from the name of a cgroup. The cgroup of a static Pod is named
+    // after the hash of the Pod's manifest, not after the Pod's uid.
     const isOwner = ({ metadata }: Pod): boolean =>
       metadata.uid === uid || metadata.annotations?.[STATIC_POD_HASH] === uid;
     const pod = this.#options.world.pods.byIndex('node', node).find(isOwner);

@@ -23,9 +23,10 @@ export interface HeldRoomInput {
 }
 
 /**
- * Adds extra placeholders to fill the room that looks free to an autoscaler but that the tasks may
- * not use. Mezzo keeps this room for a guarantee, a reservation or maintenance. Without the extra
- * placeholders, the autoscaler would expect the tasks to fit there, and would add no node.
+ * Raises the number of placeholders, the Pods that ask a node autoscaler for room. Some room looks
+ * free to an autoscaler although Mezzo keeps it for a guarantee, a reservation or maintenance. The
+ * autoscaler would expect the waiting tasks to fit there, and would add no node. The extra
+ * placeholders fill that room.
  *
  * Example: one task of 1 CPU waits, and the only 3 free CPUs are reserved for another role. The
  * demand grows to 4 placeholders, so that one of them needs a new node.
@@ -54,10 +55,11 @@ export function decideHeldRoom(
 }
 
 /**
- * Simulates placing the group's tasks in the free room, and subtracts their resources from `free`.
- * 1. Fills the room that the tasks may use. If all `count` tasks fit there, returns undefined.
- * 2. Fills the room that looks free but that the tasks may not use, with at most `spare` tasks.
- * Returns the number of tasks that step 2 has placed.
+ * Counts the extra placeholders that a demand needs. Simulates two steps, and subtracts each placed
+ * task from the map `free`:
+ * 1. Place the demand's tasks in the room that they may use. If all fit, return undefined.
+ * 2. Place extra tasks in the room that only looks free. `spare` limits their number.
+ * Returns the number of extra tasks.
  */
 function fillFreeRoom(
   simulation: Simulation,

@@ -67,7 +67,8 @@ export class PlaceholderWriter {
   }
 
   /**
-   * Creates the Pod if it is missing. Then marks it as unschedulable, unless `isWanted` is false.
+   * Creates the Pod if it is missing. Then marks the Pod as unschedulable if `isWanted()` still
+   * returns true.
    */
   async publish(pod: Pod, isWanted: () => boolean): Promise<void> {
     const { kube, clock } = this.#options;

@@ -31,9 +31,9 @@ interface QueueChange {
 }
 
 /**
- * Stores the pending tasks of all workloads, and knows which of them are ready. A task is *ready*
- * if it is not placed yet and is not in a back-off. A back-off comes either from the workload
- * (`Demand.notBeforeMs`) or from the API server, which has refused the task's Pod.
+ * Stores the pending tasks of all workloads, and knows which tasks are ready. A task is *ready* if
+ * it is not placed yet and is not in a back-off. A back-off has two possible causes: the workload
+ * sets `Demand.notBeforeMs`, or the API server has refused the task's Pod.
  */
 export class PendingQueue {
   readonly byRole = new RoleQueues();
@@ -66,7 +66,8 @@ export class PendingQueue {
     const before = this.get(key)?.pending;
     const pending = workload?.pending ?? [];
     const formerGroups = this.byRole.groupsOf(key);
-    // Even an unchanged task may need an agent again, because its Pod may have been deleted.
+    // Mark the roles' demand as out of date even if no task has changed. A task needs an agent
+    // again if its Pod was deleted.
     for (const { role } of formerGroups) this.byRole.touch(role);
     if (pending === before || (before === undefined && pending.length === 0)) return undefined;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
@@ -87,8 +88,8 @@ export class PendingQueue {
   }
 
   /**
-   * Returns all ready tasks of the workloads that `needsAll` selects, and only the first ready task
-   * of every other workload.
+   * Returns the first ready task of each workload. If `needsAll` returns true for a workload, all
+   * its ready tasks are included.
    */
   readySample(
     needsAll: (key: string, groups: readonly TaskGroup[]) => boolean,
@@ -121,7 +122,10 @@ export class PendingQueue {
     return this.#rejections.faultOf(key);
   }
 
-  /** See `Rejections.endWith`. */
+  /**
+   * Call this method when a task has started. If the API server had refused that task's Pod before,
+   * the method forgets all rejections of the workload and returns true.
+   */
   endRejectionsWith(startedTask: string): boolean {
     return this.#rejections.endWith(startedTask);
   }
@@ -136,7 +140,10 @@ export class PendingQueue {
     return (demand) => !isPlaced(demand.task) && this.#rejections.dueMs(demand) <= nowMs;
   }
 
-  /** Moves the timer to an earlier time if the back-off of one of these tasks ends before it. */
+  /**
+   * Makes sure that the back-off timer fires no later than the next end of a back-off among the
+   * given tasks.
+   */
   #setTimerFor(demands: readonly Demand[]): void {
     const { clock, onBackOffEnd } = this.#options;
     const nowMs = clock.nowMs();

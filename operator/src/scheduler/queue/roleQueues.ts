@@ -6,8 +6,9 @@ import { decideRoleDemand } from './decideRoleDemand.ts';
 import { tolerationsOf } from './tolerationsOf.ts';
 
 /**
- * A role with more pending tasks than this asks for offers of all agents. For so many tasks,
- * declining useless offers is cheaper than recomputing the usable agents after each launch.
+ * If a role has more pending tasks than this number, it asks for offers from all agents. With so
+ * many tasks, declining useless offers is cheaper than recomputing the usable agents after each
+ * launch.
  */
 const MAX_DESCRIBED = 1_000;
 const ANY_OFFER: RoleDemand = { smallest: {} };

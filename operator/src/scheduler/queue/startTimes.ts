@@ -16,7 +16,7 @@ interface WantedTask {
   readonly notBeforeMs: number | undefined;
 }
 
-/** Maximum number of starting Pods that are tracked. Beyond it, the oldest entry is dropped. */
+/** Maximum size of `#starting`. When that map is full, its oldest entry is dropped. */
 const MAX_STARTING = 50_000;
 
 /**
@@ -38,7 +38,8 @@ export class StartTimes {
   }
 
   /**
-   * Replaces the job's pending tasks. A task that was already pending keeps its `#waiting` time.
+   * Replaces the job's pending tasks. The measured wait of a task does not restart if the task was
+   * already pending.
    */
   want(jobKey: string, wanted: readonly WantedTask[]): void {
     const nowMs = this.#tools.clock.nowMs();
@@ -70,7 +71,10 @@ export class StartTimes {
     this.#starting.set(`${parseJobKey(group.jobKey).namespace}/${podName}`, sinceMs);
   }
 
-  /** Records the metric when a tracked Pod becomes ready. Call it for every change of a Pod. */
+  /**
+   * Call this method for every change of a Pod. When a Pod in `#starting` becomes ready, the method
+   * records how long its task has waited.
+   */
   see({ kind, object }: { readonly kind: string; readonly object: Pod }): void {
     const key = `${object.metadata.namespace}/${object.metadata.name}`;
     const sinceMs = this.#starting.get(key);

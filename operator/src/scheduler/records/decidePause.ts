@@ -11,11 +11,14 @@ const FREE_ATTEMPTS = 3;
  * never chosen again.
  */
 export const VICTIM_STUCK = 'VictimStuck';
-/** Identifies a stuck victim in the records of older Mezzo versions, which have no `reason`. */
+/**
+ * Older Mezzo versions wrote preemption records without a `reason`. In such a record, a message
+ * with this ending means that a victim is stuck.
+ */
 const RELEASED_STUCK_MESSAGE = 'which does not end';
 const PAUSE = { firstMs: 30_000, longestMs: 600_000 };
 
-/** A record's id is the name of the waiting Pod, a dot, and the number of the attempt. */
+/** Returns the attempt number of a preemption. Its id is `<name of the waiting Pod>.<attempt>`. */
 export const attemptOf = ({ id }: Preemption): number =>
   Number(id.slice(id.lastIndexOf('.') + 1)) || 0;
 export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastIndexOf('.'));

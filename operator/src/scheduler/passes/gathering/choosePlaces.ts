@@ -14,8 +14,8 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { placesInput } from './runTimes.ts';
 
 /**
- * A tenth of the agents may gather room at one time, but at least one and at most this many. Agents
- * that gather room for an unstarted gang do not count.
+ * At most a tenth of the agents may gather room at one time. That limit is never below 1 and never
+ * above this constant. An agent does not count if it gathers room for an unstarted gang.
  */
 const MAX_AGENTS = 100;
 
@@ -29,11 +29,14 @@ interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   readonly stopsNothing: boolean;
   /** The agents to skip, because the workload recently gathered there and gained no room. */
   readonly avoided: ReadonlySet<AgentId>;
-  /** The result of `shortlistAgents`. */
+  /** If set, only these agents are examined. `shortlistAgents` computes the set. */
   readonly shortlist?: ReadonlySet<AgentId> | undefined;
 }
 
-/** Whether the group is a gang of which no member runs. */
+/**
+ * True if the group is an unstarted gang: it has no members other than terminating tasks and
+ * victims.
+ */
 const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): boolean =>
   gang !== undefined && forecast.stayingOf(jobUid).length === 0;
 
@@ -112,9 +115,11 @@ function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]):
 }
 
 /**
- * Chooses among the agents on which none of `gatherers` holds room, because an agent gathers room
- * for one workload at a time. Unstarted gangs take turns: a gang gets no agents while another
- * unstarted gang gathers on any agent that both could use.
+ * Chooses the agents on which to gather room for the group. Skips every agent on which one of
+ * `gatherers` holds room, because an agent gathers for one workload at a time.
+ *
+ * Unstarted gangs take turns. Such a gang gets no agents at all if it could use an agent on which
+ * another unstarted gang gathers.
  */
 function placesBeside(
   state: GatheredState,

@@ -9,8 +9,8 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { goneByMs } from './runTimes.ts';
 
 /**
- * Splits the workloads that are still gathering room into two lists. `group` may use the room of
- * the workloads in `usable`, and must not use the room of the workloads in `kept`.
+ * Decides whose gathered room the task group may use. Each workload that is still gathering goes
+ * into one list: `usable` if the group may use its room, and `kept` otherwise.
  */
 export function splitGatherers(
   { workloads, clock }: Pick<PreemptionSources, 'workloads' | 'clock'>,
@@ -42,7 +42,8 @@ export function splitGatherers(
 
 /**
  * Estimates whether all tasks of the workload were running at the time `ms`. True if the workload
- * existed at `ms` and began to wait only later, unless it waits because it was preempted.
+ * existed at `ms` and began to wait only later. Always false if the workload seems to wait because
+ * it was preempted.
  */
 function hasRunWholeSince({ createdAtMs, pending, records }: Workload, ms: number): boolean {
   const sinceMs = pending[0]?.task.sinceMs ?? 0;

@@ -31,9 +31,9 @@ function termsOfConstraint(rule: PlacementConstraint): readonly NodeSelectorTerm
 }
 
 /**
- * Returns the node selector terms that a new node must match to run a task of the group. The node
- * must meet all requirements of at least one term. The list is empty if the task is tied to
- * existing nodes by name, so that no new node can help.
+ * Returns the node selector terms for a new node that can run a task of the group. The node must
+ * meet all requirements of at least one term. An empty list means that no new node can help,
+ * because the task is tied to existing nodes by name.
  */
 export function newNodeTerms(group: TaskGroup): readonly (readonly NodeRequirement[])[] {
   const placement = groupPlacement(group);
