@@ -28,8 +28,8 @@ export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota
   readonly offers: readonly MatchOffer[];
   readonly pending: readonly PendingTask[];
   /**
-   * All waiting tasks; `pending` may be a subset. A task that is missing from `pending` is not
-   * placed, but if it has a hold, it still counts on the hold's agent. Default: `pending`.
+   * All waiting tasks. Default: `pending`. Only the tasks in `pending` are placed. The other tasks
+   * matter if they have a hold: each then counts as a Pod on the agent of its hold.
    */
   readonly queued?: readonly PendingTask[];
   /** Maximum number of tasks to place. If unset, there is no limit. */
@@ -38,11 +38,14 @@ export interface MatchInput extends Omit<SimulationInput<Host>, 'hosts' | 'quota
   /** The resources that each role uses in each tier. Unset if no role has a limit for a tier. */
   readonly tiers?: Pick<TierMeter, 'roles' | 'use'> | undefined;
   /**
-   * The quota that each role uses, and the quota that running updates keep for a rollback. Unset if
-   * no update keeps quota and no hold waits for quota from its victims.
+   * The quota use of each role, and the rollback quotas of running updates. Set only if an update
+   * has rollback quota, or if a hold waits for its victims to free quota.
    */
   readonly kept?: QuotaUse | undefined;
-  /** The input of `GuaranteeGuard`. Unset if no offer can contain room that a guarantee needs. */
+  /**
+   * The input of the check that tasks leave room for the guarantees of other roles. Unset if the
+   * check is not needed for these offers.
+   */
   readonly guarantees?: GuaranteeInput | undefined;
   /**
    * The data for ordering a role's jobs by their dominant shares. If unset, every role serves its
@@ -60,14 +63,14 @@ export interface Placement {
 /**
  * Matches pending tasks to offers.
  *
- * 1. Each offer becomes a `Host` in a `Simulation`. A pending task that has a hold already counts
- *    on the hold's agent for Pod slots, host ports and affinity (`Simulation.nominate`).
+ * 1. Each offer becomes a `Host` in a `Simulation`. If a pending task has a hold, the checks of
+ *    Pod slots, host ports and affinity treat the task as running on the agent of that hold.
  * 2. The tasks are ordered. Tasks whose held room is on offer go first. The other tasks follow by
  *    tier and priority, and then in their role's job order.
- * 3. A task is skipped if it would exceed a tier's limit, or take quota that is kept for a hold or
- *    for a rollback.
+ * 3. A task is skipped if it would exceed a tier's limit. It is also skipped if it would take
+ *    rollback quota, or quota that a hold needs.
  * 4. `JobPlaces` ranks the offers for the task, and the task takes the best offer that passes all
- *    fit checks. The simulation subtracts the task from that offer before the next task is tried.
+ *    fit checks. The task's resources are subtracted from that offer before the next task is tried.
  *
  * Example: agent A offers 4 CPUs, of which 2 are held for task H, and agent B offers 3 CPUs. H
  * needs 2 CPUs, a production task P needs 3, and a preemptible task Q needs 3. H goes first and
@@ -126,8 +129,9 @@ export function decideMatch(input: MatchInput): readonly Placement[] {
 }
 
 /**
- * Returns the task's request for the quota checks. The request marks the held amounts as paid
- * (`replaces`), because the role is already charged for the hold.
+ * Returns what a task of `group` requests in the quota checks. If the task has a hold, its role
+ * already pays for the held room. The field `replaces` keeps the checks from counting that room
+ * twice.
  */
 const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =>
   hold === undefined
@@ -137,10 +141,7 @@ const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =>
         replaces: { unreserved: hold.resources, inTier: checkedInTier(hold, group.tier) },
       };
 
-/**
- * Returns a predicate that tells whether a task with a hold should skip an agent. The task skips
- * the agent if it is better to wait until its held room is offered.
- */
+/** Returns a predicate that is true if a task should skip an agent and wait for its held room. */
 function holdPreference(
   ranking: JobPlaces<Host>,
   hold: Hold | undefined,
@@ -150,8 +151,8 @@ function holdPreference(
   if (hold === undefined) return () => false;
   // A gang member uses only its held room, because the agents of all members were chosen together.
   if (gang !== undefined) return () => true;
-  // The held room may come in the next batch of offers. Until then, the task skips each agent on
-  // which the job's tasks would be spread less evenly than on the hold's agent.
+  // The held room may come in the next batch of offers. Until then, the task skips an agent if
+  // starting there would spread the job less evenly than starting in the held room.
   const isAwaited = !isOffered && fits(resources, hold.resources);
   return (agent) => isAwaited && ranking.spreadsLess(agent, hold.agent);
 }
@@ -172,8 +173,8 @@ function smallEnough({ offers, pending }: MatchInput): PendingTask[] {
 
 export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) => ({
   offer: id,
-  // The allocator offers only agents that are schedulable apart from their taints. The placement
-  // rules check the taints for each task.
+  // An offered agent counts as schedulable. It may have taints, but the fit checks compare these
+  // with the tolerations of each task.
   agent: { id: agent, schedulable: true },
   role,
   resources,
@@ -181,9 +182,9 @@ export const hostOf = ({ id, agent, role, resources, revocable }: MatchOffer) =>
 });
 
 /**
- * True if the hold forbids a task of `group` to start. A hold with a `guard` protects the quota
- * that the hold's task will need. The hold blocks every task in `guard.role` or its sub-roles that
- * the hold's task could preempt.
+ * True if the hold forbids a task of `group` to start. A hold with a `guard` keeps the remaining
+ * quota of `guard.role` for its own instance. It blocks a task in that role or a sub-role if the
+ * instance could preempt the task.
  */
 export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
   guard !== undefined &&
@@ -191,8 +192,9 @@ export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Ra
   ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
 
 /**
- * Maps each waiting task that has a hold to the hold's agent. The simulation counts the task there,
- * so that no other task takes its Pod slot or host ports, or blocks it through anti-affinity.
+ * Returns the agent on which room is held for each waiting task. The fit checks treat the task as
+ * running there. So other tasks cannot take its Pod slot or host ports, or block it through
+ * anti-affinity.
  */
 function nominationsOf({
   holds,
@@ -209,9 +211,10 @@ function nominationsOf({
 }
 
 /**
- * Returns how many more Pods each agent accepts. Subtracts one Pod slot for each hold whose task is
- * not pending yet, such as a successor whose job has not yet seen the old task end.
- * `Simulation.nominate` subtracts the Pod slots of the pending tasks.
+ * Returns how many more Pods each agent accepts. A hold takes one Pod slot even before its task is
+ * pending. For example, a successor is not pending until its job has seen the old task end. This
+ * function subtracts only the Pod slots of such holds; `Simulation.nominate` subtracts those of
+ * pending tasks.
  */
 function slotsOf({
   podSlots,
@@ -234,13 +237,13 @@ function quotaOf(
 ): QuotaUse | undefined {
   if (tiers === undefined) return kept;
   const use = { roles: tiers.roles, consumed: new Map(), kept: [], ...kept, tierUse: tiers.use };
-  // The allocator counts holds against role limits but not against tier limits, so add them to the
-  // tiers' use here.
+  // Add the holds to the use of each tier. The allocator counts holds only against role limits, not
+  // against tier limits.
   const { tierUse = tiers.use } = holds
     .filter((hold) => !served.has(hold))
-    // Two holds could block each other, if each took the part of the tier's limit that the other
-    // needs. So a hold that is not usable yet and yields to other holds counts only if `served` is
-    // empty, that is, if these offers let no task start in its held room.
+    // Two holds can block each other when the tier's limit is too small for both. So if any task
+    // can start in its held room now (`served`), ignore the holds that must yield to other holds. A
+    // usable hold always counts.
     .filter((hold) => isUsable(hold) || !yieldsToHolds(hold) || served.size === 0)
     .reduce<QuotaUse>((sum, hold) => {
       const { role, tier, revocable = {} } = hold;

@@ -32,7 +32,10 @@ interface Estimate {
   /** The resources that are free without any victim. */
   readonly free: Resources;
   readonly victims: readonly TaskView[];
-  /** True if a quota or a Pod rule will probably require one more victim than `victims` has. */
+  /**
+   * True if one more victim is probably needed. The reason is a quota, the node's Pod limit, or a
+   * conflict with other Pods.
+   */
   readonly needsMore: boolean;
 }
 
@@ -44,13 +47,16 @@ const tooLittle = (resource: string): Failure => ({
 
 /** The number of agents whose victims are estimated together. */
 const BATCH = 200;
-/** The work that reading one task adds to `Forecast.visits`. */
+/** The cost of examining one task, in the unit of `Forecast.visits`. A pass limits that cost. */
 const TASK_VISITS = 2;
-/** Maximum number of possible victims on other agents that are considered for one obstacle. */
+/**
+ * Victims on other agents can help a task to fit, for example by freeing quota. `#shortlist` keeps
+ * at most this many of these possible victims.
+ */
 const MAX_SHORTLIST = 2 * MAX_VICTIMS;
 /**
- * `#shortlist` divides its `MAX_SHORTLIST` entries evenly among roles and disruption budgets. The
- * result of that division is raised to at least this number.
+ * `#shortlist` keeps a limited number of tasks from each role and each disruption budget. With many
+ * roles and budgets that number shrinks, but not below this minimum.
  */
 const MIN_PER_GROUP = 16;
 /** `freeAgent` gives up after it has rejected this many agents that had enough free resources. */
@@ -77,7 +83,7 @@ function* batchesOf({ first, rest }: Screening): Generator<readonly AllocatorAge
 }
 
 interface Scope {
-  /** The result of `Forecast.agentsFor`, or a part of it. */
+  /** The agents to search. Each could run a task of the group if it had no other tasks. */
   readonly agents: readonly AllocatorAgent[];
   readonly rights: Rights;
   readonly heedsBudgets?: boolean;
@@ -146,8 +152,9 @@ export class Candidates {
   }
 
   /**
-   * Returns a limit of 0 if the task's gang has no spare member, and the API server has refused to
-   * evict any one member. Evicting the task would require evicting all members.
+   * Returns a limit of 0 evictions if the task's gang cannot be stopped. A gang at its minimum size
+   * can only be evicted as a whole. That is impossible if the API server has refused to evict one
+   * of its members.
    */
   #refusalInGang(task: TaskView): EvictionLimit | undefined {
     const { budgets, order } = this.#state;
@@ -180,10 +187,12 @@ export class Candidates {
   }
 
   /**
-   * Returns how many extra waiting tasks fit because the victims' room combines with the agent's
-   * free room. Example: tasks of 2 CPUs wait, and a victim frees 3 CPUs. One task fits on a full
-   * agent, but two fit on an agent with 1 free CPU, so the gain there is 1. Tasks that fit in the
-   * victims' room alone are no gain, so larger victims are not favoured.
+   * Returns the gain of evicting the victims: how many extra waiting tasks then fit on the agent. A
+   * task is extra only if it needs the agent's free room as well as the victims' room. So a victim
+   * is not favoured just for being large.
+   *
+   * Example: tasks of 2 CPUs wait, and a victim frees 3 CPUs. On a full agent, one task fits and
+   * the gain is 0. On an agent with 1 free CPU, two tasks fit and the gain is 1.
    */
   #gainOn({ id }: AllocatorAgent, victims: readonly TaskView[]): number {
     const estimate = this.#estimates.get(id);
@@ -226,7 +235,8 @@ export class Candidates {
   }
 
   #screen() {
-    // Call `hasKinds` whatever the group's tier is, because it also updates `Rights.changesAtMs`.
+    // Only a production group uses this result, but every group needs the call's side effect: it
+    // updates `Rights.changesAtMs`, the time at which more tasks become possible victims.
     const hasKinds = this.#rights.hasKinds();
     const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
     this.forecast.visits += this.#agents.length;
@@ -239,9 +249,9 @@ export class Candidates {
   }
 
   /**
-   * Yields the agents on which victims may free enough resources, the most promising first. Calls
-   * `fail` for the agents that would lack resources even after all possible victims had ended.
-   * Omits the agents for which `isSkipped` returns true.
+   * Yields the agents on which evictions may free enough resources, the most promising first. If
+   * evicting all possible victims on an agent would not be enough, reports the agent to `fail`
+   * instead. Omits an agent if `isSkipped` returns true for it.
    */
   *promisingAgents(
     fail: (failure: Failure, agents?: number) => void,
@@ -268,7 +278,10 @@ export class Candidates {
     this.#rights.noteYoungOn(screening.short);
   }
 
-  /** Returns the tasks that the group may preempt and whose end helps to remove the obstacle. */
+  /**
+   * Returns the possible victims that would help to remove the obstacle. The obstacle is the reason
+   * why the waiting task does not fit on the agent.
+   */
   easing(obstacle: Obstacle, agent: AllocatorAgent): readonly TaskView[] {
     const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
     const { reach } = obstacle;
@@ -292,8 +305,8 @@ export class Candidates {
   }
 
   /**
-   * Whether the task is a possible victim. If the eviction would take the task's gang below its
-   * minimum size, the disruption budget must allow the eviction of all members.
+   * Whether the task is a possible victim. A gang that falls below its minimum size stops as a
+   * whole. In that case, the gang's disruption budget must allow the eviction of all members.
    */
   #mayStop(task: TaskView): boolean {
     if (this.#rights.ruleFor(task) === undefined || this.#isPlannedForOther(task)) return false;
@@ -353,8 +366,8 @@ export class Candidates {
       lacks = shortfall(lacks, next.resources);
       if (!isEmpty(lacks)) left = left.filter((task) => task !== next);
     }
-    // `veto` was computed without a specific agent. It may not apply on an agent that has
-    // reservations or taints, so the estimate expects no extra victim there.
+    // The quota veto was computed for the cluster as a whole, and may not apply on an agent with
+    // reservations or taints. On such an agent, do not expect an extra victim for the quota.
     const isUnderVeto = veto !== undefined && agent.schedulable && agent.reservations.length === 0;
     const needsMore =
       (isUnderVeto && !victims.some(veto.isEasedBy)) ||
@@ -371,8 +384,8 @@ export class Candidates {
     const { forecast } = this;
     const ranked = this.#rights.kinds(limitOf).flatMap((kind) => [...kind.tasks]);
     forecast.visits += TASK_VISITS * ranked.length;
-    // `easing` caches the result, while the search removes tasks from the forecast and puts them
-    // back. So keep the removed tasks here; `easing` filters them out on each call.
+    // Include the tasks that the search has removed from the forecast. The search may put them back
+    // while this result is still cached. The method `easing` skips removed tasks on each call.
     const tasks = ranked.filter(
       (task) =>
         isEasedBy(task) && this.#mayStop(task) && isReachable(forecast.agents.get(task.agent)),
@@ -386,9 +399,9 @@ export class Candidates {
   }
 
   /**
-   * Shortens a long list of possible victims to the most promising ones. Each role and each
-   * disruption budget gets only a part of the list. Otherwise one role or budget could fill the
-   * list with tasks that the role's guarantee or the budget later protects from eviction.
+   * Shortens a long list of possible victims to the most promising ones. No single role or
+   * disruption budget may fill the list. A guarantee or a budget may allow only a few evictions,
+   * and the rest of such a list would be useless.
    */
   #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
     if (tasks.length <= MAX_VICTIMS) return [...tasks];

@@ -39,9 +39,9 @@ export function compareDamage(left: Damage, right: Damage): number {
 }
 
 /**
- * The roles are sorted by share again after every `number of roles / ROLES_PER_LOSS` victims. A
- * small cluster thus sorts after every victim. A cluster with many roles sorts less often, so the
- * cost of sorting per victim stays about the same.
+ * Limits how often the roles are sorted by share. With up to this many roles, they are sorted after
+ * every victim. With twice as many, they are sorted after every second victim, and so on. The cost
+ * of sorting per victim thus stays about the same.
  */
 const ROLES_PER_LOSS = 20;
 
@@ -53,14 +53,14 @@ export class VictimOrder {
   readonly standingOf: (task: TaskView) => Standing;
   /** The number of ready tasks that each job loses in the forecast, by job uid. */
   readonly #lost = new Map<string | undefined, number>();
-  /** The number of members that each gang loses as victims in the forecast, by job uid. */
+  /** How many members of each gang are victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   /** The number of ready Pods in each PodSet of a Deployment or StatefulSet, by job uid. */
   readonly #replicas = new Map<string | undefined, number>();
   readonly #shares = new Map<string, readonly number[]>();
   readonly #held = new Map<string, Resources>();
-  /** The tasks that `noteLoss` has recorded, but that `#held` does not reflect yet. */
+  /** The calls of `noteLoss` that are not yet applied to the sums in `#held`. */
   #unsummed: (readonly [TaskView, 1 | -1])[] = [];
   #unsortedLosses = 0;
   #places: ReadonlyMap<string, number> | undefined;
@@ -86,7 +86,7 @@ export class VictimOrder {
     return Math.max(startOf(task), isMember ? this.#gangOf(task).sinceMs : 0);
   }
 
-  /** Returns how many members the task's gang has without the victims chosen so far. */
+  /** Returns how many members of the task's gang remain once the chosen victims have ended. */
   membersLeft(task: TaskView): number {
     return this.#gangOf(task).members - (this.#lostMembers.get(task.jobUid) ?? 0);
   }
@@ -126,13 +126,13 @@ export class VictimOrder {
    * 1. fewer production tasks;
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
-   * 4. fewer tasks that others depend on: tasks that a job needs for its `sla.minAvailable` or a
-   *    gang for its minimum size, the last ready Pod of a service, and the Pods that a victim owns;
+   * 4. fewer losses of needed tasks. A job needs its `sla.minAvailable`, a gang needs its minimum
+   *    size, and a service needs its last ready Pod. Each Pod owned by a victim counts too;
    * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 6. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
    * 7. roles that are further above their share;
    * 8. lower priorities. Two roles never tie in step 7, so this compares priorities within a role;
-   * 9. a greater `gain`: more further waiting tasks fit without victims (`Candidates.#gainOn`);
+   * 9. a greater `gain`: the freed room also fits other waiting tasks (`Candidates.#gainOn`);
    * 10. less `crowding`: the agent has fewer tasks of the preempting job, so that the job spreads;
    * 11. younger tasks, then smaller tasks.
    * Guarantees: adding a victim always increases the damage.
@@ -220,9 +220,9 @@ export class VictimOrder {
   }
 
   /**
-   * Compares two roles as the allocator does. It compares their weighted shares level by level from
-   * the root, and a role within its guarantee counts as lowest. The result is positive if `left`
-   * has the higher share.
+   * Compares the weighted shares of two roles, as the allocator does. The result is positive if
+   * `left` has the higher share. The comparison descends the role tree from the root. At each
+   * level, a role within its guarantee ranks below a role that is not.
    */
   compareShares(left: string, right: string): number {
     return compareDamage(this.#sharesOf(left), this.#sharesOf(right));
@@ -297,8 +297,9 @@ const totalOf = memoize((agents: Forecast['agents']) =>
 );
 
 /**
- * Returns when a task started, by the API server's clock. A node's clock may be wrong, so the
- * node's timestamps only measure how long the Pod took to start after it arrived on the node.
+ * Returns when a task started, by the API server's clock. A node's clock may be wrong. So this
+ * function takes only the duration of the Pod's startup from the node, and adds it to the Pod's
+ * creation time.
  */
 function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {
   const arrivedMs = timeOf(pod.status?.startTime) ?? createdAtMs;

@@ -6,8 +6,8 @@ import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 const HOLD_MS = 10_000;
 
 /**
- * Holds room that becomes free without an eviction, because other tasks are already terminating or
- * offers were rescinded. These holds exist only in memory, so a new leader creates its own.
+ * The holds on room that becomes free without an eviction. Such room comes from terminating tasks
+ * or from rescinded offers. These holds exist only in memory, so a new leader creates its own.
  */
 export class ComingRoomHolds implements HoldSource {
   readonly #clock: Clock;
@@ -22,7 +22,7 @@ export class ComingRoomHolds implements HoldSource {
     this.#entries.set(holdKey(request), { request, untilMs: Number.POSITIVE_INFINITY });
   }
 
-  /** Notes that the instance no longer waits for any task to end. */
+  /** Records that the held room is now free. The hold then expires within `HOLD_MS`. */
   noteFree(target: HoldTarget): void {
     const entry = this.#entries.get(holdKey(target));
     if (entry) entry.untilMs = Math.min(entry.untilMs, this.#clock.monotonicMs() + HOLD_MS);

@@ -3,26 +3,29 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { byUrgency } from '../../placement/decideMatch.ts';
 
 /**
- * The waiting instances of one task group, for which a pass searches room. The instances have the
- * same needs, so if the search fails for one instance, the others are skipped.
+ * The waiting tasks of one task group. A pass searches for room for these tasks. They all have the
+ * same needs, so the pass skips the rest after one search fails.
  */
 export interface Contender {
   /** The waiting tasks, most urgent first. */
   readonly tasks: readonly [PendingTask, ...PendingTask[]];
-  /** The group's queues, as returned by `queuesOf`. */
+  /** The keys of the nested queues in which the group waits for its turn; see `queuesOf`. */
   readonly queues: readonly string[];
   /** True if the group's role may not preempt now. */
   readonly stopsNothing?: boolean;
-  /** True if an update has stopped one of the instances, which may need a preemption to restart. */
+  /** True if one of the tasks is the successor of a task that an update has stopped. */
   readonly isSuccessor?: boolean;
 }
 
-/** For each queue, the number of the last pass that evaluated one of the queue's groups. */
+/** Maps each queue to the pass in which it last had a turn. Passes are numbered. */
 export type LastTurns = ReadonlyMap<string, number>;
 
 const known = new WeakMap<TaskGroup, readonly string[]>();
 
-/** Returns the nested queues of a group, outermost first: tier, role, requirements, job. */
+/**
+ * Returns the keys of the four nested queues in which a group waits. From the outermost, there is
+ * one queue per tier, per role, per set of requirements, and per job.
+ */
 export function queuesOf(group: TaskGroup): readonly string[] {
   const queues = known.get(group) ?? readQueues(group);
   known.set(group, queues);
@@ -44,14 +47,16 @@ function readQueues(group: TaskGroup): readonly string[] {
 
 /**
  * Returns the order in which a pass evaluates the waiting groups. The order matters because a pass
- * has a work limit and may not reach them all.
+ * has a work limit and may not reach every group.
  *
- * At each level of the nested queues (`queuesOf`), the queues contribute one group each, round
- * robin. Queues that were never evaluated go first, then the queues that were evaluated longest
- * ago. Urgency breaks ties. The successors of updates go before all others, because their instances
- * are down, and another group could take the victims that the updates rely on.
- * Guarantees: a backlog in one queue, however long, delays a neighbouring queue no more than a
- * single group would.
+ * The groups wait in nested queues (`queuesOf`). At each level the queues take turns, with one
+ * group per turn. A queue that has never had a turn goes first, then the queue whose last turn is
+ * oldest. Urgency breaks ties.
+ *
+ * The successors of updates go before all other groups. Their instances are down, and another group
+ * could take the victims that an update relies on.
+ * Guarantees: a queue with a long backlog delays a neighbouring queue no more than a queue with one
+ * group does.
  */
 export function decideTurns(
   contenders: readonly Contender[],

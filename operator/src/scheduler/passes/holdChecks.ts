@@ -5,19 +5,20 @@ import type { CheckedHold } from './enterHolds.ts';
 import type { GatheringPasses } from './gathering/gatheringPasses.ts';
 import type { Pass } from './pass.ts';
 
-/** Gathered room has deadlines, so it is checked at this interval even if nothing changes. */
+/** Holds that gather room can expire, so they are checked this often even if nothing changes. */
 const REVIEW_MS = 10_000;
 
 /**
- * The first step of each pass. It checks all holds, and gives up the holds whose instance can no
- * longer start in the held room.
+ * Checks all holds, as the first step of each pass. Gives up a hold if its instance can no longer
+ * start in the held room.
  */
 export class HoldChecks {
   readonly #tools: PlanTools;
   readonly #gathering: GatheringPasses;
   /**
-   * The cluster version and the time of the last check. It is undefined if the next pass must check
-   * again, because a write failed or the last check changed a `status.gathering`.
+   * When the holds were last checked, and at which version of the cluster state. Undefined forces
+   * the next pass to check again. That happens after a failed write, and after a check has changed
+   * a workload's `status.gathering`.
    */
   #checked: { readonly version: number; readonly atMs: number } | undefined;
 
@@ -55,8 +56,8 @@ export class HoldChecks {
   }
 
   /**
-   * Releases each hold in `holds.comingRoom` whose instance has started or is no longer pending.
-   * These holds keep room that comes free without evictions.
+   * Releases a hold once its instance has started or is no longer pending. This applies only to
+   * `holds.comingRoom`, the holds on room that becomes free without evictions.
    */
   #releaseUnneeded(): void {
     const { holds, allocation, workloads } = this.#tools;

@@ -67,8 +67,8 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
 }
 
 /**
- * Returns the waiting tasks that may preempt and have no whole hold yet, as one list per task group
- * or gang. The most urgent list comes first.
+ * Returns the waiting tasks as one list per task group or gang, the most urgent list first. Omits a
+ * task if it may not preempt or already has a whole hold.
  */
 function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());

@@ -38,8 +38,8 @@ interface Imagined {
   readonly group: TaskGroup;
   readonly tasks: number;
   /**
-   * The running tasks that an update would replace with these hypothetical tasks. The replaced
-   * tasks do not count in the role's demand when entitlements are computed.
+   * The running tasks that an update would replace. They are left out of the role's demand, because
+   * the hypothetical tasks take their place.
    */
   readonly replaces?: readonly TaskView[];
 }
@@ -95,10 +95,10 @@ export class Shares {
 
   /**
    * Builds a new `ShareBook` from the running tasks that the last `refresh` has indexed.
-   * Input: `imagined` adds hypothetical waiting tasks. `roles` replaces the snapshot's roles, and
-   * may differ from them only in the reclaim policies.
-   * Guarantees: if the input of `decideEntitlements` has not changed since the last call, the
-   * result has the same `entitlements` object as the last result.
+   * Input: the argument `imagined` adds hypothetical waiting tasks. The argument `roles` overrides
+   * `snapshot.roles`, but may change only the reclaim policies.
+   * Guarantees: consecutive results share one `entitlements` object for as long as the input of
+   * `decideEntitlements` stays the same.
    */
   read(
     snapshot: AllocatorSnapshot,
@@ -119,8 +119,8 @@ export class Shares {
       tolerations: group.placement?.tolerations ?? [],
     }));
     const staying = running.map((taskClass) => counted(taskClass, taskClass.staying));
-    // Reclaim cannot take back the unused part of a reservation, so that part counts in its role's
-    // share like a production task.
+    // The unused part of a reservation cannot be reclaimed. So count it as a production task of the
+    // reservation's role.
     const idle = idleReservations(
       splitAgents(snapshot.agents).reserving,
       (id) => index.stockOn(id).tasks,
@@ -145,8 +145,8 @@ export class Shares {
   }
 
   /**
-   * Updates the index of running tasks, and the list of agents on which `runnable` counts room.
-   * Returns the allocator's current snapshot.
+   * Updates the index of running tasks, and gives the current agents to `RunnableCounts`. Returns
+   * the allocator's current snapshot.
    */
   refresh(): AllocatorSnapshot {
     const { snapshot } = this.#options.allocation.snapshot();
@@ -175,8 +175,9 @@ export class Shares {
   }
 
   /**
-   * Returns how many of the group's `waiting` tasks could run if their workload were alone in the
-   * cluster. Tasks that can never run must not increase a role's entitlement.
+   * Returns how many waiting tasks of the group could run if their workload were alone in the
+   * cluster. Only these tasks count as demand: a task that can never run must not increase its
+   * role's entitlement.
    */
   runnable(group: TaskGroup, waiting: number): number {
     const live = this.#options.index
@@ -211,9 +212,11 @@ export class Shares {
   }
 
   /**
-   * Returns the capacity that is divided among the roles. A schedulable agent adds all its
-   * resources. An unschedulable agent adds only what its running tasks use. A tainted agent also
-   * adds the demand of the tasks that tolerate its taints, but never more than the agent's size.
+   * Returns the capacity that is divided among the roles:
+   * - A schedulable agent contributes all its resources.
+   * - An unschedulable agent contributes only what its running tasks use.
+   * - A tainted agent contributes what its running tasks use, plus the demand of other tasks that
+   *   tolerate its taints. It never contributes more than its size.
    */
   #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
     const { index } = this.#options;
@@ -231,7 +234,7 @@ export class Shares {
   }
 }
 
-/** Returns a copy of `running` in which each class's count excludes the given `tasks`. */
+/** Returns a copy of the task classes in `running`, with `tasks` subtracted from their counts. */
 function without(
   tasks: readonly TaskView[] | undefined,
   running: readonly RunningClass[],

@@ -65,7 +65,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
   };
 }
 
-/** Counts the live Pods that the Pod `key` owns, such as the executors of a Spark driver. */
+/** Counts the live Pods owned by one Pod. For example, a Spark driver owns its executors. */
 function dependantsOf({ pods }: World, key: string): number {
   let count = 0;
   for (const child of pods.byIndex('dependsOn', `Pod/${key}`))

@@ -1,17 +1,19 @@
 /**
  * Asks node autoscalers for nodes. An autoscaler reacts only to unschedulable Pods, but a waiting
- * task has no such Pod. This controller therefore creates a *placeholder* for each task: a Pod with
- * the task's size and placement rules that never runs. Every second, a pass does the following:
+ * task has no such Pod. This controller therefore creates a *placeholder* Pod for each task. The
+ * placeholder has the task's size and placement rules, but never runs. Every second, a pass does
+ * the following:
  *
  * 1. `gatherNodeDemand` collects the waiting tasks that have no whole hold, the successors that
  *    updates cannot place, and the requests of frameworks.
  * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
  *    exceed their role's limit.
- * 3. `decideHeldRoom` adds placeholders to fill room that looks free but that the tasks cannot use.
+ * 3. `decideHeldRoom` adds extra placeholders. They fill room that the tasks may not use, because
+ *    an autoscaler sees that room as free.
  * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods,
  *    creates the missing Pods, and marks the new Pods as unschedulable.
  * 5. `AdmittedCounts` checks with dry runs that the API server would admit the real Pods. A
- *    workload gets no placeholder before its first check.
+ *    workload gets no placeholder until it has been checked once.
  *
  * Between passes, each launch deletes one placeholder of its workload (`prepare`).
  *
@@ -88,7 +90,8 @@ export class PlaceholderController implements Controller {
   readonly #paused: ExpiringCache<true>;
   /**
    * The keys of the workloads and frameworks that have launched a task during the current pass. The
-   * pass counted their waiting tasks before the launch, so it creates no placeholders for them.
+   * pass creates no placeholders for these keys, because its count of their waiting tasks is
+   * outdated.
    */
   readonly #outdated = new Set<string>();
 
@@ -125,8 +128,9 @@ export class PlaceholderController implements Controller {
   }
 
   /**
-   * Runs before a task's Pod is created. Deletes one of the workload's placeholders, and returns
-   * the Pod with an annotation that tells autoscalers whether they may evict it.
+   * Runs before a task's Pod is created, and deletes one placeholder of the task's workload.
+   * Returns the task's Pod with an annotation that tells autoscalers whether they may evict the
+   * Pod.
    */
   async prepare(task: Pod): Promise<Pod> {
     const workload = this.#options.workloads.get(taskViewOf(task).jobKey ?? '');

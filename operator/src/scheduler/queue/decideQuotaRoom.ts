@@ -29,8 +29,9 @@ export interface QuotaRoom {
 }
 
 /**
- * Returns how many more copies of `pod` the ResourceQuotas of its namespace admit, assuming that
- * the `promised` Pods are created first. Returns undefined if no ResourceQuota restricts the Pod.
+ * Returns how many more copies of `pod` fit in the ResourceQuotas of its namespace. Returns
+ * undefined if no ResourceQuota restricts the Pod.
+ * Input: `promised` lists Pods that other workloads will create. They count as if they existed.
  * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
  */
 export function decideQuotaRoom(
@@ -98,9 +99,8 @@ function usageOf({ spec }: Pod, entry: string): number {
 }
 
 /**
- * Returns the Pod's total limits. Kubernetes sums limits in the same way as requests. So this
- * function removes the requests and calls `requestsAsked`, which uses a limit in place of a missing
- * request.
+ * Returns the Pod's total limits. Kubernetes sums limits in the same way as requests, so this
+ * function reuses `requestsAsked`. Given a Pod without requests, `requestsAsked` sums the limits.
  */
 function limitsOf(spec: Pod['spec']): Resources {
   const onlyLimits = (container: Container): Container => ({

@@ -8,15 +8,15 @@ import type { SpreadInput } from '../../placement/decideSpreadWaits.ts';
 import { SpreadWaits } from './spreadWaits.ts';
 
 /**
- * How long a task may skip the agents that have a scarce device (such as a GPU) that the task does
- * not need. The time grows with the number of these agents: a role close to its limit is offered
- * only one agent per allocation cycle, so skipping all of them takes many cycles.
+ * How long a task may skip agents because it does not need their scarce devices, such as GPUs. The
+ * time grows with the number of such agents. A role close to its limit is offered only one agent
+ * per allocation cycle, so skipping all of these agents takes many cycles.
  */
 const WAIT = { shortestMs: 2_000, perAgentMs: 30, longestMs: 15_000 } as const;
 /**
- * How long the scheduler refuses an agent with scarce devices if the task waits for a better agent
- * that is currently on offer. The time is short, because the receiver of that offer may take the
- * better agent's room at any moment.
+ * A task may skip an agent with scarce devices while a better agent is on offer elsewhere. The
+ * scheduler then refuses the skipped agent for only this long, because the receiver of the other
+ * offer may fill the better agent at any moment.
  */
 const UNCERTAIN_MS = 100;
 
@@ -31,8 +31,9 @@ export interface TimedAnswer extends Answer {
 }
 
 /**
- * Keeps the agents that have a scarce device, such as a GPU, for the tasks that need the device.
- * Other tasks skip these agents for a limited time, and only while an agent without one has room.
+ * Keeps agents with a scarce device, such as a GPU, free for the tasks that need the device. Other
+ * tasks skip these agents for a limited time, but only while an agent with fewer scarce devices has
+ * room.
  */
 export class DeviceWaits {
   readonly #waits: SpreadWaits;
@@ -47,7 +48,10 @@ export class DeviceWaits {
     return this.#waits.tasks();
   }
 
-  /** Removes the placements whose tasks should wait for an agent without scarce devices. */
+  /**
+   * Removes a placement from the answer if its task should wait for an agent with fewer scarce
+   * devices.
+   */
   revise(input: SpreadInput, answer: TimedAnswer): TimedAnswer {
     if (answer.placements.length === 0) return answer;
     const revised = this.#withoutWaiting(input, answer);
@@ -82,7 +86,7 @@ export class DeviceWaits {
   }
 }
 
-/** True if the answer places some, but not all, of the pending tasks of any one role. */
+/** True if at least one role got some, but not all, of its pending tasks placed. */
 function leavesBacklog({ pending }: SpreadInput, { placements }: Answer): boolean {
   const served = new Set(placements.map(({ task }) => task.group.role));
   return pending.filter(({ group }) => served.has(group.role)).length > placements.length;

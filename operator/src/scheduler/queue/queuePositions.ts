@@ -16,7 +16,7 @@ interface QueueSources {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** The workloads with pending tasks, by key. */
   readonly queued: ReadonlyMap<string, unknown>;
-  /** Returns a task of the workload that may start now. */
+  /** Returns one of the workload's pending tasks, or undefined if none may start now. */
   readonly nextTask: (key: string) => PendingTask | undefined;
   readonly shares: () => JobShares;
 }
@@ -25,8 +25,8 @@ const byTurn = (left: Turn, right: Turn): number =>
   byShare(left, right) || byUrgency(left.task, right.task);
 
 /**
- * Computes the position of each waiting workload in its role's queue. The queue has the order in
- * which `decideMatch` tries to place the workloads on an offer.
+ * Computes the position of each waiting workload in its role's queue. The positions follow the
+ * order in which `decideMatch` tries to place tasks.
  */
 export class QueuePositions {
   readonly #sources: QueueSources;

@@ -13,10 +13,7 @@ export interface StepFacts<Victim> {
   readonly isInherited?: boolean;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
-  /**
-   * Returns false while the victim must not be evicted yet, for example until other victims have
-   * ended.
-   */
+  /** Whether the victim may be evicted now. For example, other victims may have to end first. */
   readonly isDue: (victim: Victim) => boolean;
 }
 
@@ -54,10 +51,11 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
       'Abandoned',
       'is considered again, because the leader changed before any eviction',
     );
-  // The time limit for using the freed capacity starts when the victims' grace period ends.
+  // The preempting task has `HOLD_MS` to use the freed room, counted from the end of the victims'
+  // grace period.
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
-  // This time limit does not apply while a victim is terminating. If that victim gets stuck, a pass
-  // abandons the preemption.
+  // Do not time out while a victim is still terminating. If the victim gets stuck, a pass abandons
+  // the preemption instead.
   if (nowMs - freeAtMs > HOLD_MS && !victims.some((victim) => victim.deleting))
     return finish(
       'Abandoned',
@@ -83,8 +81,8 @@ export const subjectOf = (preemptor: string, instance: number): string =>
   SUBJECTS[parseJobKey(preemptor).kind] ?? `instance ${instance}`;
 
 /**
- * Returns a copy of the record with a final phase and a message. The message is the name of the
- * preempting task followed by `outcome`, for example "instance 3" and "is no longer needed".
+ * Returns a copy of the record with a final phase and a message. The message names the preempting
+ * task and ends with `outcome`, as in "instance 3 is no longer needed".
  */
 export function finished(
   record: Preemption,

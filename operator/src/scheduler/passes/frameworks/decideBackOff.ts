@@ -8,7 +8,10 @@ import type { Preemption } from '../../workload.ts';
 
 type BackOff = z.infer<typeof ReclaimBackOff>;
 
-/** The back-off grows fast, because each wasted attempt may stop the tasks of a whole agent. */
+/**
+ * The back-off is the time during which Mezzo makes no room for a framework. It grows fast, because
+ * each unused offer may have cost the tasks of a whole agent.
+ */
 const BACK_OFF = { firstMs: 300_000, factor: 4, maxMs: 86_400_000 };
 /**
  * If the framework asks for offers again (a Mesos REVIVE call), its back-off is divided by this
@@ -20,20 +23,20 @@ interface Attempt {
   readonly role: string;
   /** The preemption record as it was stored just before the attempt ended. */
   readonly record: Pick<Preemption, 'phase' | 'resources'>;
-  /** The part of the offer that the framework used, or undefined if it never got the offer. */
+  /** How much of the freed room the framework used. Undefined if the room was never offered. */
   readonly used: Resources | undefined;
   readonly nowMs: number;
 }
 
 /**
- * Returns a framework's new back-off in a role: the time during which no room is made for the
- * framework. It is decided when an attempt to make room has ended, from how much of the offered
+ * Returns a framework's new back-off in a role, after an attempt to make room has ended. During the
+ * back-off, Mezzo makes no room for the framework. The result depends on how much of the offered
  * room the framework used:
- * - At least half of any one resource: there is no back-off.
- * - Less than that: the back-off restarts at its shortest duration.
+ * - At least half of one resource: there is no back-off.
+ * - Some, but less than half of every resource: the back-off restarts at its shortest duration.
  * - Nothing: the back-off grows.
  *
- * An attempt that ended before any eviction or offer changes nothing.
+ * If the attempt ended before any eviction or offer, the back-off stays as it was.
  */
 export function decideBackOff(
   before: BackOff | undefined,

@@ -3,11 +3,12 @@
  * it needs, frees that room, and offers it to the framework. A pass runs at most once per second:
  *
  * 1. `#refreshInverseOffers` updates the inverse offers, which ask frameworks to stop tasks.
- * 2. `#finishAnswered` ends each preemption whose framework has answered the offer of the freed
- *    room. A framework that left most of that offer unused gets a back-off (`decideBackOff`).
- * 3. `#readOwed` lists the frameworks that seem to want more room (`FrameworkWants`) and whose role
- *    has less than its guarantee or entitlement.
- * 4. `#search` takes the frameworks that have waited for the delay of reclaim. For each, it tries
+ * 2. `#finishAnswered` ends a preemption once the framework has answered the offer of the freed
+ *    room. If the framework left most of that room unused, Mezzo makes no more room for it for a
+ *    while. This pause is the *back-off* (`decideBackOff`).
+ * 3. `#readOwed` lists the frameworks that are owed room. Such a framework seems to want more room
+ *    (`FrameworkWants`), and its role has less than its guarantee or entitlement.
+ * 4. `#search` looks for room once a framework has been owed room for `Sharing.afterMs`. It tries
  *    the offer sizes from `decideSizes` until `planOffer` finds victims for one size.
  * 5. `#apply` stores the plan in the Framework's status. The preemption controller then evicts the
  *    victims, and the allocator offers the held room to this framework only.
@@ -59,11 +60,12 @@ export interface FrameworkParts {
 }
 
 const PASS_MS = 1_000;
-/** The interval at which `gatherRequests` runs. */
+/** How often Mezzo decides which production tasks to ask frameworks to stop. */
 const REQUESTS_MS = 10_000;
 /**
- * The pause before the next search for the same framework. The pause also follows each finished
- * preemption, so that a framework that now has enough room has time to suppress its offers.
+ * The pause between two searches for room for one framework. The same pause follows each finished
+ * preemption. The framework may have enough room by then, and needs time to say so (a Mesos
+ * SUPPRESS call).
  */
 const RETRY_MS = 5_000;
 /** Maximum number of searches in one pass. The frameworks that were tried longest ago go first. */
@@ -76,7 +78,7 @@ interface Owed {
   triedAtMs: number;
 }
 
-/** Runs the passes. Each framework has at most one preemption in progress. */
+/** Makes room for external frameworks. Each framework has at most one preemption in progress. */
 export class FrameworkPasses {
   readonly #tools: PlanTools;
   readonly #parts: FrameworkParts;
@@ -107,8 +109,8 @@ export class FrameworkPasses {
   }
 
   /**
-   * Requests an allocation cycle if the inverse offers have changed. The cycle sends or rescinds
-   * them.
+   * Updates the inverse offers, which ask frameworks to stop tasks. If the list has changed,
+   * requests an allocation cycle to send or rescind inverse offers.
    */
   #refreshInverseOffers(): void {
     const { warnings, trigger } = this.#parts;
@@ -125,8 +127,8 @@ export class FrameworkPasses {
   async #finishAnswered(object: FrameworkObject): Promise<void> {
     const [open, used] = [openRecordOf(object), this.#parts.workloads.usedOfHold(object)];
     if (open === undefined || used === undefined || this.#parts.isLaunchingOn(open.agent)) return;
-    // This call makes `TaskSizes` remember the size of the new task. By the next search, the task
-    // may already have been reclaimed.
+    // The framework may just have launched a task. Make `TaskSizes` record the task's size now,
+    // because the task may be reclaimed before the next search needs that size.
     this.#taskCpuMillis(object.spec.frameworkId ?? '', object.status?.reclaim?.role ?? '*');
     const nowMs = this.#tools.clock.nowMs();
     const unused = `was not launched on the offer for ${open.agent}; the capacity is offered to all roles again`;
@@ -227,8 +229,9 @@ export class FrameworkPasses {
   }
 
   /**
-   * Stores the plan if every eviction passes a dry run. A plan without victims is stored too:
-   * without a record, a framework that ignores the offer would get no back-off.
+   * Stores the plan in the Framework's status if every eviction passes a dry run. A plan without
+   * victims is stored too, because only a stored plan leads to a back-off if the framework ignores
+   * the freed room.
    */
   async #apply({ id, object, role }: Want, planned: PlannedTask, { forecast }: GatheredState) {
     const tools = this.#tools;
@@ -238,7 +241,7 @@ export class FrameworkPasses {
       const refusal = await evictionRefusal(tools.kube, victim);
       if (refusal !== undefined) return tools.refusedEvictions.add(victim, refusal);
     }
-    // Read the object again, because its status may have been written during the dry runs.
+    // Read the Framework again, because its status may have changed during the dry runs.
     const current = tools.world.frameworks.get(object.metadata);
     const { uid, generation } = object.metadata;
     if (!current || current.metadata.uid !== uid || current.metadata.generation !== generation)
