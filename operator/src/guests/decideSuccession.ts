@@ -65,6 +65,31 @@ export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
   };
 }
 
+/**
+ * An ordered StatefulSet creates no Pod while one with a lower number waits. Returns a vacancy whose
+ * successor is blocked in this way, and the number of the waiting Pod, which should get the room.
+ */
+export function blockedVacancy({
+  owner,
+  vacancies,
+  ofOwner,
+}: SuccessionFacts): { readonly vacancy: Vacancy; readonly instance: number } | undefined {
+  const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
+  if (succession?.isNumbered !== true || typeof owner !== 'object') return undefined;
+  if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
+  const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
+  if (vacancies.some((vacancy) => vacancy.instance === instance)) return undefined;
+  const existing = new Set(
+    Object.values(ofOwner)
+      .flat()
+      .map(({ guest }) => guest.instance),
+  );
+  const vacancy = vacancies.find(
+    (each) => each.instance > instance && !existing.has(each.instance),
+  );
+  return vacancy && { vacancy, instance };
+}
+
 function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
   const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
   if (owner === undefined || succession === undefined) return vacancies;
@@ -93,9 +118,9 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
  * The Pods of a new revision come first, or a rollout would get nowhere. If they cannot start in the
  * room, it goes back to the revision that had it.
  */
-function takersOf({ old, isUnusable }: Vacancy, { gated }: Members): readonly GuestPod[] {
+function takersOf({ old, instance, isUnusable }: Vacancy, { gated }: Members): readonly GuestPod[] {
   const isNumbered = ownerKindOf(old.pod.guest?.owner).succession?.isNumbered === true;
-  const mayFollow = (pod: GuestPod) => !isNumbered || pod.metadata.name === old.pod.metadata.name;
+  const mayFollow = (pod: GuestPod) => !isNumbered || pod.guest.instance === instance;
   const { same = [], other = [] } = Object.groupBy(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
     (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),

@@ -1,6 +1,8 @@
+import { keyOf } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
-import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideReplaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
@@ -64,9 +66,11 @@ export class StuckRollouts {
       intent: 'preempt',
       why,
       nowMs: clock.nowMs(),
-      // The event comes first, because the reply to the eviction may be lost.
-      onAllowed: () =>
-        recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`),
+      onAllowed: async () => {
+        await this.#confirm(queue);
+        // The event comes first, because the reply to the eviction may be lost.
+        recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`);
+      },
     });
     if (outcome.kind === 'stopped') return;
     successors.release(vacancy);
@@ -74,6 +78,17 @@ export class StuckRollouts {
     const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);
   };
+
+  /**
+   * Throws a conflict if the Deployment or its Pods have changed since the decision. After a
+   * scale-down, the eviction could take the last replica.
+   */
+  async #confirm(queue: PodSetQueue): Promise<void> {
+    const before = queue.rollout?.deployment;
+    const now = before && (await this.#options.kube.get<KubeObject>(DEPLOYMENTS, keyOf(before)));
+    if (now?.metadata.generation !== before?.metadata.generation || !this.#stuckDemand(queue))
+      throw new OperatorError('conflict', `the rollout of ${queue.key} has changed`);
+  }
 
   /** Returns the oldest waiting Pod, if all replicas are available and none of them is stopping. */
   #stuckDemand({ rollout, pending: [first], tickets }: PodSetQueue): GuestDemand | undefined {

@@ -6,6 +6,7 @@ import type { World } from '../runtime/world.ts';
 import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import {
+  blockedVacancy,
   decideSuccession,
   isRollingOut,
   type SuccessionFacts,
@@ -44,6 +45,8 @@ export function applySuccession(
   key: string,
   owner: SuccessionFacts['owner'],
 ): SuccessionPlan {
+  const blocked = blockedVacancy({ ...readOwnerPods(options, key), key, owner });
+  if (blocked) options.successors.move(blocked.vacancy, blocked.vacancy.jobKey, blocked.instance);
   const plan = decideSuccession({ ...readOwnerPods(options, key), key, owner });
   for (const vacancy of plan.unneeded) options.successors.release(vacancy);
   for (const vacancy of plan.ofRollout) options.successors.noteRollout(vacancy);

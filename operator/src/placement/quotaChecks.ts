@@ -84,10 +84,9 @@ const unreserved = ({
   reserved === undefined ? resources : subtract(resources, reserved);
 
 /**
- * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). A
- * successor takes over nothing if it is in another role or in a higher tier. The tier matters
- * because the old task may have borrowed another role's guaranteed room. That role could not
- * reclaim the room from a task of a higher tier.
+ * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). It takes
+ * over nothing if its role differs or its tier is higher. The tier matters because the old task may
+ * run in borrowed room, and the lending role cannot reclaim room from a higher tier.
  */
 export function replacedBy(
   { role, tier }: Pick<TaskGroup, 'role' | 'tier'>,

@@ -43,9 +43,8 @@ export function refusalsOf(
     const isNotBound = wasNotBound(task.pod);
     const reason = isNotBound ? 'NotBound' : reasonOf(task);
     if (reason === undefined) continue;
-    // Find the time of the refusal. A kubelet rejects a Pod right after it is created, so use the
-    // creation time. Mezzo gives up on an unbound Pod only minutes later, so use that Pod's end
-    // time.
+    // A kubelet rejects a Pod at once, so such a refusal counts from the Pod's creation. Mezzo waits
+    // for minutes before it gives up on an unbound Pod, so that refusal counts from the Pod's end.
     const sinceMs = isNotBound ? (task.terminalAtMs ?? nowMs) : task.createdAtMs;
     refusals.set(task.agent, { reason, isFresh: sinceMs + FRESH_MS > nowMs });
   }

@@ -14,6 +14,7 @@ export interface OwnerObject extends KubeObject {
   readonly spec?: {
     readonly replicas?: number;
     readonly ordinals?: { readonly start?: number };
+    readonly podManagementPolicy?: string;
     readonly paused?: boolean;
     readonly strategy?: { readonly rollingUpdate?: { readonly maxUnavailable?: number | string } };
     readonly parallelism?: number;

@@ -1,6 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
+import { keyOf } from '../../../common/model/keys.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { BatchJob, Buildbot, Deployment, SparkApplication, StatefulSet } from './controllers.ts';
 import { isRelease } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
@@ -83,6 +86,16 @@ describe('controllers with their own clocks and counters', () => {
     expect(rival.gated).toHaveLength(2);
     db.scale(2);
     await world.until(() => rival.running.length === 1, 70);
+  });
+
+  test("an ordered StatefulSet gives a member's room to an earlier member that waits", async () => {
+    const { world, db, rival } = await contendedStatefulSet();
+    const [first, , last] = db.running as [Pod, Pod, Pod];
+    evictPod(world.api, keyOf(first), { by: 'user' });
+    await world.until(() => rival.running.length === 1 && db.gated.length === 1, 20);
+    db.deletePod(last);
+    await world.until(() => db.running.some(({ metadata }) => metadata.name === 'db-0'), 15);
+    expect(rival.running).toHaveLength(1);
   });
 
   test.each([

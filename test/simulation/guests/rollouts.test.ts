@@ -55,6 +55,24 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
+  test.each([0, 1])('evicts nothing if a scale-down has just taken replica %i', async (index) => {
+    const { world, web } = await onFullNode(2);
+    const taken = web.running[index] as Pod;
+    // The user scales down while the operator tries the eviction in a dry run.
+    world.network.delayMs = 100;
+    world.network.faultOf = (what) => {
+      if (!what.startsWith('evict') || web.replicas === 1) return undefined;
+      web.deletePod(taken);
+      web.scale(1);
+      return undefined;
+    };
+    const kept = web.running[1 - index];
+    web.rollOut();
+    await world.until(() => web.replicas === 1, 15);
+    await world.pass(1);
+    expect(web.running.map(({ metadata }) => metadata.name)).toEqual([kept?.metadata.name]);
+  });
+
   test.each([3, 4])('keeps the room of %i replicas for smaller Pods', async (count) => {
     const { world, web, rival } = await onFullNode(count);
     expect(await rollOut(world, web, { tier: 'production', cpus: 0.9 })).toBe(count - 1);

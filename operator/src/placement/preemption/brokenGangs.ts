@@ -39,9 +39,10 @@ export function withBrokenGangs(
  * Like `obstacleOn`, but also considers broken gangs. If evictions take a gang below its minimum
  * size, the remaining members stop too. Stopping such a member can cause an obstacle in two ways:
  * - The waiting task or a planned task needs the member for a Pod affinity or spread rule.
- * - The member runs on a cordoned or tainted agent. The member's role then has more unused
- *   guarantee, but room on that agent cannot serve it. So more room must stay free on other agents.
- * Guarantees: the forecast is the same after the call as before.
+ * - The member runs on a cordoned or tainted agent. Once it stops, Mezzo must keep more room free
+ *   for the guarantee of its role. The freed room does not count for that, so other agents pay.
+ *
+ * The call leaves the forecast unchanged.
  */
 export function obstacleAfterGangs(
   state: PreemptionState,

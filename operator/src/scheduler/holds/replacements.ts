@@ -80,7 +80,7 @@ export class Replacements {
   /** The keys come from `holdKey`. */
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
   readonly #sources: Sources;
-  /** Maps the uid of an old Pod to the key of its replacement, as stored by a former leader. */
+  /** The holds that a former leader stored in PodSets, by the uid of the old Pod. */
   readonly #stored = new Map<string | undefined, Pick<Hold, 'jobKey' | 'instance'>>();
 
   constructor(sources: Sources) {

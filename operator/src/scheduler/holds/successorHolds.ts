@@ -178,13 +178,14 @@ export class SuccessorHolds implements HoldSource {
     });
   }
 
-  /** Gives a vacancy to another PodSet of the same owner. */
-  move(vacancy: Vacancy, jobKey: string): void {
+  /** Gives a vacancy to another PodSet of the same owner, or to a Pod with another number. */
+  move(vacancy: Vacancy, jobKey: string, instance = vacancy.instance): void {
     const { byInstance } = this.#replacements;
     const replacement = byInstance.get(holdKey(vacancy));
-    if (replacement === undefined || vacancy.jobKey === jobKey) return;
+    const key = holdKey({ jobKey, instance });
+    if (replacement === undefined || key === holdKey(vacancy)) return;
     this.release(vacancy);
-    byInstance.set(holdKey({ ...vacancy, jobKey }), { ...replacement, jobKey });
+    byInstance.set(key, { ...replacement, jobKey, old: { ...replacement.old, instance } });
   }
 
   /**

@@ -142,7 +142,7 @@ function enterWhole(
     const { replaces } = request;
     const needs = pending
       ? fillingHold(pending, request)
-      : standInFor(workloads, request, request.victims);
+      : substituteFor(workloads, request, request.victims);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
     // Skip the topology spread check for a gang that is starting. The spread depends on all
@@ -198,7 +198,7 @@ function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup)
 
 interface HeldInstance {
   readonly group: TaskGroup;
-  /** False if the instance is not pending. `group` is then a substitute from `standInFor`. */
+  /** False if the instance is not pending. `group` is then a substitute from `substituteFor`. */
   readonly isPending: boolean;
   readonly ignoresSpread: boolean;
 }
@@ -252,7 +252,7 @@ function enterPart(
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return { state: request.purpose.unchecked };
   const place = (resources: HoldRequest['resources']) =>
-    forecast.place(standInFor(workloads, { ...request, resources }, request.victims), agent, {
+    forecast.place(substituteFor(workloads, { ...request, resources }, request.victims), agent, {
       isWhole: false,
     });
   // A partial hold starts as `usable` only if it keeps a replaced task's room for the successor.
@@ -261,7 +261,7 @@ function enterPart(
     return { state: 'usable', placed: place(request.resources) };
   const { needs = request.resources } = request;
   const pending = pendingGroupOf(workloads, request);
-  const group = pending ?? standInFor(workloads, { ...request, resources: needs });
+  const group = pending ?? substituteFor(workloads, { ...request, resources: needs });
   const host = forecast.hostFor(agent, group);
   if (quotaVeto(forecast.quota, requestOn(host, group)) !== undefined) return { state: 'idle' };
   const failed = pending && failedCheck(host, forecast.contextOf(group), OTHER_THAN_ROOM);
@@ -282,7 +282,7 @@ function enterGatherers(
   const held = new Set(others.map(holdKey));
   const gatherers = gathered.gatherers((request) => held.has(holdKey(request)));
   return new GatheredPlaces(forecast, gatherers, ({ workload: { key, role }, record }) =>
-    standInFor(workloads, { jobKey: key, role, resources: parseResources(record.resources) }),
+    substituteFor(workloads, { jobKey: key, role, resources: parseResources(record.resources) }),
   );
 }
 
@@ -306,7 +306,7 @@ const verdictsOn = ({ gatherers }: GatheredPlaces): readonly Verdict[] =>
  * pending, the group copies the Pod rules of the replaced task. The rules reveal which tasks cannot
  * share an agent with the instance. Mezzo must not evict victims there for such a task.
  */
-function standInFor(
+function substituteFor(
   workloads: Workloads,
   { jobKey, role, resources }: Pick<HoldRequest, 'jobKey' | 'role' | 'resources'>,
   victims: HoldRequest['victims'] = [],
