@@ -209,6 +209,40 @@ describe('successors', () => {
       expect(cluster.found).toEqual(NO_ROOM);
     },
   );
+
+  test.each([
+    { guarantee: 4, expected: [] },
+    { guarantee: 3, expected: NO_ROOM },
+  ])(
+    'waits for such a task only if a guarantee keeps the free room: guarantee $guarantee',
+    async ({ guarantee, expected }) => {
+      cluster.quota('ops', { guarantees: { cpus: guarantee } });
+      for (const name of ['web', 'slow']) cluster.job(name, { tier: 'production' });
+      for (const name of ['web-0', 'slow-0']) cluster.launch(name);
+      await cluster.lead(10);
+      cluster.edit(SERVICE_JOBS, 'web', { template: { resources: { cpus: 3 } } });
+      cluster.stop('web-0', 'restart');
+      cluster.end('web-0');
+      await cluster.lead(2);
+      cluster.stop('slow-0', 'kill');
+      await cluster.lead(60);
+      expect(cluster.found).toEqual(expected);
+    },
+  );
+
+  test.each([
+    { minCount: 2, isExcused: true },
+    { minCount: 1, isExcused: false },
+  ])('excuses a preempted gang only below its minimum of $minCount', async (row) => {
+    cluster.job('web', { instances: 2, gang: { minCount: row.minCount } });
+    for (const name of ['web-0', 'web-1']) cluster.launch(name);
+    await cluster.lead(10);
+    cluster.stop('web-0', 'restart');
+    cluster.stop('web-1', 'preempt');
+    for (const name of ['web-0', 'web-1']) cluster.end(name);
+    await cluster.lead(60);
+    expect(cluster.found.includes(NO_ROOM[0] as string)).toBe(!row.isExcused);
+  });
 });
 
 describe('victims', () => {

@@ -122,7 +122,7 @@ function nextTryMs({ failedCreations }: Facts, { old, stoppedMs }: Gap): number 
 const lastEndMs = (pods: readonly PodRecord[]): number =>
   Math.max(...pods.map(({ endedMs }) => endedMs ?? Infinity));
 
-/** Whether the amounts of the successor fit a node and the limits, and did so a moment ago. */
+/** Whether the amounts of the successor fit a node, the limits and the guarantees of others, and did so a moment ago. */
 function hasRoom({ facts, quotas, reservations }: Books, gap: Gap): boolean {
   const { job, old } = gap;
   const latest = facts.jobs.get(job)?.latest;
@@ -152,7 +152,20 @@ function hasRoom({ facts, quotas, reservations }: Books, gap: Gap): boolean {
       (name) => limits[name] ?? Infinity,
       (record) => isWithin(record.role, role),
     );
-  return facts.nodes.filter(isOpen).some(fitsNode) && quotas.possible().every(fitsLimit);
+  const open = facts.nodes.filter(isOpen);
+  // Production does not borrow, so it leaves the guarantee of another role free.
+  const leavesGuarantee = ({ role, guarantees }: Quota): boolean =>
+    old.tier !== 'production' ||
+    isWithin(old.role, role) ||
+    fits(
+      (name) =>
+        sum(open, ({ status }) => readAmounts(status?.allocatable)[name]) - (guarantees[name] ?? 0),
+      (record) => !isWithin(record.role, role),
+    );
+  return (
+    open.some(fitsNode) &&
+    quotas.possible().every((quota) => fitsLimit(quota) && leavesGuarantee(quota))
+  );
 }
 
 /**
@@ -231,6 +244,17 @@ const EXCUSES: readonly ((facts: Facts, gap: Gap) => boolean)[] = [
         (type === 'deleted' ||
           (type === 'modified' && !facts.nodeVersions(metadata.name, atMs + 1).every(isOpen))),
     ),
+  // A preemption took the gang below its minimum. `victims.ts` judges that preemption.
+  (facts, { job, stoppedMs }) =>
+    facts.podsOf(job).filter(isActive).length + 1 <
+      (facts.jobs.get(job)?.latest?.spec.gang?.minCount ?? 0) &&
+    facts
+      .podsOf(job)
+      .some(
+        ({ pod, stopped }) =>
+          ANNOTATION.preemptedBy in (pod.metadata.annotations ?? {}) &&
+          (stopped?.atMs ?? -1) >= stoppedMs,
+      ),
   // Another scheduler placed a Pod, or work started that could have preempted the successor.
   (facts, { old, stoppedMs }) =>
     facts.pods.some((record) => {

@@ -69,6 +69,8 @@ interface Sources {
   readonly clock: Clock;
 }
 
+/** Maximum time for which room is held for the successor after the old task has ended. */
+export const MAX_VACANT_MS = 10_000;
 const MAX_REPLACEMENTS = 10_000;
 
 /**
@@ -105,7 +107,7 @@ export class Replacements {
     // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
     // come later to delete that replacement.
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
-    const starts = [...lastStartsByRole(others)];
+    const starts = [...lastStartsByRole(others.filter(this.#mayHaveTakenQuota()))];
     for (const replacement of this.byInstance.values()) {
       const { role, pod, terminal, terminalAtMs } = replacement.old;
       const isGone = world.pods.get(pod.metadata)?.metadata.uid !== pod.metadata.uid;
@@ -118,6 +120,20 @@ export class Replacements {
           starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
         );
     }
+  }
+
+  /**
+   * Returns a filter that drops the successors of an update's other instances. Such a task uses the
+   * quota of its own old task, and may start in the very second in which another old task ends.
+   */
+  #mayHaveTakenQuota(): (pod: Pod) => boolean {
+    const byJob = Map.groupBy(this.byInstance.values(), ({ jobKey }) => jobKey);
+    return (pod) => {
+      const { jobKey = '', generation = 0, createdAtMs = 0 } = chargedTaskOf(pod) ?? {};
+      const isSibling = ({ old }: Replacement): boolean =>
+        createdAtMs < (old.terminalAtMs ?? Number.POSITIVE_INFINITY) + MAX_VACANT_MS;
+      return generation === 0 || pod.guest !== undefined || !byJob.get(jobKey)?.every(isSibling);
+    };
   }
 
   /**

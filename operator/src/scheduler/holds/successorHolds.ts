@@ -17,11 +17,15 @@ import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { isOverCommitted, type OldGuest, type Replacement, Replacements } from './replacements.ts';
+import {
+  isOverCommitted,
+  MAX_VACANT_MS,
+  type OldGuest,
+  type Replacement,
+  Replacements,
+} from './replacements.ts';
 import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
 
-/** Maximum time for which room is held for the successor after the old task has ended. */
-const MAX_VACANT_MS = 10_000;
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
  * successor needs a preemption pass, and that pass may run late.
