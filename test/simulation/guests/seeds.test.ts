@@ -22,6 +22,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       65_001_227,
       65_001_780,
       67_000_068,
+      73_001_965,
     ],
   },
   {
@@ -40,6 +41,8 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       60_001_728,
       65_000_882,
       65_001_248,
+      73_000_148,
+      73_000_186,
     ],
   },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {

@@ -1,4 +1,4 @@
-import type { LivePod } from '../untidy/cluster.ts';
+import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { faultsOn, outranks } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasRoom, mayBorrow, seenBy } from './room.ts';
@@ -100,10 +100,22 @@ function* judgePolicy({ scene, job }: Decision, rule: string, victim: LivePod) {
     yield 'the taker has not waited afterSeconds';
 }
 
+/**
+ * Counts the instances for which a decision makes room. One that fits in what is left of an earlier
+ * victim's room has no record, but its number lies between the numbers that have one.
+ */
+function servedCount({ scene, job, records }: Decision): number {
+  const numbers = records.map(({ instance }) => instance);
+  const span = Math.max(...numbers) - Math.min(...numbers) + 1;
+  const after = dropping(scene, (pod) => records.some(({ tasks }) => tasks.includes(pod)));
+  const isServed = span <= waitingCount(scene, job) && hasRoom(after, job, after.agents, span);
+  return isServed ? span : records.length;
+}
+
 /** Whether borrowed tasks alone could have made room for all instances of the decision. */
 function doBorrowedSuffice(decision: Decision): boolean {
   const { scene, job, records } = decision;
-  const need = { job, count: Math.max(records.length, nextCount(scene, job)) };
+  const need = { job, count: Math.max(servedCount(decision), nextCount(scene, job)) };
   const isGiver = (role: string): boolean =>
     records.some(({ tasks }) => tasks.some(({ task }) => task?.role === role));
   const isCandidate = (pod: LivePod): boolean => {

@@ -2,7 +2,9 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
-import { isLaunch } from '../guests/guestJobs.ts';
+import { isEvicted, isReleased } from '../guests/guestFacts.ts';
+import { isLaunch, jobNameOf } from '../guests/guestJobs.ts';
+import { placeOf } from '../podFacts.ts';
 import { type Cluster, isWithin, type Job, type LivePod } from './cluster.ts';
 import type { Finding } from './finding.ts';
 import { withPreemptionHolds } from './gathered.ts';
@@ -14,6 +16,12 @@ import { faultsOn, without } from './reference.ts';
 const SAME_DECISION_MS = 50;
 /** The safety checks judge amounts and limits. A node may close, or a Pod end, during a launch. */
 const RULES = /^(NodeTainted|Constraint|HostPort|PodAntiAffinity|AvoidedByPods):/;
+
+/** Source: docs/concepts/pods.md, "Rollouts and replacements". */
+const VACANCY_MS = 60_000;
+
+const vacancyOf = (pod: Pod): string =>
+  JSON.stringify([jobNameOf(pod), placeOf(pod), pod.spec.containers.map((each) => each.resources)]);
 
 /** Held room was compared with the guarantees when it was promised, so only other launches count. */
 const mayHaveHold = ({ tier, update, status }: Job): boolean =>
@@ -38,19 +46,26 @@ export class PlacementLog {
   readonly findings: Finding[] = [];
   readonly #observer: Observer;
   readonly #launchedMs = new Map<string | undefined, number>();
+  /** The guests that their controllers have deleted, and that have no successor yet. */
+  readonly #deleted: { readonly place: string; readonly atMs: number }[] = [];
 
   constructor(observer: Observer) {
     this.#observer = observer;
     observer.api.onCommit(({ ref, change }) => {
       if (ref.plural === PODS.plural && isLaunch(change)) this.#judgeLaunch(change.object as Pod);
+      if (ref.plural === PODS.plural) this.#noteDeletion(change);
       if (ref.plural === RESERVATIONS.plural) this.#judgeBinding(change);
     });
   }
 
   /** A launch is wrong if it breaks a rule both before and after the others of its decision. */
-  #judgeLaunch({ metadata: { uid, name } }: Pod): void {
+  #judgeLaunch(pod: Pod): void {
+    const { uid, name } = pod.metadata;
     this.#launchedMs.set(uid, this.#observer.api.clock.nowMs());
-    const faults = faultsOfPod(this.#observer.cluster, uid);
+    const isSuccessor = this.#takesVacancy(pod);
+    const faults = faultsOfPod(this.#observer.cluster, uid).filter(
+      (fault) => !(isSuccessor && fault.startsWith('HeldForGuarantee')),
+    );
     if (faults.length === 0) return;
     this.#observer.api.clock.setTimer(SAME_DECISION_MS, () => {
       const fault = faultsOfPod(this.#afterDecision(uid), uid).find((code) =>
@@ -64,6 +79,22 @@ export class PlacementLog {
         message: `${name} starts in spite of ${fault}`,
       });
     });
+  }
+
+  #noteDeletion({ object, previous }: Commit['change']): void {
+    const pod = object as Pod;
+    const isNews = pod.metadata.deletionTimestamp && !previous?.metadata.deletionTimestamp;
+    if (isNews && isReleased(pod) && !isEvicted(pod))
+      this.#deleted.push({ place: vacancyOf(pod), atMs: this.#observer.api.clock.nowMs() });
+  }
+
+  /** A guest that replaces an equal one on its node needs no more, so no guarantee keeps it waiting. */
+  #takesVacancy(pod: Pod): boolean {
+    const sinceMs = this.#observer.api.clock.nowMs() - VACANCY_MS;
+    const at = this.#deleted.findIndex(
+      ({ place, atMs }) => place === vacancyOf(pod) && atMs > sinceMs,
+    );
+    return at >= 0 && this.#deleted.splice(at, 1).length > 0;
   }
 
   /**

@@ -16,9 +16,10 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask } from '../../tasks/taskWrites.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
+import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
 import type { Preemption, Workload } from '../workload.ts';
@@ -106,7 +107,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   };
   const passes = new PreemptionPasses(tools);
   const frameworkPasses = options.frameworks && new FrameworkPasses(tools, options.frameworks);
-  const inherited = lazy(() => intendedIn(options.workloads));
+  const inherited = lazy(() => droppableRecords(options.world, options.workloads));
   let isConsidering = false;
   return {
     name: 'preemption',
@@ -157,35 +158,6 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
     if (!equalJson(before, now)) possible.clear();
   });
   return possible;
-}
-
-const recordKey = ({ uid }: Workload, { id, startedAt }: Preemption): string =>
-  `${uid} ${id} ${startedAt}`;
-
-/**
- * Returns the preemptions that a former leader planned but did not begin. The current leader may
- * drop these preemptions and decide again. The result omits two kinds, which must be kept:
- * - Preemptions for a framework. The framework would have to wait again before it may reclaim.
- * - Preemptions that start a gang. A member would lack room, so the gang could not start.
- *
- * A gang is recognized by `status.gathering`, because a new leader may not know the gangs yet.
- */
-function intendedIn(workloads: PlanTools['workloads']): ReadonlySet<string> {
-  const single = workloads
-    .preempting()
-    .filter(({ records, framework }) => records.gathering?.phase !== 'Starting' && !framework);
-  return new Set(
-    single.flatMap((workload) =>
-      workload.records.preemptions
-        .filter(({ phase }) => phase === 'Intended')
-        .map((record) => recordKey(workload, record)),
-    ),
-  );
-}
-
-function isUntouched(world: PlanTools['world'], record: Preemption): boolean {
-  const running = liveVictims(world, record).filter((task) => !isLeaving(task));
-  return running.length > 0 && running.length === record.victims.length;
 }
 
 /**
