@@ -8,6 +8,8 @@ import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';
 
 /** How long the operator may still act on the former number of instances, or take to scale. */
 const SCALING_MS = 500;
+/** A change of a secret begins its update within this time, because the secret is polled. */
+const CONFIG_CHECK_MS = 5_000;
 
 const isScaling = ({ scaled }: Notes, nowMs: number): boolean =>
   scaled !== undefined && nowMs <= (scaled.seenMs ?? nowMs) + SCALING_MS;
@@ -50,7 +52,8 @@ export function judgePace(stopped: Instance, scene: Scene, notes: Notes): readon
   // Only a good version that has lost no node is certain to be the target of the update.
   const isTarget = isGood(asked) && !notes.onDeadNodes.has(asked);
   if (!isReplaced || !isTarget || stopped.version === asked) return [];
-  const askedMs = Math.max(notes.askedMs, notes.restart?.atMs ?? 0, notes.rotatedMs ?? 0);
+  const noticedMs = notes.rotatedMs === undefined ? 0 : notes.rotatedMs + CONFIG_CHECK_MS;
+  const askedMs = Math.max(notes.askedMs, notes.restart?.atMs ?? 0, noticedMs);
   const sinceMs = Math.max(askedMs + SCALING_MS, scene.nowMs - (watchSeconds - 1) * 1000);
   const watched = scene.instances.filter(
     ({ version, isStopping, createdMs }) => version === asked && !isStopping && createdMs > sinceMs,

@@ -4,9 +4,10 @@ import { runOne } from '../runOne.ts';
 const SEEDS = 200;
 /**
  * Seeds of rare situations: instances fail after an abort; the good template returns while an extra
- * instance stands in; the only instance is lost while an update is held.
+ * instance stands in; the only instance is lost while an update is held; a secret changes during a
+ * rollback; a leader dies before it has stopped an extra instance.
  */
-const RARE = [3125, 4532, 16553, 19777];
+const RARE = [3125, 4532, 16553, 19777, 73_000_658, 73_000_970, 73_001_449];
 
 // `npm run sim -- --scenario owner --seed S` prints the story of a seed that fails.
 test(`the oracles find nothing in ${SEEDS + RARE.length} stories of an owner`, async () => {

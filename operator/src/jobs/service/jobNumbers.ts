@@ -46,10 +46,11 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
   const live = input.live.map((task) =>
     numbered(task, !verified.has(task) && isDoubtful(facts, task)),
   );
+  const known = kept ?? before;
   const own =
-    kept?.size === desired
-      ? kept
-      : new Set(decideInstanceNumbers({ count: desired, before: kept ?? before, live }));
+    known.size === desired
+      ? known
+      : new Set(decideInstanceNumbers({ count: desired, before: known, live }));
   const stuck = givenUp(facts);
   const usable = [...own].filter((instance) => !stuck.has(instance));
   const working = input.live.filter(isWorking);

@@ -59,8 +59,9 @@ function isRestarted(
       configMarkOf(revision.spec, job.status?.config);
   if (!isDue || revision.hash === specHash) return false;
   if (![...running].some((hash) => isSameRevision(hash, revision.hash))) return false;
-  // Otherwise the new revision of the same template replaces these instances.
-  const isKept = revision.revision === pin || (hasFailed && isSameRevision(backTo, revision.hash));
+  // Otherwise the new revision of the same template replaces these instances. During a rollback
+  // that revision does not run, and a later failure may return to this one.
+  const isKept = pin !== undefined || (hasFailed && isSameRevision(backTo, revision.hash));
   return isKept || !isSameTemplate(revision.spec, job.spec);
 }
 
