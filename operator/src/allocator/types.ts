@@ -194,6 +194,8 @@ export interface Allocation {
   readonly heldFor?: string;
   /** The tier against whose limit a hold counts. The scheduler applies that, not the allocator. */
   readonly heldInTier?: Tier;
+  /** The room that a hold will get from its victims, and the roles that still pay for that room. */
+  readonly awaited?: readonly Pick<Allocation, 'role' | 'resources'>[];
   /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
   readonly yieldsToHolds?: boolean;
   /** The tier of a task. Default: production. */

@@ -202,6 +202,7 @@ export function holdAllocation(hold: Hold): Allocation {
     kind: 'hold',
     heldFor: hold.jobKey,
     ...(hold.tier && { heldInTier: hold.tier }),
+    ...(hold.awaited && { awaited: hold.awaited }),
     ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
   };
 }

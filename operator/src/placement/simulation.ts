@@ -2,7 +2,7 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { AllocatorAgent } from '../allocator/types.ts';
+import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
@@ -192,6 +192,18 @@ export class Simulation<H extends Host = AgentHost> {
     if (quotaVeto(quota, group) !== undefined) return false;
     this.#quota = quota && withTask(quota, group, 1);
     return true;
+  }
+
+  /**
+   * Charges a hold's role for the room that the hold will get from its victims, and stops charging
+   * the roles of these victims. `undo` cannot revert the change.
+   */
+  chargeAwaited({ role, awaited = [] }: Pick<Allocation, 'role' | 'awaited'>): void {
+    for (const room of awaited) {
+      // The tier `revocable` is a placeholder: a hold already counts in its own tier.
+      const task = { ...room, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
+      this.#quota &&= withTask(withTask(this.#quota, { ...task, role }, 1), task, -1);
+    }
   }
 
   /**

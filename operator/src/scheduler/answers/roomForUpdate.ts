@@ -11,7 +11,8 @@
  *
  * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
  * room that its old task does not free, the steps run again on a current snapshot. This second run
- * excludes the room that the updates of other jobs plan to use.
+ * excludes the room that the updates of other jobs plan to use, and the quota that their preemptions
+ * will need.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -74,6 +75,8 @@ export function roomForUpdate(
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
+    for (const hold of current.snapshot().snapshot.allocations)
+      if (hold.awaited && hold.heldFor !== group.jobKey) simulation.chargeAwaited(hold);
     return decide(simulation);
   };
   return findRoom(current, replacement, { decide: besideOthers, propose });
