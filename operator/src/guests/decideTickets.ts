@@ -3,6 +3,7 @@ import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { OfferedVacancy } from './decideSuccession.ts';
 import type { GuestPod, Members } from './rules/members.ts';
+import { ordinalOf } from './rules/owners.ts';
 
 /** The place of a gated Pod in the queue. */
 export interface Ticket {
@@ -76,7 +77,7 @@ function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Tic
   if (vacancies.length === 0) return queue;
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
   const isFixed = ({ pod, instance }: Ticket): boolean =>
-    pod.guest.instance !== NO_INSTANCE || promised.has(instance) || releasing.has(pod.metadata.uid);
+    ordinalOf(pod) !== undefined || promised.has(instance) || releasing.has(pod.metadata.uid);
   const checked = queue.map((ticket) =>
     !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
       ? { ...ticket, instance: NO_INSTANCE }

@@ -30,6 +30,8 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
 
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
 const PATIENCE_MS = 3_000;
+/** If a new Pod did not take the room that was made for it, no Pod is evicted for it for this long. */
+const REPEAT_MS = 600_000;
 const MAX_SETS = 10_000;
 const REVISION = 'deployment.kubernetes.io/revision';
 
@@ -42,10 +44,13 @@ const REVISION = 'deployment.kubernetes.io/revision';
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
+  /** The uids of the new Pods for which an old Pod was evicted. */
+  readonly #served: ExpiringCache<true>;
 
   constructor(options: RolloutOptions) {
     this.#options = options;
     this.#justTried = new ExpiringCache(options.clock, MAX_SETS);
+    this.#served = new ExpiringCache(options.clock, MAX_SETS);
   }
 
   readonly makeRoom = async (queue: PodSetQueue): Promise<void> => {
@@ -54,6 +59,8 @@ export class StuckRollouts {
     if (demand === undefined || this.#justTried.get(queue.key)) return;
     this.#justTried.set(queue.key, true, PATIENCE_MS);
     const { pod } = demand;
+    const { uid = '' } = pod.metadata;
+    if (this.#served.get(uid)) return;
     const key = { namespace: pod.metadata.namespace ?? '', name: replicaSetOf(pod) };
     const replicaSet = await kube.get<KubeObject>(REPLICA_SETS, key);
     if (revisionOf(replicaSet) !== revisionOf(queue.rollout?.deployment)) return;
@@ -72,7 +79,7 @@ export class StuckRollouts {
         recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`);
       },
     });
-    if (outcome.kind === 'stopped') return;
+    if (outcome.kind === 'stopped') return this.#served.set(uid, true, REPEAT_MS);
     successors.release(vacancy);
     const { cause } = new Budgets(world.budgets.list(), new Map()).limitOf(found.task.pod) ?? {};
     const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;

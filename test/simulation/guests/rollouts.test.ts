@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
+import { isReleased } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -53,6 +54,30 @@ describe('the rollout of a Deployment on a full cluster', () => {
       what.startsWith('evict') && ++evictions === 2 ? 'requestLost' : undefined;
     expect(await rollOut(world, web)).toBe(2);
     expect(rival.gated).toHaveLength(2);
+  });
+
+  test('gives the room of an old Pod to a new Pod that has lost other room', async () => {
+    const world = await GuestWorld.start({ nodes: [2, 1] });
+    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } };
+    const web = await world.deploy('web/web', 2, { podSpec });
+    web.strategy = DEFAULT_STRATEGY;
+    world.scheduler.isPaused = true;
+    web.rollOut(guestTemplate('web', {}));
+    await world.until(() => web.pods.filter(isReleased).length === 3);
+    world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: 'node-2' } });
+    world.scheduler.isPaused = false;
+    await world.until(() => renewed(web) === 2, 60);
+    expect(web.pods.filter(isReleased)).toHaveLength(2);
+  });
+
+  test('does not evict again and again for a Pod that does not take the room', async () => {
+    const { world, web, rival } = await onFullNode(2);
+    rival.remove();
+    world.network.faultOf = (what) =>
+      what.startsWith('patch pods web-7d9c2') ? 'forbidden' : undefined;
+    web.rollOut();
+    await world.pass(200);
+    expect(world.network.writes.filter((what) => what.startsWith('evict'))).toHaveLength(2);
   });
 
   test.each([0, 1])('evicts nothing if a scale-down has just taken replica %i', async (index) => {

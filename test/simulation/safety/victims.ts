@@ -2,7 +2,7 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
-import { isEvicted, isGated, isRunning } from '../guests/guestFacts.ts';
+import { isEvicted, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import {
@@ -121,7 +121,7 @@ function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
     .filter((other) => other !== victim && other.endedMs === undefined);
   const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
   const isNewer = (other: PodRecord): boolean =>
-    isGated(other.pod) && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;
+    other.node === '' && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;
   return (
     strategy?.rollingUpdate?.maxUnavailable !== 0 &&
     replicas > 1 &&
