@@ -1,8 +1,14 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
+import {
+  add,
+  min,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+} from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
+import type { AllocatorAgent } from '../allocator/types.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
@@ -36,6 +42,13 @@ export interface SimulationInput<H extends Host> {
 export interface ExistingTask extends ChargedTask {
   readonly agent: AgentId;
   readonly pod?: Pod;
+}
+
+/** Resources for which the role `to` will pay. `from` is the role that pays for them now, if any. */
+export interface QuotaTransfer {
+  readonly from?: string;
+  readonly to: string;
+  readonly resources: Resources;
 }
 
 export interface RoomOnAgent extends Pick<Host, 'resources' | 'revocable'> {
@@ -194,16 +207,12 @@ export class Simulation<H extends Host = AgentHost> {
     return true;
   }
 
-  /**
-   * Charges a hold's role for the room that the hold will get from its victims, and stops charging
-   * the roles of these victims. `undo` cannot revert the change.
-   */
-  chargeAwaited({ role, awaited = [] }: Pick<Allocation, 'role' | 'awaited'>): void {
-    for (const room of awaited) {
-      // The tier `revocable` is a placeholder: a hold already counts in its own tier.
-      const task = { ...room, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
-      this.#quota &&= withTask(withTask(this.#quota, { ...task, role }, 1), task, -1);
-    }
+  /** Charges a role for quota that it will need soon. `undo` cannot revert the charge. */
+  transferQuota({ from, to, resources }: QuotaTransfer): void {
+    // The tier `revocable` is a placeholder: only the limits of roles are affected.
+    const task = { resources, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
+    this.#quota &&= withTask(this.#quota, { ...task, role: to }, 1);
+    if (from !== undefined) this.#quota &&= withTask(this.#quota, { ...task, role: from }, -1);
   }
 
   /**

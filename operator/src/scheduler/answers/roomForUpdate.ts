@@ -11,8 +11,8 @@
  *
  * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
  * room that its old task does not free, the steps run again on a current snapshot. This second run
- * excludes the room that the updates of other jobs plan to use, and the quota that their preemptions
- * will need.
+ * excludes the room that the updates of other jobs plan to use, and the quota that other jobs are
+ * about to need (`quotaOwedToOthers`).
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -41,6 +41,7 @@ import { whyNotPreempting } from '../mayPreempt.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { ProposedVictims } from '../passes/proposeVictims.ts';
 import { type ClusterSources, simulate } from './explainWaiting.ts';
+import { quotaOwedToOthers } from './owedQuota.ts';
 
 /** The tasks of a workload that an update wants to replace. */
 export interface Replacement extends ReplaceableInput<TaskView> {
@@ -73,10 +74,14 @@ export function roomForUpdate(
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
+  const owed = quotaOwedToOthers(
+    sources.world,
+    current.snapshot().snapshot.allocations,
+    group.jobKey,
+  );
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
-    for (const hold of current.snapshot().snapshot.allocations)
-      if (hold.awaited && hold.heldFor !== group.jobKey) simulation.chargeAwaited(hold);
+    for (const transfer of owed) simulation.transferQuota(transfer);
     return decide(simulation);
   };
   return findRoom(current, replacement, { decide: besideOthers, propose });
