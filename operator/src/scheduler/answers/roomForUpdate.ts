@@ -129,15 +129,29 @@ const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): bo
 
 const NO_VICTIMS: ProposedVictims = { victims: [], whyNotMore: undefined };
 
-/** Returns the victims for step 3. There are none while the role's settings forbid preemption. */
+/** Returns the victims for step 3. There are none while the job may not preempt. */
 function askPreemption(sources: UpdateSources, replacement: Replacement): ProposedVictims {
   const { world, nowMs, preemption } = sources;
   const { group, sinceMs } = replacement;
   const proposed = preemption?.proposeVictims({ ...replacement, planned: sources.planned() });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
-  const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
+  const forbidden =
+    whyNotPreempting(role, { sinceMs, nowMs }) ??
+    (isPreemptingForOthers(sources, replacement) ? PREEMPTS_ALREADY : undefined);
   if (forbidden === undefined || !proposed?.victims.length) return proposed ?? NO_VICTIMS;
   return { victims: [], whyNotMore: forbidden };
+}
+
+const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
+
+/**
+ * True if the job preempts for an instance that the update has not stopped, such as an extra one.
+ * That room counts in the role's share, so the share may not cover a successor as well.
+ */
+function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: Replacement) {
+  const { allocations } = sources.currentSnapshot().snapshot;
+  const own = allocations.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
+  return own.length > leaving.length + owed;
 }
 
 /** The two templates with which a stopped instance could restart. */
