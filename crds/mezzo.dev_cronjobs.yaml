@@ -2294,6 +2294,21 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 2147483647
+                lastSkip:
+                  description: The last start of spec.schedule that is counted in skipped.
+                  type: object
+                  required:
+                    - at
+                    - cause
+                  properties:
+                    at:
+                      description: When it was skipped.
+                      type: string
+                      maxLength: 64
+                    cause:
+                      description: Why it was skipped.
+                      type: string
+                      maxLength: 1024
                 active:
                   description: Running AdhocJobs.
                   type: array
@@ -2468,3 +2483,95 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                notices:
+                  description: Notices about this object. Set only if it, its CronJob or a role has a receiver.
+                  type: object
+                  properties:
+                    unsent:
+                      description: Notices to deliver, oldest first.
+                      type: array
+                      maxItems: 20
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - event
+                          - at
+                          - message
+                          - to
+                        properties:
+                          id:
+                            description: Id of the notice, the same in every request.
+                            type: string
+                            maxLength: 128
+                          event:
+                            description: What happened. UpdateFailed is a failed update that is not rolled back.
+                            type: string
+                            enum:
+                              - RunFailed
+                              - RollBack
+                              - UpdateFailed
+                              - Preempted
+                              - LongWait
+                          at:
+                            description: When it happened.
+                            type: string
+                            maxLength: 64
+                          message:
+                            description: Human-readable details.
+                            type: string
+                            maxLength: 1024
+                          count:
+                            description: Number of preempted tasks or pending instances.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          to:
+                            description: Receivers that have not accepted it yet.
+                            type: array
+                            maxItems: 72
+                            items:
+                              description: 'A receiver: kind/namespace/name/receiver.'
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                      x-kubernetes-list-type: atomic
+                    dropped:
+                      description: Notices that were given up, counted once for each receiver.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    failedAt:
+                      description: End of the last failed run that was handled.
+                      type: string
+                      maxLength: 64
+                    updateAt:
+                      description: Time of the last rollback or failed update that was handled.
+                      type: string
+                      maxLength: 64
+                    preempted:
+                      description: Number of the last entry of status.preempted that was handled.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    preemptedAt:
+                      description: When preemptions last became a notice.
+                      type: string
+                      maxLength: 64
+                    blockedSince:
+                      description: When Mezzo first saw the fault that blocks the job.
+                      type: string
+                      maxLength: 64
+                    waitSince:
+                      description: Start of the last long wait that was handled.
+                      type: string
+                      maxLength: 64
+                    waitTo:
+                      description: Receivers for which that wait became a notice.
+                      type: array
+                      maxItems: 72
+                      items:
+                        description: 'A receiver: kind/namespace/name/receiver.'
+                        type: string
+                        maxLength: 512
+                      x-kubernetes-list-type: atomic

@@ -7,7 +7,7 @@ import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields
 import { after, Following, MAX_PARENTS, notAfterItself } from './dependencies.ts';
 import { celString, count, jobName, labels, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
-import { Notify, Receivers } from './notices.ts';
+import { Notify, Outbox, Receivers } from './notices.ts';
 import { Sizing } from './sizing.ts';
 
 const scheduleRules: readonly CelRule[] = [
@@ -221,6 +221,10 @@ export const CronJobStatus = StatusBase.extend({
   skipped: count(
     'Scheduled starts that were skipped while the CronJob was not suspended, because they were too late or an earlier run was still active.',
   ).optional(),
+  lastSkip: z
+    .object({ at: time('When it was skipped.'), cause: text(1024, 'Why it was skipped.') })
+    .describe('The last start of spec.schedule that is counted in skipped.')
+    .optional(),
   active: z
     .array(text(253, 'Name of an AdhocJob.'))
     .max(100)
@@ -230,6 +234,7 @@ export const CronJobStatus = StatusBase.extend({
   sizing: Sizing.optional(),
   allowance: Allowance.optional(),
   receivers: Receivers,
+  notices: Outbox.optional(),
 });
 
 export const CronJob = z.object({ spec: CronJobSpec, status: bornUnobserved(CronJobStatus) }).meta(

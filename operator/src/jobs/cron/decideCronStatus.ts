@@ -64,10 +64,24 @@ export function decideCronStatus(facts: CronFacts, decision: CronDecision): Stat
       skipped:
         (cron.status?.skipped ?? 0) +
         (cron.spec.suspend === true ? 0 : decision.missed + decision.cancelled),
+      ...lastSkip(facts, decision, active),
       active,
       ...followerFields(facts),
     },
   );
+}
+
+function lastSkip(
+  { cron, fault, nowMs }: CronFacts,
+  { missed, cancelled, waiting }: CronDecision,
+  active: readonly string[],
+): Pick<Status, 'lastSkip'> {
+  if (cron.spec.suspend === true || missed + cancelled === 0) return {};
+  const cause =
+    active.length > 0 && cancelled + waiting.length > 0
+      ? `run ${active.at(-1)} had not ended; if it hangs, stop it, and set spec.jobTemplate.spec.maxRunSeconds`
+      : 'it was too late to start; see spec.startingDeadlineSeconds and spec.catchUp';
+  return { lastSkip: { at: isoTime(nowMs), cause: (fault?.message ?? cause).slice(0, 1024) } };
 }
 
 function followerFields({ cron: { spec, status }, follower }: CronFacts): Status {
