@@ -1,6 +1,8 @@
 import { parseJobKey, parseKey } from '../common/model/keys.ts';
+import { isEmpty } from '../common/model/resources.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
+import { excessOn } from './resources.ts';
 import { byRole } from './roleShares.ts';
 
 /** The fields of the filters, named as on the pages. */
@@ -33,7 +35,11 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       rack: { kind: 'whole', of: (row) => row.rack },
       state: {
         kind: 'whole',
-        of: (row) => [row.closed === undefined ? 'open' : 'closed', row.closed],
+        of: (row) => [
+          row.closed === undefined ? 'open' : 'closed',
+          row.closed,
+          isEmpty(excessOn(row)) ? undefined : 'over-allocated',
+        ],
       },
       cpus: free('cpus'),
       mem: free('mem'),

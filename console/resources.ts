@@ -1,5 +1,5 @@
-import { type Resources, sumOf } from '../common/model/resources.ts';
-import type { FeedSums } from '../common/schema/http/feed.ts';
+import { add, type Resources, subtract, sumOf } from '../common/model/resources.ts';
+import type { FeedRows, FeedSums } from '../common/schema/http/feed.ts';
 import { amountText, partText } from './words/amounts.ts';
 
 const MEASURED: ReadonlySet<string> = new Set(['cpus', 'mem']);
@@ -16,6 +16,21 @@ export const usedOf = (
 
 /** The allocation and usage of a set of tasks. */
 export type Usage = Pick<FeedSums, 'allocated' | 'used' | 'unmeasured'>;
+
+/** Counts lent resources as allocated, as `mezzo top` does, because `used` includes their use. */
+export const withLent = (row: Usage & Pick<FeedSums, 'revocable'>): Usage => ({
+  allocated: add(row.allocated, row.revocable),
+  used: row.used,
+  unmeasured: row.unmeasured,
+});
+
+/** The resources of an agent that are neither allocated nor offered. */
+export const idleOn = ({ capacity, allocated, offered }: FeedRows['agents']): Resources =>
+  subtract(capacity, add(allocated, offered));
+
+/** The resources that tasks hold beyond the capacity of their agent. */
+export const excessOn = ({ capacity, allocated }: FeedRows['agents']): Resources =>
+  subtract(allocated, capacity);
 
 /** The allocation to compare with `usedOf`. It leaves out the tasks that are not measured. */
 export const measuredOf = ({ allocated, unmeasured }: Usage, resource: string): number =>

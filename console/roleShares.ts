@@ -17,16 +17,3 @@ export function waitsByRole(
   }
   return waits;
 }
-
-/**
- * Returns each role's weighted fair share among its siblings. Roles with no tasks and no pending
- * instances are omitted.
- */
-export function fairSharesOf(
-  siblings: readonly FeedRows['roles'][],
-  waits: ReadonlyMap<string, number>,
-): ReadonlyMap<string, number> {
-  const active = siblings.filter(({ role, tasks }) => tasks > 0 || (waits.get(role) ?? 0) > 0);
-  const weights = active.reduce((sum, { weight }) => sum + weight, 0);
-  return new Map(active.map(({ role, weight }) => [role, weight / weights]));
-}

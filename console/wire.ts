@@ -170,10 +170,7 @@ export interface RoleShare {
   readonly role: string;
   /** The role's largest share of any resource. */
   readonly share: number;
-  /**
-   * The role's fair share: its weight divided by the total weight of the siblings that use or
-   * request resources. Null if the role neither uses nor requests any.
-   */
+  /** The role's entitlement, as a share of the same resource. Null until the operator knows it. */
   readonly due: number | null;
   /** Number of pending instances in the role and its sub-roles. */
   readonly waits: number;

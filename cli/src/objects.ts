@@ -123,6 +123,7 @@ export interface RoleObject extends KubeObject {
     readonly dominantShare?: string;
     readonly entitlement?: Amounts;
     readonly borrowed?: Amounts;
+    readonly revocable?: Amounts;
     readonly allocated?: Amounts;
     readonly used?: Amounts;
     readonly unmeasured?: Amounts;

@@ -49,3 +49,13 @@ test.each([
     expect(stdout).toContain('Quota shop does not apply as written: the cause');
   },
 );
+
+test('shows inherited limits and revocable CPU, also if a selector leaves out the parent', async () => {
+  const [eng, web] = [
+    { spec: { path: 'eng' }, status: { limit: { cpus: '0', mem: '8Gi' } } },
+    { spec: { path: 'eng/web' }, status: { limit: { mem: '1Gi' }, revocable: { cpus: '500m' } } },
+  ].map((role) => JSON.stringify({ kind: 'Role', metadata: { name: role.spec.path }, ...role }));
+  const kubectl = `case "$*" in *team=web*) echo '{"items":[${web}]}';; *) echo '{"items":[${eng},${web}]}';; esac`;
+  const { stdout } = await mezzoWith(kubectl, { args: ['role', 'tree', '-l', 'team=web'] });
+  expect(stdout).toMatch(/REVOCABLE\neng\/web .* 0\(eng\) .* 1Gi .* 500m +-\n$/);
+});

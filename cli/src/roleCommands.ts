@@ -1,3 +1,5 @@
+import { roleBounds } from '../../common/model/roleBounds.ts';
+import { parseResources } from '../../common/schema/quantity.ts';
 import type { CommandEntry } from './command.ts';
 import { type Listing, listing } from './listing.ts';
 import type { QuotaObject, RoleObject } from './objects.ts';
@@ -21,20 +23,42 @@ function usedText({ status }: RoleObject, resource: string): string | undefined 
   return used !== undefined && status?.unmeasured?.[resource] !== undefined ? `>=${used}` : used;
 }
 
-const ROLE_COLUMNS: readonly Column<RoleObject>[] = [
+type RolesByPath = ReadonlyMap<string, RoleObject>;
+
+/** The limit in effect. An inherited limit names its role, without a space that would split the cell. */
+function limitText({ spec }: RoleObject, resource: string, roles: RolesByPath): string | undefined {
+  const quotaOf = (path: string) => {
+    const quantity = roles.get(path)?.status?.limit?.[resource];
+    // Parsing drops an amount of 0, which as a limit forbids the resource.
+    const limit =
+      quantity === undefined ? {} : { [resource]: 0, ...parseResources({ [resource]: quantity }) };
+    return { limit, consumed: {} };
+  };
+  const source = roleBounds(spec.path, quotaOf)[resource]?.limit.role;
+  if (source === undefined) return undefined;
+  return `${roles.get(source)?.status?.limit?.[resource]}${source === spec.path ? '' : `(${source})`}`;
+}
+
+/** A Role that another one shadows has the same path, and no figures. */
+const withFigures = (roles: readonly RoleObject[]): RolesByPath =>
+  new Map(roles.filter(({ status }) => status?.limit).map((role) => [role.spec.path, role]));
+
+const roleColumns = (roles: RolesByPath): readonly Column<RoleObject>[] => [
   ['WEIGHT', ({ spec }) => spec.weight ?? 1],
   ['SHARE', ({ status }) => status?.dominantShare],
   ['TASKS', ({ status }) => status?.tasks],
   ['CPU', ({ status }) => status?.allocated?.['cpus']],
   ['CPU USED', (role) => usedText(role, 'cpus')],
-  ['CPU LIMIT', ({ status }) => status?.limit?.['cpus']],
+  ['CPU LIMIT', (role) => limitText(role, 'cpus', roles)],
   ['MEM', ({ status }) => status?.allocated?.['mem']],
   ['MEM USED', (role) => usedText(role, 'mem')],
-  ['MEM LIMIT', ({ status }) => status?.limit?.['mem']],
+  ['MEM LIMIT', (role) => limitText(role, 'mem', roles)],
   ['CPU ENTITLED', ({ status }) => status?.entitlement?.['cpus']],
   ['CPU BORROWED', ({ status }) => status?.borrowed?.['cpus']],
   ['MEM ENTITLED', ({ status }) => status?.entitlement?.['mem']],
   ['MEM BORROWED', ({ status }) => status?.borrowed?.['mem']],
+  ['CPU REVOCABLE', ({ status }) => status?.revocable?.['cpus']],
+  ['MEM REVOCABLE', ({ status }) => status?.revocable?.['mem']],
 ];
 
 const faultOf = ({ status }: QuotaObject) =>
@@ -63,11 +87,15 @@ const QUOTA_COLUMNS: readonly Column<QuotaObject>[] = [
 ];
 
 /** A row that may be printed without its parent needs its whole path. */
-export const roleTree = (roles: readonly RoleObject[], isPartial = false): Listing<RoleObject> => ({
+export const roleTree = (
+  roles: readonly RoleObject[],
+  isPartial = false,
+  all = roles,
+): Listing<RoleObject> => ({
   objects: roles.toSorted((a, b) => byPath(a.spec.path, b.spec.path)),
   columns: () => [
     ['ROLE', ({ spec }) => (isPartial ? spec.path : indented(spec.path))],
-    ...ROLE_COLUMNS,
+    ...roleColumns(withFigures(all)),
   ],
   none: isPartial ? 'no roles' : 'no roles but *',
 });
@@ -79,7 +107,10 @@ export const ROLE_COMMANDS: readonly CommandEntry[] = [
     isDefault: true,
     ...listing([], async ({ cluster, options }) => {
       const roles = await cluster.list<RoleObject>('roles.mezzo.dev', ...inScope(options));
-      return roleTree(roles, options['selector'] !== undefined || options['watch'] === true);
+      const isSelected = options['selector'] !== undefined;
+      // A selector may leave out the ancestors, whose limits still apply.
+      const all = isSelected ? await cluster.list<RoleObject>('roles.mezzo.dev') : roles;
+      return roleTree(roles, isSelected || options['watch'] === true, all);
     }),
   },
   {

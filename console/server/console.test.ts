@@ -156,10 +156,16 @@ test('unmeasured usage is not reported as waste', async () => {
 });
 
 test('the overview contains totals and stays under 20 KiB', async () => {
+  // All demand is met, so the role is entitled to exactly what it holds.
+  const isEntitled = async () =>
+    (await admin.get<Overview>('overview')).roles.some(
+      ({ share, due }) => share > 0 && due === share,
+    );
+  await until('the entitlement of the role', isEntitled, 60_000);
   const overview = await admin.get<Overview>('overview');
   expect(overview).toMatchObject({ state: { operator: 'live' }, isWhole: true, events: null });
   expect(overview.capacity[0]).toMatchObject({ resource: 'cpus', total: 8_000 });
-  expect(overview.roles[0]).toMatchObject({ role: 'eng', due: 1 });
+  expect(overview.roles[0]).toMatchObject({ role: 'eng', resource: 'cpus' });
   expect(JSON.stringify(overview).length).toBeLessThan(20_480);
 });
 

@@ -1,6 +1,6 @@
 import type { ActivityEntry, Mark } from '../wire.ts';
-import { capital } from './capital.ts';
 import { jobName } from './jobKey.ts';
+import { reasonText, withRuleTexts } from './reasons.ts';
 import { type Shown, taskShown } from './states.ts';
 
 /** Maps event reasons to marks; the first match wins. */
@@ -12,15 +12,6 @@ const MARKS: readonly (readonly [RegExp, Mark])[] = [
   [/throttl/i, 'throttled'],
   [/start|creat|rolling|launch|scheduled/i, 'starting'],
 ];
-
-/**
- * Makes a reason readable: `UpdateRolledBack` as `Update rolled back`, `CREATE_VOLUMES` as
- * `Create volumes`.
- */
-function reasonText(reason: string): string {
-  const words = reason.replace(/([a-z0-9])([A-Z])/g, '$1 $2').replaceAll('_', ' ');
-  return capital(words.toLowerCase());
-}
 
 /** Label of a journal entry: the state of a task, or the reason of an event. */
 export function activityShown({ kind, status }: Pick<ActivityEntry, 'kind' | 'status'>): Shown {
@@ -42,7 +33,8 @@ export function activityWhy({
   details,
 }: Pick<ActivityEntry, 'message' | 'details'>): string {
   const { by } = details;
-  return by === undefined ? message : `${message} (by ${by})`;
+  const text = withRuleTexts(message);
+  return by === undefined ? text : `${text} (by ${by})`;
 }
 
 interface About {

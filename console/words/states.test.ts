@@ -14,7 +14,7 @@ const job = (more: Partial<FeedRows['jobs']>): FeedRows['jobs'] =>
 test('every task state has a label and a distinct sort rank', () => {
   expect(new Set(TASK_STATES.map(taskRank)).size).toBe(TASK_STATES.length);
   expect(taskShown('FAILED')).toEqual({ mark: 'failed', label: 'Failed' });
-  expect(taskShown('SOMETHING')).toEqual({ mark: 'lost', label: 'SOMETHING' });
+  expect(taskShown('SOMETHING')).toEqual({ mark: 'lost', label: 'Something' });
 });
 
 test.each([

@@ -3,6 +3,7 @@ import type { FeedRows } from '../../common/schema/http/feed.ts';
 import type { Mark } from '../wire.ts';
 import { isCronJob } from './jobKey.ts';
 import { countText } from './numbers.ts';
+import { reasonText } from './reasons.ts';
 
 /** A mark (shape and colour), and the label that is always shown beside it. */
 export interface Shown {
@@ -39,7 +40,7 @@ const MESOS: { readonly [state: string]: Shown } = {
 };
 
 export const taskShown = (state: string): Shown =>
-  TASKS[state as TaskState] ?? MESOS[state] ?? { mark: 'lost', label: state };
+  TASKS[state as TaskState] ?? MESOS[state] ?? { mark: 'lost', label: reasonText(state) };
 
 /** Sort rank of a state: problems first. */
 export function taskRank(state: string): number {
@@ -135,4 +136,4 @@ const UPDATES: { readonly [state: string]: Shown } = {
   ERROR: { mark: 'failed', label: 'cannot continue' },
 };
 export const updateShown = (state: string): Shown =>
-  UPDATES[state] ?? { mark: 'starting', label: state };
+  UPDATES[state] ?? { mark: 'starting', label: reasonText(state).toLowerCase() };

@@ -3,7 +3,7 @@ import { faultsOf, launchBrowser } from './browser.ts';
 import { type Demo, startDemo } from './demo/demo.ts';
 import { SHORT_STORY } from './demo/story.ts';
 import { JOBS_WALKS } from './jobsWalks.ts';
-import { judgeView, pageForViews } from './rules.ts';
+import { judgeView, pageForViews, rawCodesOn } from './rules.ts';
 import { RUN_WALKS } from './runWalks.ts';
 import { STAGE_WALKS } from './stageWalks.ts';
 import { TABLE_WALKS } from './tableWalks.ts';
@@ -48,6 +48,7 @@ async function judge(page: Page, url: string, view: View): Promise<void> {
   try {
     for (const [theme, broken] of await judgeView(page, url, view))
       report(`${view.name} in ${theme}`, broken);
+    report(`${view.name} shows no raw code`, await rawCodesOn(page));
   } catch (error) {
     report(view.name, [String(error)]);
   }

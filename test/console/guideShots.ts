@@ -5,11 +5,12 @@ import { launchBrowser } from './browser.ts';
 import { startDemo } from './demo/demo.ts';
 import { openView, seeViews, VIEWS } from './views.ts';
 
-/** Takes the screenshots of the guide: `npm run console:shots`. */
+/** Takes the screenshots of the guide: `npm run console:shots [NAME …]`. */
 
 const FOLDER = fileURLToPath(new URL('../../docs/guide/console/', import.meta.url));
 /** Views to capture. Each file is named after its view. */
 const SHOWN = ['overview', 'job', 'job-graph', 'task', 'roles', 'agents', 'activity'];
+const chosen = process.argv.length > 2 ? process.argv.slice(2) : SHOWN;
 const QUALITY = 82;
 
 await mkdir(FOLDER, { recursive: true });
@@ -24,7 +25,7 @@ const context = await browser.newContext({
 });
 await seeViews(
   demo,
-  VIEWS.filter(({ name }) => SHOWN.includes(name)),
+  VIEWS.filter(({ name }) => chosen.includes(name)),
   async (view, url) => {
     const page = await context.newPage();
     await openView(page, url, view);

@@ -25,6 +25,16 @@ const brokenOn = (page: Page, rules: axe.RunOptions): Promise<readonly string[]>
 export const pageForViews = (browser: Browser): Promise<Page> =>
   browser.newPage({ viewport: { width: 1_440, height: 900 }, reducedMotion: 'reduce' });
 
+/** Kinds of objects, and units. Any other word in CamelCase is taken for a code of the operator. */
+const NAMES = /(Job|Set|Window|Budget|Claim|Role|Map)s?$|^.iB$/;
+
+/** Returns the codes that a page shows as text. YAML, logs and commands may contain codes. */
+export async function rawCodesOn(page: Page): Promise<readonly string[]> {
+  const texts = await page.locator('h2, p, td, dd, .notes li, .problems li').allInnerTexts();
+  const words = new Set(texts.join(' ').match(/\b[A-Z][a-z]+[A-Z]\w*/g));
+  return [...words].filter((word) => !NAMES.test(word));
+}
+
 /** Returns the axe-core violations of a view in each theme. */
 export async function judgeView(
   page: Page,

@@ -104,6 +104,7 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
   role: [{ name: 'role', path: 'roles/eng/web' }],
   agents: [
     { name: 'agents', path: 'agents?agent=node-12' },
+    { name: 'agents-gpus', path: 'agents?colour=gpus' },
     { name: 'agents-table', path: 'agents?view=table' },
     { name: 'agents-large', path: 'agents', scene: 'large' },
   ],
@@ -132,8 +133,32 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
   about: [{ name: 'about', path: 'about' }],
 };
 
+/** Each view waits for a figure or a word that must agree with the scheduler. */
+const CONTENDED: readonly View[] = [
+  { name: 'contended-overview', path: '', shows: '.problems :text("GPUs: 5 of 4 allocated")' },
+  {
+    name: 'contended-roles',
+    path: 'roles?open=lab',
+    shows: 'tr:has-text("2 lent"):has-text("0 in lab")',
+  },
+  { name: 'contended-role', path: 'roles/lab/a', shows: 'tr:has-text("8 in lab")' },
+  {
+    name: 'contended-agent',
+    path: 'agents/lab-1?tab=conditions',
+    shows: 'td:has-text("1 over-allocated")',
+  },
+  { name: 'contended-jobs', path: 'jobs', shows: 'td:has-text("mpi/solve (gang of 2)")' },
+  { name: 'contended-gang', path: 'jobs/AdhocJob/ml/train', shows: ':text("5 together or none")' },
+  {
+    name: 'contended-victim',
+    path: 'jobs/AdhocJob/lab/sweep',
+    shows: '.notes :text("takes back its fair share")',
+  },
+].map((view) => ({ ...view, scene: 'contended' }));
+
 export const VIEWS: readonly View[] = [
   ...Object.values(OF_PAGES).flat(),
+  ...CONTENDED,
   { name: 'unknown', path: 'nowhere' },
   { name: 'login', path: '', user: null },
 ];

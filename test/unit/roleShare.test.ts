@@ -8,7 +8,6 @@ import { sumOf } from '../../common/model/resources.ts';
 import { FEED_COLUMNS, type FeedRows } from '../../common/schema/http/feed.ts';
 import { ROLES, type RoleObject } from '../../common/schema/mezzoKinds.ts';
 import { decideShares } from '../../console/server/overview/decideSums.ts';
-import { shareOf } from '../../console/web/pages/roles/roleTree.ts';
 import { consumptionWithoutOffers } from '../../operator/src/allocator/quotaCheck.ts';
 import { clusterHealth } from '../../operator/src/views/gatherHealth.ts';
 import { roleViews } from '../../operator/src/views/gatherViews.ts';
@@ -89,7 +88,7 @@ test('a role has the same share in its status, the command, the metrics and the 
     expect(formatTable(columns(new Date()), objects)).toContain(` ${share} `);
     const [, metric] = new RegExp(`dominant_share_ratio{role="${path}"} (.+)`).exec(metrics) ?? [];
     expect(formatShare(Number(metric))).toBe(share);
-    const onRolesPage = shareOf(feedRow('roles', path).allocated, total);
+    const onRolesPage = feedRow('roles', path).shares?.held;
     expect(formatShare(Number(onRolesPage))).toBe(share);
   }
   const overview = decideShares({ roles, jobs: [], total });

@@ -2,6 +2,7 @@ import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Dependency } from '../../model/dependencies/linkedJob.ts';
 import type { Round } from '../../model/dependencies/round.ts';
 import type { Resources } from '../../model/resources.ts';
+import type { RoleBounds } from '../../model/roleBounds.ts';
 import type { ServiceJobObject } from '../mezzoKinds.ts';
 
 /** Path on the operator where the console reads all rows, followed by a stream of changes. */
@@ -35,15 +36,34 @@ interface RoleRow extends FeedSums, VersionedRow {
   readonly role: string;
   readonly weight: number;
   readonly guaranteed: Resources;
-  /** Quota limits. An absent resource is unlimited, and 0 forbids the resource. */
+  /** The limits of the role's own Quota. A limit of 0 forbids the resource. */
   readonly limit: Resources;
   readonly reserved: Resources;
   readonly consumed: Resources;
-  /** Dominant share, as in the status of the Role. */
-  readonly share?: string | undefined;
-  /** The entitlement and what is held beyond it, as in the status of the Role. */
+  /** The limits in effect, including those of ancestors. An absent resource is unlimited. */
+  readonly bounds?: RoleBounds | undefined;
+  /** The message of the Quota's condition OverCommitted, while that is True. */
+  readonly overCommitted?: string | undefined;
+  readonly shares?: SharesCell | undefined;
+  /** The entitlement and what is held beyond it. Absent until the leader knows the demand. */
   readonly entitlement?: Resources | undefined;
   readonly borrowed?: Resources | undefined;
+}
+
+/** Fractions of the cluster, both of the same resource so that they can be compared. */
+interface SharesCell {
+  /** The dominant resource of the role's tasks, or of its entitlement if it holds nothing. */
+  readonly resource: string;
+  readonly held: number;
+  readonly entitled?: number | undefined;
+}
+
+interface GangCell {
+  /** The number of gangs. Only the Pods of an owner can form several. */
+  readonly count: number;
+  /** The number of members that must run together, in the largest gang. */
+  readonly size: number;
+  readonly topologyKey?: string | undefined;
 }
 
 interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
@@ -52,6 +72,7 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly role: string;
   readonly tier: string;
   readonly priority: number;
+  readonly gang?: GangCell | undefined;
   /** The first 32 labels of the job, as `key=value`. */
   readonly labels?: readonly string[] | undefined;
   /** Instance counts by state, as in the job's status. */
@@ -189,12 +210,14 @@ export const FEED_COLUMNS = {
     'limit',
     'reserved',
     'consumed',
-    'share',
+    'shares',
     'version',
     ...SUMS,
     'offered',
     'entitlement',
     'borrowed',
+    'bounds',
+    'overCommitted',
   ],
   jobs: [
     'job',
@@ -219,6 +242,7 @@ export const FEED_COLUMNS = {
     'parents',
     'parentStates',
     'labels',
+    'gang',
   ],
   agents: [
     'agent',

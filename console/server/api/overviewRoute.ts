@@ -83,15 +83,7 @@ function overviewOf(
   const nowMs = clock.nowMs();
   const problems = [
     ...(operator === undefined ? [] : decideHealthProblems(operator, nowMs)),
-    ...decideProblems({
-      state,
-      jobs,
-      // Roles are not filtered: a job's status already names the role whose limit blocks it.
-      roles: [...tables.roles.values()],
-      agents,
-      frameworks,
-      nowMs,
-    }),
+    ...decideProblems({ state, jobs, roles, agents, frameworks, nowMs }),
   ];
   const lastHour =
     visibility.missing.agents === undefined ? history.read('cluster', '1h', nowMs) : undefined;

@@ -153,15 +153,45 @@ test('shows the reason from the status of a pending job', () => {
   expect(problems({ jobs: [waiting('a', 1, 9, { why })] })).toMatchObject([{ text: why }]);
 });
 
-test('groups jobs blocked by the same role limit into one problem', () => {
-  const jobs = [waiting('a', 7, 6), waiting('b', 1, 9), waiting('c', 1, 7, { role: 'ops' })];
-  const full = { limit: { cpus: 1_000, mem: 5 }, consumed: { cpus: 990, mem: 1 } };
-  const roles = [role('eng', full), role('eng/web', { limit: { cpus: 900 } }), role('en', full)];
+test.each(['cpus', 'gpus', 'example.com/fpga'])(
+  'reports an agent with too many %s allocated, although another has room',
+  (name) => {
+    const holding = (id: string, amount: number) => ({
+      ...agent(id),
+      capacity: { [name]: 4_000 },
+      allocated: { [name]: amount },
+    });
+    expect(shown({ agents: [holding('a', 5_000), holding('b', 0), holding('c', 4_000)] })).toEqual([
+      ['Agent over-allocated', 'a', expect.stringContaining(': 5 of 4 allocated'), 'agents/a'],
+    ]);
+  },
+);
+
+test('reports Quotas that are over-committed for the same cause as one problem', () => {
+  const roles = [
+    role('a', { overCommitted: 'why' }),
+    role('b', { overCommitted: 'why' }),
+    role('c'),
+  ];
+  expect(shown({ roles })).toEqual([['Quota over-committed', 'a, b', 'why', 'roles/a']]);
+});
+
+test('groups jobs by the limit that the scheduler names, however full their roles are', () => {
+  const why = 'role eng is at its limit: cpus limit 1, consumed 500m, one instance needs 600m';
+  const jobs = [
+    waiting('a', 7, 6, { why }),
+    waiting('b', 1, 9, { why }),
+    waiting('c', 1, 7, { role: 'ops', why: 'none of 3 agents fits' }),
+  ];
+  const roles = [
+    role('eng', { limit: { cpus: 1_000 }, consumed: { cpus: 500 } }),
+    role('ops', { limit: { gpus: 0 } }),
+  ];
   expect(problems({ jobs, roles })).toMatchObject([
     {
       title: 'Role at its limit',
       about: 'eng',
-      text: '8 instances of shop/a, shop/b wait; no cpus left',
+      text: '8 instances of shop/a, shop/b wait; not enough cpus left',
       since: NOW - 9 * MINUTE,
       link: { path: 'roles/eng' },
     },

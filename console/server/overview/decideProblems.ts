@@ -1,16 +1,17 @@
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { isEmpty } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
+import { reachedLimit } from '../../reachedLimit.ts';
+import { excessOn } from '../../resources.ts';
 import { byRole } from '../../roleShares.ts';
 import type { Link, OperatorState, Problem } from '../../wire.ts';
+import { amountText, orderedResources, resourceName } from '../../words/amounts.ts';
 import { jobName } from '../../words/jobKey.ts';
 import { countText } from '../../words/numbers.ts';
 import { isRefused } from '../../words/states.ts';
 import { silentText } from './silentText.ts';
 
-/**
- * The rows visible to one user, plus all roles: a job may be blocked by the limit of a parent role
- * that the user may not list.
- */
+/** The rows visible to one user. */
 export interface ProblemFacts {
   readonly state: OperatorState;
   readonly jobs: readonly FeedRows['jobs'][];
@@ -22,24 +23,15 @@ export interface ProblemFacts {
 
 /** Minimum time a job must be pending before it is reported. */
 const WAITS_MS = 5 * 60_000;
-/**
- * Fraction of its limit at which a role counts as full, because another task is then unlikely to
- * fit.
- */
-const FULL = 0.95;
 const MAX_NAMES = 3;
 
-type Roles = ReadonlyMap<string, FeedRows['roles']>;
-/** `ProblemFacts` with roles indexed by path, because thousands of jobs may each look one up. */
-type Facts = Omit<ProblemFacts, 'roles'> & { readonly roles: Roles };
-type Rule = (facts: Facts) => readonly Problem[];
+type Rule = (facts: ProblemFacts) => readonly Problem[];
 
 /**
  * Returns the problems that need attention, most severe first. Problems from the same rule are
  * sorted oldest first.
  */
-export function decideProblems(given: ProblemFacts): readonly Problem[] {
-  const facts: Facts = { ...given, roles: new Map(given.roles.map((role) => [role.role, role])) };
+export function decideProblems(facts: ProblemFacts): readonly Problem[] {
   return RULES.flatMap((rule) =>
     rule(facts).toSorted(
       (left, right) => (left.since ?? facts.nowMs) - (right.since ?? facts.nowMs),
@@ -142,7 +134,50 @@ const silentAgents: Rule = ({ agents, nowMs }) => {
   ];
 };
 
-const waitingFor = ({ jobs, nowMs }: Facts): readonly FeedRows['jobs'][] =>
+/** Each agent is judged alone, because free room on other agents does not help its tasks. */
+const overAllocatedAgents: Rule = ({ agents }) => {
+  const affected = agents.filter((agent) => !isEmpty(excessOn(agent)));
+  const [first] = affected;
+  if (first === undefined) return [];
+  const isOne = affected.length === 1;
+  const amounts = orderedResources(...affected.map(excessOn)).map((resource) => {
+    const short = affected.filter((agent) => resource in excessOn(agent));
+    const sum = (cell: 'allocated' | 'capacity'): number =>
+      short.reduce((all, agent) => all + (agent[cell][resource] ?? 0), 0);
+    return `${resourceName(resource)}: ${amountText(resource, sum('allocated'))} of ${amountText(resource, sum('capacity'))} allocated`;
+  });
+  const path = isOne ? `agents/${first.agent}` : 'agents?q=state%3Aover-allocated&view=table';
+  return [
+    {
+      mark: 'failed',
+      title: isOne ? 'Agent over-allocated' : `${affected.length} agents over-allocated`,
+      about: namesOf(affected.map((agent) => agent.agent)),
+      text: `${amounts.join('; ')}; restore the capacity, or stop a task there`,
+      since: null,
+      link: { text: isOne ? 'Agent' : 'Agents', path },
+    },
+  ];
+};
+
+/** Guarantees that exceed the cluster give many Quotas the same message. They are one problem. */
+const overCommittedQuotas: Rule = ({ roles }) =>
+  [...Map.groupBy(roles, (role) => role.overCommitted)].flatMap(([text, rows]) => {
+    if (text === undefined) return [];
+    const paths = rows.map(({ role }) => role);
+    const link = { text: 'Role', path: `roles/${paths[0]}` };
+    return [
+      {
+        mark: 'failed',
+        title: 'Quota over-committed',
+        about: namesOf(paths),
+        text,
+        since: null,
+        link,
+      },
+    ];
+  });
+
+const waitingFor = ({ jobs, nowMs }: ProblemFacts): readonly FeedRows['jobs'][] =>
   jobs
     .filter(
       (job) => !job.paused && !isRefused(job) && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS,
@@ -155,17 +190,17 @@ const waitingFor = ({ jobs, nowMs }: Facts): readonly FeedRows['jobs'][] =>
  * role's page.
  */
 const fullRoles: Rule = (facts) => {
-  const blocked = Map.groupBy(waitingFor(facts), (job) => fullRoleOf(job.role, facts.roles)?.role);
+  const blocked = Map.groupBy(waitingFor(facts), (job) => blockingLimit(job)?.role);
   return [...blocked].flatMap(([role, jobs]) => {
     if (role === undefined) return [];
-    const full = fullRoleOf(role, facts.roles);
+    const resources = new Set(jobs.flatMap((job) => blockingLimit(job)?.resource ?? []));
     const waiting = jobs.reduce((all, job) => all + instancesThatWait(job), 0);
     return [
       {
         mark: 'pending',
         title: 'Role at its limit',
         about: role,
-        text: `${countText(waiting, 'instance')} of ${namesOf(jobs.map(nameOf))} wait; no ${full?.resource} left`,
+        text: `${countText(waiting, 'instance')} of ${namesOf(jobs.map(nameOf))} wait; not enough ${[...resources].join(', ')} left`,
         since: sinceOf(jobs),
         link: { text: 'Role', path: `roles/${role}` },
       },
@@ -175,7 +210,7 @@ const fullRoles: Rule = (facts) => {
 
 const waitingJobs: Rule = (facts) =>
   waitingFor(facts)
-    .filter((job) => fullRoleOf(job.role, facts.roles) === undefined)
+    .filter((job) => blockingLimit(job) === undefined)
     .map((job) => ({
       mark: 'pending',
       title: 'Waits',
@@ -219,6 +254,8 @@ const RULES: readonly Rule[] = [
   stalledJobs,
   refusedPods,
   silentAgents,
+  overAllocatedAgents,
+  overCommittedQuotas,
   awaitedApprovals,
   fullRoles,
   waitingJobs,
@@ -226,21 +263,10 @@ const RULES: readonly Rule[] = [
   disconnectedFrameworks,
 ];
 
-/**
- * Returns the role if it has reached a limit, or else its nearest ancestor that has reached a
- * limit.
- */
-function fullRoleOf(
-  role: string,
-  roles: Roles,
-): { readonly role: string; readonly resource: string } | undefined {
-  for (const path of pathAndAncestors(role)) {
-    const { limit = {}, consumed = {} } = roles.get(path) ?? {};
-    for (const resource in limit)
-      if ((consumed[resource] ?? 0) >= (limit[resource] ?? 0) * FULL)
-        return { role: path, resource };
-  }
-  return undefined;
+/** An owner with Pods in several roles has one summary, which may be about another of its roles. */
+function blockingLimit({ role, why }: FeedRows['jobs']) {
+  const limit = reachedLimit(why);
+  return limit !== undefined && isWithin(role, limit.role) ? limit : undefined;
 }
 
 const nameOf = ({ job }: FeedRows['jobs']): string => jobName(job);

@@ -26,10 +26,23 @@ test('counts capacity that is neither allocated nor offered as idle, and unmeasu
   ]);
 });
 
-test('computes fair shares by weight among roles with tasks or pending instances', () => {
+test('an over-allocated agent hides neither its resource nor the idle room of others', () => {
+  const agents = [agent({ allocated: { gpus: 1, 'a/b': 1 } }), agent({ capacity: { gpus: 4 } })];
+  expect(decideCapacity(agents)).toMatchObject([
+    { resource: 'gpus', total: 4, allocated: 1, idle: 4 },
+    { resource: 'a/b', total: 0, allocated: 1, idle: 0 },
+  ]);
+});
+
+test('shows the shares that the scheduler computed, whatever the weights are', () => {
   const roles = [
-    role('ops', { tasks: 1, allocated: { cpus: 100, mem: 50 }, limit: { mem: 60 } }),
-    role('eng', { weight: 3 }),
+    role('ops', {
+      tasks: 1,
+      allocated: { cpus: 100, mem: 50 },
+      limit: { mem: 60 },
+      shares: { resource: 'mem', held: 0.5, entitled: 0.6 },
+    }),
+    role('eng', { weight: 3, shares: { resource: 'cpus', held: 0, entitled: 0.1 } }),
     role('eng/web', { tasks: 9, allocated: { cpus: 900 } }),
     role('idle', { weight: 5 }),
   ];
@@ -43,8 +56,8 @@ test('computes fair shares by weight among roles with tasks or pending instances
     total: { cpus: 1_000, mem: 100 },
   });
   expect(shares).toMatchObject([
-    { role: 'ops', share: 0.5, due: 0.25, waits: 0, resource: 'mem', allocated: 50, limit: 60 },
-    { role: 'eng', share: 0, due: 0.75, waits: 3, resource: 'cpus', limit: null },
+    { role: 'ops', share: 0.5, due: 0.6, waits: 0, resource: 'mem', allocated: 50, limit: 60 },
+    { role: 'eng', share: 0, due: 0.1, waits: 3, resource: 'cpus', limit: null },
     { role: 'idle', share: 0, due: null },
   ]);
 });

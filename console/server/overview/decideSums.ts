@@ -1,14 +1,13 @@
-import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
-import { usageTogether, usedOf } from '../../resources.ts';
-import { fairSharesOf, waitsByRole } from '../../roleShares.ts';
+import { idleOn, usageTogether, usedOf } from '../../resources.ts';
+import { waitsByRole } from '../../roleShares.ts';
 import type { Capacity, RoleShare } from '../../wire.ts';
 import { orderedResources } from '../../words/amounts.ts';
 
 /**
- * Capacity of the agents by resource: total = allocated + offered + idle. Use is measured for some
- * resources only.
+ * Capacity of the agents by resource: total = allocated + offered + idle, unless an agent is
+ * over-allocated. Use is measured for some resources only.
  */
 export function decideCapacity(
   agents: readonly FeedRows['agents'][],
@@ -16,18 +15,16 @@ export function decideCapacity(
   const total = sumOf(agents.map((agent) => agent.capacity));
   const offered = sumOf(agents.map((agent) => agent.offered));
   const { allocated, used, unmeasured } = usageTogether(agents);
-  return orderedResources(total).map((resource) => {
-    const taken = amountOf(allocated, resource) + amountOf(offered, resource);
-    return {
-      resource,
-      total: amountOf(total, resource),
-      used: usedOf({ used }, resource) ?? null,
-      unmeasured: unmeasured?.[resource],
-      allocated: amountOf(allocated, resource),
-      offered: amountOf(offered, resource),
-      idle: Math.max(0, amountOf(total, resource) - taken),
-    };
-  });
+  const idle = sumOf(agents.map(idleOn));
+  return orderedResources(total, allocated).map((resource) => ({
+    resource,
+    total: amountOf(total, resource),
+    used: usedOf({ used }, resource) ?? null,
+    unmeasured: unmeasured?.[resource],
+    allocated: amountOf(allocated, resource),
+    offered: amountOf(offered, resource),
+    idle: amountOf(idle, resource),
+  }));
 }
 
 export interface ShareFacts {
@@ -41,14 +38,13 @@ export interface ShareFacts {
 export function decideShares({ roles, jobs, total }: ShareFacts): readonly RoleShare[] {
   const top = roles.filter(({ role }) => !role.includes('/'));
   const waits = waitsByRole(jobs);
-  const dues = fairSharesOf(top, waits);
   return top
     .map((row): RoleShare => {
-      const { resource, share } = dominantShare(row.allocated, total);
+      const { resource = 'cpus', held = 0, entitled = null } = row.shares ?? {};
       return {
         role: row.role,
-        share,
-        due: dues.get(row.role) ?? null,
+        share: held,
+        due: entitled,
         waits: waits.get(row.role) ?? 0,
         resource,
         total: amountOf(total, resource),

@@ -45,7 +45,7 @@ export function firstLimitAction({
       return {
         changes: names.map((name) => ({
           what: resourceName(name),
-          before: 'no limit',
+          before: 'no limit of its own',
           after: amountText(name, parseQuantity(name, limits[name] ?? '') ?? 0),
         })),
         warnings: [`the limit applies to ${role} and all roles below it together`],

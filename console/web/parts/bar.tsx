@@ -3,16 +3,17 @@ import { type BarAmounts, barText, decideBar } from './decideBar.ts';
 const width = (percent: number) => ({ width: `${percent}%` });
 
 /**
- * Resource bar shared by all pages. Shows used, allocated but unused, offered and idle amounts,
+ * Resource bar shared by all pages. Shows used, unused, unmeasured, offered and idle amounts,
  * with marks for the guarantee and the limit.
  */
 export function Bar({ resource, ...amounts }: BarAmounts & { readonly resource: string }) {
-  const { used, held, offered, guarantee, limit } = decideBar(amounts);
+  const { used, held, unmeasured, offered, guarantee, limit } = decideBar(amounts);
   const text = barText(resource, amounts);
   return (
     <div class="bar" role="img" aria-label={text} title={text}>
       <i class="used" style={width(used)} />
       <i class="held" style={width(held)} />
+      <i class="unmeasured" style={width(unmeasured)} />
       <i class="offered" style={width(offered)} />
       {guarantee === undefined ? null : (
         <span class="tick guarantee" style={{ left: `${guarantee}%` }} />
@@ -26,7 +27,7 @@ export function Bar({ resource, ...amounts }: BarAmounts & { readonly resource: 
 export const PartBar = (props: {
   readonly part: number;
   readonly of: number;
-  readonly kind?: 'plain' | 'fits' | 'used' | 'held';
+  readonly kind?: 'plain' | 'fits';
 }) => (
   <div class="bar" aria-hidden="true">
     <i
@@ -49,6 +50,7 @@ export const BarLegend = ({ marks = false }: { readonly marks?: boolean }) => (
   <div class="legend" aria-hidden="true">
     <Swatch kind="new" text="used" />
     <Swatch kind="old" text="allocated, not used" />
+    <Swatch kind="unmeasured" text="allocated, use not measured" />
     <Swatch kind="offered" text="offered" />
     <Swatch kind="idle" text="idle" />
     {marks ? <Swatch kind="guarantee" text="guaranteed" /> : null}

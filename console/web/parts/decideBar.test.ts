@@ -15,16 +15,21 @@ test.each([
   [
     'more than there is fills the bar',
     { total: 100, allocated: 130, offered: 20 },
-    { used: 0, held: 100, offered: 0 },
+    { used: 0, held: 0, unmeasured: 100, offered: 0 },
   ],
   [
     'a limit beyond the bar is no mark',
     { total: 100, allocated: 10, guaranteed: 20, limit: 300 },
-    { used: 0, held: 10, offered: 0, guarantee: 20 },
+    { used: 0, held: 0, unmeasured: 10, offered: 0, guarantee: 20 },
+  ],
+  [
+    'tasks that are not measured are not drawn as unused',
+    { total: 100, used: 10, unmeasured: 30, allocated: 60 },
+    { used: 10, held: 20, unmeasured: 30, offered: 0 },
   ],
   ['nothing at all', { total: 0, allocated: 0, limit: 0 }, { used: 0, held: 0, offered: 0 }],
 ])('%s', (_, amounts, expected) => {
-  expect(decideBar(amounts)).toEqual(expected);
+  expect(decideBar(amounts)).toEqual({ unmeasured: 0, ...expected });
 });
 
 test('the text description of a usage bar mentions when usage is not measured', () => {

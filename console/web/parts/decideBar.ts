@@ -30,7 +30,9 @@ export const barAmounts = (row: Holder, resource: string): Omit<BarAmounts, 'tot
 
 export interface BarParts {
   readonly used: number;
+  /** Allocated, and measured as not used. */
   readonly held: number;
+  readonly unmeasured: number;
   readonly offered: number;
   readonly guarantee?: number;
   readonly limit?: number;
@@ -42,14 +44,17 @@ export interface BarParts {
  */
 export function decideBar(amounts: BarAmounts): BarParts {
   const { total, allocated, offered = 0, guaranteed = 0, limit } = amounts;
-  if (total <= 0) return { used: 0, held: 0, offered: 0 };
+  if (total <= 0) return { used: 0, held: 0, unmeasured: 0, offered: 0 };
   const part = (amount: number): number => (100 * Math.max(0, amount)) / total;
   const used = Math.min(100, part(Math.min(amounts.used ?? 0, allocated)));
-  const held = Math.min(100 - used, part(allocated) - used);
-  const shownOffered = Math.min(100 - used - held, part(offered));
+  const rest = Math.min(100, part(allocated)) - used;
+  const unmeasured =
+    amounts.used === undefined ? rest : Math.min(rest, part(amounts.unmeasured ?? 0));
+  const shownOffered = Math.min(100 - used - rest, part(offered));
   return {
     used,
-    held,
+    held: rest - unmeasured,
+    unmeasured,
     offered: shownOffered,
     ...(guaranteed > 0 && guaranteed <= total ? { guarantee: part(guaranteed) } : {}),
     ...(limit !== undefined && limit <= total ? { limit: part(limit) } : {}),

@@ -181,7 +181,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     ],
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
-    feed: new Feed({ world, allocation, usage, sizing, clock, log, config, epoch }),
+    feed: new Feed({ world, allocation, shares, usage, sizing, clock, log, config, epoch }),
     whatIf: (imagined) =>
       whatIf(
         { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },

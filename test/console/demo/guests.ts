@@ -1,6 +1,7 @@
 import { ADMISSION_GATE, GUEST_SETTING } from '../../../common/model/guest.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { bindPod } from '../../support/fakeApi/podSubresources.ts';
 import { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { namespaceIn, type OwnedShape, ownedPod } from '../../support/ownedPod.ts';
 
@@ -40,4 +41,22 @@ export function addGatedPods(api: FakeApiServer): void {
     owner: 'StatefulSet/cache',
     labels: { [GUEST_SETTING.role]: 'data.elt' },
   });
+}
+
+const GANG = ['solve-0', 'solve-1'];
+
+/** A Job whose Pods are a gang. */
+export function addGangOfPods(api: FakeApiServer): void {
+  api.create(NAMESPACES, namespaceIn('ops', { name: 'mpi', admits: true }));
+  addPods(api, GANG, {
+    namespace: 'mpi',
+    gates: [ADMISSION_GATE],
+    owner: 'Job/solve',
+    labels: { [GUEST_SETTING.gangSize]: '2' },
+  });
+}
+
+/** Binds the released Pods, because the demo has no kube-scheduler. */
+export function bindGangOfPods(api: FakeApiServer): void {
+  for (const name of GANG) bindPod(api, { namespace: 'mpi', name }, 'lab-1', {});
 }

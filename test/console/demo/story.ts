@@ -18,7 +18,7 @@ import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { type OperatorAddress, startFramework } from './frameworks.ts';
-import { addCountedPods, addGatedPods } from './guests.ts';
+import { addCountedPods, addGangOfPods, addGatedPods, bindGangOfPods } from './guests.ts';
 import { PROCESSES } from './workloads.ts';
 
 type Api = FakeApiServer;
@@ -70,6 +70,18 @@ export const SHORT_STORY: Story = STORY.map(([minutesAgo, act]) => [
   act,
 ]);
 
+export const CONTENDED_STORY: Story = [
+  [3, addLab],
+  [2.8, addGangOfPods],
+  [2.8, addLabJobs],
+  [2.6, bindGangOfPods],
+  [2.5, (api) => make(api, ADHOC_JOBS, 'lab/sweep', batch('sweep:1', 'lab/a', 8, cpus(1)))],
+  // `sweep` has filled the limit of `lab`, so `fit` takes back its fair share.
+  [2, (api) => make(api, ADHOC_JOBS, 'lab/fit', batch('fit:1', 'lab/b', 4, cpus(1)))],
+  [1, lendCpu],
+  [0.5, (api) => setNodeStatus(api, 'lab-1', { allocatable: { 'nvidia.com/gpu': '4' } })],
+];
+
 const GPU_TASK = { cpus: '8', mem: '64Gi', gpus: '4' };
 /** A slow update, which is still running when a user opens the page. */
 const SLOW_UPDATE = {
@@ -103,6 +115,43 @@ function addNodes(api: Api): void {
     const allocatable = { ...size, 'ephemeral-storage': '900Gi', pods: '110' };
     api.create(NODES, nodeOf(name, allocatable, { metadata: { name, labels } }));
   }
+}
+
+function addLab(api: Api): void {
+  api.create(
+    NODES,
+    nodeOf('lab-1', { cpu: '16', memory: '64Gi', 'nvidia.com/gpu': '5', pods: '110' }),
+  );
+  const sharing = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 0 };
+  make(api, ROLES, 'lab', { path: 'lab', sharing });
+  for (const path of ['lab/a', 'lab/b', 'ml']) make(api, ROLES, path.replace('/', '-'), { path });
+  make(api, ROLES, 'ops', { path: 'ops', weight: 10 });
+  make(api, QUOTAS, 'lab', { role: 'lab', limits: { cpus: '8' } });
+}
+
+function addLabJobs(api: Api): void {
+  const train = batch('unmeasured:1', 'ml', 5, { ...cpus(1), gpus: '1' });
+  make(api, ADHOC_JOBS, 'ml/train', { ...train, gang: { minCount: 5 } });
+  make(api, ADHOC_JOBS, 'lab/spare', {
+    ...work('spare:1', 'lab/a', 1, cpus(2)),
+    tier: 'revocable',
+  });
+}
+
+function lendCpu(api: Api): void {
+  setNodeStatus(api, 'lab-1', { allocatable: { 'mezzo.dev/revocable-cpu': '3000' } });
+  const revocable = { cpuMillis: 3_000, memoryBytes: 0, observedAt: timestamp(api.clock.nowMs()) };
+  api.patch(
+    AGENTS,
+    { name: 'lab-1' },
+    'merge',
+    { status: { revocable } },
+    { subresource: 'status' },
+  );
+}
+
+function setNodeStatus(api: Api, name: string, status: object): void {
+  api.patch(NODES, { name }, 'merge', { status }, { subresource: 'status' });
 }
 
 function addHardware(api: Api): void {
@@ -206,8 +255,7 @@ function addMaintenance(api: Api): void {
 function silence(api: Api, ...nodes: readonly string[]): void {
   const lastTransitionTime = timestamp(api.clock.nowMs());
   const status = { conditions: [{ type: 'Ready', status: 'Unknown', lastTransitionTime }] };
-  for (const name of nodes)
-    api.patch(NODES, { name }, 'merge', { status }, { subresource: 'status' });
+  for (const name of nodes) setNodeStatus(api, name, status);
 }
 
 /** `key` is `namespace/name` or `name`. */

@@ -37,7 +37,8 @@ export function stepsOf({ metadata, spec }: Pod): readonly PodStep[] {
  */
 export function reportUsage({ api, usage }: WholeOperator): void {
   const running = [...(api.all(PODS) as Iterable<Pod>)].filter(
-    ({ status }) => status?.phase === 'Running',
+    ({ spec, status }) =>
+      status?.phase === 'Running' && !spec.containers[0]?.image?.includes('/unmeasured:'),
   );
   const usageOf = (pod: Pod) => {
     const rng = createSeededRng(pod.metadata.labels?.[LABEL.job] ?? '');

@@ -10,12 +10,12 @@ const HEATS = 6;
 
 /** Returns the style sheet colour for an agent. Its state takes precedence over its allocation. */
 function fillOf(agent: AgentRow | undefined, colour: Colour): string {
-  if (agent === undefined) return 'line';
+  if (agent === undefined) return 'edge';
   const { mark } = agentShown(agent);
   if (mark === 'lost') return 'fail';
   if (mark === 'stopping') return 'stop';
   const heat = heatOf(agent, colour);
-  return heat === undefined ? 'line' : `heat${Math.min(HEATS - 1, Math.floor(heat * HEATS))}`;
+  return heat === undefined ? 'edge' : `heat${Math.min(HEATS - 1, Math.floor(heat * HEATS))}`;
 }
 
 interface CanvasState {
@@ -44,15 +44,16 @@ function draw(canvas: HTMLCanvasElement, former: CanvasState | undefined, next: 
   }
   const { size } = next.layout;
   for (const { agent, x, y } of next.layout.cells) {
-    const fill = next.fills.get(agent) ?? 'line';
+    const fill = next.fills.get(agent) ?? 'edge';
     if (isSame && former.fills.get(agent) === fill) continue;
     context.fillStyle = colour(fill);
     context.fillRect(x, y, size, size);
-    if (fill !== 'fail' && fill !== 'stop') continue;
+    if (fill.startsWith('heat')) continue;
     // Also draw a shape, for users who cannot distinguish the colours.
     context.fillStyle = colour('bg');
     const third = size / 3;
     if (fill === 'fail') context.fillRect(x + third, y + third, third, third);
+    else if (fill === 'edge') context.fillRect(x + 1, y + 1, size - 2, size - 2);
     else context.fillRect(x + size / 5, y + (size * 2) / 5, (size * 3) / 5, size / 5);
   }
 }

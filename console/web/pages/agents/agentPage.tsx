@@ -6,6 +6,7 @@ import type {
   ReservationObject,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
+import { excessOn, idleOn } from '../../../resources.ts';
 import {
   amountText,
   orderedResources,
@@ -14,6 +15,7 @@ import {
 } from '../../../words/amounts.ts';
 import { ownTasksOn } from '../../../words/guests.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
+import { reasonText } from '../../../words/reasons.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
 import { activateActions } from '../../actions/activateActions.ts';
@@ -65,9 +67,9 @@ const Amounts = ({ row }: { readonly row: AgentRow }) => (
   <section>
     <table>
       <tbody>
-        {orderedResources(row.capacity).map((name) => {
+        {orderedResources(row.capacity, row.allocated).map((name) => {
           const total = row.capacity[name] ?? 0;
-          const [allocated, offered] = [row.allocated[name] ?? 0, row.offered[name] ?? 0];
+          const excess = excessOn(row)[name];
           return (
             <tr key={name}>
               <td class="strong">{resourceName(name)}</td>
@@ -75,7 +77,13 @@ const Amounts = ({ row }: { readonly row: AgentRow }) => (
               <td class="wide">
                 <Bar resource={name} total={total} {...barAmounts(row, name)} />
               </td>
-              <td class="right at-600">{amountText(name, total - allocated - offered)} idle</td>
+              {excess === undefined ? (
+                <td class="right at-600">{amountText(name, idleOn(row)[name] ?? 0)} idle</td>
+              ) : (
+                <td class="right">
+                  <State mark="failed" label={`${amountText(name, excess)} over-allocated`} />
+                </td>
+              )}
             </tr>
           );
         })}
@@ -92,11 +100,11 @@ const Conditions = ({ agent }: { readonly agent: AgentObject }) => (
         .filter((condition) => !isProgressCondition(condition))
         .map(({ type, status, reason, message, lastTransitionTime }) => (
           <tr key={type}>
-            <td class="strong">{type}</td>
+            <td class="strong">{reasonText(type)}</td>
             <td>
               <State
                 mark={status === 'True' ? 'running' : status === 'False' ? 'failed' : 'lost'}
-                label={reason}
+                label={reasonText(reason)}
               />
             </td>
             <td>

@@ -1,5 +1,6 @@
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { measuredOf, usedOf } from '../../../resources.ts';
+import { reasonText } from '../../../words/reasons.ts';
 import type { Shown } from '../../../words/states.ts';
 
 export type AgentRow = FeedRows['agents'];
@@ -20,7 +21,7 @@ const CLOSED: { readonly [reason: string]: Shown } = {
 export const agentShown = ({ closed }: Pick<AgentRow, 'closed'>): Shown =>
   closed === undefined
     ? { mark: 'running', label: 'Takes tasks' }
-    : (CLOSED[closed] ?? { mark: 'pending', label: closed });
+    : (CLOSED[closed] ?? { mark: 'pending', label: reasonText(closed) });
 
 const RANKS = ['lost', 'pending', 'stopping', 'running'];
 export const agentRank = (agent: Pick<AgentRow, 'closed'>): number =>

@@ -99,7 +99,7 @@ function Chosen({ row }: { readonly row: AgentRow }) {
   );
 }
 
-const MapLegend = () => (
+const MapLegend = ({ colour }: { readonly colour: Colour }) => (
   <div class="legend">
     <span>
       0 %&nbsp;
@@ -108,6 +108,12 @@ const MapLegend = () => (
       ))}
       &nbsp;100 %
     </span>
+    {colour === 'unused' || colour === 'gpus' ? (
+      <span>
+        <span class="swatch hollow" />
+        {colour === 'unused' ? 'use not measured' : 'no GPUs'}
+      </span>
+    ) : null}
     <span>
       <Mark name="lost" />
       does not answer
@@ -133,7 +139,7 @@ function AgentsMap({ rows }: { readonly rows: readonly AgentRow[] }) {
         chosen={chosen}
         choose={(agent) => setQuery({ agent: agent === chosen ? '' : agent })}
       />
-      <MapLegend />
+      <MapLegend colour={colour} />
     </>
   );
 }

@@ -1,5 +1,5 @@
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { usageText } from '../../../resources.ts';
+import { usageText, withLent } from '../../../resources.ts';
 import type { OfferReasons } from '../../../wire.ts';
 import { resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
@@ -92,7 +92,7 @@ function FrameworkFacts({ object, row }: ViewProps) {
         ))}
       </Fact>
       {row === undefined ? null : (
-        <Fact name="CPU used of allocated">{usageText(row, 'cpus')}</Fact>
+        <Fact name="CPU used of allocated">{usageText(withLent(row), 'cpus')}</Fact>
       )}
     </Facts>
   );

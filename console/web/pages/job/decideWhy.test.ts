@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { checkText, decideWhy, shortAmount } from './decideWhy.ts';
+import { decideWhy, shortAmount } from './decideWhy.ts';
 
 test("shows a role limit as the cause, using the operator's message", () => {
   const why = decideWhy(
@@ -71,11 +71,6 @@ test.each([
   ['odd', 'odd'],
 ])('formats the quantity %s as %s', (quantity, text) => {
   expect(shortAmount(quantity)).toBe(text);
-});
-
-test('shows the name of an unknown placement check unchanged', () => {
-  expect(checkText('NodeTainted:gpu=yes:NoSchedule')).toBe('Taint gpu=yes:NoSchedule');
-  expect(checkText('SomethingNew')).toBe('SomethingNew');
 });
 
 test('does not count agents that were not checked as having room', () => {

@@ -1,5 +1,7 @@
+import { reachedLimit } from '../../../reachedLimit.ts';
 import { capital } from '../../../words/capital.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
+import { checkText } from '../../../words/reasons.ts';
 import { filterFor, type Needs } from './filterFor.ts';
 
 /** `status.pending` of a job. */
@@ -42,44 +44,6 @@ export interface Why {
   readonly rows: readonly WhyRow[];
 }
 
-/** Texts for the checks and causes in `status.pending.heldBack`; `%` is the part after the colon. */
-const CHECKS: { readonly [check: string]: string } = {
-  Insufficient: 'Too little % free',
-  InsufficientRevocable: 'Too little % to lend',
-  ForeignPods: 'Filled by Pods that Mezzo does not manage',
-  ReservedForRole: 'Reserved for role %',
-  HeldForThisJob: 'Held for an instance of this job',
-  HeldForOtherJob: 'Held for another job',
-  StuckTerminating: 'Occupied by Pods stuck in Terminating',
-  RoleLimit: 'Outside the reservations, and the role is at its limit',
-  KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
-  HeldForGuarantee: 'Kept for the guarantee of %',
-  Constraint: 'Constraint on %',
-  GangDomain: "Outside the gang's domain %",
-  Claim: 'Volume of % is elsewhere',
-  TaskRefused: 'The node refused it: %',
-  NodeNotReady: 'Node is not ready',
-  AgentSuspect: 'Node may be down',
-  AwaitingDaemonSets: 'Node is starting',
-  NodeCordoned: 'Node is cordoned',
-  NodeTainted: 'Taint %',
-  NodeSelector: 'Not selected by the template',
-  OperatingSystem: 'Does not run %',
-  HostPort: 'Port % is taken',
-  InMaintenance: 'In maintenance',
-  AgentFrozen: 'Frozen',
-  PodAffinity: 'podAffinity: no matching Pod',
-  PodAntiAffinity: 'podAntiAffinity in its %',
-  AvoidedByPods: 'Avoided by Pods in its %',
-};
-
-export function checkText(check: string): string {
-  const at = check.indexOf(':');
-  const [kind, rest] = at < 0 ? [check, ''] : [check.slice(0, at), check.slice(at + 1)];
-  return CHECKS[kind]?.replace('%', rest) ?? check;
-}
-
-const LIMIT = /^role (\S+) is at its limit: (\S+) /;
 /** Matches sentences about agents. The table already shows that information. */
 const AGENT_SENTENCE = /^\d+ agents? /;
 
@@ -100,12 +64,14 @@ export function decideWhy(
 ): Why {
   const { instances, summary, heldBack = [], noun = 'instance' } = pending;
   const waits = countText(instances, `${noun} waits`, `${noun}s wait`);
-  const limit = LIMIT.exec(summary);
-  const cut = limit === null ? summary.indexOf('; ') : summary.indexOf(': ');
+  const limit = reachedLimit(summary);
+  const cut = limit === undefined ? summary.indexOf('; ') : summary.indexOf(': ');
   const first = cut < 0 ? summary : summary.slice(0, cut);
   const rest = cut < 0 ? '' : summary.slice(cut + 2);
   const sentences =
-    limit === null ? rest.split('; ').filter((sentence) => !AGENT_SENTENCE.test(sentence)) : [rest];
+    limit === undefined
+      ? rest.split('; ').filter((sentence) => !AGENT_SENTENCE.test(sentence))
+      : [rest];
   const held = heldBack.reduce((sum, entry) => sum + entry.agents, 0);
   return {
     title: `${waits}: ${grouped(first)}`,
@@ -113,10 +79,10 @@ export function decideWhy(
     text: grouped(
       sentences
         .filter((sentence) => sentence !== '')
-        .map((sentence) => (limit === null ? capital(sentence) : sentence))
+        .map((sentence) => (limit === undefined ? capital(sentence) : sentence))
         .join('. '),
     ),
-    ...(limit === null ? {} : { limit: { role: limit[1] ?? '', resource: limit[2] ?? '' } }),
+    ...(limit && { limit }),
     rows: [
       ...heldBack.map(({ check, cause, agents: count, nearestAgent, shortfall }) => ({
         text: checkText(cause ?? check),

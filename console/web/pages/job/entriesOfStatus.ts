@@ -1,5 +1,6 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { ActivityEntry } from '../../../wire.ts';
+import { ruleText } from '../../../words/reasons.ts';
 import { updateShown } from '../../../words/states.ts';
 
 /** The lists of recent events in the status of a job. */
@@ -70,7 +71,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
         {
           kind: 'preemption',
           status: 'Preempts',
-          message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${rule}`,
+          message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${ruleText(rule)}`,
         },
         { id },
       ),
@@ -81,7 +82,7 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
         {
           kind: 'preemption',
           status: 'TaskPreempted',
-          message: `${pod} was preempted by ${by}: ${rule}`,
+          message: `${pod} was preempted by ${by}: ${ruleText(rule)}`,
         },
         { id, pod },
       ),

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { usageText } from '../../../resources.ts';
+import { usageText, withLent } from '../../../resources.ts';
+import { gangText } from '../../../words/gangs.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { jobShown } from '../../../words/states.ts';
 import { ActionButtons, MoreActions } from '../../actions/actionButton.tsx';
@@ -49,7 +50,6 @@ export function JobFacts(props: {
   readonly children?: ComponentChildren;
 }) {
   const { row, role, wanted } = props;
-  const used = (resource: string): string => usageText(row ?? { allocated: {} }, resource);
   return (
     <Facts>
       {row === undefined ? null : (
@@ -67,6 +67,7 @@ export function JobFacts(props: {
           {row.tier}, {numberText(row.priority)}
         </Fact>
       )}
+      {row?.gang === undefined ? null : <Fact name="Gang">{gangText(row.gang)}</Fact>}
       {wanted === undefined ? null : (
         <Fact name="Running">
           {numberText(row?.counts?.['running'] ?? 0)} of {numberText(wanted)}
@@ -75,8 +76,10 @@ export function JobFacts(props: {
       {props.children}
       {row === undefined || row.tasks === 0 ? null : (
         <>
-          <Fact name="CPU used of allocated">{used('cpus')}</Fact>
-          <Fact name="Memory">{used('mem')}</Fact>
+          <Fact name={row.tier === 'revocable' ? 'CPU used of lent' : 'CPU used of allocated'}>
+            {usageText(withLent(row), 'cpus')}
+          </Fact>
+          <Fact name="Memory">{usageText(withLent(row), 'mem')}</Fact>
         </>
       )}
       {row?.waitingSince === undefined ? null : (

@@ -25,7 +25,7 @@ test('shows the share of the preempting role before and after', () => {
   const gain = (second: number, shareBefore: string, shareAfter: string) => ({
     id: String(second),
     startedAt: `2026-12-24T03:04:${second}Z`,
-    rule: 'production first',
+    rule: 'ReclaimFairShare',
     victims: [{ job: 'AdhocJob/data/nightly' }, { job: 'AdhocJob/data/nightly' }],
     shareBefore,
     shareAfter,
@@ -36,7 +36,7 @@ test('shows the share of the preempting role before and after', () => {
       atMs: Date.parse('2026-12-24T03:04:40Z'),
       before: '2 instances preempted 4 tasks of',
       who: 'AdhocJob/data/nightly',
-      after: ': production first; share of its role: 12.1%, then 13.0%',
+      after: ': a role takes back its fair share; share of its role: 12.1%, then 13.0%',
     },
   ]);
 });

@@ -2,6 +2,7 @@ import { isPodSetKey } from '../../../../common/model/guest.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import { countText } from '../../../words/numbers.ts';
+import { ruleText } from '../../../words/reasons.ts';
 
 const HOUR = 3_600_000;
 
@@ -29,7 +30,7 @@ export interface PreemptionLists {
 
 /**
  * One line about preemptions, in three parts: `6 tasks preempted by` `shop/checkout`
- * `: production before preemptible`.
+ * `: production goes before lower tiers`.
  */
 export interface PreemptionNote {
   readonly atMs: number;
@@ -56,7 +57,7 @@ const lostNote = (lost: readonly Preempted[]): readonly PreemptionNote[] => {
           atMs: Date.parse(first.at),
           before: `${countText(lost.length, 'task')} preempted by`,
           who: first.by,
-          after: `: ${first.rule}`,
+          after: `: ${ruleText(first.rule)}`,
           ids: lost.map(({ id }) => id),
         },
       ];
@@ -82,7 +83,7 @@ function gainNote(preemptions: readonly Preemption[]): readonly PreemptionNote[]
       atMs: Date.parse(newest.startedAt),
       before: `${countText(preemptions.length, 'instance')} preempted ${countText(tasks, 'task')} of`,
       who: victim.job,
-      after: `: ${newest.rule}${shareText(preemptions)}`,
+      after: `: ${ruleText(newest.rule)}${shareText(preemptions)}`,
     },
   ];
 }

@@ -79,7 +79,7 @@ function RoleLimitUsage({
       </td>
       <td class="right">{amountText(resource, amount)}</td>
       <td class="part">
-        <PartBar part={amount} of={limitAmount} kind="held" />
+        <PartBar part={amount} of={limitAmount} />
       </td>
     </tr>
   );

@@ -1,6 +1,6 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { measuredOf, usedOf } from '../../../resources.ts';
+import { measuredOf, usedOf, withLent } from '../../../resources.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { isCronJob, jobName } from '../../../words/jobKey.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
@@ -10,6 +10,7 @@ import { tableRevision } from '../../data/live.ts';
 import { Bar } from '../../parts/bar.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
 import { Chip, FilterBar } from '../../parts/filterBar.tsx';
+import { GangTag } from '../../parts/gangTag.tsx';
 import { type Column, Grid } from '../../parts/grid/grid.tsx';
 import { Head } from '../../parts/layout.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
@@ -26,6 +27,8 @@ import { JobsButtons } from './jobsButtons.tsx';
 type JobRow = FeedRows['jobs'];
 
 const count = ({ counts }: JobRow, state: string): number => counts?.[state] ?? 0;
+const held = ({ allocated, revocable }: JobRow, resource: string): number =>
+  (allocated[resource] ?? 0) + (revocable[resource] ?? 0);
 
 const COLUMNS: readonly Column<JobRow>[] = [
   {
@@ -35,6 +38,7 @@ const COLUMNS: readonly Column<JobRow>[] = [
     cell: (job) => (
       <>
         <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
+        <GangTag gang={job.gang} />
         <span class="muted at-900" title={job.why}>
           {' '}
           {messageText(job.why)}
@@ -102,8 +106,8 @@ const COLUMNS: readonly Column<JobRow>[] = [
     right: true,
     from: 600,
     down: true,
-    sort: ({ allocated }) => allocated['cpus'] ?? 0,
-    cell: ({ allocated }) => amountText('cpus', allocated['cpus'] ?? 0),
+    sort: (job) => held(job, 'cpus'),
+    cell: (job) => amountText('cpus', held(job, 'cpus')),
   },
   {
     name: 'use',
@@ -114,11 +118,13 @@ const COLUMNS: readonly Column<JobRow>[] = [
     down: true,
     sort: (job) => {
       const used = usedOf(job, 'cpus');
-      return used === undefined ? undefined : used / Math.max(1, measuredOf(job, 'cpus'));
+      return used === undefined ? undefined : used / Math.max(1, measuredOf(withLent(job), 'cpus'));
     },
     cell: (job) => {
-      const { cpus = 0 } = job.allocated;
-      return cpus === 0 ? null : <Bar resource="cpus" total={cpus} {...barAmounts(job, 'cpus')} />;
+      const cpus = held(job, 'cpus');
+      return cpus === 0 ? null : (
+        <Bar resource="cpus" total={cpus} {...barAmounts(withLent(job), 'cpus')} />
+      );
     },
   },
   {
@@ -128,8 +134,8 @@ const COLUMNS: readonly Column<JobRow>[] = [
     right: true,
     from: 1100,
     down: true,
-    sort: ({ allocated }) => allocated['mem'] ?? 0,
-    cell: ({ allocated }) => amountText('mem', allocated['mem'] ?? 0),
+    sort: (job) => held(job, 'mem'),
+    cell: (job) => amountText('mem', held(job, 'mem')),
   },
 ];
 

@@ -1,6 +1,7 @@
 import type { Capacity, Overview, Problem, RoleShare } from '../../../wire.ts';
 import { amountText, resourceName } from '../../../words/amounts.ts';
 import { countText, numberText, percentText } from '../../../words/numbers.ts';
+import { clusterShareText, FAIR_SHARE_HINT } from '../../../words/shares.ts';
 import { useOverview } from '../../data/overview.ts';
 import { ActivityRows } from '../../parts/activityRows.tsx';
 import { Bar, BarLegend } from '../../parts/bar.tsx';
@@ -155,7 +156,8 @@ const RoleRow = ({ of }: { readonly of: RoleShare }) => (
       <RowLink href={hrefOf(`roles/${of.role}`)}>{of.role}</RowLink>
     </td>
     <td class="right">{percentText(of.share)}</td>
-    <td class="right muted at-600">{of.due === null ? '' : percentText(of.due)}</td>
+    <td class="right muted at-600">{clusterShareText(of.due)}</td>
+    <td class="muted">{resourceName(of.resource)}</td>
     <td class="wide">
       <Bar
         resource={of.resource}
@@ -174,7 +176,7 @@ const RoleRow = ({ of }: { readonly of: RoleShare }) => (
   </tr>
 );
 
-/** Table of the top-level roles. Each bar has a tooltip that names the resource it shows. */
+/** Table of the top-level roles. */
 const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
   <Block title="Roles by share">
     <table>
@@ -184,14 +186,12 @@ const Roles = ({ roles }: Pick<Overview, 'roles'>) => (
           <th scope="col" class="right">
             Share
           </th>
-          <th
-            scope="col"
-            class="right at-600"
-            title="Its fair share among the siblings that use or request resources"
-          >
+          <th scope="col" class="right at-600" title={FAIR_SHARE_HINT}>
             Fair share
           </th>
-          <th scope="col">Dominant resource</th>
+          <th scope="col" colSpan={2}>
+            Dominant resource
+          </th>
           <th scope="col" class="right">
             Pending
           </th>

@@ -5,6 +5,7 @@ import { amountText } from '../../../words/amounts.ts';
 import { numberText } from '../../../words/numbers.ts';
 import { Bar } from '../../parts/bar.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
+import { Borrowed, Bound } from './roleCells.tsx';
 import type { RoleNode } from './roleTree.ts';
 
 type RoleRow = FeedRows['roles'];
@@ -29,19 +30,21 @@ const amount = (
   },
 });
 
-/** Amount of a resource that a role can still allocate; undefined if it has no limit. */
-export const headroomOf = (
-  { limit, consumed }: Pick<RoleRow, 'limit' | 'consumed'>,
-  resource: string,
-): number | undefined => {
-  const limitAmount = limit[resource];
-  return limitAmount === undefined
-    ? undefined
-    : Math.max(0, limitAmount - (consumed[resource] ?? 0));
+const LIMIT: RoleColumn = {
+  title: 'Limit',
+  class: 'right at-600',
+  cell: ({ role }, resource) => <Bound kind="limit" row={role} resource={resource} />,
 };
-
-const HEADROOM = amount('Headroom', 900, headroomOf, 'no limit');
-const BORROWED = amount('Borrowed', 1200, ({ borrowed }, resource) => borrowed?.[resource], '–');
+const HEADROOM: RoleColumn = {
+  title: 'Headroom',
+  class: 'right at-900',
+  cell: ({ role }, resource) => <Bound kind="headroom" row={role} resource={resource} />,
+};
+const BORROWED: RoleColumn = {
+  title: 'Borrowed',
+  class: 'right at-1200',
+  cell: ({ role }, resource) => <Borrowed row={role} resource={resource} />,
+};
 const MEASURED_USE = amount('Used', 900, usedOf, 'not measured');
 const USED: RoleColumn = {
   ...MEASURED_USE,
@@ -69,7 +72,7 @@ export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
         <Bar
           resource={resource}
           total={scale}
-          limit={role.limit[resource]}
+          limit={role.bounds?.[resource]?.limit.amount}
           {...barAmounts(role, resource)}
         />
       ),
@@ -80,7 +83,7 @@ export const ROLE_VIEWS: { readonly [view: string]: readonly RoleColumn[] } = {
   ],
   figures: [
     amount('Guaranteed', 900, ({ guaranteed }, resource) => guaranteed[resource], '–'),
-    amount('Limit', 600, ({ limit }, resource) => limit[resource], 'none'),
+    LIMIT,
     amount('Reserved', 900, ({ reserved }, resource) => reserved[resource], '–'),
     amount('Allocated', 0, ({ allocated }, resource) => allocated[resource] ?? 0, ''),
     amount('Entitled', 1200, ({ entitlement }, resource) => entitlement?.[resource], '–'),

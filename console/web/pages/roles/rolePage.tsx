@@ -1,4 +1,5 @@
-import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { dominantShare } from '../../../../common/model/dominantShare.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { isShareWarning } from '../../../../common/model/sharing.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
 import type {
@@ -8,7 +9,7 @@ import type {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { isPartlyMeasured, usedOf } from '../../../resources.ts';
-import { byRole } from '../../../roleShares.ts';
+import { byRole, waitsByRole } from '../../../roleShares.ts';
 import {
   amountText,
   orderedResources,
@@ -17,6 +18,7 @@ import {
 } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';
 import { numberText, percentText } from '../../../words/numbers.ts';
+import { clusterShareText } from '../../../words/shares.ts';
 import { jobShown } from '../../../words/states.ts';
 import { ActionButton } from '../../actions/actionButton.tsx';
 import { firstLimitAction } from '../../actions/firstLimitAction.ts';
@@ -29,6 +31,7 @@ import { useRows } from '../../data/live.ts';
 import { Bar, BarLegend, PartBar } from '../../parts/bar.tsx';
 import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
+import { GangTag } from '../../parts/gangTag.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
@@ -39,10 +42,13 @@ import { WarningList } from '../../parts/warningList.tsx';
 import { EditButton } from '../../parts/yaml/editButton.tsx';
 import { hrefOf, type PageProps } from '../../route/route.ts';
 import { Preemptions } from './preemptions.tsx';
-import { headroomOf } from './roleColumns.tsx';
-import { roleTree, shareOf } from './roleTree.ts';
+import { Borrowed, Bound } from './roleCells.tsx';
 
 type RoleRow = FeedRows['roles'];
+
+/** The limits in effect, including inherited ones. */
+const limitsOf = ({ bounds = {} }: RoleRow) =>
+  Object.fromEntries(Object.entries(bounds).map(([name, { limit }]) => [name, limit.amount]));
 
 const AmountsHead = () => (
   <thead>
@@ -92,35 +98,45 @@ const Amounts = ({
     <table>
       <AmountsHead />
       <tbody>
-        {orderedResources(row.allocated, row.guaranteed, row.limit, row.entitlement ?? {}).map(
-          (name) => {
-            const text = (amount: number | undefined, none: string) =>
-              amount === undefined ? <span class="muted">{none}</span> : amountText(name, amount);
-            return (
-              <tr key={name}>
-                <td class="strong">{resourceName(name)}</td>
-                <td class="right at-900">
-                  {isPartlyMeasured(row, name) ? '≥ ' : ''}
-                  {text(usedOf(row, name), 'not measured')}
-                </td>
-                <td class="right">{text(row.allocated[name] ?? 0, '')}</td>
-                <td class="right at-600">{text(row.entitlement?.[name], '–')}</td>
-                <td class="right at-600">{text(row.borrowed?.[name], '–')}</td>
-                <td class="right at-900">{text(row.reserved[name], '–')}</td>
-                <td class="right at-600">{text(row.guaranteed[name], '–')}</td>
-                <td class="right at-600">{text(row.limit[name], 'none')}</td>
-                <td class="right at-900">{text(headroomOf(row, name), '–')}</td>
-                <td class="wide">
-                  <Bar
-                    resource={name}
-                    total={row.limit[name] ?? total[name] ?? 0}
-                    {...barAmounts(row, name)}
-                  />
-                </td>
-              </tr>
-            );
-          },
-        )}
+        {orderedResources(
+          row.allocated,
+          row.revocable,
+          row.guaranteed,
+          limitsOf(row),
+          row.entitlement,
+        ).map((name) => {
+          const text = (amount: number | undefined, none: string) =>
+            amount === undefined ? <span class="muted">{none}</span> : amountText(name, amount);
+          return (
+            <tr key={name}>
+              <td class="strong">{resourceName(name)}</td>
+              <td class="right at-900">
+                {isPartlyMeasured(row, name) ? '≥ ' : ''}
+                {text(usedOf(row, name), 'not measured')}
+              </td>
+              <td class="right">{text(row.allocated[name] ?? 0, '')}</td>
+              <td class="right at-600">{text(row.entitlement?.[name], '–')}</td>
+              <td class="right at-600">
+                <Borrowed row={row} resource={name} />
+              </td>
+              <td class="right at-900">{text(row.reserved[name], '–')}</td>
+              <td class="right at-600">{text(row.guaranteed[name], '–')}</td>
+              <td class="right at-600">
+                <Bound kind="limit" row={row} resource={name} />
+              </td>
+              <td class="right at-900">
+                <Bound kind="headroom" row={row} resource={name} />
+              </td>
+              <td class="wide">
+                <Bar
+                  resource={name}
+                  total={limitsOf(row)[name] ?? total[name] ?? 0}
+                  {...barAmounts(row, name)}
+                />
+              </td>
+            </tr>
+          );
+        })}
       </tbody>
     </table>
     <BarLegend marks />
@@ -139,7 +155,7 @@ function Jobs({
   const own = [...jobs.values()]
     .flatMap(byRole)
     .filter((job) => isWithin(job.role, role))
-    .map((job) => ({ job, share: shareOf(job.allocated, total) ?? 0 }))
+    .map((job) => ({ job, share: dominantShare(job.allocated, total).share }))
     .toSorted((left, right) => right.share - left.share || (left.job.job < right.job.job ? -1 : 1));
   const most = own[0]?.share ?? 0;
   if (own.length === 0)
@@ -153,6 +169,7 @@ function Jobs({
               <td>
                 <RowLink href={hrefOf(`jobs/${job.job}`)}>{jobName(job.job)}</RowLink>
                 <OwnerKind job={job.job} />
+                <GangTag gang={job.gang} />
               </td>
               <td>
                 <State {...jobShown(job)} />
@@ -160,7 +177,7 @@ function Jobs({
               <td class="muted at-900">{job.role === role ? '' : job.role}</td>
               <td class="right">{Object.keys(total).length === 0 ? '' : percentText(share)}</td>
               <td class="wide at-600">
-                <PartBar part={share} of={most} kind="held" />
+                <PartBar part={share} of={most} />
               </td>
             </tr>
           ))}
@@ -217,8 +234,13 @@ const Reservations = ({ of }: { readonly of: readonly ReservationObject[] }) =>
     </Block>
   );
 
+const isWarning = (condition: { readonly type: string; readonly status: string }): boolean =>
+  isShareWarning(condition) || (condition.type === 'OverCommitted' && condition.status === 'True');
+
 const Warnings = ({ of }: { readonly of: readonly (RoleObject | QuotaObject | undefined)[] }) => (
-  <WarningList warnings={of.flatMap((it) => it?.status?.conditions ?? []).filter(isShareWarning)} />
+  <WarningList
+    warnings={of.flatMap((object) => object?.status?.conditions ?? []).filter(isWarning)}
+  />
 );
 
 const Parents = ({ role }: { readonly role: string }) => (
@@ -243,9 +265,12 @@ export function RolePage({ params }: PageProps) {
   const total = useClusterTotal();
   const row = rows?.get(role);
   const selector = `spec.role=${role}`;
-  // Reload immediately when the row's weight or limit changes. Other changes are picked up by
+  // Reload immediately when the row's weight or quota changes. Other changes are picked up by
   // polling.
-  const when = { version: JSON.stringify([row?.weight, row?.limit]), everyMs: 30_000 };
+  const when = {
+    version: JSON.stringify([row?.weight, row?.limit, row?.overCommitted]),
+    everyMs: 30_000,
+  };
   const objects = useObjects<RoleObject>(
     { kind: 'Role' },
     { ...when, selector: `spec.path=${role}` },
@@ -272,13 +297,7 @@ export function RolePage({ params }: PageProps) {
     );
   const object = objects.data?.items[0];
   const quota = quotas.data?.items[0];
-  const shares = roleTree({
-    roles: rows.values(),
-    jobs: jobs?.values() ?? [],
-    total,
-    resource: 'cpus',
-    open: new Set(pathAndAncestors(role)),
-  }).find((node) => node.role === row);
+  const waits = waitsByRole(jobs?.values() ?? []).get(role) ?? 0;
   return (
     <>
       <Head title={role} place={<Parents role={role} />}>
@@ -292,22 +311,19 @@ export function RolePage({ params }: PageProps) {
         {quotas.data?.items.length === 0 ? <ActionButton action={firstLimitAction(row)} /> : null}
       </Head>
       <Facts>
-        <Fact name="Share">
-          {shares?.has === undefined ? (row.share ?? 'not known') : percentText(shares.has)}
-        </Fact>
-        <Fact name="Fair share">
-          {shares?.due === undefined ? 'none (role is idle)' : percentText(shares.due)}
-        </Fact>
+        <Fact name="Share">{clusterShareText(row.shares?.held)}</Fact>
+        <Fact name="Fair share">{clusterShareText(row.shares?.entitled)}</Fact>
+        {row.shares && <Fact name="Dominant resource">{resourceName(row.shares.resource)}</Fact>}
         <Fact name="Weight">{numberText(row.weight)}</Fact>
         <Fact name="Tasks">
           <a href={hrefOf('tasks', { q: `role:${role}` })}>{numberText(row.tasks)}</a>
         </Fact>
-        <Fact name="Pending">{numberText(shares?.waits ?? 0)}</Fact>
+        <Fact name="Pending">{numberText(waits)}</Fact>
       </Facts>
       <Warnings of={[object, quota]} />
       <Amounts row={row} total={total} />
       <Tiers quota={quota} />
-      <HistoryChart of={`role:${role}`} limit={row.limit} />
+      <HistoryChart of={`role:${role}`} limit={limitsOf(row)} />
       <Jobs role={role} total={total} />
       <Preemptions role={role} />
       <Reservations of={reservations.data?.items ?? []} />

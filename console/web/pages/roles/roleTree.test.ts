@@ -8,6 +8,7 @@ const role = (path: string, weight: number, cpus: number, more = {}): FeedRows['
     weight,
     tasks: cpus,
     allocated: { cpus },
+    shares: { resource: 'cpus', held: cpus / 100 },
     offered: {},
     guaranteed: {},
     limit: {},
@@ -26,7 +27,6 @@ const INPUT: RoleTreeInput = {
     { role: 'eng/web', counts: { pending: 14 } },
     { role: 'eng', counts: { pending: 1 } },
   ],
-  total: { cpus: 100 },
   resource: 'cpus',
   open: new Set(['eng']),
 };
@@ -42,19 +42,10 @@ test('sorts siblings by share, and lists children only under an expanded parent'
   expect(roleTree({ ...INPUT, open: new Set() })).toHaveLength(3);
 });
 
-test('an idle role has no fair share and does not reduce the shares of others', () => {
-  const due = new Map(roleTree(INPUT).map(({ role: row, due: part }) => [row.role, part]));
-  expect(due.get('ml')).toBe(0.75);
-  expect(due.get('eng')).toBe(0.25);
-  expect(due.get('eng/web')).toBeCloseTo(1 / 6);
-  expect(due.get('idle')).toBeUndefined();
-});
+const limited = (amount: number) => ({ bounds: { cpus: { limit: { amount } } } });
 
 test('a very high limit on one role does not shrink the chart bars of sibling roles', () => {
-  const roles = [
-    role('a', 1, 100, { limit: { cpus: 150 } }),
-    role('b', 1, 10, { limit: { cpus: 9_999 } }),
-  ];
+  const roles = [role('a', 1, 100, limited(150)), role('b', 1, 10, limited(9_999))];
   expect(roleTree({ ...INPUT, roles })[0]?.scale).toBeCloseTo(153);
 });
 
@@ -71,7 +62,5 @@ test('a filter shows the matching roles and their ancestors', () => {
     ['eng', true],
     ['eng/search', false],
   ]);
-  // Fair shares do not depend on the filter.
-  expect(tree[0]?.due).toBe(0.25);
   expect(roleTree({ ...INPUT, found: [] })).toEqual([]);
 });

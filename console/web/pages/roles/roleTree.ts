@@ -1,8 +1,6 @@
-import { dominantShare } from '../../../../common/model/dominantShare.ts';
-import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
-import { fairSharesOf, waitsByRole } from '../../../roleShares.ts';
+import { waitsByRole } from '../../../roleShares.ts';
 
 type RoleRow = FeedRows['roles'];
 
@@ -13,13 +11,6 @@ export interface RoleNode {
   readonly depth: number;
   readonly hasChildren: boolean;
   readonly isOpen: boolean;
-  /** Dominant share; undefined while the cluster's capacity is unknown. */
-  readonly has: number | undefined;
-  /**
-   * The role's weighted fair share among its active siblings. A role is active if it uses or
-   * requests resources. Undefined if this role is not active.
-   */
-  readonly due: number | undefined;
   /** Pending instances of the role and its sub-roles. */
   readonly waits: number;
   /**
@@ -32,7 +23,6 @@ export interface RoleNode {
 export interface RoleTreeInput {
   readonly roles: Iterable<RoleRow>;
   readonly jobs: Iterable<Pick<FeedRows['jobs'], 'role' | 'counts'>>;
-  readonly total: Resources;
   readonly resource: string;
   /** Paths of roles whose children are shown. */
   readonly open: ReadonlySet<string>;
@@ -42,10 +32,6 @@ export interface RoleTreeInput {
    */
   readonly found?: Iterable<Pick<RoleRow, 'role'>> | undefined;
 }
-
-/** Returns the dominant share, or undefined while the cluster's capacity is unknown. */
-export const shareOf = (allocated: Resources, total: Resources): number | undefined =>
-  isEmpty(total) ? undefined : dominantShare(allocated, total).share;
 
 /**
  * Limits above this multiple of the largest allocation are ignored for the scale, because they
@@ -59,7 +45,7 @@ function scaleOf(siblings: readonly RoleRow[], resource: string): number {
   );
   const most = Math.max(1, ...held);
   const limits = siblings
-    .map(({ limit }) => limit[resource] ?? 0)
+    .map(({ bounds }) => bounds?.[resource]?.limit.amount ?? 0)
     .filter((limit) => limit <= most * MAX_LIMIT_FACTOR);
   return Math.max(most, ...limits) * 1.02;
 }
@@ -80,21 +66,16 @@ export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
     input.found && new Set([...input.found].flatMap(({ role }) => [...pathAndAncestors(role)]));
   const isShown = (role: string): boolean => found === undefined || found.has(role);
   const nodes: RoleNode[] = [];
-  const add = (parent: string, depth: number, parentDue: number): void => {
+  const add = (parent: string, depth: number): void => {
     const siblings = children.get(parent) ?? [];
-    const dues = fairSharesOf(siblings, waits);
     const scale = scaleOf(siblings, input.resource);
-    const sorted = siblings
-      .map((role) => ({ role, has: shareOf(role.allocated, input.total) }))
-      .toSorted(
-        (left, right) =>
-          (right.has ?? 0) - (left.has ?? 0) || (left.role.role < right.role.role ? -1 : 1),
-      );
-    for (const { role, has } of sorted) {
+    const sorted = siblings.toSorted(
+      (left, right) =>
+        (right.shares?.held ?? 0) - (left.shares?.held ?? 0) || (left.role < right.role ? -1 : 1),
+    );
+    for (const role of sorted) {
       const path = role.role;
       if (!isShown(path)) continue;
-      const part = dues.get(path);
-      const due = part === undefined ? undefined : parentDue * part;
       const isOpen =
         input.open.has(path) ||
         (found !== undefined && children.get(path)?.some((child) => isShown(child.role)) === true);
@@ -104,14 +85,12 @@ export function roleTree(input: RoleTreeInput): readonly RoleNode[] {
         depth,
         hasChildren: children.has(path),
         isOpen,
-        has,
-        due,
         waits: waits.get(path) ?? 0,
         scale,
       });
-      if (isOpen) add(path, depth + 1, due ?? 0);
+      if (isOpen) add(path, depth + 1);
     }
   };
-  add('', 0, 1);
+  add('', 0);
   return nodes;
 }

@@ -1,5 +1,6 @@
 import { orderedResources, resourceName } from '../../../words/amounts.ts';
-import { countText, numberText, percentText } from '../../../words/numbers.ts';
+import { countText, numberText } from '../../../words/numbers.ts';
+import { clusterShareText, FAIR_SHARE_HINT } from '../../../words/shares.ts';
 import { useClusterTotal } from '../../data/clusterTotal.ts';
 import { useFiltered } from '../../data/filtered.ts';
 import { useRows } from '../../data/live.ts';
@@ -45,7 +46,7 @@ const columnsOf = ({ view }: TableProps) => ROLE_VIEWS[view] ?? [];
  */
 const Row = (props: TableProps & { readonly node: RoleNode; readonly open: string }) => {
   const { node, open, resource } = props;
-  const { role, has, due, waits } = node;
+  const { role, waits } = node;
   return (
     <tr class="target">
       <td>
@@ -54,10 +55,9 @@ const Row = (props: TableProps & { readonly node: RoleNode; readonly open: strin
         <RowLink href={hrefOf(`roles/${role.role}`)}>{node.name}</RowLink>
       </td>
       <td class="right at-600">{numberText(role.weight)}</td>
-      <td class="right at-600">
-        {due === undefined ? <span class="muted">–</span> : percentText(due)}
-      </td>
-      <td class="right">{has === undefined ? (role.share ?? '–') : percentText(has)}</td>
+      <td class="right at-600">{clusterShareText(role.shares?.entitled)}</td>
+      <td class="right">{clusterShareText(role.shares?.held)}</td>
+      <td class="muted at-600">{role.shares && resourceName(role.shares.resource)}</td>
       {columnsOf(props).map((column) => (
         <td key={column.title} class={column.class}>
           {column.cell(node, resource)}
@@ -77,15 +77,14 @@ const Titles = (props: TableProps) => (
       <th scope="col" class="right at-600">
         Weight
       </th>
-      <th
-        scope="col"
-        class="right at-600"
-        title="Its fair share by weight among those that use or request resources"
-      >
+      <th scope="col" class="right at-600" title={FAIR_SHARE_HINT}>
         Fair share
       </th>
       <th scope="col" class="right" title="Its largest share of any resource">
         Share
+      </th>
+      <th scope="col" class="at-600" title="The resource of both shares">
+        of
       </th>
       {columnsOf(props).map(({ title, class: of }) => (
         <th key={title} scope="col" class={of}>
@@ -128,7 +127,6 @@ export function RolesPage() {
     roleTree({
       roles: roles.values(),
       jobs: jobs.values(),
-      total,
       resource,
       open: new Set(open.split(',')),
       found: hasFilter ? found : undefined,

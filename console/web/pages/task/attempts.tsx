@@ -1,4 +1,5 @@
 import type { TaskDetails } from '../../../wire.ts';
+import { withRuleTexts } from '../../../words/reasons.ts';
 import { taskShown } from '../../../words/states.ts';
 import { Mark, State } from '../../parts/mark.tsx';
 import { RowLink } from '../../parts/rowLink.tsx';
@@ -40,7 +41,7 @@ export const Attempts = ({
             <Clock at={attempt.time} />
           </td>
           <td class="mono at-600">{attempt.agent}</td>
-          <td class="fill muted" title={attempt.message}>
+          <td class="fill muted" title={withRuleTexts(attempt.message)}>
             {messageText(attempt.message)}
           </td>
         </tr>
@@ -65,7 +66,7 @@ export const AttemptLinks = ({
           key={attempt.task}
           href={hrefOf(`tasks/${attempt.task}`)}
           aria-current={attempt.task === task ? 'page' : undefined}
-          title={`${taskShown(attempt.state).label}: ${attempt.message}`}
+          title={`${taskShown(attempt.state).label}: ${withRuleTexts(attempt.message)}`}
         >
           <Mark name={taskShown(attempt.state).mark} />
           {attempt.generation === null ? index + 1 : attempt.generation + 1}

@@ -1,5 +1,6 @@
 import { amountText, partText } from '../../../words/amounts.ts';
 import { jobName } from '../../../words/jobKey.ts';
+import { withRuleTexts } from '../../../words/reasons.ts';
 import { taskRank, taskShown } from '../../../words/states.ts';
 import type { TaskRow } from '../../data/taskList.ts';
 import { useTaskUsage } from '../../data/taskUsage.ts';
@@ -64,7 +65,7 @@ const MESSAGE: Column<TaskRow> = {
   name: 'message',
   title: 'Message',
   cell: ({ message }) => (
-    <span class="muted" title={message}>
+    <span class="muted" title={withRuleTexts(message)}>
       {messageText(message)}
     </span>
   ),

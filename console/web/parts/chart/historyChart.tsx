@@ -46,17 +46,21 @@ function Chart(props: {
       end();
     };
   }, [history, resource, limit, colours, isUtc.value]);
-  const text = (series: string): string => {
-    const values = history.series[`${series}.${resource}`];
-    const value = point === undefined ? lastOf(values) : values?.[point];
-    return value === undefined || value === null ? 'not measured' : amountText(resource, value);
+  // Both figures are of one moment, so that an old measurement does not pass for the present use.
+  const index =
+    point ??
+    history.series[`allocated.${resource}`]?.findLastIndex((value) => value !== null) ??
+    -1;
+  const text = (series: string, missing: string): string => {
+    const value = history.series[`${series}.${resource}`]?.[index];
+    return typeof value === 'number' ? `${amountText(resource, value)} ${series}` : missing;
   };
   return (
     <figure class="chart">
       <figcaption>
         {resourceName(resource)}{' '}
         <span class="muted">
-          {text('used')} used, {text('allocated')} allocated
+          {text('used', 'use not measured')}, {text('allocated', 'allocation not recorded')}
           {point === undefined ? null : (
             <>
               {' at '}
@@ -172,7 +176,3 @@ const Figures = (props: { readonly history: History; readonly resource: string }
     </details>
   );
 };
-
-/** The newest value that was measured. */
-const lastOf = (values: readonly (number | null)[] | undefined): number | undefined =>
-  values?.findLast((value) => value !== null) ?? undefined;

@@ -4,6 +4,7 @@ import { amountText } from '../../../words/amounts.ts';
 import { wallClock } from '../../../words/times.ts';
 import { isUtc } from '../../data/timeZone.ts';
 import { colourReader } from './colours.ts';
+import { splitAllocation } from './splitAllocation.ts';
 
 const HEIGHT = 150;
 /** Steps of a memory scale: 4, 8, 12 GiB. */
@@ -49,6 +50,7 @@ export function plot(
     ...(history.series[`${name}.${resource}`] ?? []),
   ];
   const allocated = series('allocated');
+  const { measured, unmeasured } = splitAllocation(allocated, series('used'));
   const times = allocated.map((_, index) => (history.from + index * history.stepMs) / 1_000);
   const held = Math.max(0, ...allocated.map((value) => value ?? 0));
   const line = limit !== undefined && limit <= MAX_LIMIT_FACTOR * held ? limit : null;
@@ -85,12 +87,19 @@ export function plot(
       series: [
         {},
         { label: 'allocated', fill: colour('held'), width: 0, points: { show: false } },
+        {
+          label: 'unmeasured',
+          stroke: colour('used'),
+          width: 2,
+          dash: [2, 2],
+          points: { show: false },
+        },
         { label: 'used', fill: colour('used'), width: 0, points: { show: false } },
         { label: 'limit', stroke: colour('text'), width: 1, points: { show: false } },
       ],
       hooks: { setCursor: [({ cursor }) => setPoint(cursor.idx ?? undefined)] },
     },
-    [times, allocated, series('used'), times.map(() => line)],
+    [times, measured, unmeasured, series('used'), times.map(() => line)],
     place,
   );
   const watcher = new ResizeObserver(() =>

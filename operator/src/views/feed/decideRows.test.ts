@@ -7,20 +7,20 @@ import {
 } from '../../../../common/schema/http/feed.ts';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import { decideRoleRow } from './decideRoleRow.ts';
 import {
   adhocJobRow,
   agentRow,
   cronJobRow,
   frameworkRow,
   offerRow,
-  roleRow,
   roundedUse,
   serviceJobRow,
   taskRow,
 } from './decideRows.ts';
 
 const SUMS: FeedSums = { tasks: 0, allocated: {}, revocable: {}, used: {}, offered: {} };
-const NO_OBJECTS = { spec: undefined, object: undefined, quota: undefined };
+const NO_FIGURES = { specs: new Map(), total: {}, consumed: new Map(), book: undefined };
 const metadata = { name: 'shop', namespace: 'apps' };
 const spec = { role: 'eng', template: { image: 'app:1', resources: { cpus: '1' } } };
 const cronSpec = { schedule: '0 * * * *', jobTemplate: { spec } };
@@ -41,7 +41,7 @@ const agentIn = (attributes: { readonly [name: string]: string }) =>
 
 test.each<[FeedTable, string, object]>([
   ['tasks', 'a task', taskRow(taskViewOf(taskPod()))],
-  ['roles', 'a role', roleRow('eng', NO_OBJECTS, SUMS)],
+  ['roles', 'a role', decideRoleRow('eng', NO_FIGURES, SUMS)],
   ['frameworks', 'a framework', frameworkRow('f', undefined, SUMS)],
   ['jobs', 'a ServiceJob', serviceJobRow({ metadata, spec }, SUMS)],
   ['jobs', 'an AdhocJob', adhocJobRow({ metadata, spec }, SUMS)],
@@ -88,13 +88,14 @@ test("an agent's zone and rack come from its node labels or Agent attributes", (
   expect(agentIn({ zone: 'cellar' })).toMatchObject({ zone: 'cellar', rack: undefined });
 });
 
-test("the row of a role without a Role object shows the consumed resources from the role's Quota", () => {
-  const quota = {
-    metadata: { name: 'eng' },
-    spec: { role: 'eng', limits: { cpus: '8' } },
-    status: { consumed: { cpus: '3' } },
-  };
-  expect(roleRow('eng', { ...NO_OBJECTS, quota }, SUMS).consumed).toEqual({ cpus: 3_000 });
+test('the row of every kind of job names its gang', () => {
+  const ofGang = { ...spec, gang: { minCount: 4, topologyKey: 'rack' } };
+  const rows = [
+    serviceJobRow({ metadata, spec: ofGang }, SUMS),
+    adhocJobRow({ metadata, spec: ofGang }, SUMS),
+    cronJobRow({ metadata, spec: { ...cronSpec, jobTemplate: { spec: ofGang } } }, SUMS),
+  ];
+  for (const { gang } of rows) expect(gang).toEqual({ count: 1, size: 4, topologyKey: 'rack' });
 });
 
 test('a task row includes the template hash', () => {

@@ -12,12 +12,9 @@ import type {
   AdhocJobObject,
   CronJobObject,
   FrameworkObject,
-  QuotaObject,
-  RoleObject,
   ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { AllocatorAgent, RoleSpec } from '../../allocator/types.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Sums } from '../../capacity/sums.ts';
 import { shownJobOf } from '../../guests/shownJob.ts';
 import type { Offer } from '../../offers/types.ts';
@@ -92,40 +89,6 @@ export function agentRow(agent: AllocatorAgent, sums: FeedSums): FeedRows['agent
     ...sums,
   };
 }
-
-/**
- * Builds a role's row. `spec` is the spec in effect. It is undefined for a role that exists only
- * because tasks use it.
- */
-export function roleRow(
-  role: string,
-  of: {
-    readonly spec: RoleSpec | undefined;
-    readonly object: RoleObject | undefined;
-    readonly quota: QuotaObject | undefined;
-  },
-  sums: FeedSums,
-): FeedRows['roles'] {
-  const { spec, object, quota } = of;
-  return {
-    role,
-    weight: (spec?.weightMilli ?? 1000) / 1000,
-    guaranteed: spec?.guarantees ?? {},
-    limit: spec?.limits ?? {},
-    reserved: parseResources(object?.status?.reserved),
-    consumed: parseResources((object ?? quota)?.status?.consumed),
-    share: object?.status?.dominantShare,
-    ...shareAmounts(object?.status),
-    version: object?.metadata.resourceVersion,
-    ...sums,
-  };
-}
-
-const shareAmounts = (status: RoleObject['status']) =>
-  status?.entitlement && {
-    entitlement: parseResources(status.entitlement),
-    borrowed: parseResources(status.borrowed),
-  };
 
 export function frameworkRow(
   id: string,
@@ -242,7 +205,7 @@ const MAX_LABELS = 32;
 function jobBase(
   kind: string,
   { namespace = '', name, labels, resourceVersion: version }: ServiceJobObject['metadata'],
-  spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority'>,
+  spec: Pick<AdhocJobObject['spec'], 'role' | 'tier' | 'priority' | 'gang'>,
   { tasks, allocated, revocable, used, unmeasured }: FeedSums,
 ): FeedRows['jobs'] {
   return {
@@ -250,6 +213,7 @@ function jobBase(
     role: spec.role,
     tier: spec.tier ?? 'preemptible',
     priority: spec.priority ?? 0,
+    gang: spec.gang && { count: 1, size: spec.gang.minCount, topologyKey: spec.gang.topologyKey },
     labels:
       labels &&
       Object.entries(labels)

@@ -4,7 +4,13 @@ import { keyOf } from '../../../../common/model/keys.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { FEED_COLUMNS, type FeedTable } from '../../../../common/schema/http/feed.ts';
 import { NAMESPACES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
-import { CRON_JOBS, POD_SETS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  CRON_JOBS,
+  POD_SETS,
+  QUOTAS,
+  ROLES,
+  SERVICE_JOBS,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
@@ -82,6 +88,43 @@ test('a task has its own row and is included in the totals of its agent, job, ro
   await clock.advance(LOOP_MS);
   expect(rowOf(run, 'tasks', 'apps/shop-0-0')).toBeUndefined();
   expect(rowOf(run, 'jobs', 'ServiceJob/apps/shop')).toBeUndefined();
+});
+
+test('the fair share is the entitlement and not the weight, also without a Role object', async () => {
+  all.pod(taskPod({ role: 'eng', status: RUNNING }));
+  for (const job of ['a', 'b']) all.pod(taskPod({ job, role: 'ops', status: RUNNING }));
+  const { run } = await follow();
+  expect(rowOf(run, 'roles', 'eng')).toMatchObject({ shares: { held: 0.25, entitled: 0.25 } });
+  expect(rowOf(run, 'roles', 'ops')).toMatchObject({ shares: { held: 0.5, entitled: 0.5 } });
+});
+
+test("a role has no headroom once a sibling has used up their parent's limit", async () => {
+  all.make(ROLES, 'web', { path: 'eng/web' });
+  all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '2', gpus: '0' } });
+  all.make(QUOTAS, 'web', { role: 'eng/web', limits: { cpus: '1' } });
+  for (const name of ['eng', 'web']) await operator.reconcile('quota', name);
+  const { run } = await follow();
+  const [own, none] = [
+    { amount: 1000, role: 'eng/web' },
+    { amount: 0, role: 'eng' },
+  ];
+  expect(rowOf(run, 'roles', 'eng/web')).toHaveProperty('bounds', {
+    cpus: { limit: own, headroom: own },
+    gpus: { limit: none, headroom: none },
+  });
+  for (const job of ['a', 'b']) all.pod(taskPod({ job, role: 'eng/db', status: RUNNING }));
+  await clock.advance(2 * LOOP_MS);
+  expect(rowOf(run, 'roles', 'eng/web')).toHaveProperty('bounds.cpus', {
+    limit: own,
+    headroom: none,
+  });
+  expect(rowOf(run, 'roles', 'eng')).toHaveProperty('overCommitted', null);
+
+  all.pod(taskPod({ job: 'c', role: 'eng/db', status: RUNNING }));
+  await clock.advance(LOOP_MS);
+  await operator.reconcile('quota', 'eng');
+  await clock.advance(LOOP_MS);
+  expect(rowOf(run, 'roles', 'eng')).toHaveProperty('overCommitted', expect.stringMatching(/cpus/));
 });
 
 test('an offer has a row until it is accepted or declined', async () => {

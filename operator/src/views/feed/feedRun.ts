@@ -5,6 +5,7 @@ import type { UsageBoard } from '../../capacity/usage.ts';
 import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
 import { inViewSlices } from '../gatherViews.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
@@ -17,7 +18,9 @@ import { TaskRows } from './taskRows.ts';
 
 export interface FeedOptions {
   readonly world: World;
-  readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
+  readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures' | 'snapshot'>;
+  /** Returns undefined while this process does not know the waiting tasks. */
+  readonly shares: () => ShareBook | undefined;
   readonly usage: Pick<UsageBoard, 'usedBy'>;
   readonly sizing: Pick<SizingBook, 'guests'>;
   readonly clock: Clock;
@@ -69,7 +72,7 @@ export class FeedRun {
 
   /** `onChanges` is called with the changes since the last call, after `tables` was updated. */
   constructor(options: FeedOptions, onChanges: (changes: FeedChanges) => void) {
-    const { world, allocation, usage, clock, config, epoch } = options;
+    const { world, allocation, shares, usage, clock, config, epoch } = options;
     const { tables } = this;
     const sums = new RunningSums();
     const frameworks = new FrameworkRows({ frameworks: world.frameworks, tables, sums });
@@ -84,7 +87,7 @@ export class FeedRun {
       return sinceMs === undefined ? undefined : sinceMs + config.lostAfterMs;
     };
     this.#agents = new AgentRows({ allocation, clock, usage, tables, sums, frameworks, lostAt });
-    const roles = new RoleRows({ world, tables, sums });
+    const roles = new RoleRows({ world, allocation, shares, clock, tables, sums });
     this.#jobs = new JobRows({ world, tables, sums, sizing: options.sizing.guests });
     this.#parts = [this.#tasks, this.#agents, roles, this.#jobs, frameworks];
     // All parts subscribe before the first read, because a task's access rule depends on its

@@ -44,6 +44,7 @@ export function gatherOwnerRow({ world, sizing }: Sources, key: string): OwnerRo
     role: newest.role,
     tier: newest.tier,
     priority: newest.priority,
+    gang: gangCell(pods),
     paused: false,
     counts: countsOf(pods),
     waitingSince: Number.isFinite(sinceMs) ? sinceMs : undefined,
@@ -87,6 +88,18 @@ function countsOf(pods: readonly Pod[]): JobRow['counts'] {
   const counts = { pending: 0, unscheduled: 0, starting: 0, running: 0, killing: 0, ended: 0 };
   for (const pod of pods) counts[stateOf(pod)] += 1;
   return { ...counts, desired: pods.length - counts.killing - counts.ended };
+}
+
+/** The members of a gang share a PodSet. */
+function gangCell(pods: readonly Pod[]): JobRow['gang'] {
+  const sets = new Set<string>();
+  let size = 0;
+  for (const pod of pods) {
+    if (pod.guest?.gang === undefined || hasEnded(pod)) continue;
+    sets.add(pod.guest.set);
+    size = Math.max(size, pod.guest.gang.size);
+  }
+  return sets.size === 0 ? undefined : { count: sets.size, size };
 }
 
 function faultOf(pods: readonly Pod[], gated: readonly GatedGuest[]) {

@@ -1,0 +1,48 @@
+import type { FeedRows } from '../../../../common/schema/http/feed.ts';
+import { amountText } from '../../../words/amounts.ts';
+
+interface CellProps {
+  readonly row: FeedRows['roles'];
+  readonly resource: string;
+}
+
+/** A role's limit or headroom. Names the ancestor if its limit causes the amount. */
+export function Bound({
+  row,
+  resource,
+  kind,
+}: CellProps & { readonly kind: 'limit' | 'headroom' }) {
+  const bound = row.bounds?.[resource]?.[kind];
+  // An operator of an earlier release sends no bounds.
+  if (bound === undefined) return <span class="muted">{row.bounds ? 'no limit' : '–'}</span>;
+  return (
+    <>
+      {amountText(resource, bound.amount)}
+      {bound.role === row.role ? null : (
+        <span class="muted" title={`All roles in ${bound.role} share its limit`}>
+          {' '}
+          in {bound.role}
+        </span>
+      )}
+    </>
+  );
+}
+
+/** The amount that a role holds beyond its entitlement, and the amount that agents lend to it. */
+export function Borrowed({ row, resource }: CellProps) {
+  const [beyond, lent] = [row.borrowed?.[resource], row.revocable[resource]];
+  if (beyond === undefined && lent === undefined) return <span class="muted">–</span>;
+  return (
+    <>
+      {beyond === undefined ? null : (
+        <span title="Held beyond the entitlement">{amountText(resource, beyond)}</span>
+      )}
+      {beyond === undefined || lent === undefined ? null : ' + '}
+      {lent === undefined ? null : (
+        <span title="Idle capacity that agents lend to its revocable tasks">
+          {amountText(resource, lent)} <span class="muted">lent</span>
+        </span>
+      )}
+    </>
+  );
+}
