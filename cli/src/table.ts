@@ -122,7 +122,11 @@ const STEPS = [
 /** Time since `from` in its largest unit, as kubectl's AGE: `5m`, `3d`. */
 export function since(from: string | undefined, now: Date): string | undefined {
   if (from === undefined) return undefined;
-  const seconds = Math.max(0, Math.floor((now.getTime() - Date.parse(from)) / 1000));
+  return spanText(Math.max(0, Math.floor((now.getTime() - Date.parse(from)) / 1000)));
+}
+
+/** A duration in its largest unit. */
+export function spanText(seconds: number): string {
   const step = STEPS.find(([length]) => seconds >= 2 * length);
   return step === undefined ? `${seconds}s` : `${Math.floor(seconds / step[0])}${step[1]}`;
 }

@@ -67,6 +67,10 @@ export const DISRUPTION_BUDGETS = grouped(
   'PodDisruptionBudget',
   true,
 );
+export const POD_AUTOSCALERS: ResourceRef = {
+  ...grouped('autoscaling', 'horizontalpodautoscalers', 'HorizontalPodAutoscaler', true),
+  version: 'v2',
+};
 export const BATCH_JOBS = grouped('batch', 'jobs', 'Job', true);
 export const DEPLOYMENTS = grouped('apps', 'deployments', 'Deployment', true);
 export const REPLICA_SETS = grouped('apps', 'replicasets', 'ReplicaSet', true);

@@ -43,7 +43,15 @@ const DISRUPTIVE: { readonly [name: string]: Notes } = {
 };
 
 const HARMLESS: { readonly [name: string]: Notes } = {
-  AllocatedCpuUnused: { values: { ROLE: 'eng/web' } },
+  AllocatedCpuUnused: {
+    values: { ROLE: 'eng/web' },
+    commands: {
+      'kubectl set resources…': {
+        why: 'the examples have no Deployment; test/integration/chart/unusedRunbooks applies the change',
+      },
+    },
+  },
+  AllocatedMemoryUnused: { values: { ROLE: 'eng/web' } },
   CronRunsMissed: { values: { NAMESPACE: 'default', NAME: 'tick' } },
   JobOversized: {
     values: HELLO,

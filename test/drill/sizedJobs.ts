@@ -126,7 +126,12 @@ export class SizedJobs {
   /** Checks each job's condition after a whole window has been measured. */
   async judged(): Promise<readonly Finding[]> {
     const services = Object.entries(JOBS).map(async ([name, job]) => {
-      await this.#when(SERVICE_JOBS, name, ({ suggested }) => suggested !== undefined);
+      await this.#when(
+        SERVICE_JOBS,
+        name,
+        ({ confidence, peaks }) =>
+          confidence === 'High' || peaks.some(({ killedAt }) => killedAt !== undefined),
+      );
       await sleep(LATER_MS);
       return judge(job, await this.#read(SERVICE_JOBS, name));
     });
@@ -139,13 +144,12 @@ export class SizedJobs {
    */
   async #judgedCron(): Promise<Finding> {
     const cron = await this.#when(CRON_JOBS, CRON, ({ peaks }) => peaks.length >= 2);
-    const { suggested } = cron.status?.sizing ?? {};
+    const { confidence } = cron.status?.sizing ?? {};
     return {
       what: 'a CronJob that ran twice',
-      seen:
-        suggested === undefined ? 'has no advice' : `is to ask for ${JSON.stringify(suggested)}`,
-      right: 'has no advice',
-      isRight: suggested === undefined,
+      seen: `has advice of ${confidence} confidence`,
+      right: 'has advice of Medium confidence',
+      isRight: confidence === 'Medium',
     };
   }
 

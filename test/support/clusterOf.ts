@@ -3,6 +3,7 @@ import {
   DISRUPTION_BUDGETS,
   NAMESPACES,
   NODES,
+  POD_AUTOSCALERS,
   PODS,
   SERVICES,
 } from '../../common/schema/kubeKinds.ts';
@@ -47,6 +48,7 @@ export function clusterOf(
     nodes: reader(NODES),
     namespaces: reader(NAMESPACES),
     budgets: reader(DISRUPTION_BUDGETS),
+    autoscalers: reader(POD_AUTOSCALERS),
     services: reader(SERVICES),
     pods: reader(PODS),
     roles: reader(kinds.ROLES),

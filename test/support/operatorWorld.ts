@@ -6,6 +6,7 @@ import {
   DISRUPTION_BUDGETS,
   NAMESPACES,
   NODES,
+  POD_AUTOSCALERS,
   PODS,
   SERVICES,
 } from '../../common/schema/kubeKinds.ts';
@@ -13,6 +14,7 @@ import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import { followGuests } from '../../operator/src/guests/guestBook.ts';
 import { JOB_CACHE } from '../../operator/src/jobs/dependencies/dependencyWatches.ts';
+import { AUTOSCALER_CACHE } from '../../operator/src/jobs/sizing/autoscalerBook.ts';
 import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts';
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
@@ -42,6 +44,7 @@ export class OperatorWorld {
       nodes: this.#cache<Node>(NODES),
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache(DISRUPTION_BUDGETS, BUDGET_CACHE),
+      autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
       services: this.#cache(SERVICES),
       pods,
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),

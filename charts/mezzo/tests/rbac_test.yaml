@@ -34,7 +34,7 @@ tests:
       - contains:
           path: rules
           content: {apiGroups: [''], resources: [groups], verbs: [impersonate], resourceNames: [dev]}
-  - it: lets the operator hold Leases and write its own Pods in its own namespace and nothing else there
+  - it: lets the operator hold Leases and write its own Pods and measurements in its own namespace and nothing else there
     template: templates/rbac/operator.yaml
     documentSelector: {path: kind, value: Role}
     asserts:
@@ -45,6 +45,12 @@ tests:
             - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, list, watch, create, update, patch]}
             - {apiGroups: [''], resources: [pods], verbs: [create, delete]}
             - {apiGroups: [''], resources: [pods/status], verbs: [patch]}
+            - apiGroups: ['']
+              resources: [configmaps]
+              resourceNames:
+                [mezzo-sizing-0, mezzo-sizing-1, mezzo-sizing-2, mezzo-sizing-3, mezzo-sizing-4, mezzo-sizing-5, mezzo-sizing-6, mezzo-sizing-7,
+                 mezzo-sizing-8, mezzo-sizing-9, mezzo-sizing-10, mezzo-sizing-11, mezzo-sizing-12, mezzo-sizing-13, mezzo-sizing-14, mezzo-sizing-15]
+              verbs: [get, create, patch]
   - it: never lets a cluster role of the operator read Secrets
     template: templates/rbac/operator.yaml
     documentSelector: {path: kind, value: ClusterRole, matchMany: true}

@@ -96,7 +96,8 @@ test.each([
 test.each([
   [['web'], 'the tasks of a job: mezzo top tasks web'],
   [['roles', 'web'], 'mezzo top roles takes no name'],
-  [['--sort', 'name'], '--sort name is unknown; use cpu, mem or unused'],
+  [['--sort', 'name'], '--sort name is unknown; use cpu, mem, unused or unused-mem'],
+  [['agents', '--role', 'web'], 'mezzo top agents takes no --role'],
 ])('rejects %j and suggests the correct command', async (args, said) => {
   expect(await top(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(said) });
 });

@@ -100,15 +100,23 @@ const inNamespace =
   ({ namespace }: { readonly namespace: string }): boolean =>
     options['namespace'] === undefined || options['namespace'] === namespace;
 
+const inRole =
+  ({ options }: Call) =>
+  ({ role }: JobUse): boolean =>
+    options['role'] === undefined || options['role'] === role;
+
+const placeOf = ({ options: { role } }: Call): string =>
+  role === undefined ? 'here' : `in role ${String(role)}`;
+
 const itself = (row: ResourceUsage): ResourceUsage => row;
 
 async function topJobs({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
-  const uses = usesOf(rows.filter(inNamespace(call)), itself, order);
+  const uses = usesOf(rows.filter(inNamespace(call)).filter(inRole(call)), itself, order);
   const jobs = uses.map(({ of }) => of);
   const text =
     uses.length === 0
-      ? remark(`no job has tasks here${proviso}`, call.style)
+      ? remark(`no job has tasks ${placeOf(call)}${proviso}`, call.style)
       : formatUses(columnsOf(jobs), uses, call.style);
   const notes = call.style?.hasHeaders === false ? [] : gatedLines(jobs);
   return { text: [text, ...notes].join('\n'), data: jobs };
@@ -131,9 +139,12 @@ function gatedLines(jobs: readonly JobUse[]): readonly string[] {
 
 async function topSizes({ call, order }: TopRequest): Promise<Answer> {
   const { rows, proviso } = await viewOf<JobUse>(call, 'jobs');
-  const sized = rows.filter(inNamespace(call)).filter(({ sizing }) => sizing !== undefined);
+  const sized = rows
+    .filter(inNamespace(call))
+    .filter(inRole(call))
+    .filter(({ sizing }) => sizing !== undefined);
   const jobs = usesOf(sized, itself, order).map(({ of }) => of);
-  const none = `no running job has been measured here${proviso}`;
+  const none = `no running job has been measured ${placeOf(call)}${proviso}`;
   return {
     text:
       jobs.length === 0 ? remark(none, call.style) : formatSizes(columnsOf(jobs), jobs, call.style),
@@ -196,13 +207,17 @@ async function top(call: Call): Promise<Answer> {
   const [view = 'jobs', name] = call.args;
   const order = call.options['sort'] ?? 'cpu';
   if (!isOrder(order))
-    throw new UsageError(`--sort ${String(order)} is unknown; use cpu, mem or unused`);
+    throw new UsageError(`--sort ${String(order)} is unknown; use cpu, mem, unused or unused-mem`);
   if (!isView(view))
     throw new UsageError(
       `mezzo top shows jobs, tasks, roles, agents or sizes; to see the tasks of a job: mezzo top tasks ${view}`,
     );
   if (name !== undefined && view !== 'tasks')
     throw new UsageError(`mezzo top ${view} takes no name; only mezzo top tasks takes a job name`);
+  if (call.options['role'] !== undefined && view !== 'jobs' && view !== 'sizes')
+    throw new UsageError(
+      `mezzo top ${view} takes no --role; use mezzo top jobs or mezzo top sizes`,
+    );
   // As in kubectl, -A overrides -n.
   const options = {
     ...call.options,
@@ -215,7 +230,11 @@ export const TOP_COMMAND: CommandEntry = {
   usage: 'top [jobs|tasks|roles|agents|sizes] [job]',
   does: 'current usage compared with requests (default: jobs, which includes Deployments and other owners of counted Pods), or the suggested sizes; without -n, covers all namespaces that the service account may list',
   options: [
-    ['--sort <by>', 'cpu (default), mem, or unused (CPU that is requested but not used)'],
+    [
+      '--sort <by>',
+      'cpu (default), mem, unused (CPU that is requested but not used), or unused-mem',
+    ],
+    ['--role <path>', 'jobs or sizes of one role, without the roles below it'],
     ALL_NAMESPACES,
     NO_HEADERS,
     ...OPERATOR_OPTIONS,

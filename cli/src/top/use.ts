@@ -33,6 +33,7 @@ const ORDERS = {
   cpu: (used, _request) => amountOf(used, 'cpus'),
   mem: (used, _request) => amountOf(used, 'mem'),
   unused: (used, request) => amountOf(request, 'cpus') - amountOf(used, 'cpus'),
+  'unused-mem': (used, request) => amountOf(request, 'mem') - amountOf(used, 'mem'),
 } as const satisfies { readonly [order: string]: (used: Resources, request: Resources) => number };
 
 export type Order = keyof typeof ORDERS;

@@ -48,8 +48,18 @@ export const Sizing = z
       '95th percentile of the usage of an instance, excluding its first minutes.',
     ),
     suggested: ResourceAmounts.optional().describe(
-      'Suggested request for one instance, never below its usage over a whole week. Less memory is suggested only once the CPU request is the right size. If an instance ran out of memory, a suggestion appears before a week has been measured.',
+      'Suggested request for one instance, never below its measured usage. It appears after an hour of measurements, or when an instance ran out of memory. Less memory is suggested only after a week, and once the CPU request is the right size.',
     ),
+    confidence: z
+      .enum(['Low', 'Medium', 'High'])
+      .optional()
+      .describe(
+        'How sure the suggestion is: Low before a day has been measured, Medium before a week, and then High.',
+      ),
+    note: text(
+      2048,
+      'Why the suggestion is not lower: an autoscaler would add instances, or memory cannot be lowered yet.',
+    ).optional(),
     saves: ResourceAmounts.optional().describe(
       'Resources that the suggested request would free across all instances.',
     ),

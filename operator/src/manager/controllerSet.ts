@@ -13,6 +13,7 @@ import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWork
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
+import { createGuestSizingStore } from '../jobs/sizing/guestSizingStore.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import { VolumeHolds } from '../jobs/state/volumeHolds.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
@@ -175,6 +176,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
       ...guestControllers(options, { ...parts, holds, standIns }, podSets, workloads),
       ...platformControllers(options, parts, shares),
       noticeController(options),
+      createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
       preemption,
       standIns,
       ...(placeholders ? [placeholders] : []),

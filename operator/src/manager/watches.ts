@@ -9,6 +9,7 @@ import {
   DISRUPTION_BUDGETS,
   NAMESPACES,
   NODES,
+  POD_AUTOSCALERS,
   PODS,
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
@@ -28,6 +29,7 @@ import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
+import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
 import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts';
 import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { cachedService } from '../platform/stage/gatherStage.ts';
@@ -86,6 +88,7 @@ export class Watches {
       canGrow: options.canGrow,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
+      autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
       services: this.#cache(SERVICES, { decode: cachedService }),
       roles: this.#cache<kinds.RoleObject>(kinds.ROLES),
       quotas: this.#cache<kinds.QuotaObject>(kinds.QUOTAS),
@@ -289,6 +292,7 @@ const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
   kinds.STAGES,
   NAMESPACES,
   DISRUPTION_BUDGETS,
+  POD_AUTOSCALERS,
   SERVICES,
   DEVICE_CLASSES,
   RESOURCE_CLAIMS,

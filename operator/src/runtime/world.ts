@@ -20,6 +20,7 @@ import type {
   ServiceJobObject,
   StageObject,
 } from '../../../common/schema/mezzoKinds.ts';
+import type { PodAutoscaler } from '../../../common/schema/podAutoscaler.ts';
 import type { CacheReader } from './cache.ts';
 
 /**
@@ -31,6 +32,8 @@ export interface World {
   readonly namespaces: CacheReader<KubeObject>;
   /** Indexed by `userBudgets`. Empty if the operator lacks permission to read them. */
   readonly budgets: CacheReader<DisruptionBudget>;
+  /** Indexed by `scaled`. Empty if the operator lacks permission to read them. */
+  readonly autoscalers: CacheReader<PodAutoscaler>;
   /** Only names and versions, except for aliases. Empty if the operator may not watch Services. */
   readonly services: CacheReader<Service>;
   /** Indexed by `node` (`agentOfPod`), `jobUid`, and `podSet` for guests. */

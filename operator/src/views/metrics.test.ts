@@ -39,11 +39,15 @@ const job: JobView = {
     median: { cpus: 50 },
     usual: { cpus: 90 },
     peak: { cpus: 100, mem: GIB / 2 },
+    measuredMs: 0,
     suggestion: {
       peak: { used: { cpus: 100, mem: GIB / 2 }, killedAtBytes: 0 },
       suggested: { cpus: 120, mem: GIB },
       saves: { cpus: 880 },
       oversized: 'cpus',
+      confidence: 'High',
+      limitedBy: [],
+      memoryEstimateBytes: undefined,
     },
   },
 };

@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { NO_RESOURCES, type Resources, times } from '../../../common/model/resources.ts';
+import { add, NO_RESOURCES, type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import type { Sums } from '../capacity/sums.ts';
@@ -296,12 +296,14 @@ class StateFigures {
   ): void {
     for (const [quantile, used] of Object.entries({ '0.5': median, '0.95': usual, '1': peak }))
       this.#pair('mezzo_job_instance', { ...labels, quantile }, used);
-    this.#pair('mezzo_job_suggested', labels, suggestion?.suggested);
-    this.#pair(
-      'mezzo_job_saves',
-      labels,
-      suggestion && times(suggestion.saves, instances ?? tasks),
-    );
+    // These series cannot show confidence, and the alert JobOversized relies on a whole window.
+    if (suggestion?.confidence === 'High') {
+      this.#pair('mezzo_job_suggested', labels, suggestion.suggested);
+      this.#pair('mezzo_job_saves', labels, times(suggestion.saves, instances ?? tasks));
+    } else if (suggestion !== undefined && suggestion.peak.killedAtBytes > 0) {
+      this.#pair('mezzo_job_suggested', labels, add(suggestion.suggested, suggestion.saves));
+      this.#pair('mezzo_job_saves', labels, {});
+    }
   }
 
   #readRole(role: ReturnType<Views['roles']>[number]): void {

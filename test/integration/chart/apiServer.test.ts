@@ -15,6 +15,7 @@ import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import { startTestCluster, type TestCluster } from '../../../local-cluster/testCluster.ts';
 import { mutatingPolicyVersion } from '../../../local-cluster/up/apply.ts';
+import { SIZING_MAPS } from '../../../operator/src/jobs/sizing/guestRecords.ts';
 import {
   persistentVolume,
   persistentVolumeClaim,
@@ -236,6 +237,8 @@ describe('RBAC', () => {
     [OPERATOR, may, 'update', 'leases.coordination.k8s.io', NAMESPACE],
     [OPERATOR, may, 'create', 'tokenreviews.authentication.k8s.io', undefined],
     [OPERATOR, may, 'list', 'leases.coordination.k8s.io', undefined],
+    [OPERATOR, may, 'watch', 'horizontalpodautoscalers.autoscaling', undefined],
+    [OPERATOR, mayNot, 'get', 'configmaps', NAMESPACE],
     [OPERATOR, mayNot, 'get', 'secrets', 'web'],
     [OPERATOR, mayNot, 'get', 'configmaps', 'web'],
     [OPERATOR, mayNot, 'get', 'secrets', NAMESPACE],
@@ -296,6 +299,7 @@ describe('RBAC', () => {
     for (const what of ['secrets/other', 'secrets', 'configmaps/db'])
       expect(await mayGet(what)).toBe('no');
     expect(await mayGet('secrets/db', 'web')).toBe('no');
+    expect(await mayGet(`configmaps/${SIZING_MAPS.at(-1)}`, NAMESPACE)).toBe('yes');
   });
 
   test('the "edit" role can manage a namespace\'s jobs, the "view" role can read them, and neither can change quotas', async () => {

@@ -2439,15 +2439,30 @@ spec:
                         maxLength: 32
                     suggested:
                       description: >-
-                        Suggested request for one instance, never below its usage over a whole week. Less
-                        memory is suggested only once the CPU request is the right size. If an instance ran
-                        out of memory, a suggestion appears before a week has been measured.
+                        Suggested request for one instance, never below its measured usage. It appears after
+                        an hour of measurements, or when an instance ran out of memory. Less memory is
+                        suggested only after a week, and once the CPU request is the right size.
                       type: object
                       maxProperties: 32
                       additionalProperties:
                         description: 'Quantity: 500m, 2, 1Gi.'
                         type: string
                         maxLength: 32
+                    confidence:
+                      description: >-
+                        How sure the suggestion is: Low before a day has been measured, Medium before a week,
+                        and then High.
+                      type: string
+                      enum:
+                        - Low
+                        - Medium
+                        - High
+                    note:
+                      description: >-
+                        Why the suggestion is not lower: an autoscaler would add instances, or memory cannot
+                        be lowered yet.
+                      type: string
+                      maxLength: 2048
                     saves:
                       description: Resources that the suggested request would free across all instances.
                       type: object

@@ -101,3 +101,8 @@ conditions:
       (object.spec.?nodeName.orValue('') == '') != {{ include "mezzo.guests.isGated" "object" }} &&
       {{ include "mezzo.isInstalled" . }}
 {{- end -}}
+
+{{/* The ConfigMaps in which the operator stores the measured usage of guests, as a list. */}}
+{{- define "mezzo.guests.sizingMaps" -}}
+[{{ range $index := until 16 }}{{ if $index }}, {{ end }}mezzo-sizing-{{ $index }}{{ end }}]
+{{- end -}}

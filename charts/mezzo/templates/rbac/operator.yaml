@@ -35,6 +35,10 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list, watch]
+  # A suggested request must not make an autoscaler add instances.
+  - apiGroups: [autoscaling]
+    resources: [horizontalpodautoscalers]
+    verbs: [list, watch]
   # A job gets its Service as soon as the name is free.
   - apiGroups: [""]
     resources: [services]
@@ -373,6 +377,11 @@ rules:
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
+  # The measured usage of guests, for the next leader.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: {{ include "mezzo.guests.sizingMaps" . }}
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

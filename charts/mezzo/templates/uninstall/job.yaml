@@ -101,6 +101,10 @@ rules:
     resources: [jobs]
     resourceNames: [{{ $name }}]
     verbs: [patch]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: {{ include "mezzo.guests.sizingMaps" . }}
+    verbs: [delete]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

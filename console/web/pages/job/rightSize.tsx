@@ -7,6 +7,12 @@ import { Empty } from '../../parts/states.tsx';
 
 type Sizing = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
 
+const CONFIDENCE_TEXTS = {
+  Low: 'Low confidence: the measurements may have missed a daily peak.',
+  Medium: 'Medium confidence: the measurements may have missed a weekly peak.',
+  High: 'High confidence.',
+} as const satisfies Record<NonNullable<Sizing['confidence']>, string>;
+
 /** The highest use of each day, compared with the request of an instance. */
 function Days({ sizing, resource }: { readonly sizing: Sizing; readonly resource: string }) {
   const days = sizing.peaks.map(({ used }) => parseResources(used)[resource] ?? 0).toReversed();
@@ -32,7 +38,7 @@ export function RightSize({ sizing }: { readonly sizing: Sizing | undefined }) {
   if (sizing === undefined)
     return (
       <Empty title="Not measured yet">
-        The node agents measure what instances use; a first suggestion takes a week.
+        The node agents measure what instances use; a first suggestion takes an hour.
       </Empty>
     );
   const requested = parseResources(sizing.requested);
@@ -80,6 +86,8 @@ export function RightSize({ sizing }: { readonly sizing: Sizing | undefined }) {
           ))}
         </tbody>
       </table>
+      {sizing.confidence && <p class="legend">{CONFIDENCE_TEXTS[sizing.confidence]}</p>}
+      {sizing.note && <p class="legend">{sizing.note}.</p>}
       <p class="muted legend">The line is the request of an instance.</p>
     </Block>
   );

@@ -1,10 +1,10 @@
 import { type RequestHandler, Router } from 'express';
-import { times } from '../../../../common/model/resources.ts';
 import { AGENTS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import type { Sums } from '../../capacity/sums.ts';
 import type { JobSizing } from '../../jobs/sizing/measurements.ts';
+import { suggestionFields } from '../../jobs/sizing/sizingStatus.ts';
 import type { AgentView, JobView, TaskRow } from '../../views/types.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed } from '../errors.ts';
@@ -100,30 +100,25 @@ const showAgent = (agent: AgentView): object => ({
   revocableCapacity: formatResources(agent.revocableCapacity),
 });
 
-/**
- * Formats one instance's requests and usage, and the possible savings across all instances. The
- * suggested size is absent until usage has been measured for a full window.
- */
+/** Formats one instance's requests and usage, and the possible savings across all instances. */
 function sizingText(
-  { requested, median, usual, peak, suggestion }: JobSizing,
+  { requested, median, usual, peak, measuredMs, suggestion }: JobSizing,
   tasks: number,
-): { readonly [field: string]: AmountsText | boolean } {
+): object {
   return {
     requested: formatResources(requested),
     ...(median === undefined ? {} : { median: formatResources(median) }),
     ...(usual === undefined ? {} : { usual: formatResources(usual) }),
     peak: formatResources(peak),
+    measuredSeconds: Math.floor(measuredMs / 1000),
     ...(suggestion === undefined
       ? {}
       : {
-          suggested: formatResources(suggestion.suggested),
-          saves: formatResources(times(suggestion.saves, tasks)),
+          ...suggestionFields(suggestion, tasks),
           oversized: suggestion.oversized !== undefined,
         }),
   };
 }
-
-type AmountsText = { readonly [name: string]: string };
 
 const amounts = (of: Sums): object => ({
   ...held(of),

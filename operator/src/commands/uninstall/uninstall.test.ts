@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { AGENT_GATE } from '../../../../common/model/labels.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { CONFIG_MAPS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -65,4 +65,13 @@ test("removes Mezzo's scheduling gate from task Pods and keeps other gates", asy
   await uninstall({ api: all.kube, clock, log: silentLog }, OPTIONS);
   const [left] = [...all.api.all(PODS)] as Pod[];
   expect(left?.spec.schedulingGates).toEqual([other]);
+});
+
+test('deletes the stored measurements, and no other ConfigMap', async () => {
+  const clock = new FakeClock();
+  const { api, kube } = new OperatorWorld(clock);
+  for (const name of ['mezzo-sizing-15', 'other'])
+    api.create(CONFIG_MAPS, { metadata: { namespace: OPTIONS.namespace, name } });
+  await uninstall({ api: kube, clock, log: silentLog }, OPTIONS);
+  expect([...api.all(CONFIG_MAPS)]).toMatchObject([{ metadata: { name: 'other' } }]);
 });

@@ -7,7 +7,7 @@ import {
   type KubeObject,
   type ResourceRef,
 } from '../../../../common/ports/kubeApi.ts';
-import { LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { CONFIG_MAPS, LEASES, NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
@@ -22,6 +22,7 @@ import {
   ROLES,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { SIZING_MAPS } from '../../jobs/sizing/guestRecords.ts';
 import type { Lease } from '../../runtime/lease.ts';
 import { findMezzos } from '../../runtime/otherMezzo.ts';
 import { isMarkedAsTask } from '../../tasks/jobOfPod.ts';
@@ -69,6 +70,7 @@ const MAX_ROUNDS = 10;
  *    Pods.
  * 6. Removes Mezzo's extended resources from the nodes, and deletes the operator's lease.
  * 7. Deletes the PodSets, and lets all gated guests through. No guest is stopped.
+ * 8. Deletes the stored measurements of guests.
  *
  * Every step is idempotent, so an interrupted hook can simply run again.
  */
@@ -104,7 +106,16 @@ export async function uninstall(
   await ignoreMissing(tools.api.delete(LEASES, lease));
   await deleteAll(tools, [POD_SETS], undefined);
   const gatesRemoved = await releaseGuests(tools);
+  await deleteMeasurements(tools, options.namespace);
   return { jobsDeleted, tasksLeftAfterStop: left, finalizersRemoved, nodesCleaned, gatesRemoved };
+}
+
+/** Older charts permit neither storing nor deleting them. */
+async function deleteMeasurements({ api }: CommandTools, namespace: string): Promise<void> {
+  for (const name of SIZING_MAPS)
+    await api.delete(CONFIG_MAPS, { namespace, name }).catch((error: unknown) => {
+      if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+    });
 }
 
 /** Returns the lease of another running Mezzo installation in any namespace, if there is one. */

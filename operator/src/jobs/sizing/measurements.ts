@@ -1,12 +1,24 @@
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
-import { min, type Resources } from '../../../../common/model/resources.ts';
+import { min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { PodUsage } from '../../../../common/model/usageBounds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
 import { ALWAYS_READ, type Ceiling, type Reading } from './reportSampler.ts';
+import { confidenceOf } from './rules/confidence.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
-import { highestOf, type UseHistory, usualUse, withRequest, withUse } from './rules/useHistory.ts';
+import {
+  highestOf,
+  measuredMsOf,
+  type Peak,
+  type UseHistory,
+  usualUse,
+  withRequest,
+  withTime,
+  withUse,
+} from './rules/useHistory.ts';
+import type { SizingContext, StoredUsage } from './sizingStatus.ts';
 
 /** Usage of one instance of a job, and its requests. */
 export interface JobSizing {
@@ -14,6 +26,7 @@ export interface JobSizing {
   readonly median: Resources | undefined;
   readonly usual: Resources | undefined;
   readonly peak: Resources;
+  readonly measuredMs: number;
   readonly suggestion: Suggestion | undefined;
   /** The number of tasks that the suggestion is for. Default: all tasks of the job. */
   readonly instances?: number;
@@ -23,6 +36,10 @@ export interface JobSizing {
 export interface Measurements {
   history: UseHistory;
   runnerBytes?: number;
+  /** The typical usage that an earlier process stored, and for how much longer it is shown. */
+  inherited?: { readonly usual: Resources; remainingMs: number } | undefined;
+  /** The highest usage at the time when the measurements were last stored. */
+  storedPeak?: Peak | undefined;
   /** The suggestion, cached until its inputs change, because roles read it twice a second. */
   suggestion?: {
     readonly from: readonly unknown[];
@@ -80,24 +97,73 @@ export function recordSample(
   if (isRun) return ALWAYS_READ;
   const peak = entry.history.peaks[0]?.used ?? {};
   // The startup phase may be over by the next report.
-  return ceilingOf(task, isSteady ? peak : min(peak, entry.history.starts[0] ?? {}));
+  return ceilingOf(
+    task,
+    isSteady ? peak : min(peak, entry.history.starts[0] ?? {}),
+    reading.isFull,
+  );
 }
 
-export const sizingOf = (entry: Measurements): JobSizing => ({
+export function recordTime(entry: Measurements, passedMs: number, periodMs: number): void {
+  entry.history = withTime(entry.history, passedMs, periodMs);
+  if (entry.inherited !== undefined) entry.inherited.remainingMs -= passedMs;
+}
+
+/** Histograms are not stored, so the stored value counts until the new ones cover as much time. */
+export const inheritedFrom = (
+  { usual, measuredSeconds }: StoredUsage,
+  periodMs: number,
+): Measurements['inherited'] =>
+  usual && {
+    usual: parseResources(usual),
+    remainingMs: Math.min(measuredSeconds * 1000, periodMs),
+  };
+
+export const usualOf = ({ history, inherited }: Measurements): Resources | undefined =>
+  inherited !== undefined && inherited.remainingMs > 0 ? inherited.usual : usualUse(history, 950);
+
+/** Usage above the stored peak by this factor is stored early. It is within every margin. */
+const EARLY_STORE_FACTOR = 1.1;
+
+/** True if a suggestion from the stored measurements would be too low. */
+export function exceedsStoredPeak(
+  { history, storedPeak }: Measurements,
+  periodMs: number,
+): boolean {
+  const peaks = history.peaks.slice(0, 1);
+  if ((peaks[0]?.killedAtBytes ?? 0) > (storedPeak?.killedAtBytes ?? 0)) return true;
+  if (storedPeak === undefined || confidenceOf(history, periodMs) === undefined) return false;
+  const { used } = highestOf({ peaks, starts: history.starts.slice(0, 1) });
+  const isAbove = (name: string): boolean =>
+    (used[name] ?? 0) > EARLY_STORE_FACTOR * (storedPeak.used[name] ?? 0);
+  return isAbove('cpus') || isAbove('mem');
+}
+
+export const sizingOf = (entry: Measurements, context: SizingContext): JobSizing => ({
   requested: entry.history.requested,
   median: usualUse(entry.history, 500),
-  usual: usualUse(entry.history, 950),
+  usual: usualOf(entry),
   peak: highestOf(entry.history).used,
-  suggestion: suggestionOf(entry),
+  measuredMs: measuredMsOf(entry.history, context.periodMs),
+  suggestion: suggestionOf(entry, context),
 });
 
-export function suggestionOf(entry: Measurements): Suggestion | undefined {
-  const { peaks, starts, requested } = entry.history;
-  const from = [peaks, starts, requested, entry.runnerBytes];
-  const known = entry.suggestion;
+/** Resources that one instance would free. A sum cannot show confidence, so only High counts. */
+export function sureSavesOf(entry: Measurements, context: SizingContext): Resources {
+  const suggestion = suggestionOf(entry, context);
+  return suggestion?.confidence === 'High' ? suggestion.saves : NO_RESOURCES;
+}
+
+function suggestionOf(
+  entry: Measurements,
+  { periodMs, targets }: SizingContext,
+): Suggestion | undefined {
+  const { history, runnerBytes, suggestion: known } = entry;
+  const confidence = confidenceOf(history, periodMs);
+  const from = [history.peaks, history.starts, history.requested, runnerBytes, confidence, targets];
   if (known !== undefined && from.every((input, index) => input === known.from[index]))
     return known.is;
-  const is = decideSuggestion(requested, entry.history, entry.runnerBytes);
+  const is = decideSuggestion(history.requested, history, { confidence, targets, runnerBytes });
   entry.suggestion = { from, is };
   return is;
 }

@@ -64,21 +64,36 @@ function throttledFromMillis(pod: Pod): number {
 export const mayBeThrottled = (pod: Pod, usedMillis: number): boolean =>
   usedMillis >= throttledFromMillis(pod);
 
+/**
+ * A full node divides its CPU by requests, so a task that uses little of its request is delayed
+ * there, but not starved. Its need is taken to be this many times its usage.
+ */
+const FULL_NODE_FACTOR = 2;
+
 /** Estimates the resources that a task needs. If throttled, it may have needed its whole request. */
 export function needOf(
   { pod, resources }: TaskView,
   { cpuMillis, memoryBytes }: PodUsage,
   isNodeFull: boolean,
 ): Resources {
-  const asked = isNodeFull || mayBeThrottled(pod, cpuMillis) ? (resources['cpus'] ?? 0) : 0;
-  return { cpus: Math.max(cpuMillis, asked), mem: memoryBytes };
+  const asked = resources['cpus'] ?? 0;
+  const undelayed = isNodeFull ? Math.min(asked, FULL_NODE_FACTOR * cpuMillis) : 0;
+  return {
+    cpus: Math.max(cpuMillis, mayBeThrottled(pod, cpuMillis) ? asked : undelayed),
+    mem: memoryBytes,
+  };
 }
 
-/** The highest usage at which a task on a node with idle CPU needs no more than `peak`. */
-export function ceilingOf({ pod, resources }: TaskView, { cpus = 0, mem = 0 }: Resources): Ceiling {
+/** The highest usage at which a task needs no more than `peak`. */
+export function ceilingOf(
+  { pod, resources }: TaskView,
+  { cpus = 0, mem = 0 }: Resources,
+  isNodeFull: boolean,
+): Ceiling {
   const coversRequest = cpus >= (resources['cpus'] ?? 0);
   const unthrottled = Math.ceil(throttledFromMillis(pod)) - 1;
-  return { cpuMillis: coversRequest ? cpus : Math.min(cpus, unthrottled), memoryBytes: mem };
+  const delayed = isNodeFull ? Math.floor(cpus / FULL_NODE_FACTOR) : cpus;
+  return { cpuMillis: coversRequest ? cpus : Math.min(delayed, unthrottled), memoryBytes: mem };
 }
 
 /** Cached, because every usage report asks again. Objects are immutable. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { LABEL } from '../../../../common/model/labels.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi, KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { POD_AUTOSCALERS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
@@ -14,6 +14,7 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { autoscalerOf } from '../../../../test/support/autoscalerOf.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
@@ -133,10 +134,31 @@ describe('a job that requests ten times its usage', () => {
       'an instance asks for cpus 1 and used 100m at most in 7 hours; 120m is enough; memory is checked once the CPU request fits',
     );
   });
-  test('gets a suggestion only after a whole week of measurements', async () => {
+  test('has a suggestion of Low confidence in its status after three hours', async () => {
+    await uses(service(), { cpus: 100 }, HOUR / 8);
+    expect(statusNow().sizing).toMatchObject({ suggested: { cpus: '150m' }, confidence: 'Low' });
+    expect(book.savesOf('ServiceJob/apps/shop')).toEqual({});
+  });
+  test('gets a new suggestion when an autoscaler comes or goes, and no update for its status', async () => {
+    await uses(service(), { cpus: 100 }, 9 * HOUR);
+    changed = [];
+    const { metadata } = all.api.create(POD_AUTOSCALERS, autoscalerOf('ServiceJob/apps/shop', 40));
+    all.api.patch(POD_AUTOSCALERS, metadata, 'merge', { status: { currentReplicas: 1 } });
+    expect(changed).toEqual(['ServiceJob apps/shop']);
+    expect(statusNow().sizing).toMatchObject({
+      suggested: { cpus: '250m' },
+      note: expect.stringContaining('HorizontalPodAutoscaler shop aims at 40 % of the CPU request'),
+    });
+    expect(book.savesOf('ServiceJob/apps/shop')).toEqual({ cpus: 750 });
+    all.api.delete(POD_AUTOSCALERS, metadata);
+    expect(book.savesOf('ServiceJob/apps/shop')).toEqual({ cpus: 880 });
+    book = newBook();
+    expect(statusNow().sizing).not.toHaveProperty('note');
+  });
+  test('is reported as oversized only after a whole week of measurements', async () => {
     await uses(service(), { cpus: 100 }, 7 * HOUR - MINUTE);
     expect(statusNow()).toMatchObject({ oversized: undefined });
-    expect(statusNow().sizing).not.toHaveProperty('suggested');
+    expect(statusNow().sizing?.confidence).toBe('Medium');
     expect(statusNow().sizing?.measuredSeconds).toBeGreaterThan(6 * 3_600);
   });
   test('gets a suggestion for one resource at a time: memory only after the CPU request is right-sized', async () => {
@@ -248,7 +270,7 @@ describe('(describe) the suggested request is never too low', () => {
     const neighbour = { uid: 'other', cpuMillis: 63_000, memoryBytes: 0 };
     await uses(pod, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
-    const own = { uid: pod.metadata.uid ?? '', cpuMillis: 100, memoryBytes: 100 * MIB };
+    const own = { uid: pod.metadata.uid ?? '', cpuMillis: 250, memoryBytes: 100 * MIB };
     book.observe('node-1', [own, neighbour]);
     expect(statusNow().oversized).toBe('False Fits');
   });
@@ -256,7 +278,7 @@ describe('(describe) the suggested request is never too low', () => {
     const pod = service();
     await uses(pod, { cpus: 100 }, 9 * HOUR);
     expect(statusNow().oversized).toBe('True CpuUnused');
-    const own = { uid: pod.metadata.uid ?? '', cpuMillis: 100, memoryBytes: 100 * MIB };
+    const own = { uid: pod.metadata.uid ?? '', cpuMillis: 250, memoryBytes: 100 * MIB };
     book.observe('node-1', [own], 63_000);
     expect(statusNow().oversized).toBe('False Fits');
   });
@@ -273,7 +295,10 @@ describe('unmeasured usage counts as unknown, not as low', () => {
     await uses(pod, { cpus: 100 }, 2 * HOUR);
     await clock.advance(30 * HOUR);
     await uses(pod, { cpus: 100 }, 2 * HOUR);
-    expect(statusNow().sizing).not.toHaveProperty('suggested');
+    expect(statusNow().sizing).toMatchObject({
+      confidence: 'Medium',
+      suggested: { cpus: '1100m' },
+    });
   });
   test("an old version's peak counts until the new version has been measured for a full window", async () => {
     const old = service();
@@ -348,7 +373,7 @@ describe('sizing of a CronJob', () => {
           book.observe('node-2', []);
         }
         await hourWithRun(run, run === 3 ? 300 : 100);
-        if (run === 6) expect(sized().sizing).not.toHaveProperty('suggested');
+        if (run === 6) expect(sized().sizing?.confidence).toBe('Medium');
       }
       expect(sized()).toMatchObject({
         sizing: { suggested: { cpus: '350m' } },
@@ -412,12 +437,18 @@ describe('between two samples', () => {
   test.each([
     ['a CPU spike', { cpus: 700 }, 0, { cpus: 700, mem: 100 * MIB }],
     ['a memory spike', { cpus: 100, mib: 900 }, 0, { cpus: 100, mem: 900 * MIB }],
-    ['a fully loaded agent', { cpus: 100 }, 63_000, { cpus: 1000, mem: 100 * MIB }],
+    ['a fully loaded agent', { cpus: 100 }, 63_000, { cpus: 200, mem: 100 * MIB }],
+    ['a CPU spike on a fully loaded agent', { cpus: 600 }, 63_000, { cpus: 1000, mem: 100 * MIB }],
   ])('%s raises the peak but not the typical usage', async (_name, use, nodeMillis, peak) => {
     const pod = await sampled();
     const usual = book.of(KEY)?.usual;
     report(pod, use, nodeMillis);
     expect(book.of(KEY)).toMatchObject({ peak, usual });
+  });
+  test('usage below the peak raises it while the agent stays fully loaded', async () => {
+    const pod = await sampled();
+    for (const cpus of [100, 150]) report(pod, { cpus }, 63_000);
+    expect(book.of(KEY)?.peak['cpus']).toBe(300);
   });
   test('an OOM kill is reported with the next report', async () => {
     const pod = await sampled();
@@ -449,7 +480,7 @@ describe('between two samples', () => {
   });
 });
 
-test("a job's sizing status is updated at most four times a day", async () => {
+test("a job's sizing status is updated four times a day, and more often only in its first hours", async () => {
   const pods = Array.from({ length: 20 }, (_, index) => {
     all.make(SERVICE_JOBS, `j${index}`, {
       role: 'web',
@@ -465,8 +496,8 @@ test("a job's sizing status is updated at most four times a day", async () => {
     );
     await clock.advance(MINUTE);
   }
-  // 24 simulated days, with four updates each.
-  expect(changed.length).toBeLessThanOrEqual(20 * 24 * 4);
+  // 24 simulated days, with four updates each, and up to four early ones.
+  expect(changed.length).toBeLessThanOrEqual(20 * (24 * 4 + 4));
 });
 
 test("the controller writes sizing data to the job's status, and the Role's status shows the sum", async () => {

@@ -9,20 +9,24 @@ import type {
   MemoryShares,
 } from '../../../../common/schema/http/agentReport.ts';
 import type { CronJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
+import { AutoscalerBook } from './autoscalerBook.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 import { GuestSizing } from './guestSizing.ts';
 import {
+  exceedsStoredPeak,
+  inheritedFrom,
   type JobSizing,
   type Measurements,
   type Pace,
   recordSample,
+  recordTime,
   type SampleStanding,
   sizingOf,
-  suggestionOf,
+  sureSavesOf,
+  usualOf,
 } from './measurements.ts';
 import {
   ALWAYS_SENT,
@@ -32,13 +36,20 @@ import {
   ReportSampler,
   type UsageReport,
 } from './reportSampler.ts';
-import { highestOf, PERIODS, type Peak, usualUse, withTime } from './rules/useHistory.ts';
-import { historyOf, type MeasuredUsage, measuredOf } from './sizingStatus.ts';
+import { FIRST_SUGGESTION_PERIODS } from './rules/confidence.ts';
+import { highestOf, measuredMsOf, PERIODS, type UseHistory } from './rules/useHistory.ts';
+import {
+  historyOf,
+  type MeasuredUsage,
+  measuredOf,
+  type SizingContext,
+  type StoredUsage,
+} from './sizingStatus.ts';
 
 export interface SizingBookOptions {
   readonly world: Pick<
     World,
-    'pods' | 'nodes' | 'agents' | 'serviceJobs' | 'adhocJobs' | 'cronJobs'
+    'pods' | 'nodes' | 'agents' | 'serviceJobs' | 'adhocJobs' | 'cronJobs' | 'autoscalers'
   >;
   readonly clock: Clock;
   /** How long a job is measured before it is reported as oversized. */
@@ -61,11 +72,8 @@ interface Subject {
 
 interface Entry extends Measurements {
   readonly uid: string | undefined;
-  /** How long this process has measured the job. */
-  measuredMs: number;
   seenMs: number | undefined;
-  reported: MeasuredUsage | undefined;
-  reportedPeak: Peak | undefined;
+  reported: StoredUsage | undefined;
   dueMs: number;
 }
 
@@ -76,7 +84,7 @@ const MAX_GAP_MS = 60_000;
  * minutes, a job that is busy once a minute would always be sampled at the same point.
  */
 const SAMPLES_PER_PERIOD = 1_500;
-/** Maximum number of status updates per period, unless the suggestion has become too low. */
+/** Regular status updates per period, once a job has been measured for the time between two. */
 const REPORTS_PER_PERIOD = 4;
 /**
  * The startup phase lasts one period divided by this number: five minutes if a period is a day.
@@ -85,8 +93,6 @@ const REPORTS_PER_PERIOD = 4;
 const STARTS_PER_PERIOD = 288;
 /** Minimum length of the startup phase, however short the periods are. */
 const MIN_START_MS = 10_000;
-/** An update is due early when usage exceeds the reported peak by this factor. */
-const EARLY_REPORT_FACTOR = 1.1;
 
 /**
  * Collects the usage of jobs from node agent reports. Data that must survive a restart is stored in
@@ -98,6 +104,7 @@ export class SizingBook {
   readonly #periodMs: number;
   readonly #pace: Pace;
   readonly #sampler: ReportSampler;
+  readonly #autoscalers: AutoscalerBook;
   readonly #entries = new Map<string, Entry>();
   /**
    * Time of the first report. Tasks that started earlier may have been measured by another process.
@@ -111,7 +118,16 @@ export class SizingBook {
     const sampleMs = Math.min(MAX_GAP_MS, this.#periodMs / SAMPLES_PER_PERIOD);
     this.#sampler = new ReportSampler(options.world, sampleMs);
     this.#pace = { periodMs: this.#periodMs, startMs, maxGapMs: MAX_GAP_MS + sampleMs };
-    this.guests = new GuestSizing(options.world.pods, options.clock, this.#pace);
+    this.#autoscalers = new AutoscalerBook(options.world.autoscalers, (key) => {
+      const { kind, namespace, name } = parseJobKey(key);
+      if (kind === 'ServiceJob') options.onChange(kind, `${namespace}/${name}`);
+    });
+    this.guests = new GuestSizing({
+      pods: options.world.pods,
+      clock: options.clock,
+      pace: this.#pace,
+      contextOf: (key) => this.#contextOf(key),
+    });
   }
 
   /** Returns the answer to a node's report. A node that lends memory needs one after each sample. */
@@ -190,16 +206,22 @@ export class SizingBook {
     isIdle = false,
   ): MeasuredUsage | undefined {
     const { namespace = '', name, uid } = object.metadata;
-    const entry = this.#entries.get(`${kind}/${namespace}/${name}`);
-    if (entry === undefined || entry.uid !== uid) return object.status?.sizing;
-    if (isIdle) this.#report(entry);
-    return entry.reported;
+    const key = `${kind}/${namespace}/${name}`;
+    const entry = this.#entries.get(key);
+    const isMeasured = entry !== undefined && entry.uid === uid;
+    if (isMeasured && isIdle) this.#report(entry);
+    const stored = isMeasured ? entry.reported : object.status?.sizing;
+    return stored && { ...stored, ...this.#contextOf(key) };
+  }
+
+  #contextOf(key: string): SizingContext {
+    return { periodMs: this.#periodMs, targets: this.#autoscalers.targetsOf(key) };
   }
 
   /** Returns a job's sizing data. For a run of a CronJob, returns the data of all its runs. */
   of(jobKey: string): JobSizing | undefined {
     const entry = this.#known(jobKey);
-    return entry && { ...sizingOf(entry), usual: this.#usualOf(entry) };
+    return entry && sizingOf(entry, this.#contextOf(jobKey));
   }
 
   /**
@@ -213,10 +235,10 @@ export class SizingBook {
     return Math.max(used['mem'] ?? 0, killed);
   }
 
-  /** Resources that one instance would free by following the suggestion. */
+  /** Resources that one instance would free by following a suggestion of High confidence. */
   savesOf(jobKey: string): Resources {
     const entry = this.#known(jobKey);
-    return (entry && suggestionOf(entry))?.saves ?? NO_RESOURCES;
+    return entry ? sureSavesOf(entry, this.#contextOf(jobKey)) : NO_RESOURCES;
   }
 
   #known(jobKey: string): Entry | undefined {
@@ -246,17 +268,16 @@ export class SizingBook {
     const { uid } = object.metadata;
     if (known !== undefined && known.uid === uid) return known;
     const reported = object.status?.sizing;
-    const paceMs = this.#periodMs / REPORTS_PER_PERIOD;
     const history = historyOf(reported, this.#periodMs);
     const entry: Entry = {
       uid,
       history,
-      measuredMs: 0,
+      inherited: reported && inheritedFrom(reported, this.#periodMs),
       seenMs: undefined,
       reported,
-      reportedPeak: reported && highestOf(history),
+      storedPeak: reported && highestOf(history),
       // Staggered, so that jobs do not all update their status at the same time.
-      dueMs: this.#options.clock.monotonicMs() + paceMs * fractionOf(key),
+      dueMs: this.#options.clock.monotonicMs() + this.#reportIntervalMs(history) * fractionOf(key),
     };
     this.#entries.set(key, entry);
     return entry;
@@ -272,8 +293,7 @@ export class SizingBook {
       entry.seenMs === undefined ? this.#gapBefore(entry, subject, task) : nowMs - entry.seenMs;
     const passedMs = subject.kind === 'CronJob' ? gapMs : Math.min(gapMs, this.#pace.maxGapMs);
     entry.seenMs = nowMs;
-    entry.measuredMs += passedMs;
-    entry.history = withTime(entry.history, passedMs, this.#periodMs);
+    recordTime(entry, passedMs, this.#periodMs);
   }
 
   /** Time since the last run of a CronJob, if another process measured that run. */
@@ -296,30 +316,29 @@ export class SizingBook {
   #maybeReport({ kind, key }: Subject, nowMs: number): void {
     const entry = this.#entries.get(key);
     if (entry === undefined) return;
-    if (nowMs < entry.dueMs && !isTooLow(entry)) return;
+    if (nowMs < entry.dueMs && !exceedsStoredPeak(entry, this.#periodMs)) return;
     if (this.#report(entry)) this.#options.onChange(kind, key.slice(kind.length + 1));
   }
 
   /** Refreshes the reported usage. Returns true if it changed. */
   #report(entry: Entry): boolean {
-    const next = measuredOf(entry.history, this.#usualOf(entry), this.#periodMs);
+    const next = measuredOf(entry.history, usualOf(entry), this.#periodMs);
     const nowMs = this.#options.clock.monotonicMs();
-    entry.dueMs = nowMs + this.#periodMs / REPORTS_PER_PERIOD;
-    entry.reportedPeak = highestOf(entry.history);
+    entry.dueMs = nowMs + this.#reportIntervalMs(entry.history);
+    entry.storedPeak = highestOf(entry.history);
     if (equalJson(next, entry.reported)) return false;
     entry.reported = next;
     return true;
   }
 
-  /**
-   * Returns the typical usage. During its first period, a new process uses the value reported by
-   * the previous process.
-   */
-  #usualOf({ history, measuredMs, reported }: Entry): Resources | undefined {
-    const before = reported?.usual;
-    return before !== undefined && measuredMs < this.#periodMs
-      ? parseResources(before)
-      : usualUse(history, 950);
+  /** A short history is reported whenever it has doubled, so that its suggestion appears early. */
+  #reportIntervalMs(history: UseHistory): number {
+    const periodMs = this.#periodMs;
+    const doubledMs = Math.max(
+      measuredMsOf(history, periodMs),
+      FIRST_SUGGESTION_PERIODS * periodMs,
+    );
+    return Math.min(doubledMs, periodMs / REPORTS_PER_PERIOD);
   }
 }
 
@@ -328,14 +347,3 @@ const standingIn = ({ kind, object }: Subject, { templateHash }: TaskView): Samp
   isCurrent:
     kind === 'CronJob' || templateHash === (object as ServiceJobObject).status?.templateHash,
 });
-
-function isTooLow({ history, reportedPeak, reported }: Entry): boolean {
-  const peaks = history.peaks.slice(0, 1);
-  // An OOM-killed job immediately gets a suggestion to request more memory.
-  if ((peaks[0]?.killedAtBytes ?? 0) > (reportedPeak?.killedAtBytes ?? 0)) return true;
-  if (reportedPeak === undefined || (reported?.peaks.length ?? 0) <= PERIODS) return false;
-  const { used } = highestOf({ peaks, starts: history.starts.slice(0, 1) });
-  const isAbove = (name: string): boolean =>
-    (used[name] ?? 0) > EARLY_REPORT_FACTOR * (reportedPeak.used[name] ?? 0);
-  return isAbove('cpus') || isAbove('mem');
-}

@@ -11,15 +11,32 @@ import {
   type StoredCondition,
   withCondition,
 } from '../../runtime/rules/conditions.ts';
+import { confidenceOf } from './rules/confidence.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
-import { asksForMore, EMPTY_HISTORY, type Highs, type UseHistory } from './rules/useHistory.ts';
+import type { ScalingTarget } from './rules/scalingTargets.ts';
+import { noteOf } from './rules/suggestionNote.ts';
+import {
+  asksForMore,
+  EMPTY_HISTORY,
+  type Highs,
+  measuredMsOf,
+  type UseHistory,
+} from './rules/useHistory.ts';
 
 export type SizingStatus = NonNullable<NonNullable<ServiceJobObject['status']>['sizing']>;
 /**
  * The measured fields of the sizing status. The other fields are derived from these and the current
  * requests.
  */
-export type MeasuredUsage = Omit<SizingStatus, 'suggested' | 'saves'>;
+export type StoredUsage = Omit<SizingStatus, 'suggested' | 'saves' | 'confidence' | 'note'>;
+
+/** What a suggestion depends on besides usage and requests. */
+export interface SizingContext {
+  readonly periodMs: number;
+  readonly targets: readonly ScalingTarget[];
+}
+
+export type MeasuredUsage = StoredUsage & SizingContext;
 
 const OVERSIZED = 'Oversized';
 
@@ -27,9 +44,9 @@ export function measuredOf(
   history: UseHistory,
   usual: Resources | undefined,
   periodMs: number,
-): MeasuredUsage {
+): StoredUsage {
   return {
-    measuredSeconds: Math.floor(((history.peaks.length - 1) * periodMs + history.newestMs) / 1000),
+    measuredSeconds: Math.floor(measuredMsOf(history, periodMs) / 1000),
     peaks: history.peaks.map(({ used, killedAtBytes }) => ({
       used: formatResources(used),
       ...(killedAtBytes === 0 ? {} : { killedAt: formatQuantity('mem', killedAtBytes) }),
@@ -43,7 +60,7 @@ export function measuredOf(
 }
 
 /** Restores the usage history from the status, so that a new leader can continue it. */
-export function historyOf(stored: MeasuredUsage | undefined, periodMs: number): UseHistory {
+export function historyOf(stored: StoredUsage | undefined, periodMs: number): UseHistory {
   if (stored === undefined || stored.peaks.length === 0) return EMPTY_HISTORY;
   const wholeMs = (stored.peaks.length - 1) * periodMs;
   return {
@@ -54,7 +71,7 @@ export function historyOf(stored: MeasuredUsage | undefined, periodMs: number): 
   };
 }
 
-const highsOf = ({ peaks, starts = [] }: MeasuredUsage): Highs => ({
+const highsOf = ({ peaks, starts = [] }: StoredUsage): Highs => ({
   peaks: peaks.map(({ used, killedAt }) => ({
     used: parseResources(used),
     killedAtBytes: parseQuantity('mem', killedAt ?? '0') ?? 0,
@@ -108,27 +125,47 @@ export function judgeSizing(
   instances: number,
   runnerBytes = 0,
 ): { readonly sizing: SizingStatus; readonly oversized: ConditionValue | undefined } {
-  const { suggested: _suggested, saves: _saves, ...rest } = measured as SizingStatus;
+  const { measuredSeconds, peaks, starts, usual, periodMs, targets } = measured;
+  const stored = {
+    measuredSeconds,
+    peaks,
+    ...(starts && { starts }),
+    requested: measured.requested,
+    ...(usual && { usual }),
+  };
+  const history = historyOf(stored, periodMs);
+  const terms = { confidence: confidenceOf(history, periodMs), targets, runnerBytes };
   // After the requests were raised, past usage does not show whether the higher requests are
   // needed.
   const suggestion = asksForMore(requested, parseResources(measured.requested))
     ? undefined
-    : decideSuggestion(requested, highsOf(measured), runnerBytes);
-  if (suggestion === undefined) return { sizing: rest, oversized: undefined };
+    : decideSuggestion(requested, history, terms);
+  if (suggestion === undefined) return { sizing: stored, oversized: undefined };
+  const isSure = suggestion.confidence === 'High';
   return {
-    sizing: {
-      ...rest,
-      suggested: formatResources(suggestion.suggested),
-      saves: formatResources(times(suggestion.saves, instances)),
-    },
-    oversized: conditionOf(measured, requested, suggestion, runnerBytes),
+    sizing: { ...stored, ...suggestionFields(suggestion, instances) },
+    oversized: isSure ? conditionOf(measured, requested, suggestion, runnerBytes) : undefined,
+  };
+}
+
+/** Formats a suggestion for a status or the API. */
+export function suggestionFields(
+  suggestion: Suggestion,
+  instances: number,
+): Omit<SizingStatus, keyof StoredUsage> {
+  const note = noteOf(suggestion);
+  return {
+    suggested: formatResources(suggestion.suggested),
+    saves: formatResources(times(suggestion.saves, instances)),
+    confidence: suggestion.confidence,
+    ...(note !== undefined && { note }),
   };
 }
 
 function conditionOf(
   { measuredSeconds }: MeasuredUsage,
   requested: Resources,
-  { peak, suggested, oversized: name }: Suggestion,
+  { peak, suggested, oversized: name, limitedBy }: Suggestion,
   runnerBytes: number,
 ): ConditionValue {
   const span = spanOf(measuredSeconds);
@@ -137,7 +174,7 @@ function conditionOf(
       type: OVERSIZED,
       status: 'False',
       reason: 'Fits',
-      message: `the requests of an instance are not much higher than its usage in ${span}`,
+      message: `the requests of an instance are not much higher than its usage in ${span}${limitedBy.length === 0 ? '' : ' and the target of its autoscaler require'}`,
     };
   const text = (amounts: Resources): string => formatQuantity(name, amounts[name] ?? 0);
   const isCpu = name === 'cpus';

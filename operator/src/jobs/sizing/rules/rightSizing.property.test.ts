@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import * as fc from '../../../../../test/support/fastCheck.ts';
+import { confidenceOf } from './confidence.ts';
 import { decideSuggestion } from './rightSizing.ts';
 import { EMPTY_HISTORY, PERIODS, withRequest, withTime, withUse } from './useHistory.ts';
 
@@ -12,6 +13,8 @@ const PERIOD_MS = 86_400_000;
 const MIB = 2 ** 20;
 /** Number of periods for which start-up peaks are guaranteed to be retained. */
 const START_PERIODS = 2;
+
+const TARGET = { autoscaler: 'web', resource: 'cpus', percent: 70 } as const;
 
 const amounts = fc.record({
   cpus: fc.integer({ min: 0, max: 16_000 }),
@@ -52,12 +55,17 @@ test("never suggests less than the job's peak usage in the last week, or less th
           history = withUse(history, { ...event, isSteady: true }, now);
           seen.push({ period, keptFor: PERIODS, cpus: 0, mem: event.killedAtBytes });
         }
-        const suggestion = decideSuggestion(history.requested, history);
+        const suggestion = decideSuggestion(history.requested, history, {
+          confidence: confidenceOf(history, PERIOD_MS),
+          targets: [TARGET],
+        });
         if (suggestion === undefined) continue;
         judged += 1;
         const { cpus = 0, mem = 0 } = suggestion.suggested;
+        if (period < PERIODS) expect(suggestion.saves).not.toHaveProperty('mem');
+        const usableCpus = suggestion.saves['cpus'] ? (cpus * TARGET.percent) / 100 : cpus;
         for (const sample of seen.filter((use) => period - use.period <= use.keptFor)) {
-          expect(cpus).toBeGreaterThanOrEqual(sample.cpus);
+          expect(usableCpus).toBeGreaterThanOrEqual(sample.cpus);
           expect(mem).toBeGreaterThanOrEqual(sample.mem);
         }
       }

@@ -1,8 +1,11 @@
 import { expect, test } from '@jest/globals';
 import type { Resources } from '../../../../../common/model/resources.ts';
+import { confidenceOf } from './confidence.ts';
 import { decideSuggestion } from './rightSizing.ts';
-import { PERIODS } from './useHistory.ts';
+import type { ScalingTarget } from './scalingTargets.ts';
+import { EMPTY_HISTORY, PERIODS } from './useHistory.ts';
 
+const DAY = 86_400_000;
 const MIB = 2 ** 20;
 
 interface Row {
@@ -11,10 +14,18 @@ interface Row {
   readonly used: Resources;
   /** Days of measurements; by default a week. */
   readonly days?: number;
+  readonly targets?: readonly ScalingTarget[];
   readonly killedAtBytes?: number;
   readonly suggested: Resources | undefined;
   readonly oversized?: 'cpus' | 'mem';
 }
+
+const aimAt = (percent: number, more: Partial<ScalingTarget> = {}): ScalingTarget => ({
+  autoscaler: 'web',
+  resource: 'cpus',
+  percent,
+  ...more,
+});
 
 const ROWS: readonly Row[] = [
   {
@@ -51,10 +62,10 @@ const ROWS: readonly Row[] = [
     suggested: { cpus: 120, mem: 120 * MIB },
   },
   {
-    name: 'makes no suggestion until a full week is measured',
+    name: 'makes no suggestion until an hour is measured',
     asked: { cpus: 1000, mem: 1000 * MIB },
     used: { cpus: 100, mem: 100 * MIB },
-    days: PERIODS - 1,
+    days: 0.04,
     suggested: undefined,
   },
   {
@@ -73,19 +84,89 @@ const ROWS: readonly Row[] = [
     killedAtBytes: 100 * MIB,
     suggested: undefined,
   },
+  {
+    name: 'lowers CPU with a wide margin after six hours',
+    asked: { cpus: 1000, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    days: 0.25,
+    suggested: { cpus: 150, mem: 1000 * MIB },
+  },
+  {
+    name: 'narrows the margin after a day',
+    asked: { cpus: 1000, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    days: 1,
+    suggested: { cpus: 130, mem: 1000 * MIB },
+  },
+  {
+    name: 'lowers no memory before a week is measured, although the CPU fits',
+    asked: { cpus: 130, mem: 1000 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    days: 6.9,
+    suggested: { cpus: 130, mem: 1000 * MIB },
+  },
+  {
+    name: 'raises no request for the wide margin',
+    asked: { cpus: 120, mem: 120 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    days: 0.25,
+    suggested: { cpus: 120, mem: 120 * MIB },
+  },
+  {
+    name: 'keeps the peak within the strictest target of an autoscaler',
+    asked: { cpus: 200, mem: 16 * MIB },
+    used: { cpus: 70, mem: 8 * MIB },
+    targets: [aimAt(40), aimAt(60)],
+    suggested: { cpus: 180, mem: 16 * MIB },
+  },
+  {
+    name: 'lowers memory if an autoscaler needs the whole CPU request',
+    asked: { cpus: 1000, mem: 1000 * MIB },
+    used: { cpus: 300, mem: 100 * MIB },
+    targets: [aimAt(20)],
+    oversized: 'mem',
+    suggested: { cpus: 1000, mem: 120 * MIB },
+  },
+  {
+    name: 'keeps the peak within a target for memory',
+    asked: { cpus: 120, mem: 300 * MIB },
+    used: { cpus: 100, mem: 100 * MIB },
+    targets: [aimAt(50, { resource: 'mem' })],
+    suggested: { cpus: 120, mem: 200 * MIB },
+  },
+  {
+    name: 'keeps the request under a target for one container',
+    asked: { cpus: 1000, mem: 16 * MIB },
+    used: { cpus: 100, mem: 8 * MIB },
+    targets: [aimAt(80, { container: 'app' })],
+    suggested: { cpus: 1000, mem: 16 * MIB },
+  },
 ];
 
-test.each(ROWS)('$name', ({ asked, used, days = PERIODS, killedAtBytes = 0, ...right }) => {
-  const peaks = Array.from({ length: days + 1 }, () => ({ used, killedAtBytes }));
-  const found = decideSuggestion(asked, { peaks, starts: [] });
-  expect(found?.suggested).toEqual(right.suggested);
-  expect(found?.oversized).toBe(right.oversized);
-});
+test.each(ROWS)(
+  '$name',
+  ({ asked, used, days = PERIODS, killedAtBytes = 0, targets = [], ...right }) => {
+    const peaks = Array.from({ length: days + 1 }, () => ({ used, killedAtBytes }));
+    const history = { ...EMPTY_HISTORY, peaks, newestMs: (days % 1) * DAY };
+    const found = decideSuggestion(asked, history, {
+      confidence: confidenceOf(history, DAY),
+      targets,
+    });
+    expect(found?.suggested).toEqual(right.suggested);
+    expect(found?.oversized).toBe(right.oversized);
+  },
+);
 
 test("does not suggest less memory than a task's runner adds", () => {
   const peak = { used: { cpus: 10, mem: 16 * MIB }, killedAtBytes: 0 };
   const highs = { peaks: Array.from({ length: PERIODS + 1 }, () => peak), starts: [] };
-  expect(decideSuggestion({ cpus: 20, mem: 96 * MIB }, highs, 64 * MIB)).toMatchObject({
+  expect(
+    decideSuggestion({ cpus: 20, mem: 96 * MIB }, highs, {
+      confidence: 'High',
+      targets: [],
+      runnerBytes: 64 * MIB,
+    }),
+  ).toMatchObject({
     suggested: { mem: 80 * MIB },
     oversized: undefined,
   });

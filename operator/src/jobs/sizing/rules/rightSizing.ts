@@ -1,5 +1,14 @@
 import { max, type Resources, resources, subtract } from '../../../../../common/model/resources.ts';
-import { type Highs, highestOf, PERIODS, type Peak, roundedUp, SIZED } from './useHistory.ts';
+import type { Confidence } from './confidence.ts';
+import type { ScalingTarget } from './scalingTargets.ts';
+import {
+  type Highs,
+  highestOf,
+  type Peak,
+  roundedUp,
+  SIZED,
+  type SizedResource,
+} from './useHistory.ts';
 
 /** Suggested requests for one instance, based on the usage of all instances. */
 export interface Suggestion {
@@ -13,56 +22,115 @@ export interface Suggestion {
    * The resource, if any, whose request is more than twice the amount needed during the whole
    * window.
    */
-  readonly oversized: 'cpus' | 'mem' | undefined;
+  readonly oversized: SizedResource | undefined;
+  readonly confidence: Confidence;
+  /** The targets without which a lower request would be enough; at most one per resource. */
+  readonly limitedBy: readonly ScalingTarget[];
+  /** Memory that would have been enough so far. Set if much more is requested and stays. */
+  readonly memoryEstimateBytes: number | undefined;
 }
 
-/** Headroom above a peak, in percent. */
-const MARGIN = 15;
+export interface SuggestionTerms {
+  /** Undefined if too little has been measured. */
+  readonly confidence: Confidence | undefined;
+  readonly targets: readonly ScalingTarget[];
+  /** Memory of the runner, which the job's author cannot remove. */
+  readonly runnerBytes?: number | undefined;
+}
+
+/** Headroom above a peak, in percent. A short history may have missed higher peaks. */
+const MARGINS = { Low: 50, Medium: 30, High: 15 } as const satisfies Record<Confidence, number>;
 /**
  * Headroom above a limit that caused an OOM kill, in percent. It is larger because the real need is
  * unknown.
  */
 const KILLED_MARGIN = 20;
 const MIB = 2 ** 20;
+const UNITS = { cpus: 10, mem: MIB };
 const MIN_REQUEST = { cpus: 10, mem: 16 * MIB };
 /** Smaller differences are not worth a change. */
 const MIN_SAVING = { cpus: 50, mem: 64 * MIB };
 
+/** The resources that a suggestion may lower, in order. */
+const LOWERABLE: Readonly<Record<Confidence, readonly SizedResource[]>> = {
+  Low: ['cpus'],
+  Medium: ['cpus'],
+  High: SIZED,
+};
+
 /**
- * Suggests requests for a job. Returns undefined until a whole window has been measured, because a
- * quiet day is not typical of a week. The exception is an OOM-killed job, which is immediately
- * advised to request more memory.
+ * Suggests requests for a job. Returns undefined if too little has been measured, except for an
+ * OOM-killed job, which is immediately advised to request more memory.
  *
- * Guarantees: lowers one resource at a time, CPU first, because a heap that shrinks with its limit
- * needs more CPU. Leaves room for `runnerBytes`, which the job's author cannot remove.
+ * Guarantees:
+ * - Lowers memory only after a whole window. A peak that was missed slows a task that lacks CPU,
+ *   but kills one that lacks memory.
+ * - Lowers one resource at a time, CPU first, because a heap that shrinks with its limit needs more
+ *   CPU.
+ * - At the measured usage, no autoscaler adds an instance because of a lowered request.
  */
 export function decideSuggestion(
   requested: Resources,
   highs: Highs,
-  runnerBytes = 0,
+  terms: SuggestionTerms,
 ): Suggestion | undefined {
+  const { confidence = 'Low', targets, runnerBytes = 0 } = terms;
   const peak = highestOf(highs);
-  const needed = {
-    cpus: Math.max(MIN_REQUEST.cpus, withMargin(peak.used['cpus'] ?? 0, MARGIN, 10)),
-    mem: Math.max(
-      MIN_REQUEST.mem + runnerBytes,
-      withMargin(peak.used['mem'] ?? 0, MARGIN, MIB),
-      withMargin(peak.killedAtBytes, KILLED_MARGIN, MIB),
-    ),
-  };
   const asked = { cpus: requested['cpus'] ?? 0, mem: requested['mem'] ?? 0 };
-  const isWhole = highs.peaks.length > PERIODS;
-  if (!isWhole && (peak.killedAtBytes === 0 || needed.mem <= asked.mem)) return undefined;
-  const oversized = isWhole ? SIZED.find((name) => isLarge(asked, needed, name)) : undefined;
-  const lowered = oversized ?? SIZED.find((name) => isWhole && needed[name] < asked[name]);
+  // Neither a short history nor an autoscaler is a reason to request more.
+  const needed = neededFor(peak, MARGINS.High, runnerBytes);
+  const isKilled = peak.killedAtBytes > 0 && needed.mem > asked.mem;
+  if (terms.confidence === undefined && !isKilled) return undefined;
+  const cautious = neededFor(peak, MARGINS[confidence], runnerBytes);
+  const { enough, limitedBy } = withinTargets(cautious, { asked, peak, targets });
+  const lowerable = terms.confidence === undefined ? [] : LOWERABLE[confidence];
+  const large = lowerable.find((name) => isLarge(asked, enough, name));
+  const lowered = large ?? lowerable.find((name) => enough[name] < asked[name]);
   const suggested = resources({
     ...max(asked, needed),
-    ...(lowered && { [lowered]: needed[lowered] }),
+    ...(lowered && { [lowered]: enough[lowered] }),
   });
-  return { peak, suggested, saves: subtract(asked, suggested), oversized };
+  return {
+    peak,
+    suggested,
+    saves: subtract(asked, suggested),
+    oversized: confidence === 'High' ? large : undefined,
+    confidence,
+    limitedBy,
+    memoryEstimateBytes:
+      lowered !== 'mem' && isLarge(asked, enough, 'mem') ? enough.mem : undefined,
+  };
 }
 
-type Sized = { readonly [name in (typeof SIZED)[number]]: number };
+type Sized = { readonly [name in SizedResource]: number };
+
+const neededFor = ({ used, killedAtBytes }: Peak, margin: number, runnerBytes: number): Sized => ({
+  cpus: Math.max(MIN_REQUEST.cpus, withMargin(used['cpus'] ?? 0, margin, UNITS.cpus)),
+  mem: Math.max(
+    MIN_REQUEST.mem + runnerBytes,
+    withMargin(used['mem'] ?? 0, margin, UNITS.mem),
+    withMargin(killedAtBytes, KILLED_MARGIN, UNITS.mem),
+  ),
+});
+
+/** Raises the amounts until the peak meets every target, but not above the present request. */
+function withinTargets(
+  amounts: Sized,
+  { asked, peak, targets }: Pick<SuggestionTerms, 'targets'> & { asked: Sized; peak: Peak },
+): Pick<Suggestion, 'limitedBy'> & { readonly enough: Sized } {
+  const enough = { ...amounts };
+  const strictest = new Map<SizedResource, ScalingTarget>();
+  for (const target of targets) {
+    const { resource, percent, container } = target;
+    const atTarget = roundedUp((100 * (peak.used[resource] ?? 0)) / percent, UNITS[resource]);
+    // Only whole Pods are measured, so the usage of one container is unknown.
+    const floor = container === undefined ? Math.min(asked[resource], atTarget) : asked[resource];
+    if (floor <= enough[resource]) continue;
+    enough[resource] = floor;
+    strictest.set(resource, target);
+  }
+  return { enough, limitedBy: [...strictest.values()] };
+}
 
 const isLarge = (asked: Sized, needed: Sized, name: keyof Sized): boolean =>
   asked[name] > 2 * needed[name] && asked[name] - needed[name] >= MIN_SAVING[name];

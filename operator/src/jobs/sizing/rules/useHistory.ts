@@ -135,8 +135,31 @@ export function withRequest(history: UseHistory, requested: Resources): UseHisto
   return { ...history, requested: kept, peaks: [highestOf(history)], newestMs: 0 };
 }
 
+/** The measured time that the history covers. */
+export const measuredMsOf = ({ peaks, newestMs }: UseHistory, periodMs: number): number =>
+  (peaks.length - 1) * periodMs + newestMs;
+
+/** Continues an earlier history with a later one. No peak that is still in the window is lost. */
+export function joinHistories(
+  earlier: UseHistory,
+  later: UseHistory,
+  periodMs: number,
+): UseHistory {
+  const { peaks, starts, newestMs, requested } = withRequest(earlier, later.requested);
+  // The last period of the earlier history and the first of the later one count as one.
+  const shared = highestOf({ peaks: [...later.peaks.slice(-1), ...peaks.slice(0, 1)], starts: [] });
+  const joined = {
+    ...later,
+    requested,
+    peaks: [...later.peaks.slice(0, -1), shared, ...peaks.slice(1)].slice(0, PERIODS + 1),
+    starts: later.starts.reduce(withStart, starts),
+  };
+  return withTime(joined, newestMs, periodMs);
+}
+
 /** Resources whose use is measured; CPU is lowered first. */
 export const SIZED = ['cpus', 'mem'] as const;
+export type SizedResource = (typeof SIZED)[number];
 
 /** True if any request has increased. False if no earlier request is known. */
 export const asksForMore = (requested: Resources, before: Resources): boolean =>
