@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { errorMessage } from '../../common/model/errorMessage.ts';
+import { decodeText } from '../../common/system/decodeText.ts';
 import { POLICIES, type PolicyName } from './policies.ts';
 import { LIMITS, tooMany } from './readCsv.ts';
 import { readTrace, type Trace } from './readTrace.ts';
@@ -16,7 +16,7 @@ const USAGE = `usage: npm run sim:oversubscription -- --trace FILE --cpus N [--p
 Replays the CPU use of the Pods of one node, and prints how much of their unused CPU would have been lent, and how often they then
 needed it. FILE is CSV with a header: time, pod, usage, and request if known; or time and one column per Pod.
 Without --policy all policies are compared. Without --unit and --dates, the unit of plain figures and the order of 01/02/2026 are guessed.
-FILE may have ${LIMITS.bytes / 2 ** 20} MiB, ${LIMITS.lines} lines and ${LIMITS.values} values.`;
+FILE may have ${LIMITS.bytes / 2 ** 20} MiB, ${LIMITS.lines} lines and ${LIMITS.values} values; - is the standard input.`;
 
 /** Exit codes: 0, or 2 for invalid flags or an unusable file. */
 async function main(): Promise<number> {
@@ -45,14 +45,27 @@ async function main(): Promise<number> {
     unit: choice('unit', values.unit, UNITS),
     dates: choice('dates', values.dates, DATE_ORDERS),
   };
-  // The file may be a pipe, whose size is unknown.
-  const bytes = await buffer(createReadStream(values.trace, { end: LIMITS.bytes }));
-  if (bytes.length > LIMITS.bytes)
+  const bytes = await readBounded(
+    values.trace === '-' ? process.stdin : createReadStream(values.trace),
+  );
+  if (bytes === undefined)
     return reportUsageError(`${values.trace}: ${tooMany(LIMITS.bytes / 2 ** 20, 'MiB')}`);
-  const trace = readTrace(bytes.toString(), cpus, format);
+  const trace = readTrace(decodeText(bytes), cpus, format);
   if (!trace.ok) return reportUsageError(`${values.trace}: ${trace.refusal}`);
   report(trace.value, { cpus, only: policy, isJson: values.json === true });
   return 0;
+}
+
+/** Reads a file or pipe to its end. Returns undefined as soon as it exceeds the limit. */
+async function readBounded(input: AsyncIterable<Uint8Array>): Promise<Uint8Array | undefined> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of input) {
+    bytes += chunk.length;
+    if (bytes > LIMITS.bytes) return undefined;
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }
 
 function choice<T extends string>(

@@ -63,6 +63,33 @@ test('quotes a title that it took for the header', () => {
   });
 });
 
+test.each([
+  { text: 'time,usage,request\n1,1,2\n2,1,2', missing: 'pod' },
+  { text: 'time,CPU usage (m),CPU limit (m)\n1,1,2\n2,1,2', missing: 'pod' },
+  { text: 'time,pod,usage,request\n1,,1,2\n2,,1,2', missing: 'pod' },
+  { text: 'time,usage_seconds_total\n1,10\n1,70\n2,11\n2,71', missing: 'pod' },
+  { text: 'time,pod,request\n1,a,2\n2,a,2', missing: 'usage' },
+  { text: 'time,pod,memory\n1,a,2\n2,a,2', missing: 'usage' },
+])('names the column $missing, which $text lacks', ({ text, missing }) => {
+  expect(readTrace(text, 4)).toMatchObject({
+    refusal: expect.stringContaining(`a column named ${missing}`),
+  });
+});
+
+test.each([
+  { text: 'time,pod,usage,request\n1,7,1,2\n2,7,1,2', pods: ['7'] },
+  { text: 'time,usage-api,request-router\n1,1,2\n2,1,2', pods: ['usage-api', 'request-router'] },
+])('finds the Pods $pods, whose names look like figures or headings', ({ text, pods }) => {
+  const trace = readTrace(text, 4);
+  expect(trace.ok && trace.value.intervals[0]?.pods.map(({ pod }) => pod)).toEqual(pods);
+});
+
+test('refuses a list of Pods with their creation times', () => {
+  expect(readTrace('name,cpu_milli,creation_time\na,500,1\nb,500,2', 4)).toMatchObject({
+    refusal: expect.stringContaining('each Pod occurs only once'),
+  });
+});
+
 test('any damaged trace is refused, or replays to finite figures', () => {
   const headers = ['time,pod,usage,request', 'time,a,b', 'time,pod,usage_seconds_total', 'time;a'];
   const oddities = [

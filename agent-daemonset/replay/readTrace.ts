@@ -51,6 +51,11 @@ const COLUMNS = {
   metric: [/^(__name__|_field|metric|metric_name)$/i],
 } as const;
 
+/** Headings that describe a row. They are not the name of a Pod, as `request-router` may be. */
+const POD_HEADING = /^(pod|container)([_ ]?(name|id|uid))?$/i;
+const REQUEST_HEADING =
+  /^(cpu[-_ ]?|\w+_)?(request(s|ed)?|limits?|reserved|allocated)((milli)?cores|millis|cpu)?($|[_ ({[])/i;
+
 /**
  * Whether the metric is a cumulative CPU time counter, as cAdvisor exports it, rather than a rate.
  */
@@ -84,7 +89,10 @@ export function readTrace(
       `the header has no time column; add one named time or timestamp, or remove the lines above the header (the file begins with ${header})`,
     );
   }
-  const cells = longRows(columns, rows, time) ?? wideRows(columns, rows, time);
+  const long = longRows(columns, rows, time);
+  const cells = long ?? wideRows(columns, rows, time);
+  const missing = long === undefined ? missingColumn(columns, cells) : undefined;
+  if (missing !== undefined) return refuse(missing);
   if (cells.length > LIMITS.values) return refuse(tooMany(LIMITS.values, 'values'));
   if (cells.some(({ metric }) => metric === 'percent'))
     return refuse(
@@ -105,6 +113,8 @@ export function readTrace(
       'the times look like the day numbers of a spreadsheet; format them like 2026-01-31 12:00:00',
     );
   if (byTime.size < 2) return refuse('the trace needs values for at least two timestamps');
+  if (new Set(uses.map(({ pod }) => pod)).size === uses.length)
+    return refuse('each Pod occurs only once, as in a list of Pods; export their usage over time');
   const intervals = [...byTime]
     .sort(([left], [right]) => left - right)
     .map(([atMs, pods]) => ({ atMs, pods: pods.map(({ atMs: _atMs, ...use }) => use) }));
@@ -213,7 +223,9 @@ function longRows(
   if (pod < 0 || use < 0) return undefined;
   // In an export with one column per Pod, the column that was taken for the Pod name holds only
   // numbers.
-  if (rows.every((row) => row[pod] === undefined || isAmount(row[pod]))) return undefined;
+  const mayBeNumber = POD_HEADING.test(columns[pod] ?? '');
+  const isName = (cell = ''): boolean => (mayBeNumber ? cell.trim() !== '' : !isAmount(cell));
+  if (!rows.some((row) => isName(row[pod]))) return undefined;
   const units = columns.map(unitInHeader);
   const kinds = new Map<string | undefined, MetricKind>();
   const amount = (row: readonly string[], column: number): Amount =>
@@ -221,7 +233,7 @@ function longRows(
   const name = columnOf(columns, COLUMNS.metric, [pod, use]);
   // A series is identified by its labels, which are the non-numeric cells.
   const seriesOf = (row: readonly string[]): string =>
-    row.filter((cell, column) => column !== time && !isAmount(cell)).join('\n');
+    row.filter((cell, column) => column === pod || (column !== time && !isAmount(cell))).join('\n');
   return withoutSums(rows, pod, columnOf(columns, COLUMNS.container, [pod])).map((row) => {
     const metric = kinds.get(row[name]) ?? kindOf(`${columns[use]} ${row[name] ?? ''}`);
     kinds.set(row[name], metric);
@@ -250,6 +262,32 @@ function withoutSums(
   if (container < 0) return ofPods;
   const detailed = new Set(ofPods.filter(named(container)).map((row) => row[pod]));
   return ofPods.filter((row) => named(container)(row) || !detailed.has(row[pod]));
+}
+
+/**
+ * Returns a refusal if a table that was read with one column per Pod really has one row per Pod,
+ * and lacks a column.
+ */
+function missingColumn(columns: readonly string[], cells: readonly Cell[]): string | undefined {
+  if (cells.length === 0) return undefined;
+  if (
+    columns.some((name) => POD_HEADING.test(name)) &&
+    columnOf(
+      columns.filter((name) => !REQUEST_HEADING.test(name)),
+      COLUMNS.use,
+      [],
+    ) < 0
+  )
+    return 'no column has the CPU usage of the Pods; put it into a column named usage';
+  const remedy = 'but no column has the names of the Pods; put them into a column named pod';
+  const request = columns.find((name) => REQUEST_HEADING.test(name));
+  if (request !== undefined)
+    return `the header has the column "${request}", ${remedy}, or remove "${request}" if each other column is a Pod`;
+  // A few times may repeat in any export, for example when summer time ends.
+  const times = cells.filter(({ pod }) => pod === cells[0]?.pod).map(({ at }) => at);
+  const rowsPerTime =
+    times.length / new Set(times).size / columns.filter((name) => name === cells[0]?.pod).length;
+  return rowsPerTime > 1.5 ? `most rows share their time with another, ${remedy}` : undefined;
 }
 
 function wideRows(

@@ -32,6 +32,9 @@ export interface StepResult {
   readonly refusal: string | undefined;
 }
 
+/** Each interval runs an allocation cycle, so one step may cover only this many. */
+const MAX_ADVANCE_INTERVALS = 1_000_000;
+
 /**
  * Drives the operator's allocator, behind a master, with a clock of its own.
  *
@@ -184,8 +187,10 @@ export class ScenarioCluster {
   }
 
   /** Steps from tick to tick, and in `mezzo` mode in between to whatever ends by itself (a filter, a back-off). */
-  private advance(seconds: number): undefined {
+  private advance(seconds: number): string | undefined {
     const intervalMs = Math.round(this.options.allocationIntervalSeconds * 1000);
+    if (!((seconds * 1000) / intervalMs <= MAX_ADVANCE_INTERVALS))
+      return `${seconds} seconds are more than ${MAX_ADVANCE_INTERVALS} allocation intervals; advance less, or raise allocationIntervalSeconds`;
     const endMs = this.nowMs + Math.round(seconds * 1000);
     for (;;) {
       const tickMs = (Math.floor(this.nowMs / intervalMs) + 1) * intervalMs;

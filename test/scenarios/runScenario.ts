@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
+import { decodeText } from '../../common/system/decodeText.ts';
 import type { FrameworkCapability } from '../support/mesosMaster/events.ts';
 import { ScenarioCluster } from './cluster.ts';
 import { NotAScenario, type ParsedScenario, parseScenario } from './format.ts';
@@ -29,7 +30,7 @@ export function runFiles(files: readonly string[], print: (line: string) => void
 /** Runs one file; empty means everything held. A file that cannot be read or understood is one failure. */
 export function runScenarioFile(path: string): readonly Failure[] {
   try {
-    return runScenario(load(readFileSync(path, 'utf8')));
+    return runScenario(load(decodeText(readFileSync(path))));
   } catch (error) {
     return [{ step: 'file', expected: 'a readable YAML file', got: textOf(error) }];
   }

@@ -165,6 +165,12 @@ describe('the scenario runner', () => {
     ).toHaveLength(1);
   });
 
+  test('refuses to advance by more than a million allocation intervals', () => {
+    expect(runScenario(withSteps({ advance: { seconds: 1_000_001 }, expect: [] }))).toMatchObject([
+      { step: 'step 1 (advance)', got: expect.stringContaining('allocationIntervalSeconds') },
+    ]);
+  });
+
   test('merges expected allocations that have the same framework, role and agent', () => {
     const parts = [0.25, 0.75].map((cpus) => ({ ...OFFERED, resources: { cpus } }));
     expect(runScenario(withSteps(AGENT, { ...FRAMEWORK, expect: parts }))).toEqual([]);

@@ -1,18 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { decode, parseJson, parseYaml, readText } from './readFile.ts';
-
-test.each([
-  ['UTF-8', [0x7b, 0x7d]],
-  ['UTF-8 with a byte-order mark', [0xef, 0xbb, 0xbf, 0x7b, 0x7d]],
-  ['UTF-16 of PowerShell', [0xff, 0xfe, 0x7b, 0, 0x7d, 0]],
-  ['UTF-16, the other way round', [0xfe, 0xff, 0, 0x7b, 0, 0x7d]],
-])('%s', (_, bytes) => {
-  expect(decode(new Uint8Array(bytes))).toBe('{}');
-});
-
-test('decodes Latin-1 umlauts', () => {
-  expect(decode(new Uint8Array([0x4d, 0xfc, 0x6c, 0x6c]))).toBe('Müll');
-});
+import { parseJson, parseYaml, readText } from './readFile.ts';
 
 test.each([
   ['missing.json', 'missing.json: there is no such file'],
@@ -58,4 +45,9 @@ test.each([
   ['{"id": "“a” http://b",\n // old\n}', 'a.json:2:2: a comment is not valid JSON'],
 ])('says how to correct %j', (text, said) => {
   expect(() => parseJson(text, 'a.json')).toThrow(said);
+});
+
+test('finds a mistake after a string with 20 MiB of escapes', () => {
+  const text = `["${'\\"'.repeat(10 * 2 ** 20)},]\\\\",\n1,]`;
+  expect(() => parseJson(text, 'a.json')).toThrow('a.json:2:2: a comma before a closing bracket');
 });

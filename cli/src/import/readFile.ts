@@ -1,9 +1,6 @@
-import { isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { boolYaml11Tag, CORE_SCHEMA, intCoreTag, loadAll, mergeTag, YAMLException } from 'js-yaml';
-import { printNote } from '../terminal.ts';
-
-const LATIN_1 = 'windows-1252';
+import { inputText } from '../inputText.ts';
 
 const MAX_MIB = 32;
 const MAX_BYTES = MAX_MIB * 2 ** 20;
@@ -16,10 +13,7 @@ const MAX_ALIASED = 4_000_000;
  * (as PowerShell writes it) and Latin-1 (with a warning), and normalizes CRLF line endings.
  */
 export function readText(file: string): string {
-  const bytes = bytesOf(file);
-  if (encodingOf(bytes) === LATIN_1)
-    printNote(`${file}: it is not UTF-8, so it is read as Latin-1`);
-  return decode(bytes).replace(/\r\n?/g, '\n');
+  return inputText(bytesOf(file), file).replace(/\r\n?/g, '\n');
 }
 
 /** Error messages for unreadable files, by error code. */
@@ -76,16 +70,6 @@ function bounded<T>(parsed: T, text: string, file: string): T {
   return parsed;
 }
 
-function encodingOf(bytes: Uint8Array): string {
-  const [first, second] = bytes;
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  if (first === 0xfe && second === 0xff) return 'utf-16be';
-  return isUtf8(bytes) ? 'utf-8' : LATIN_1;
-}
-
-export const decode = (bytes: Uint8Array): string =>
-  new TextDecoder(encodingOf(bytes)).decode(bytes); // drops the byte-order mark
-
 /** Parses JSON. Errors include the file name, line and column. */
 export function parseJson(text: string, file: string): unknown {
   try {
@@ -111,10 +95,11 @@ const MISTAKES: { readonly [text: string]: string } = {
 };
 
 function commonMistake(text: string): { position: number; advice: string } | undefined {
-  for (const match of text.matchAll(
-    /"[^"\\]*(?:\\.[^"\\]*)*"?|,(?=\s*[}\]])|“|(?<!\S)\/(?=[/*])/g,
-  )) {
-    const advice = MISTAKES[match[0]];
+  // A pattern for a whole string would overflow the stack on a string with millions of escapes.
+  let isInString = false;
+  for (const match of text.matchAll(/(?:\\.){1,1000}|"|,(?=\s*[}\]])|“|(?<!\S)\/(?=[/*])/g)) {
+    if (match[0] === '"') isInString = !isInString;
+    const advice = isInString ? undefined : MISTAKES[match[0]];
     if (advice !== undefined) return { position: match.index, advice };
   }
   return undefined;

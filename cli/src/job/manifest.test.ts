@@ -9,3 +9,9 @@ test('a piped manifest may have 32 MiB', async () => {
     'larger than 32 MiB',
   );
 });
+
+test('a piped manifest may be UTF-16, even if a chunk ends inside a character', async () => {
+  const bytes = Buffer.from('\uFEFFteam: Köln', 'utf16le');
+  const chunks = [bytes.subarray(0, 1), bytes.subarray(1)];
+  expect(await readPipe(Readable.from(chunks))).toBe('team: Köln');
+});

@@ -3,6 +3,7 @@ import { stat } from 'node:fs/promises';
 import type { UpdateFields } from '../../../common/model/update/outcome.ts';
 import type { Manifest } from '../cluster.ts';
 import { type OptionEntry, type Options, UsageError } from '../command.ts';
+import { inputText } from '../inputText.ts';
 import type { KubeObject } from '../objects.ts';
 
 export const FILE_OPTION: OptionEntry = [
@@ -36,7 +37,7 @@ export async function readPipe(pipe: AsyncIterable<Uint8Array>): Promise<string>
       throw new Error(`the manifest of -f is larger than ${MAX_PIPED_MIB} MiB; split it`);
     chunks.push(chunk);
   }
-  return new TextDecoder().decode(Buffer.concat(chunks));
+  return inputText(Buffer.concat(chunks), 'the manifest of -f');
 }
 
 /** The annotation in which `kubectl apply` records the object as the manifest has it. */
