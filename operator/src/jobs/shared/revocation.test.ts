@@ -6,6 +6,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
+  AGENTS,
   API_VERSION,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
@@ -126,17 +127,33 @@ test("under memory pressure, evicts with a two-second grace period regardless of
   );
 });
 
-test('evicts the next task when a PodDisruptionBudget protects the first', async () => {
+/** Creates a PodDisruptionBudget that allows no eviction. */
+function protect(matchLabels: { readonly [label: string]: string }): void {
   const budget = { name: 'keep', namespace: 'apps' };
-  const selector = { matchLabels: { [LABEL.instance]: '1' } };
+  const selector = { matchLabels };
   all.api.create(DISRUPTION_BUDGETS, { metadata: budget, spec: { selector } } as KubeObject);
   const status = { disruptionsAllowed: 0, observedGeneration: 1 };
   all.api.patch(DISRUPTION_BUDGETS, budget, 'merge', { status }, { subresource: 'status' });
+}
+
+test('names the PodDisruptionBudget that refuses every eviction, on the job and on the Agent', async () => {
+  all.make(AGENTS, 'node-1', {});
+  protect({ [LABEL.job]: 'batch' });
+  await lack();
+  const event =
+    'Warning RevocationBlocked: the eviction of borrower apps/batch-1-0 from node-1, which lacks CPU, is blocked by PodDisruptionBudget apps/keep, which allows no eviction now; relax that budget or add capacity';
+  expect(operator.events.lines).toEqual([`batch: ${event}`, `node-1: ${event}`]);
+  expect(lost()).toBeUndefined();
+});
+
+test('evicts the next task when a PodDisruptionBudget protects the first', async () => {
+  protect({ [LABEL.instance]: '1' });
   await lack();
   expect(podNamed('batch-1-0').metadata.deletionTimestamp).toBeUndefined();
   expect(podNamed('batch-1-0').metadata.annotations?.[ANNOTATION.killReason]).toBeUndefined();
   expect(podNamed('batch-0-0').metadata.deletionTimestamp).toBeDefined();
   expect(lost()).toHaveLength(1);
+  expect(operator.events.lines[0]).toContain('blocked by PodDisruptionBudget apps/keep');
 });
 
 test('does not evict a second task for the same shortage while the outcome of the first eviction is unknown', async () => {

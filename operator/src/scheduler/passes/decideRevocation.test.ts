@@ -21,20 +21,29 @@ const chosen = (need: RevocationNeed, tasks: readonly BorrowingTask[]): readonly
 test('evicts by lowest priority, then highest use of the scarce resource, then newest task', () => {
   const tasks = [
     borrowing('important', { priority: 5 }, { usedMillis: 900, usedBytes: 900 }),
-    borrowing('old'),
-    borrowing('young', { createdAtMs: 7 }),
-    borrowing('busy', {}, { usedMillis: 50 }),
-    borrowing('large', {}, { usedBytes: 50 }),
+    borrowing('old', {}, { usedMillis: 60 }),
+    borrowing('young', { createdAtMs: 7 }, { usedMillis: 60 }),
+    borrowing('busy', {}, { usedMillis: 80 }),
+    borrowing('large', {}, { usedMillis: 60, usedBytes: 50 }),
   ];
   expect(chosen(CPU, tasks)).toEqual(['busy', 'young', 'large', 'old', 'important']);
   expect(chosen(MEMORY, tasks)).toEqual(['large', 'young', 'busy', 'old', 'important']);
 });
 
 test('under memory pressure, first evicts a task that uses more memory than it requested', () => {
-  const greedy = borrowing('greedy', { priority: 5 }, { usedBytes: 10, isGreedy: true });
+  const greedy = borrowing(
+    'greedy',
+    { priority: 5 },
+    { usedMillis: 50, usedBytes: 10, isGreedy: true },
+  );
   const tasks = [borrowing('large', {}, { usedBytes: 50, usedMillis: 50 }), greedy];
   expect(chosen(MEMORY, tasks)).toEqual(['greedy', 'large']);
   expect(chosen(CPU, tasks)).toEqual(['large', 'greedy']);
+});
+
+test('does not evict a nearly idle task for CPU, even if it has the lowest priority', () => {
+  const busy = borrowing('busy', { priority: 5 }, { usedMillis: 900 });
+  expect(chosen(CPU, [borrowing('idle', {}, { usedMillis: 15 }), busy])).toEqual(['busy']);
 });
 
 test('never evicts a task that is not revocable', () => {
@@ -53,7 +62,7 @@ test.each([
   [CPU, 'revoked: shop/web-0 lacks 1500m of the CPU it requested'],
   [
     { ...CPU, wantedMillis: 0 },
-    'revoked: shop/web-0 has waited too long for the CPU that this task borrowed',
+    'revoked: borrowed CPU has been limited for too long, because shop/web-0 waits for CPU',
   ],
   [MEMORY, 'revoked: the node has only 300 MiB of memory left'],
 ])('gives the reason for the eviction: %j', (need, why) => {

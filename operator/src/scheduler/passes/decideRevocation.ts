@@ -30,6 +30,9 @@ export interface Revocation<Task extends BorrowingTask> {
   readonly why: string;
 }
 
+/** A task that uses this much CPU is worth evicting, however much other tasks use. */
+const NOTICEABLE_MILLIS = 50;
+
 /**
  * Decides which revocable task on a node to evict. The tasks are ordered by these criteria:
  * 1. Under memory pressure only: tasks that use more memory than they requested.
@@ -39,6 +42,8 @@ export interface Revocation<Task extends BorrowingTask> {
  *
  * If CPU is scarce, no task is chosen while a revocable task is terminating, because its exit may
  * free enough CPU. If memory is scarce, the next task is chosen without waiting.
+ *
+ * A task that uses little CPU, and less than half as much as the busiest, is not evicted for CPU.
  */
 export function decideRevocation<Task extends BorrowingTask>(
   need: RevocationNeed,
@@ -51,7 +56,14 @@ export function decideRevocation<Task extends BorrowingTask>(
   const usedOf = (borrower: Task): number =>
     need.kind === 'cpu' ? borrower.usedMillis : borrower.usedBytes;
   const isFirst = ({ isGreedy }: Task): number => Number(need.kind === 'memory' && isGreedy);
-  const victims = staying.toSorted(
+  const minMillis = Math.min(
+    NOTICEABLE_MILLIS,
+    Math.max(...staying.map(({ usedMillis }) => usedMillis)) / 2,
+  );
+  const candidates = staying.filter(
+    ({ usedMillis }) => need.kind === 'memory' || usedMillis >= minMillis,
+  );
+  const victims = candidates.toSorted(
     (a, b) =>
       isFirst(b) - isFirst(a) ||
       a.task.priority - b.task.priority ||
@@ -69,5 +81,5 @@ function whyOf(need: RevocationNeed): string {
   const owner = need.owner ?? 'another Pod';
   return need.wantedMillis > 0
     ? `revoked: ${owner} lacks ${need.wantedMillis}m of the CPU it requested`
-    : `revoked: ${owner} has waited too long for the CPU that this task borrowed`;
+    : `revoked: borrowed CPU has been limited for too long, because ${owner} waits for CPU`;
 }

@@ -10,6 +10,7 @@ import { MAX_REPORTED_PODS } from '../../../../common/schema/http/reportBounds.t
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
+import { Budgets, refusalCause } from '../../placement/preemption/budgets.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
@@ -134,11 +135,12 @@ export class Revoker {
    * effect anyway. The actuator asks again if the node still lacks CPU or memory.
    */
   async #revoke(node: string, need: Need): Promise<void> {
-    const { log } = this.#options;
+    const { log, world, recorder } = this.#options;
     const owner = this.#ownerOf(node, need);
     const revocation = decideRevocation(needOf(need, owner), this.#borrowing(node));
     if (revocation === undefined) return;
     const { victims, why } = revocation;
+    let firstBlocked: string | undefined;
     for (const { task } of victims) {
       const refusal = await this.#evictWithRetry(task, { by: owner ?? `Agent/${node}`, need, why });
       if (refusal === undefined) {
@@ -146,7 +148,26 @@ export class Revoker {
         return;
       }
       log.info('eviction of revocable task refused', { node, pod: task.key, refusal });
+      firstBlocked ??= this.#reportRefusal(task, need, refusal);
     }
+    const agent = world.agents.get({ name: node });
+    if (agent !== undefined && firstBlocked !== undefined)
+      recorder.event(agent, 'Warning', 'RevocationBlocked', firstBlocked);
+  }
+
+  /**
+   * Emits an event on the borrower's job or Pod that names the obstacle, and returns its text. The
+   * message of the API server does not name a PodDisruptionBudget.
+   */
+  #reportRefusal({ pod, key, jobKey, agent }: TaskView, need: Need, refusal: string): string {
+    const { world, workloads, recorder } = this.#options;
+    const limit = new Budgets(world.budgets.list(), new Map()).limitOf(pod);
+    const cause = limit?.left === 0 ? limit.cause : refusalCause(pod, refusal);
+    const resource = need.kind === 'cpu' ? 'CPU' : 'memory';
+    const note = `the eviction of borrower ${key} from ${agent}, which lacks ${resource}, is blocked ${cause}`;
+    const job = pod.guest || jobKey === undefined ? undefined : workloads.get(jobKey)?.object;
+    recorder.event(job ?? pod, 'Warning', 'RevocationBlocked', note);
+    return note;
   }
 
   /**
