@@ -47,6 +47,7 @@ export interface FakeCgroupfsOptions {
 }
 
 const MOUNT = '/sys/fs/cgroup';
+const BOOT_SECONDS = 1_767_225_600;
 const GIB = 2 ** 30;
 const CONTAINER = 'c'.repeat(64);
 
@@ -62,6 +63,9 @@ export class FakeCgroupfs implements CgroupFiles {
   availableBytes = 6 * GIB;
   /** Simulates a read-only mount. */
   isReadOnly = false;
+  /** False where a security policy forbids setting the times of files. */
+  allowsTouch = true;
+  readonly #modifiedSeconds = new Map<string, number>();
   readonly #options: Required<FakeCgroupfsOptions>;
   readonly #pods = new Map<string, LivePod>();
   #files = new MemoryHostFiles();
@@ -168,6 +172,17 @@ export class FakeCgroupfs implements CgroupFiles {
 
   refusal(_path: string): string | undefined {
     return this.isReadOnly ? 'EROFS' : undefined;
+  }
+
+  modifiedSeconds(path: string): number {
+    return this.#modifiedSeconds.get(path) ?? BOOT_SECONDS;
+  }
+
+  touch(path: string, seconds: number): string | undefined {
+    if (this.isReadOnly) return 'EROFS';
+    if (!this.allowsTouch) return 'EACCES';
+    this.#modifiedSeconds.set(path, seconds);
+    return undefined;
   }
 
   write(path: string, text: string): string | undefined {

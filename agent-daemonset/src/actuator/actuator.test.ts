@@ -38,6 +38,8 @@ class Node {
   readonly files: FakeCgroupfs;
   readonly owner: FakePod;
   agents: Actuator[];
+  /** Actuators that have written a limit or requested an eviction. */
+  readonly actors = new Set<Actuator>();
   hasOperator = true;
   listed = BORROWERS;
   readonly config: ActuatorConfig;
@@ -75,7 +77,9 @@ class Node {
       await this.clock.advance(TICK_MS);
       for (const agent of this.agents) {
         if (this.hasOperator) agent.learn(this.listed);
+        const writes = this.files.writes.length;
         const { eviction, notLending } = agent.tick();
+        if (eviction !== undefined || this.files.writes.length > writes) this.actors.add(agent);
         if (eviction !== undefined) this.evictions.push(eviction);
         reason = notLending;
       }
@@ -329,8 +333,86 @@ test('still limits the other Pods when one cgroup disappears during a write', as
   expect(node.log.lines).toEqual([]);
 });
 
-test('detects a second actuator on the node, and both actuators throttle borrowers and eventually lift their limits', async () => {
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  'only one of several actuators acts, and another protects the owner once it hangs (seed %i)',
+  async (seed) => {
+    const rng = createSeededRng(`actuators ${seed}`);
+    const node = new Node({ version: seed % 2 === 0 ? 2 : 1 });
+    const wander = async (): Promise<void> => {
+      for (let phase = 0; phase < 6; phase += 1) {
+        node.owner.demandMillis = phase % 2 === 0 ? 0 : 4000;
+        node.files.availableBytes = rng.next() < 0.2 ? 2 ** 20 : 6 * 2 ** 30;
+        if (rng.next() < 0.5) node.agents.reverse();
+        await node.pass(3000 + rng.next() * 6000);
+      }
+    };
+    await node.pass(rng.next() * 2000);
+    node.agents.push(node.start(), node.start());
+    await wander();
+    expect(node.actors.size).toBe(1);
+
+    node.owner.demandMillis = 0;
+    await node.pass(rng.next() * 20_000);
+    const all = node.agents;
+    node.agents = all.filter((agent) => !node.actors.has(agent));
+    node.actors.clear();
+    node.owner.demandMillis = 4000;
+    await node.pass(2000);
+    expect(await node.useOf(OWNER, 1000)).toBeGreaterThanOrEqual(3800);
+    node.agents = all;
+    await wander();
+    expect(node.actors.size).toBe(1);
+  },
+);
+
+test('an actuator that reaches the operator takes over from one that does not', async () => {
   const node = new Node({ version: 2 });
+  node.hasOperator = false;
+  await node.pass(1000);
+  const informed = node.start();
+  informed.learn(BORROWERS);
+  node.agents.unshift(informed);
+  node.owner.demandMillis = 4000;
+  expect(await node.pass(2000)).toBe('secondAgent');
+  expect(await node.useOf(OWNER, 5000)).toBeGreaterThanOrEqual(3800);
+  expect([...node.actors]).toHaveLength(1);
+});
+
+test.each([1, 2] as const)(
+  'sixty borrowers keep 2 %% of the node, and their limits can be lifted (cgroup v%i)',
+  async (version) => {
+    const node = new Node({ version });
+    const uids = Array.from({ length: 58 }, (_, index) => `${R1.slice(0, -3)}${100 + index}`);
+    for (const uid of uids)
+      node.files.add({ uid, qos: 'besteffort', requestMillis: 0, demandMillis: 100 });
+    node.listed = new Map([R1, R2, ...uids].map((uid) => [uid, { terminating: false }]));
+    node.owner.demandMillis = 8000;
+    await node.pass(2000);
+    expect(node.files.quotaMillis(R1)).toBeCloseTo(1);
+    expect(await node.useOf(OWNER, 1000)).toBeGreaterThanOrEqual(3920);
+    expect(liftLimits(node.files, PATHS, '/')).toEqual({ lifted: 60, kept: [] });
+  },
+);
+
+test.each([
+  { version: 1, requestMillis: 400, demandMillis: 4000, evictions: 1 },
+  { version: 2, requestMillis: 3900, demandMillis: 4000, evictions: 1 },
+  { version: 1, requestMillis: 400, demandMillis: 8, evictions: 0 },
+  { version: 2, requestMillis: 3900, demandMillis: 8, evictions: 0 },
+] as const)(
+  'a borrower below its limit is evicted only if it starves: %j',
+  async ({ version, requestMillis, demandMillis, evictions }) => {
+    const config = { ...DEFAULT_ACTUATOR_CONFIG, longestMs: 15_000 };
+    const node = new Node({ version }, { requestMillis, demandMillis: 8000 }, config);
+    for (const uid of [R1, R2]) node.files.demand(uid, demandMillis);
+    expect(await node.useOf(R1, 17_000)).toBeLessThan(20);
+    expect(node.evictions).toHaveLength(evictions);
+  },
+);
+
+test('two actuators without the lease detect each other, throttle borrowers and eventually lift their limits', async () => {
+  const node = new Node({ version: 2 });
+  node.files.allowsTouch = false;
   node.agents.push(node.start());
   node.owner.demandMillis = 4000;
   expect(await node.pass(2000)).toBe('secondAgent');

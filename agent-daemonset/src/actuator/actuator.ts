@@ -9,9 +9,11 @@ import {
   listPodCgroups,
   type PodCgroup,
 } from '../usage/cgroupLayout.ts';
-import { refusalToLimit, writeLimit } from './cpuLimit.ts';
+import { quotaFile, writeLimit } from './cpuLimit.ts';
+import { needsBorrowerWaits } from './decideEviction.ts';
 import { decideLimits } from './decideLimits.ts';
 import type { ActuatorFigures } from './figures.ts';
+import { NodeLease } from './nodeLease.ts';
 import { NodeReader } from './nodeReader.ts';
 import {
   type ActuatorConfig,
@@ -40,6 +42,8 @@ export type NotLending =
   | 'noSignal'
   | 'noOperator'
   | 'secondAgent'
+  /** This process has just started, and waits for the lease of its predecessor to expire. */
+  | 'noActuator'
   | 'cannotLimit'
   /** Memory is low, so a new borrower would soon be evicted. */
   | 'memoryShort'
@@ -83,11 +87,13 @@ const MISSING_CGROUP_GRACE_MS = 60_000;
 
 /**
  * Reads the node's cgroups and sets the CPU limits of revocable Pods. It writes only changed
- * limits, since each write refills the quota of a Pod.
+ * limits, since each write refills the quota of a Pod. Without the node's lease it measures and
+ * decides, so that it can take over immediately, but it neither writes nor requests evictions.
  */
 export class Actuator {
   readonly #options: ActuatorOptions;
   readonly #reader: NodeReader;
+  readonly #lease: NodeLease;
   #state = INITIAL_ACTUATOR_STATE;
   #borrowers: Borrowers = new Map();
   #listedMs: number | undefined;
@@ -107,6 +113,7 @@ export class Actuator {
     this.#options = options;
     const { files, paths, config } = options;
     this.#reader = new NodeReader(files, paths, config.waitPermille);
+    this.#lease = new NodeLease(files);
   }
 
   /** Returns the actuator's metrics. `longestGapMs` covers the time since the previous call. */
@@ -131,6 +138,11 @@ export class Actuator {
     this.#borrowers = borrowers;
   }
 
+  /** Gives up the node's lease. Returns false if the limits belong to another actuator. */
+  resign(): boolean {
+    return this.#lease.release();
+  }
+
   tick(): ActuatorTick {
     const { files, clock, paths, cgroupRoot, config } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -140,11 +152,25 @@ export class Actuator {
     if (layout === undefined)
       return { others: [], eviction: undefined, isLimiting: false, notLending: 'noCgroups' };
     const pods = listPodCgroups(files, layout);
-    this.#checkLimits(layout, nowMs);
+    const directory = bestEffortDirectory(files, layout);
+    if (directory !== undefined) this.#checkLimits(layout, directory, nowMs);
     this.#noteBorrowers(pods, nowMs);
-    const reading = this.#reader.read(layout, pods, this.#borrowers, clock.monotonicMs());
+    const reading = this.#reader.read(layout, pods, this.#borrowers, {
+      monotonicMs: clock.monotonicMs(),
+      withBorrowerWaits: needsBorrowerWaits(this.#state, nowMs, config),
+    });
     const step = decideLimits(this.#state, reading, this.#borrowers, config);
     this.#state = step.state;
+    const others = pods.filter(({ qos }) => qos === 'besteffort').map(({ uid }) => uid);
+    const role =
+      directory === undefined
+        ? 'holder'
+        : this.#lease.renew(quotaFile(layout, directory), nowMs, this.#hasOperator(nowMs));
+    if (role !== 'holder') {
+      this.#written = new Map();
+      const notLending = role === 'standby' ? 'secondAgent' : 'noActuator';
+      return { others, eviction: undefined, isLimiting: false, notLending };
+    }
     const found = new Map(reading.pods.map((pod) => [pod.uid, pod.limit]));
     const written = new Map<string, number | undefined>();
     for (const pod of pods) {
@@ -156,7 +182,7 @@ export class Actuator {
     }
     this.#written = written;
     return {
-      others: pods.filter(({ qos }) => qos === 'besteffort').map(({ uid }) => uid),
+      others,
       eviction: step.eviction,
       isLimiting: step.state.budgetMillis !== undefined,
       notLending: this.#notLending(reading.reportsWaiting),
@@ -178,7 +204,7 @@ export class Actuator {
     }
     if (now === wanted) return now;
     const isRaise = now !== undefined && now < (wanted ?? Infinity);
-    // If two actuators run, the stricter limit wins.
+    // An actuator of an earlier release ignores the lease. Then the stricter limit wins.
     if (isRaise && this.#sinceSecondAgentMs() < config.calmMs) return now;
     const error = writeLimit(files, layout, pod.path, wanted);
     if (error === undefined) this.#refusedMs = undefined;
@@ -187,13 +213,11 @@ export class Actuator {
   }
 
   /** Checks that limits are writable, without writing a limit. */
-  #checkLimits(layout: CgroupLayout, nowMs: number): void {
+  #checkLimits(layout: CgroupLayout, directory: string, nowMs: number): void {
     if (nowMs - this.#checkedMs < CHECK_MS) return;
     this.#checkedMs = nowMs;
-    const { files } = this.#options;
-    const directory = bestEffortDirectory(files, layout);
-    const code = directory && refusalToLimit(files, layout, directory);
-    if (directory !== undefined && code !== undefined) this.#noteRefusal(directory, code);
+    const code = this.#options.files.refusal(quotaFile(layout, directory));
+    if (code !== undefined) this.#noteRefusal(directory, code);
   }
 
   /** Records whether there are borrowers that the actuator cannot limit. */
@@ -217,6 +241,10 @@ export class Actuator {
     this.#refusedMs = clock.monotonicMs();
   }
 
+  #hasOperator(nowMs: number): boolean {
+    return nowMs - (this.#listedMs ?? -Infinity) <= MAX_LIST_AGE_MS;
+  }
+
   #sinceSecondAgentMs(): number {
     return this.#options.clock.monotonicMs() - (this.#secondAgentMs ?? -Infinity);
   }
@@ -226,7 +254,7 @@ export class Actuator {
     if (!reportsWaiting) return 'noSignal';
     if (this.#sinceSecondAgentMs() < SECOND_AGENT_MS) return 'secondAgent';
     if (nowMs - (this.#refusedMs ?? -Infinity) < REFUSED_MS) return 'cannotLimit';
-    if (nowMs - (this.#listedMs ?? -Infinity) > MAX_LIST_AGE_MS) return 'noOperator';
+    if (!this.#hasOperator(nowMs)) return 'noOperator';
     if (nowMs - (this.#unseenMs ?? nowMs) > MISSING_CGROUP_GRACE_MS) return 'noCgroups';
     if (this.#hasPeer) return 'notBestEffort';
     if (nowMs - (this.#state.memoryShortMs ?? -Infinity) < LOW_MEMORY_PAUSE_MS)

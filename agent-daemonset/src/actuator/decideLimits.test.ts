@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { type ActuatorStep, decideLimits } from './decideLimits.ts';
 import {
   type Borrowers,
@@ -151,4 +152,93 @@ test('lowers the CPU limit of borrowers to the minimum within six readings on a 
   const many = { ...borrower, usesMillis: 90_000 };
   const last = follow([owner, many], BORROWS, { seconds: 6, cpus: 96 }).at(-1);
   expect(last?.limits.get('borrower')).toBe(100);
+});
+
+interface Shortage {
+  /** CPU that an owner lacks of its request of 1000m. */
+  readonly lackMillis: number;
+  /** CPU that each borrower uses. */
+  readonly uses: readonly number[];
+  readonly cpus: number;
+  /** Share of the time that each borrower waits for a CPU. */
+  readonly waitsPermille?: number;
+}
+
+function followShortage({ lackMillis, uses, cpus, waitsPermille = 0 }: Shortage, seconds: number) {
+  const pod = { ...owner.pod, requestMillis: 1000 };
+  const pods = uses.map((usesMillis, index) => ({
+    pod: { ...borrower.pod, uid: `borrower-${index}` },
+    usesMillis,
+    waitsPermille,
+  }));
+  const listed = new Map(pods.map(({ pod: { uid } }) => [uid, { terminating: false }]));
+  const lacking = { ...owner, pod, usesMillis: 1000 - lackMillis };
+  return follow([lacking, ...pods], listed, { seconds, cpus });
+}
+
+const firstEviction = (shortage: Shortage, seconds: number) =>
+  followShortage(shortage, seconds).find(({ eviction }) => eviction)?.eviction;
+
+const equalUses = (count: number, millis: number): number[] => Array<number>(count).fill(millis);
+
+test.each<Shortage & { readonly name: string }>([
+  { name: 'at their limit', lackMillis: 67, uses: [20, 20], cpus: 2 },
+  { name: 'many and small', lackMillis: 300, uses: equalUses(60, 1), cpus: 4 },
+  { name: 'starved below their limit', lackMillis: 300, uses: [15], cpus: 4, waitsPermille: 900 },
+])(
+  'borrowers that are $name are moved after ten minutes, and not blamed for the lack',
+  (shortage) => {
+    expect(firstEviction(shortage, 590)).toBeUndefined();
+    expect(firstEviction(shortage, 610)).toMatchObject({ wantedMillis: 0 });
+  },
+);
+
+test('never evicts a borrower that needs only 15m for a lack of 300m', () => {
+  expect(firstEviction({ lackMillis: 300, uses: [15], cpus: 4 }, 1300)).toBeUndefined();
+});
+
+const SHORTAGES = fc.record({
+  lackMillis: fc.integer({ min: 50, max: 800 }),
+  uses: fc
+    .constantFrom(3, 20, 45, 150)
+    .chain((max) => fc.array(fc.integer({ min: 0, max }), { minLength: 1, maxLength: 12 })),
+  cpus: fc.constantFrom(2, 4, 16, 96),
+});
+const sumOf = (figures: readonly (number | undefined)[]): number =>
+  figures.reduce<number>((sum, figure) => sum + (figure ?? Infinity), 0);
+
+test('no borrower is evicted for a lack that small borrowers within their 2 % cannot explain', () => {
+  const unrelated = SHORTAGES.filter(
+    ({ lackMillis, uses, cpus }) =>
+      Math.max(...uses) < 50 && sumOf(uses) < Math.max(50, Math.min(lackMillis / 2, cpus * 20)),
+  );
+  fc.assert(fc.property(unrelated, (shortage) => firstEviction(shortage, 60) === undefined));
+});
+
+test('a borrower is evicted within 35 seconds whenever the owner would notice the gain', () => {
+  const caused = SHORTAGES.filter(
+    ({ lackMillis, uses, cpus }) =>
+      Math.max(...uses) > 50 ||
+      sumOf(uses) > 1 + Math.max(50, Math.min(lackMillis / 2, cpus * 25 + 50)),
+  );
+  fc.assert(
+    fc.property(caused, (shortage) => {
+      expect(firstEviction(shortage, 35)).toMatchObject({ wantedMillis: shortage.lackMillis });
+    }),
+  );
+});
+
+test("any number of borrowers is limited to 2 % of the node, or to the kernel's minimum of 1m each", () => {
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1, max: 250 }),
+      fc.integer({ min: 1, max: 96 }),
+      (count, cpus) => {
+        const steps = followShortage({ lackMillis: 300, uses: equalUses(count, 100), cpus }, 6);
+        const limits = [...(steps.at(-1)?.limits.values() ?? [])];
+        expect(limits.filter((millis = 0) => millis >= 1)).toHaveLength(count);
+        expect(sumOf(limits)).toBeLessThanOrEqual(Math.max(count, cpus * 20));
+      },
+    ),
+  );
 });

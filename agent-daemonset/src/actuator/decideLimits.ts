@@ -1,12 +1,15 @@
-import { type Interval, isBorrower, measure, type Owner } from './measure.ts';
+import { decideEviction } from './decideEviction.ts';
+import { averageLoads, type Interval, isBorrower, measure } from './measure.ts';
 import { isMemoryShort, nextMemoryMark } from './memoryNeed.ts';
-import type {
-  ActuatorConfig,
-  ActuatorState,
-  Borrowers,
-  EvictionRequest,
-  NodeReading,
-  PodReading,
+import {
+  type ActuatorConfig,
+  type ActuatorState,
+  type Borrowers,
+  type EvictionRequest,
+  MIN_LIMIT_MILLIS,
+  MIN_SHORT_PERIOD_MILLIS,
+  type NodeReading,
+  type PodReading,
 } from './types.ts';
 
 export interface ActuatorStep {
@@ -16,12 +19,11 @@ export interface ActuatorStep {
   readonly eviction: EvictionRequest | undefined;
 }
 
-/**
- * Minimum CPU limit. It is never zero, because probes must respond and a thread that holds a kernel
- * lock must be able to release it.
- */
-const MIN_LIMIT_MILLIS = 10;
 const MAX_FLOOR_MILLIS = 100;
+/**
+ * Share of the machine that all borrowers together keep. It is not zero, because probes must respond
+ * and a thread that holds a kernel lock must be able to release it.
+ */
 const FLOOR_PERCENT = 2;
 /** A terminating Pod needs CPU to shut down. */
 const TERMINATING_PERCENT = 4;
@@ -30,12 +32,15 @@ const TERMINATING_PERCENT = 4;
  * deleted.
  */
 const MAX_TERMINATING_PERCENT = 12;
-const MIN_SHORTFALL_MILLIS = 50;
+/** Borrowers that together use less than this are idle. */
+const ACTIVE_MILLIS = 10;
 /**
  * How long borrowers count as active after they last used CPU. This is needed because borrowers
  * already get almost no CPU by the time an owner's wait is measured.
  */
 const ACTIVE_MS = 1000;
+/** The same for Pods that get their quota once a second. They pause for seconds after an overrun. */
+const LONG_ACTIVE_MS = 10_000;
 /**
  * A budget below this share of the machine counts as low. It is of little use to borrowers, and
  * another node may lend more.
@@ -58,13 +63,17 @@ export function decideLimits(
   const pods = reading.pods.filter((pod) => isBorrower(pod, borrowers));
   const known = state.before === undefined ? adoptExistingLimits(state, reading, pods) : state;
   const interval = measure(known.before, reading, borrowers);
-  const floor = floorOf(reading.capacityMillis, pods.length);
-  const waiting = interval === undefined ? [] : waitingOwners(interval, config);
+  const podFloorMillis = floorOfPod(reading.capacityMillis, pods.length);
+  const floor = podFloorMillis * pods.length;
+  const waiting = (interval?.owners ?? []).filter(
+    ({ waitPermille = 0 }) => waitPermille >= config.waitPermille,
+  );
   const borrowedMs =
-    (interval?.borrowedMillis ?? 0) >= MIN_LIMIT_MILLIS ? reading.monotonicMs : known.borrowedMs;
+    (interval?.borrowedMillis ?? 0) >= ACTIVE_MILLIS ? reading.monotonicMs : known.borrowedMs;
   // While borrowers use no CPU, they cannot be the reason why owners wait.
   const pressed =
-    waiting.length > 0 && reading.monotonicMs - (borrowedMs ?? -Infinity) <= ACTIVE_MS;
+    waiting.length > 0 &&
+    reading.monotonicMs - (borrowedMs ?? -Infinity) <= activeMsOf(known, pods.length);
   const budgetMillis = nextBudget(known, reading, config, { interval, pressed, floor });
   const changed = budgetMillis !== known.budgetMillis;
   const little = Math.max(floor, (reading.capacityMillis * LOW_BUDGET_PERCENT) / 100);
@@ -79,12 +88,15 @@ export function decideLimits(
     borrowedMs,
     calmSinceMs: pressed || changed ? reading.monotonicMs : known.calmSinceMs,
     lowSinceMs: isLow ? (known.lowSinceMs ?? reading.monotonicMs) : undefined,
+    loads: isLow ? averageLoads(known.loads, interval) : new Map(),
     askedMs: known.askedMs,
   };
   const eviction = pods.some((pod) => borrowers.get(pod.uid)?.terminating === false)
-    ? evictionFor(next, reading, config, {
+    ? decideEviction(next, reading, config, {
         isMemoryShort: isShort,
         waiting: pressed ? waiting : [],
+        keptMillis: Math.min(floor, (reading.capacityMillis * FLOOR_PERCENT) / 100),
+        podFloorMillis,
       })
     : undefined;
   return {
@@ -108,34 +120,8 @@ function adoptExistingLimits(
   };
 }
 
-/**
- * Returns the owners that have tasks waiting for a CPU. The owner with the largest shortfall comes
- * first.
- */
-function waitingOwners({ owners }: Interval, config: ActuatorConfig): readonly Owner[] {
-  return owners
-    .filter(({ waitPermille }) => (waitPermille ?? 0) >= config.waitPermille)
-    .toSorted(
-      (a, b) =>
-        shortfallOf(b) - shortfallOf(a) || missedBy(b) - missedBy(a) || (a.uid < b.uid ? -1 : 1),
-    );
-}
-
-/**
- * Additional CPU that the owner would have used if it had not waited. Close to zero for an idle
- * owner.
- */
-const missedBy = ({ usedMillis, waitPermille = 0 }: Owner): number =>
-  (Math.max(1, usedMillis) * waitPermille) / Math.max(1, 1000 - waitPermille);
-
-/**
- * CPU that the owner requested but did not get. Returns 0 if the shortfall is too small to justify
- * an eviction.
- */
-function shortfallOf(owner: Owner): number {
-  const lackMillis = Math.floor(Math.min(owner.requestMillis - owner.usedMillis, missedBy(owner)));
-  return lackMillis >= Math.max(MIN_SHORTFALL_MILLIS, owner.requestMillis / 20) ? lackMillis : 0;
-}
+const activeMsOf = ({ budgetMillis = Infinity }: ActuatorState, pods: number): number =>
+  budgetMillis < pods * MIN_SHORT_PERIOD_MILLIS ? LONG_ACTIVE_MS : ACTIVE_MS;
 
 function nextBudget(
   state: ActuatorState,
@@ -159,35 +145,6 @@ function nextBudget(
   if (now === undefined || monotonicMs - state.calmSinceMs < config.calmMs) return now;
   const grown = Math.max(now, floor) * 2;
   return grown >= capacityMillis ? undefined : grown;
-}
-
-function evictionFor(
-  state: ActuatorState,
-  reading: NodeReading,
-  config: ActuatorConfig,
-  seen: {
-    readonly isMemoryShort: boolean;
-    /**
-     * Owners that wait while borrowers use CPU. The owner with the largest shortfall comes first.
-     */
-    readonly waiting: readonly Owner[];
-  },
-): EvictionRequest | undefined {
-  const { monotonicMs: now, availableBytes = 0 } = reading;
-  const pauseMs = seen.isMemoryShort ? config.askForMemoryMs : config.askAgainMs;
-  if (state.askedMs !== undefined && now - state.askedMs < pauseMs) return undefined;
-  if (seen.isMemoryShort) return { kind: 'memory', availableBytes };
-  const [owner] = seen.waiting;
-  if (owner === undefined || state.lowSinceMs === undefined) return undefined;
-  const wantedMillis = shortfallOf(owner);
-  const patienceMs = wantedMillis > 0 ? config.owedMs : config.longestMs;
-  if (now - state.lowSinceMs < patienceMs) return undefined;
-  return { kind: 'cpu', ownerUid: owner.uid, wantedMillis };
-}
-
-/** Returns the minimum CPU budget of all borrowers together. */
-function floorOf(capacityMillis: number, pods: number): number {
-  return pods * floorOfPod(capacityMillis, pods);
 }
 
 function floorOfPod(capacityMillis: number, pods: number): number {

@@ -128,6 +128,23 @@ test('the actuator limits a borrower while an owner waits for CPU, and lifts lef
   expect(read('lending')).toMatch(/^stopped /);
 });
 
+test('a second actuator stands by, and leaves the limits of the first when it stops', async () => {
+  const first = start();
+  const stopWaiting = letOwnerWait();
+  try {
+    await waitFor('the minimum limit', () => read(LIMIT) === '8000 99991' || undefined, PATIENCE);
+    const second = start();
+    const standsBy = (): true | undefined => second.output().includes('secondAgent') || undefined;
+    await waitFor('the second actuator to stand by', standsBy, PATIENCE);
+    second.child.kill('SIGTERM');
+    first.child.kill('SIGSTOP'); // it would restore a lifted limit
+    expect(await second.ended).toEqual([0, null]);
+    expect(read(LIMIT)).not.toContain('max');
+  } finally {
+    stopWaiting();
+  }
+});
+
 test('--lift-limits lifts the limits without an operator, or reports why it cannot', async () => {
   write({ [LIMIT]: '8000 99991\n' });
   const lifted = start('--lift-limits', 'true');

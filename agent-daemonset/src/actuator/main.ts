@@ -87,6 +87,7 @@ async function run(flags: ActuatorFlags): Promise<number> {
         void client.offer(tick);
       },
       lift: () => {
+        if (!actuator.resign()) return;
         const { kept = [] } = liftLimits(files, paths, cgroupRoot) ?? {};
         if (kept.length > 0)
           log.error('failed to lift the CPU limits of some Pods; see --lift-limits', { kept });

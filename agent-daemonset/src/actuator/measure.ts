@@ -1,5 +1,5 @@
 import { cpuMillisBetween } from '../usage/cpuRate.ts';
-import type { Borrowers, NodeReading, PodReading } from './types.ts';
+import type { BorrowerLoad, Borrowers, NodeReading, PodReading } from './types.ts';
 
 export interface Owner {
   readonly uid: string;
@@ -16,6 +16,9 @@ export interface Owner {
 export interface Interval {
   readonly owners: readonly Owner[];
   readonly borrowedMillis: number;
+  /** The borrowers that could be evicted, by uid. */
+  readonly loads: ReadonlyMap<string, BorrowerLoad>;
+  readonly spanMs: number;
 }
 
 /** Computes the interval between two readings. Returns undefined if they are too close together. */
@@ -36,12 +39,16 @@ export function measure(
           after.capacityMillis,
         );
   const owners: Owner[] = [];
+  const loads = new Map<string, BorrowerLoad>();
   let borrowedMillis = 0;
   for (const pod of after.pods) {
     const usedMillis = used(earlier.get(pod.uid)?.cpuUsec, pod.cpuUsec) ?? 0;
-    if (isBorrower(pod, borrowers)) borrowedMillis += usedMillis;
-    else if (pod.qos !== 'besteffort') {
-      const waitPermille = waitOf(earlier.get(pod.uid), pod, spanMs);
+    const waitPermille = waitOf(earlier.get(pod.uid), pod, spanMs);
+    if (isBorrower(pod, borrowers)) {
+      borrowedMillis += usedMillis;
+      if (borrowers.get(pod.uid)?.terminating === false)
+        loads.set(pod.uid, { usedMillis, waitPermille: waitPermille ?? 0 });
+    } else if (pod.qos !== 'besteffort') {
       owners.push({
         uid: pod.uid,
         requestMillis: pod.requestMillis ?? 0,
@@ -50,7 +57,29 @@ export function measure(
       });
     }
   }
-  return { owners, borrowedMillis };
+  return { owners, borrowedMillis, loads, spanMs };
+}
+
+/** Time constant of the moving averages. A limited Pod runs in bursts, so one interval misleads. */
+const AVERAGE_MS = 5000;
+
+/** Adds an interval to the moving averages of the borrowers. A new average starts at zero. */
+export function averageLoads(
+  averages: ReadonlyMap<string, BorrowerLoad>,
+  interval: Interval | undefined,
+): ReadonlyMap<string, BorrowerLoad> {
+  if (interval === undefined) return averages;
+  const weight = Math.min(1, interval.spanMs / AVERAGE_MS);
+  const blend = (latest: number, average = 0): number => average + (latest - average) * weight;
+  return new Map(
+    [...interval.loads].map(([uid, { usedMillis, waitPermille }]) => [
+      uid,
+      {
+        usedMillis: blend(usedMillis, averages.get(uid)?.usedMillis),
+        waitPermille: blend(waitPermille, averages.get(uid)?.waitPermille),
+      },
+    ]),
+  );
 }
 
 /** A Pod that is not BestEffort is never a borrower, even if the operator lists it. */

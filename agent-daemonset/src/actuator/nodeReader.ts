@@ -39,6 +39,8 @@ export class NodeReader {
   readonly #waitPermille: number;
   readonly #machine: MachineWaits;
   readonly #threads: ThreadWaits;
+  /** A separate reader, so that the threads of borrowers never crowd out those of owners. */
+  readonly #borrowerThreads: ThreadWaits;
   readonly #countsOthers: boolean;
   #cpus = 0;
   #countedMs = -Infinity;
@@ -55,6 +57,7 @@ export class NodeReader {
     this.#waitPermille = waitPermille;
     this.#machine = new MachineWaits(files, paths.proc, waitPermille);
     this.#threads = new ThreadWaits(files, paths.proc);
+    this.#borrowerThreads = new ThreadWaits(files, paths.proc);
     this.#countsOthers = countsOthers(files.readText(`${paths.proc}/sys/kernel/osrelease`));
   }
 
@@ -62,7 +65,10 @@ export class NodeReader {
     layout: CgroupLayout,
     pods: readonly PodCgroup[],
     borrowers: Borrowers,
-    monotonicMs: number,
+    {
+      monotonicMs,
+      withBorrowerWaits,
+    }: { readonly monotonicMs: number; readonly withBorrowerWaits: boolean },
   ): NodeReading {
     if (this.#cpus === 0 || monotonicMs - this.#countedMs > CPU_COUNT_CACHE_MS) {
       this.#cpus = readNodeCounters(this.#files, this.#paths).cpus;
@@ -71,7 +77,9 @@ export class NodeReader {
     const capacityMillis = this.#cpus * 1000;
     const meminfo = parseMeminfo(this.#files.readText(`${this.#paths.proc}/meminfo`));
     const others = pods.filter((pod) => pod.qos === 'besteffort');
-    const found = others.map((pod) => this.#readOther(layout, pod));
+    const timed = withBorrowerWaits ? others.filter(({ uid }) => borrowers.has(uid)) : [];
+    const waits = this.#readWaits(layout, timed, this.#borrowerThreads, monotonicMs);
+    const found = others.map((pod) => this.#readOther(layout, pod, waits.get(pod.uid)));
     if (this.#machine.isAnyWaiting(this.#cpus, monotonicMs)) this.#waitedMs = monotonicMs;
     const isWatched = monotonicMs - this.#waitedMs <= WATCHED_MS;
     const isLent = found.some((pod) => isBorrower(pod, borrowers));
@@ -98,13 +106,31 @@ export class NodeReader {
     );
   }
 
-  #readOther(layout: CgroupLayout, pod: PodCgroup): PodReading {
+  /** Returns the wait counters of Pods by uid, from PSI if possible, otherwise from their threads. */
+  #readWaits(
+    layout: CgroupLayout,
+    pods: readonly PodCgroup[],
+    threads: ThreadWaits,
+    nowMs: number,
+  ): ReadonlyMap<string, number | undefined> {
+    if (pods.length === 0) return new Map();
+    if (layout.kind === 'v1' || !this.#hasPressure(layout))
+      return threads.read(new Set(pods.map(({ uid }) => uid)), nowMs);
+    return new Map(
+      pods.map(({ uid, path }) => [
+        uid,
+        waitingUsec(this.#files, `${layout.root}${path}/cpu.pressure`),
+      ]),
+    );
+  }
+
+  #readOther(layout: CgroupLayout, pod: PodCgroup, waitUsec: number | undefined): PodReading {
     return {
       uid: pod.uid,
       qos: pod.qos,
       requestMillis: 0,
       cpuUsec: readPodCpu(this.#files, layout, pod).cpuUsageUsec,
-      waitUsec: undefined,
+      waitUsec,
       timesThrottled: 0,
       limit: readLimit(this.#files, layout, pod.path),
     };
@@ -118,17 +144,11 @@ export class NodeReader {
     pods: readonly PodCgroup[],
     now: Pick<NodeReading, 'monotonicMs' | 'capacityMillis'>,
   ): readonly PodReading[] {
-    const root = layout.kind === 'v2' ? layout.root : layout.cpuSharesRoot;
-    const byThread =
-      pods.length === 0 || this.#hasPressure(layout)
-        ? undefined
-        : this.#threads.read(new Set(pods.map(({ uid }) => uid)), now.monotonicMs);
+    const waits = this.#readWaits(layout, pods, this.#threads, now.monotonicMs);
     const watched = new Map<string, WaitRecord>();
     const found: PodReading[] = [];
     for (const pod of pods) {
-      const waitUsec = byThread
-        ? byThread.get(pod.uid)
-        : waitingUsec(this.#files, `${root}${pod.path}/cpu.pressure`);
+      const waitUsec = waits.get(pod.uid);
       const record = this.#watch(pod.uid, waitUsec, now.monotonicMs);
       watched.set(pod.uid, record);
       if (now.monotonicMs - record.waitedMs <= WATCHED_MS)

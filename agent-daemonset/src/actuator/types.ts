@@ -9,6 +9,11 @@ export type CpuLimit =
   | { readonly kind: 'ours'; readonly millis: number }
   | { readonly kind: 'foreign' };
 
+/** The lowest CPU limit that the kernel accepts: a millisecond in each second. */
+export const MIN_LIMIT_MILLIS = 1;
+/** The lowest CPU limit with which a Pod gets its quota ten times a second, instead of once. */
+export const MIN_SHORT_PERIOD_MILLIS = 10;
+
 /** Kernel counters of one Pod. A counter that the kernel does not provide is undefined. */
 export interface PodReading {
   readonly uid: string;
@@ -56,6 +61,12 @@ export interface MemoryMark {
   readonly availableBytes: number;
 }
 
+/** The CPU that a borrower uses, and the share of the time that it waits for more (0 if unknown). */
+export interface BorrowerLoad {
+  readonly usedMillis: number;
+  readonly waitPermille: number;
+}
+
 export interface ActuatorState {
   readonly before: NodeReading | undefined;
   readonly memory: MemoryMark | undefined;
@@ -68,6 +79,8 @@ export interface ActuatorState {
   readonly calmSinceMs: number;
   /** Time since which the budget has been near its minimum. */
   readonly lowSinceMs: number | undefined;
+  /** Moving averages by Pod uid while the budget is low. Terminating Pods are omitted. */
+  readonly loads: ReadonlyMap<string, BorrowerLoad>;
   readonly askedMs: number | undefined;
 }
 
@@ -79,6 +92,7 @@ export const INITIAL_ACTUATOR_STATE: ActuatorState = {
   borrowedMs: undefined,
   calmSinceMs: 0,
   lowSinceMs: undefined,
+  loads: new Map(),
   askedMs: undefined,
 };
 
@@ -91,8 +105,8 @@ export interface ActuatorConfig {
   /** The budget is doubled after no owner has waited for this long. */
   readonly calmMs: number;
   /**
-   * How long the budget may stay low before a Pod is evicted: `owedMs` if an owner gets less CPU
-   * than it requested, otherwise `longestMs`.
+   * How long the budget may stay low before a Pod is evicted: `owedMs` if borrowers hold CPU that
+   * an owner requested and lacks, otherwise `longestMs`.
    */
   readonly owedMs: number;
   readonly longestMs: number;

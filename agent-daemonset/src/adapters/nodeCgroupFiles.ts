@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, writeSync } from 'node:fs';
+import { closeSync, constants, futimesSync, openSync, statSync, writeSync } from 'node:fs';
 import type { CgroupFiles } from '../ports/cgroupFiles.ts';
 import type { HostFiles } from '../ports/hostFiles.ts';
 
@@ -12,6 +12,14 @@ export function createNodeCgroupFiles(files: HostFiles): CgroupFiles {
     // Write in a single call, because the kernel treats each write as a complete value.
     write: (path, text) => open(path, constants.O_TRUNC, (file) => writeSync(file, text)),
     refusal: (path) => open(path, 0, () => undefined),
+    modifiedSeconds: (path) => {
+      try {
+        return Math.floor(statSync(path).mtimeMs / 1000);
+      } catch {
+        return undefined;
+      }
+    },
+    touch: (path, seconds) => open(path, 0, (file) => futimesSync(file, seconds, seconds)),
   };
 }
 

@@ -12,4 +12,8 @@ export interface CgroupFiles extends HostFiles {
    * undefined if it is writable.
    */
   refusal(path: string): string | undefined;
+  /** Returns a file's modification time in Unix seconds, or undefined if it cannot be read. */
+  modifiedSeconds(path: string): number | undefined;
+  /** Sets the modification time of an existing file. Returns the error code, if any. */
+  touch(path: string, seconds: number): string | undefined;
 }
