@@ -206,7 +206,7 @@ const sizeRules = [
     {
       pathNot: [
         '^cli/',
-        '^common/(model/|schema/|system/(endWithReader|programVersion)\\.ts$)',
+        '^common/(model/|schema/|system/(decodeText|endWithReader|programVersion)\\.ts$)',
         'node_modules/(commander|js-yaml)/',
       ],
       dependencyTypesNot: ['core'],
