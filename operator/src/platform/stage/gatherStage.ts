@@ -26,7 +26,7 @@ const inNamespace = <T extends KubeObject>(
 
 /** Guarantees: reads nothing in a namespace that belongs neither to the stage nor to its base. */
 export function gatherStage(world: World, stage: StageObject, nowMs: number): StageFacts {
-  const lineage = lineageOf(stage, world.stages.list());
+  const lineage = lineageOf(stage, world.stages.list(), nowMs);
   const own = readableNamespace(world, stage);
   const [base] = lineage.bases;
   return {

@@ -8,11 +8,11 @@ export interface Lineage {
   readonly bases: readonly StageObject[];
   /** Set if the chain does not end in a stage without a base. `name` is the next base. */
   readonly broken?: { readonly kind: 'missing' | 'cycle' | 'tooLong'; readonly name: string };
-  /** Names of the stages with this base. Excludes members of a cycle, which could never be deleted. */
+  /** Names of the stages with this base. A cycle counts only while a living stage depends on it. */
   readonly dependants: readonly string[];
 }
 
-export function lineageOf(stage: StageObject, all: readonly StageObject[]): Lineage {
+export function lineageOf(stage: StageObject, all: readonly StageObject[], nowMs: number): Lineage {
   const byName = new Map(all.map((other) => [other.metadata.name, other]));
   const chain = new Map<string, StageObject>();
   let next = stage.spec.base;
@@ -22,8 +22,11 @@ export function lineageOf(stage: StageObject, all: readonly StageObject[]): Line
     chain.set(next, base);
     next = base.spec.base;
   }
+  // The members of an expired cycle would otherwise keep each other for ever.
+  const isExpiredCycle = next === stage.metadata.name && !isNeeded(stage, all, nowMs);
+  const cycle = new Set(isExpiredCycle ? [next, ...chain.keys()] : []);
   const dependants = all
-    .filter(({ spec, metadata }) => spec.base === stage.metadata.name && !chain.has(metadata.name))
+    .filter(({ spec, metadata }) => spec.base === stage.metadata.name && !cycle.has(metadata.name))
     .map(({ metadata }) => metadata.name)
     .toSorted();
   const found = { bases: [...chain.values()].slice(0, MAX_BASES), dependants };
@@ -31,6 +34,15 @@ export function lineageOf(stage: StageObject, all: readonly StageObject[]): Line
   if (beyond !== undefined) return { ...found, broken: { kind: 'tooLong', name: beyond } };
   if (next === undefined) return found;
   return { ...found, broken: { kind: byName.has(next) ? 'cycle' : 'missing', name: next } };
+}
+
+/** True if the stage, or any stage that is based on it at any depth, has not expired. */
+function isNeeded(stage: StageObject, all: readonly StageObject[], nowMs: number): boolean {
+  const byBase = Map.groupBy(all, ({ spec }) => spec.base);
+  const reached = new Set([stage]);
+  for (const { metadata } of reached)
+    for (const dependant of byBase.get(metadata.name) ?? []) reached.add(dependant);
+  return [...reached].some((other) => expiryMs(other) > nowMs);
 }
 
 /** Returns the stage's own parameters over the parameters of its bases. */
