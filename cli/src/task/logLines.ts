@@ -12,6 +12,8 @@ export interface LogLine {
   readonly container?: string;
   readonly timestamp?: string;
   readonly text: string;
+  /** Set for the later parts of a line that was split. */
+  readonly isContinued?: true;
 }
 
 function parseLine(line: string, hasTimestamps: boolean): LogLine {
@@ -33,7 +35,7 @@ export async function* logLines(
   let text = '';
   let continued: LogLine | undefined;
   const current = (): LogLine =>
-    continued ? { ...continued, text } : parseLine(text, hasTimestamps);
+    continued ? { ...continued, text, isContinued: true } : parseLine(text, hasTimestamps);
   for await (const chunk of chunks)
     for (const piece of chunk.split(/([\r\n])/)) {
       const isEnd = piece === '\n' || piece === '\r';
@@ -61,7 +63,7 @@ export interface LogStyle {
 
 /** Labels a line with its job and instance, and with its container if that is a sidecar. */
 export function formatLine(
-  line: LogLine,
+  { isContinued: _isContinued, ...line }: LogLine,
   { job, output, isTerminal, isColoured }: LogStyle,
 ): string {
   if (output === 'json' || output === 'yaml') return streamItem(line, output);

@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, jest, test } from '@jest/globals';
+import { logLines } from './logLines.ts';
 import { linesOfProcess } from './processFilter.ts';
 
 const lineOf = (text: string) => ({ pod: 'site-0-0', text });
@@ -14,4 +15,14 @@ test.each([
   const lines = linesOfProcess(log, source, { tail: 1, onEmpty });
   expect(await Readable.from(lines).toArray()).toEqual(expected.map(lineOf));
   expect(onEmpty).toHaveBeenCalledTimes(calls);
+});
+
+test('text after a carriage return belongs to the process that began the line', async () => {
+  const log = ['[fetch/0] 1%\r2%\rreset', '[serve/0] a\r[fetch/0] b'].map(
+    (text) => `[pod/site-0-0/task] ${text}\n`,
+  );
+  const lines = linesOfProcess(logLines(log, false), 'fetch');
+  expect(await Readable.from(lines).toArray()).toMatchObject(
+    ['[fetch/0] 1%', '2%', 'reset'].map(lineOf),
+  );
 });

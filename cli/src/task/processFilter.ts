@@ -26,9 +26,11 @@ export async function* linesOfProcess(
 ): AsyncIterable<LogLine> {
   const tails = new Map<string, LogLine[]>();
   let isEmpty = true;
+  let isWanted = false;
   for await (const line of lines) {
-    const { pod, text } = line;
-    if (pod !== undefined && outputOf(text, source) === undefined) continue;
+    const { pod, text, isContinued } = line;
+    if (!isContinued) isWanted = pod === undefined || outputOf(text, source) !== undefined;
+    if (!isWanted) continue;
     if (pod !== undefined) isEmpty = false;
     if (pod === undefined || tail === undefined) yield line;
     else {
