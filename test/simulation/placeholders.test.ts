@@ -10,6 +10,7 @@ import { AGENTS, FRAMEWORKS, SERVICE_JOBS } from '../../common/schema/mezzoKinds
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import { ownerKeyOf } from '../../operator/src/scheduler/placeholders/placeholderWriter.ts';
 import { isPlaceholder } from '../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
+import { podRequests } from '../../operator/src/tasks/podRequests.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { Deployment } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
@@ -104,7 +105,7 @@ test('fills the room of a frozen agent, but not of a cordoned node, which autosc
   await expectAsking(world, 1 + 2);
 });
 
-test('deletes a placeholder before its task or guest starts, and marks who may be evicted', async () => {
+test('deletes a placeholder before its task or guest starts', async () => {
   const world = await start([]);
   world.service('shop', 'web', 2);
   world.service('crunch', 'web', 2, { isAdhoc: true });
@@ -118,12 +119,68 @@ test('deletes a placeholder before its task or guest starts, and marks who may b
   await expectAsking(world, 0, 5);
   expect(Math.max(...seen)).toBe(6);
   expect(guests.running).toHaveLength(2);
-  expect(
-    ['shop', 'crunch'].map((job) => world.runningTasks(job)[1]?.metadata.annotations),
-  ).toMatchObject([
-    { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' },
-    { 'karpenter.sh/do-not-disrupt': 'true' },
+});
+
+test('tells autoscalers which Pods they may evict, also without placeholders', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  world.service('shop', 'web', 1);
+  world.service('crunch', 'web', 1, { isAdhoc: true });
+  world.service('logs', 'web', 1, { spec: { perAgent: true } });
+  await world.pass(5);
+  const hintsOf = (job: string) =>
+    Object.entries(world.runningTasks(job)[0]?.metadata.annotations ?? {})
+      .filter(([key]) => !key.startsWith('mezzo.dev/'))
+      .map((entry) => entry.join('='));
+  const prefix = 'cluster-autoscaler.kubernetes.io';
+  expect(['shop', 'crunch', 'logs'].map(hintsOf)).toEqual([
+    [`${prefix}/safe-to-evict=true`],
+    [`${prefix}/safe-to-evict=false`, 'karpenter.sh/do-not-disrupt=true'],
+    [`${prefix}/safe-to-evict=true`, `${prefix}/daemonset-pod=true`],
   ]);
+});
+
+const askedCpus = (world: GuestWorld) => asking(world).map((pod) => podRequests(pod)['cpus']);
+
+async function startWithPerAgentJob(): Promise<GuestWorld> {
+  const world = await start([2]);
+  world.service('logs', 'batch', 1, { cpus: 0.2, tier: 'production', spec: { perAgent: true } });
+  await world.until(() => world.runningTasks('logs').length === 1);
+  return world;
+}
+
+test('asks for the room of a perAgent job as long as that exists, also after the small node has gone', async () => {
+  const world = await startWithPerAgentJob();
+  world.quota('web', { limits: { cpus: '3800m' } });
+  world.service('shop', 'web', 2, { cpus: 1.9 });
+  await world.pass(5);
+  expect(askedCpus(world)).toEqual([2100, 2100]);
+  world.api.delete(NODES, { name: 'node-1' });
+  await world.pass(30);
+  expect(askedCpus(world)).toEqual([2100, 2100]);
+  world.api.delete(SERVICE_JOBS, { name: 'logs', namespace: 'apps' });
+  await world.pass(5);
+  expect(askedCpus(world)).toEqual([1900, 1900]);
+});
+
+test.each([
+  { name: 'fit beside it', cpus: 1, spec: {}, asked: [1000] },
+  {
+    name: 'need other nodes',
+    cpus: 1.9,
+    spec: { constraints: [{ attribute: 'rack', operator: 'Exists' }] },
+    asked: [1900, 1900],
+  },
+  {
+    name: 'must share one node',
+    cpus: 1,
+    spec: { gang: { minCount: 2, topologyKey: 'hostname' } },
+    asked: [1100, 1100],
+  },
+])('with a perAgent job, tasks that $name ask for $asked', async ({ cpus, spec, asked }) => {
+  const world = await startWithPerAgentJob();
+  world.service('shop', 'web', 2, { cpus, spec });
+  await world.pass(5);
+  expect(askedCpus(world)).toEqual(asked);
 });
 
 test('asks for a whole gang until all members have room, also under a new leader', async () => {

@@ -306,7 +306,8 @@ function wireLauncher(
   const prepare = async (pod: Pod): Promise<Pod> => {
     const { standIns, placeholders } = later();
     await standIns.awaitTurn(pod);
-    return (await placeholders?.prepare(pod)) ?? pod;
+    await placeholders?.handOver(pod);
+    return pod;
   };
   return createLauncher({
     kube,

@@ -20,6 +20,7 @@ import type { Demand, Workload, WorkloadSource } from '../../scheduler/workload.
 import { buildTaskPod } from '../../tasks/buildTaskPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
+import { withScaleDownHints } from '../../tasks/scaleDownHints.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { deadlineOf } from './decideRunTime.ts';
@@ -136,7 +137,8 @@ export class JobWorkloads implements WorkloadSource {
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
-      buildPod: ({ podInput }) => withRunnerImage(buildTaskPod(podInput()), runner),
+      buildPod: ({ podInput, task }) =>
+        withScaleDownHints(withRunnerImage(buildTaskPod(podInput()), runner), task.group),
       requestReport: () => enqueue(key),
       needs: (instance) => needsInstance(job, instance),
       records: {

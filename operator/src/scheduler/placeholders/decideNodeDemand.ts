@@ -19,6 +19,8 @@ export interface NodeDemand {
    * by which a successor exceeds its old task counts against the role's limits.
    */
   readonly replaced?: Resources;
+  /** What each placeholder requests beyond its task, for the `perAgent` jobs of a new node. */
+  readonly overhead?: Resources;
   readonly hasLiveTasks?: boolean;
   /**
    * Node requirements that keep new nodes out of crowded topology domains. A domain is crowded if

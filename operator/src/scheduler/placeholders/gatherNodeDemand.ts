@@ -17,6 +17,7 @@ import type { AdmittedCounts } from './admittedCounts.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
 import type { FrameworkRequests } from './frameworkRequests.ts';
+import type { PerAgentRoom } from './perAgentRoom.ts';
 import type { Turns } from './turns.ts';
 
 export interface DemandSources {
@@ -28,6 +29,7 @@ export interface DemandSources {
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
   readonly turns: Pick<Turns, 'rankOf'>;
+  readonly perAgentRoom: PerAgentRoom;
 }
 
 /**
@@ -73,7 +75,8 @@ export function gatherNodeDemand(
     cluster: allocation.cluster(),
     podSlots: allocation.podSlots(),
   };
-  return decideHeldRoom(decideNodeDemand(applicants, quota, maxPods), {
+  const demands = decideNodeDemand(applicants, quota, maxPods);
+  return decideHeldRoom(sources.perAgentRoom.addTo(demands, state), {
     maxPods,
     free: new Map(snapshot.agents.map((agent) => [agent.id, roomOn(agent).resources])),
     simulate: ({ role, jobUid }) =>

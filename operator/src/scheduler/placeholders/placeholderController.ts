@@ -9,13 +9,14 @@
  * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
  *    exceed their role's limit.
  * 3. `decideHeldRoom` adds extra placeholders. They fill room that the tasks may not use, because
- *    an autoscaler sees that room as free.
+ *    an autoscaler sees that room as free. `PerAgentRoom` enlarges the placeholders of tasks that
+ *    `perAgent` jobs would keep off a new node.
  * 4. `placeholderPods` builds the wanted Pods. `PlaceholderWriter` deletes the surplus Pods,
  *    creates the missing Pods, and marks the new Pods as unschedulable.
  * 5. `AdmittedCounts` checks with dry runs that the API server would admit the real Pods. A
  *    workload gets no placeholder until it has been checked once.
  *
- * Between passes, each launch deletes one placeholder of its workload (`prepare`).
+ * Between passes, each launch deletes one placeholder of its workload (`handOver`).
  *
  * Example: ten tasks of 2 CPUs wait in a full cluster, and their role's limit leaves 12 CPUs. The
  * controller creates six placeholders. The autoscaler adds nodes for them, the scheduler launches
@@ -40,13 +41,13 @@ import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { AdmittedCounts } from './admittedCounts.ts';
 import { FrameworkRequests, type RequestedTask, requestFault } from './frameworkRequests.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
+import { PerAgentRoom } from './perAgentRoom.ts';
 import { ownerKeyOf, PlaceholderWriter } from './placeholderWriter.ts';
 import {
   describeCommand,
   type PlaceholderSettings,
   placeholderPods,
 } from './rules/placeholderPod.ts';
-import { withScaleDownHints } from './rules/scaleDownHints.ts';
 import { TURN_MINUTES, Turns } from './turns.ts';
 
 interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'holds'>, AdmissionOptions {
@@ -83,6 +84,7 @@ export class PlaceholderController implements Controller {
     },
   ];
   readonly #turns = new Turns();
+  readonly #perAgentRoom = new PerAgentRoom();
   readonly #requests: FrameworkRequests;
   readonly #options: Options;
   readonly #writer: PlaceholderWriter;
@@ -128,21 +130,10 @@ export class PlaceholderController implements Controller {
   }
 
   /**
-   * Runs before a task's Pod is created, and deletes one placeholder of the task's workload.
-   * Returns the task's Pod with an annotation that tells autoscalers whether they may evict the
-   * Pod.
-   */
-  async prepare(task: Pod): Promise<Pod> {
-    const workload = this.#options.workloads.get(taskViewOf(task).jobKey ?? '');
-    await this.#handOver(task);
-    return withScaleDownHints(task, workload);
-  }
-
-  /**
    * Deletes one placeholder for a task that is about to start. An autoscaler that saw both the task
    * and its placeholder would add a needless node. The returned promise never rejects.
    */
-  async #handOver(task: Pod): Promise<void> {
+  async handOver(task: Pod): Promise<void> {
     const key = this.#noteLaunch(task);
     const own = this.#writer
       .list()
@@ -180,7 +171,13 @@ export class PlaceholderController implements Controller {
       .waiting()
       .filter(({ sinceMs }) => clock.nowMs() - sinceMs >= GRACE_MS);
     const demands = gatherNodeDemand(
-      { ...this.#options, requests: this.#requests, admitted: this.#admitted, turns: this.#turns },
+      {
+        ...this.#options,
+        requests: this.#requests,
+        admitted: this.#admitted,
+        turns: this.#turns,
+        perAgentRoom: this.#perAgentRoom,
+      },
       waiting,
       settings.maxPods,
     );

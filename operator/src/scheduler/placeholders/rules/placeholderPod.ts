@@ -3,6 +3,7 @@ import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
 import { LABEL } from '../../../../../common/model/labels.ts';
 import type { LabelSelector, PodTerm } from '../../../../../common/model/podPlacement.ts';
+import { add } from '../../../../../common/model/resources.ts';
 import { ANY_DEVICE } from '../../../../../common/model/taints.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { POD_SETS } from '../../../../../common/schema/mezzoKinds.ts';
@@ -66,7 +67,7 @@ export function placeholderPods(
     const { jobKey } = demand.group;
     const owner = ownerLabel(jobKey);
     const spec = withDeviceTolerations({
-      ...baseSpec(demand.group, settings),
+      ...baseSpec(demand, settings),
       ...placementSpec(demand, { matchLabels: { [PLACEHOLDER_LABEL]: owner } }),
     });
     const lanes = lanesOf(demand.group);
@@ -91,7 +92,7 @@ export function placeholderPods(
 }
 
 function baseSpec(
-  { resources }: TaskGroup,
+  { group, overhead = {} }: NodeDemand,
   { image, priorityClass }: PlaceholderSettings,
 ): Pod['spec'] {
   return {
@@ -103,7 +104,7 @@ function baseSpec(
       {
         name: 'placeholder',
         image,
-        resources: containerResources(resources, {}),
+        resources: containerResources(add(group.resources, overhead), {}),
         securityContext: RESTRICTED_CONTAINER,
       },
     ],

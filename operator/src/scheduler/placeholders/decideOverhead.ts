@@ -1,0 +1,61 @@
+import { isWritten } from '../../../../common/model/job.ts';
+import {
+  amountOf,
+  fits,
+  isDevice,
+  max,
+  type Resources,
+  subtract,
+  times,
+} from '../../../../common/model/resources.ts';
+import { brokenConstraint } from '../../placement/constraints.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
+import type { SeenNode } from '../../placement/podRules/seen.ts';
+import type { NodeDemand } from './decideNodeDemand.ts';
+import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
+
+/** Agents that have the same room for tasks, and lose the same part of it to `perAgent` jobs. */
+export interface AgentSize {
+  readonly room: Resources;
+  readonly perAgent: Resources;
+  readonly agents: readonly {
+    readonly node: SeenNode;
+    readonly attributes: Parameters<typeof brokenConstraint>[1];
+  }[];
+}
+
+/**
+ * Returns what each placeholder must request beyond its task. An autoscaler leaves room on a new
+ * node only for DaemonSets. If `perAgent` jobs make that node too small, it adds such nodes for ever.
+ *
+ * The overhead is added only if an agent shows that this happens. Many small tasks share one node's
+ * overhead, and the labels of a future node, which decide its `perAgent` jobs, are unknown.
+ */
+export function decideOverhead(
+  { group, count }: NodeDemand,
+  sizes: readonly AgentSize[],
+): Resources {
+  const together =
+    labelFor(group.gang?.topologyKey ?? '') === HOSTNAME_LABEL
+      ? Math.min(count, group.gang?.minCount ?? 1)
+      : 1;
+  const needed = times(group.resources, together);
+  const constraints = group.constraints.filter(isWritten);
+  const taken = sizes
+    .filter(({ room, perAgent }) => fits(needed, room) && !fits(needed, subtract(room, perAgent)))
+    .filter(({ agents }) =>
+      agents.some(
+        ({ node, attributes }) =>
+          nodeFaultFor(groupPlacement(group), node) === undefined &&
+          brokenConstraint(constraints, attributes, () => 0) === undefined,
+      ),
+    )
+    .reduce<Resources>((largest, { perAgent }) => max(largest, perAgent), {});
+  return Object.fromEntries(
+    Object.entries(taken)
+      .filter(([name]) => amountOf(needed, name) > 0)
+      // A device cannot be divided.
+      .map(([name, amount]) => [name, isDevice(name) ? amount : Math.ceil(amount / together)]),
+  );
+}

@@ -1,0 +1,96 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
+import { isInfrastructure } from '../../../../common/model/guest.ts';
+import {
+  isEmpty,
+  max,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { AllocatorSnapshot } from '../../allocator/types.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { clusterFigures } from '../../placement/clusterFigures.ts';
+import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
+import type { World } from '../../runtime/world.ts';
+import { agentOfPod } from '../../tasks/agentOfPod.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import type { NodeDemand } from './decideNodeDemand.ts';
+import { type AgentSize, decideOverhead } from './decideOverhead.ts';
+
+interface Cluster {
+  readonly world: World;
+  /** Has only the allocations of tasks. */
+  readonly snapshot: AllocatorSnapshot;
+}
+
+const MAX_REMEMBERED = 1_000;
+
+/**
+ * Adds `decideOverhead` to demands. It remembers each overhead until a `perAgent` job changes,
+ * because the autoscaler removes the node that was too small, and must not add it again.
+ */
+export class PerAgentRoom {
+  readonly #overheads = new BoundedMap<string, Resources>(MAX_REMEMBERED);
+  #version = '';
+
+  addTo(demands: readonly NodeDemand[], cluster: Cluster): readonly NodeDemand[] {
+    const jobs = cluster.world.serviceJobs.list().filter(isPerAgent);
+    if (jobs.length === 0 || demands.length === 0) return demands;
+    // The Pods of a job change their size until its update has ended.
+    const version = jobs
+      .map(
+        ({ metadata, status }) => `${metadata.uid}/${metadata.generation}/${status?.update?.state}`,
+      )
+      .toSorted()
+      .join();
+    if (version !== this.#version) this.#overheads.clear();
+    this.#version = version;
+    const sizes = gatherSizes(cluster, jobs);
+    return demands.map((demand) => {
+      const key = JSON.stringify([demand.group.jobKey, demand.group.resources]);
+      const overhead = max(this.#overheads.get(key) ?? {}, decideOverhead(demand, sizes));
+      if (isEmpty(overhead)) return demand;
+      this.#overheads.set(key, overhead);
+      return { ...demand, overhead };
+    });
+  }
+}
+
+const heldBy = (pods: readonly Pod[]): Resources =>
+  sumOf(pods.map((pod) => taskViewOf(pod).resources));
+
+function gatherSizes(
+  { world, snapshot }: Cluster,
+  jobs: readonly ServiceJobObject[],
+): readonly AgentSize[] {
+  const pods = jobs
+    .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))
+    .filter((pod) => !hasEnded(pod));
+  const podsOn = Map.groupBy(pods, (pod) => agentOfPod(pod));
+  const tasksOn = Map.groupBy(snapshot.allocations, ({ agent }) => agent);
+  const { roomOn } = clusterFigures(snapshot);
+  const agents = snapshot.agents.flatMap((agent) => {
+    const [node, own] = [world.nodes.get({ name: agent.id }), podsOn.get(agent.id)];
+    if (node === undefined || own === undefined) return [];
+    const parts = [roomOn(agent), ...(tasksOn.get(agent.id) ?? [])];
+    // A DaemonSet's Pod may count as a task, but it never leaves its room to another.
+    const daemons = world.pods
+      .byIndex('node', agent.id)
+      .filter((pod) => pod.guest !== undefined && isInfrastructure(pod) && !hasEnded(pod));
+    return {
+      node: seenNodeOf(node),
+      attributes: agent.attributes,
+      room: subtract(sumOf(parts.map(({ resources }) => resources)), heldBy(daemons)),
+      perAgent: heldBy(own),
+    };
+  });
+  const bySize = Map.groupBy(agents, ({ room, perAgent }) => JSON.stringify([room, perAgent]));
+  return Array.from(bySize.values(), (same) => ({
+    room: same[0]?.room ?? {},
+    perAgent: same[0]?.perAgent ?? {},
+    agents: same,
+  }));
+}
