@@ -11,13 +11,14 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RUNNER_FILES } from '../../common/model/processes/runnerLayout.ts';
+import { launcherFor } from './launcher.ts';
 
 /** The dynamic loader of glibc or musl. */
 const LOADER = /^ld(64)?[-.]/;
 
 /**
  * Fills `dir` with this program, Node, and Node's loader and libraries. With `imageDir`, the place
- * where the task's container mounts Mezzo's image, it writes only links.
+ * where the task's container mounts Mezzo's image, it links to these files.
  */
 export function install(dir: string, imageDir: string | undefined): void {
   const { sharedObjects } = process.report.getReport() as {
@@ -44,7 +45,11 @@ export function install(dir: string, imageDir: string | undefined): void {
     if (imageDir === undefined) copy(source, target);
     else symlinkSync(join(imageDir, realpathSync(source)), target);
   }
-  rmSync(join(dir, RUNNER_FILES.active), { force: true });
+  for (const name of [RUNNER_FILES.launcher, RUNNER_FILES.active, RUNNER_FILES.ready])
+    rmSync(join(dir, name), { force: true });
+  const launcher = launcherFor(process.arch, join(dir, RUNNER_FILES.loader));
+  if (launcher === undefined) symlinkSync(RUNNER_FILES.loader, join(dir, RUNNER_FILES.launcher));
+  else writeFileSync(join(dir, RUNNER_FILES.launcher), launcher, { mode: 0o555 });
   symlinkSync(RUNNER_FILES.engine, join(dir, RUNNER_FILES.active));
 }
 

@@ -1,5 +1,13 @@
 /** A longer line is written in parts. */
 export const MAX_LINE_BYTES = 64 * 1024;
+/** The console shows only the start of a very long line, but a progress bar ends with its error. */
+const MAX_REDRAWN_BYTES = 8 * 1024;
+
+/** Breaks a long line after its last carriage return that is followed by text. */
+function breakRedrawn(line: string): string | readonly string[] {
+  const at = line.length > MAX_REDRAWN_BYTES ? line.trimEnd().lastIndexOf('\r') + 1 : 0;
+  return at === 0 ? line : [line.slice(0, at), line.slice(at)];
+}
 
 /** Splits output into lines. Texts are in Latin-1, one character per byte, so no byte changes. */
 export class LineSplitter {
@@ -11,7 +19,7 @@ export class LineSplitter {
   }
 
   push(text: string): void {
-    const lines = (this.#rest + text).split('\n');
+    const lines = (this.#rest + text).split('\n').flatMap(breakRedrawn);
     let rest = lines.pop() ?? '';
     if (rest.length > MAX_LINE_BYTES) {
       // The last UTF-8 character may be incomplete, so it begins the next part.

@@ -4,6 +4,7 @@ import type { Plan } from '../../common/model/processes/plan.ts';
 import { PLAN_VARIABLE, RUNNER_FILES } from '../../common/model/processes/runnerLayout.ts';
 import { programVersion } from '../../common/system/programVersion.ts';
 import { install } from './install.ts';
+import { taskEnvironment } from './launcher.ts';
 import { runTask } from './runTask.ts';
 import { TaskLog } from './taskLog.ts';
 
@@ -15,7 +16,7 @@ it to Mezzo's image at IMAGE_DIR. "run" is the task's command; the operator writ
 `;
 
 async function main([command, dir, other]: readonly string[]): Promise<number> {
-  const written = process.env[PLAN_VARIABLE];
+  const { [PLAN_VARIABLE]: written, ...env } = command === 'run' ? taskEnvironment() : process.env;
   if (command === 'install' && dir !== undefined) {
     install(dir, other);
     return 0;
@@ -25,6 +26,7 @@ async function main([command, dir, other]: readonly string[]): Promise<number> {
     return await runTask(JSON.parse(written) as Plan, {
       dir,
       sandbox: join(dir, RUNNER_FILES.sandbox),
+      env,
       log,
     });
   }

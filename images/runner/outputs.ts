@@ -27,7 +27,11 @@ const buffer = Buffer.allocUnsafe(16 * 1024);
  * The pipes that Node gives a child are sockets, on which `open("/dev/stdout")` fails. Node cannot
  * create real pipes, so the image's `mkfifo` does. Without it, the run gets the sockets.
  */
-export function openOutputs(dir: string, write: OutputWriter): Outputs {
+export function openOutputs(
+  dir: string,
+  searchPath: string | undefined,
+  write: OutputWriter,
+): Outputs {
   const streams = STREAMS.map((fd) => ({
     fd,
     path: join(dir, `pipe-${fd}`),
@@ -37,7 +41,7 @@ export function openOutputs(dir: string, write: OutputWriter): Outputs {
     spawnSync(
       'mkfifo',
       streams.map(({ path }) => path),
-      { stdio: 'ignore' },
+      { stdio: 'ignore', env: { PATH: searchPath } },
     ).status === 0;
   const closings: Promise<void>[] = [];
   const follow = (source: Readable, lines: LineSplitter): void => {

@@ -1,4 +1,4 @@
-import { rmSync } from 'node:fs';
+import { rmSync, symlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Plan, ShutdownCall } from '../../common/model/processes/plan.ts';
@@ -21,12 +21,14 @@ export function runTask(plan: Plan, place: Omit<RunPlace, 'workingDir'>): Promis
   const { promise, resolve } = Promise.withResolvers<number>();
   const runs = new Map<string, RunHandle>();
   let state = initialState(plan);
+  let isReady = false;
   let timer: NodeJS.Timeout | undefined;
 
   function handle(event: RunnerEvent): void {
     const next = step(state, event, nowMs());
     if (next.state.result !== state.result)
       rmSync(join(place.dir, RUNNER_FILES.active), { force: true });
+    if (isReady !== (next.isReady === true)) isReady = markReady(place.dir, !isReady);
     state = next.state;
     place.log.report(state);
     for (const effect of next.effects) apply(effect);
@@ -60,6 +62,18 @@ export function runTask(plan: Plan, place: Omit<RunPlace, 'workingDir'>): Promis
     process.on(signal, () => handle({ kind: 'stop' }));
   handle({ kind: 'tick' });
   return promise;
+}
+
+/** Returns whether the probe now passes. A full disk must not stop the processes. */
+function markReady(dir: string, isReady: boolean): boolean {
+  const link = join(dir, RUNNER_FILES.ready);
+  rmSync(link, { force: true });
+  try {
+    if (isReady) symlinkSync(RUNNER_FILES.engine, link);
+    return isReady;
+  } catch {
+    return false;
+  }
 }
 
 /** Resolves with whether the program answers, with any status. The planner applies the timeout. */

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Process } from '../../common/model/processes/plan.ts';
-import { PASSED_PREFIX, PLAN_VARIABLE } from '../../common/model/processes/runnerLayout.ts';
 import { openOutputs } from './outputs.ts';
 import type { TaskLog } from './taskLog.ts';
 
@@ -13,6 +12,7 @@ export interface RunPlace {
   readonly dir: string;
   readonly sandbox: string;
   readonly workingDir: string;
+  readonly env: NodeJS.ProcessEnv;
   readonly log: TaskLog;
 }
 
@@ -32,18 +32,18 @@ const POLL_MS = 50;
 /** Starts one run in a process group of its own. The whole group ends with the run. */
 export function startRun(
   { spec, run }: { readonly spec: Process; readonly run: number },
-  { dir, sandbox, workingDir, log }: RunPlace,
+  { dir, sandbox, workingDir, env, log }: RunPlace,
 ): RunHandle {
   const [program = '', ...args] = spec.command;
   const own = { MEZZO_PROCESS: spec.name, MEZZO_PROCESS_RUN: String(run), MEZZO_SANDBOX: sandbox };
-  const outputs = openOutputs(dir, log.writerOf(spec.name, run));
+  const outputs = openOutputs(dir, env['PATH'], log.writerOf(spec.name, run));
   let child: ChildProcess | undefined;
   let isStopping = false;
 
   async function live(): Promise<RunEnd> {
     child = spawn(program, args, {
       cwd: workingDir,
-      env: { ...passedEnv(), ...own },
+      env: { ...env, ...own },
       stdio: ['ignore', ...outputs.stdio],
       detached: true,
     });
@@ -73,17 +73,6 @@ function signalGroup(leader: ChildProcess | undefined, signal: NodeJS.Signals | 
   } catch {
     return false;
   }
-}
-
-function passedEnv(): NodeJS.ProcessEnv {
-  const entries = Object.entries(process.env).filter(([name]) => name !== PLAN_VARIABLE);
-  const isPassed = ([name]: (typeof entries)[number]): boolean => name.startsWith(PASSED_PREFIX);
-  return Object.fromEntries([
-    ...entries.filter((entry) => !isPassed(entry)),
-    ...entries
-      .filter(isPassed)
-      .map(([name, value]) => [name.slice(PASSED_PREFIX.length), value] as const),
-  ]);
 }
 
 const MAX_PATH_SHOWN = 100;

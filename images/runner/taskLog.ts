@@ -41,7 +41,9 @@ export class TaskLog {
     const prefix = outputPrefix(name, run);
     this.#tails.delete(name);
     return (fd, lines) => {
-      const last = lines.slice(-TAIL_LINES).map((line) => prefix + line.slice(0, TAIL_LINE_BYTES));
+      const last = lines
+        .slice(-TAIL_LINES)
+        .map((line) => prefix + lastDrawn(line).slice(0, TAIL_LINE_BYTES));
       this.#tails.set(name, [...(this.#tails.get(name) ?? []), ...last].slice(-TAIL_LINES));
       this.#write(fd, prefix + lines.join(`\n${prefix}`), lines.length);
     };
@@ -83,6 +85,9 @@ const inOrderOfEvents = (rows: readonly Row[]): readonly Row[] =>
   rows.toSorted(
     (left, right) => Number(left.endedMs === undefined) - Number(right.endedMs === undefined),
   );
+
+/** A progress bar redraws its line after each carriage return, and an error comes last. */
+const lastDrawn = (line: string): string => line.split('\r').findLast(Boolean) ?? '';
 
 const bytesOf = (text: string): string => Buffer.from(text).toString('latin1');
 

@@ -21,21 +21,23 @@ function played(pod: Pod, stopAtMs?: number): Playback | undefined {
 
 /** Returns the life of a Pod with processes. Exit code 137 stands for the OOM kill of its container. */
 export function runnerSteps(pod: Pod): readonly PodStep[] | undefined {
-  const { state, effects, atMs: afterMs = 0 } = played(pod) ?? {};
-  if (state === undefined) return undefined;
+  const playback = played(pod);
+  if (playback === undefined) return undefined;
+  const { state, atMs: afterMs } = playback;
   const message = terminationMessage(state, () => []);
-  const final = effects?.find((effect) => effect.kind === 'start' && effect.spec.final);
-  const probed =
-    final && pod.spec.containers[0]?.readinessProbe
-      ? [
-          { afterMs: 0, ready: true },
-          { afterMs: final.atMs, ready: false },
-        ]
-      : [];
+  const probed = pod.spec.containers[0]?.readinessProbe ? probeSteps(playback) : [];
   if (state.phase.kind === 'ended')
     return [...probed, { afterMs, exitCode: exitCodeOf(state), message }];
   const isKilled = state.plan.processes.some(({ command }) => command[1] === '137');
-  return isKilled ? [{ afterMs: 1_000, exitCode: 137, reason: 'OOMKilled', message }] : [];
+  return isKilled ? [{ afterMs: 1_000, exitCode: 137, reason: 'OOMKilled', message }] : probed;
+}
+
+function probeSteps({ state, effects, readiness }: Playback): readonly PodStep[] {
+  const final = effects.find((effect) => effect.kind === 'start' && effect.spec.final);
+  const changes = state.plan.judgesHealth
+    ? [{ atMs: 0, isReady: false }, ...readiness]
+    : [{ atMs: 0, isReady: true }, ...(final ? [{ atMs: final.atMs, isReady: false }] : [])];
+  return changes.map(({ atMs, isReady }) => ({ afterMs: atMs, ready: isReady }));
 }
 
 /** Returns how long a Pod with processes takes to stop, within its grace period. */

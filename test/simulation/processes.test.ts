@@ -88,3 +88,44 @@ test('an update whose process fails is rolled back, although its finals outlast 
   await shop.clock.advance(120_000);
   expect(shop.images).toEqual(['good:1']);
 });
+
+const RETRIED = { name: 'serve', daemon: true, maxFailures: 0 };
+const CRASHING = { ...RETRIED, command: ['1', '1'] };
+
+async function release(processes: (typeof SERVE)[], afterMs: number): Promise<Shop> {
+  const shop = new Shop({ instances: 2, template: { ...BASE, processes: [SERVE] } });
+  await shop.clock.advance(30_000);
+  shop.change({ template: { ...BASE, image: 'good:2', processes } });
+  await shop.clock.advance(afterMs);
+  return shop;
+}
+
+test.each([
+  ['a daemon', [CRASHING], 150],
+  ['a retried program', [{ ...CRASHING, daemon: false }], 150],
+  [
+    'a daemon after a slow step',
+    [
+      { name: 'fetch', command: ['40'] },
+      { ...CRASHING, after: ['fetch'] },
+    ],
+    150,
+  ],
+  ['a daemon beside a working process', [CRASHING, { ...SERVE, name: 'proxy' }], 700],
+])('a release is rolled back if %s always fails', async (_name, processes, seconds) => {
+  const shop = await release(processes, seconds * 1000);
+  expect(shop.images).toEqual(['good:1', 'good:1']);
+  expect(JSON.stringify(shop.job.status?.conditions)).toMatch(/RolledBack.*process serve/);
+});
+
+test('a release goes out if its daemon succeeds and runs again', async () => {
+  const shop = await release([{ ...RETRIED, command: ['1'] }], 150_000);
+  expect(shop.images).toEqual(['good:2', 'good:2']);
+});
+
+test('a batch task retries a process without a limit', async () => {
+  const shop = new Shop({ instances: 0 });
+  const status = batch(shop, { template: { ...BASE, processes: [CRASHING] } });
+  await shop.clock.advance(150_000);
+  expect(status()).toMatchObject({ counts: { running: 1 } });
+});

@@ -28,7 +28,12 @@ export interface Plan {
   readonly killGraceMs: number;
   readonly finalizationMs: number;
   readonly workingDir?: string | undefined;
+  /** Set for a service without a health check; see `health.ts`. */
+  readonly judgesHealth?: boolean;
 }
+
+/** True for a process that decides the task's result. */
+export const isOrdinary = ({ final, ephemeral }: Process): boolean => !final && !ephemeral;
 
 type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
 
@@ -99,9 +104,12 @@ function shutdownCalls({ runner: { shutdown } = {}, ports }: ProcessTemplate): P
 }
 
 export const CALL_TIMEOUT_MS = 1_000;
+/** Ephemeral processes get this time to stop, even if the others have used up the grace period. */
+export const MIN_HELPER_GRACE_MS = 2_000;
 
 /** Returns the longest time from a stop request to the end of the last final process. */
 export const longestStopMs = ({ calls, killGraceMs, finalizationMs, processes }: Plan): number =>
   calls.reduce((sum, { waitMs }) => sum + CALL_TIMEOUT_MS + waitMs, 0) +
   killGraceMs +
+  (processes.some(({ ephemeral }) => ephemeral) ? MIN_HELPER_GRACE_MS : 0) +
   (processes.some(({ final }) => final) ? finalizationMs : 0);

@@ -146,6 +146,15 @@ describe('the end of a task', () => {
     expect(story).toBe('0 a, 0 e, 10 SIGTERM e, 12 tidy, 22 last, 32 Succeeded');
   });
 
+  test.each([
+    [4, '5 SIGTERM proxy, 31 SIGKILL proxy, 31 Killed'],
+    [FOREVER, '31 SIGKILL main, 31 SIGTERM proxy, 33 SIGKILL proxy, 33 Killed'],
+  ])('an ephemeral outlives a program that needs %d s to stop', (termSeconds, rest) => {
+    const proxy = { name: 'proxy', ephemeral: true, seconds: FOREVER, termSeconds: FOREVER };
+    const { story } = run([{ ...main, termSeconds }, proxy], { stopAtMs: 1000 });
+    expect(story).toBe(`0 main, 0 proxy, 1 SIGTERM main, ${rest}`);
+  });
+
   test('a failed final is recorded, and changes neither the result nor other finals', () => {
     expect(
       run([{ name: 'a' }, { ...tidy, exits: [1] }, { name: 'save', final: true, seconds: 20 }]),
@@ -274,7 +283,7 @@ test.each<[string, readonly Scripted[]]>([
   ]);
 });
 
-test('any valid plan keeps its order and concurrency, and stops within its grace period', () => {
+test('any valid plan keeps its order and concurrency, and stops in time, its ephemerals last', () => {
   const seconds = fc.constantFrom(1, 7, FOREVER);
   const behaviour = fc.record({
     kind: fc.constantFrom('plain', 'plain', 'daemon', 'ephemeral', 'final'),
@@ -293,12 +302,19 @@ test('any valid plan keeps its order and concurrency, and stops within its grace
       after: leaders.filter((at) => at < index && all[at]?.kind === kind).map((at) => `p${at}`),
     }));
     fc.pre(processFaults({ processes, runner }).length === 0);
-    const { state, atMs } = run(processes, { runner, stopAtMs: 20_000 });
+    const { state, atMs, effects } = run(processes, { runner, stopAtMs: 20_000 });
     expect(state.phase.kind).toBe('ended');
     expect(atMs).toBeLessThanOrEqual(20_000 + longestStopMs(state.plan));
     const runs = state.processes.flatMap(({ spec, runs: own }) =>
       own.map((it) => ({ ...spec, endedMs: FOREVER, ...it })),
     );
+    const ordinary = runs.filter(({ final, ephemeral }) => !final && !ephemeral);
+    const programEndMs = Math.max(...ordinary.map(({ endedMs }) => endedMs));
+    for (const { name } of runs.filter(({ ephemeral }) => ephemeral)) {
+      const first = effects.find((effect) => effect.kind === 'signal' && effect.name === name);
+      expect(first?.atMs ?? FOREVER).toBeGreaterThanOrEqual(programEndMs);
+      expect(first ?? {}).not.toHaveProperty('signal', 'SIGKILL');
+    }
     for (const { startedMs, after, final, ephemeral } of runs) {
       const beside = runs.filter((it) => it.startedMs <= startedMs && it.endedMs > startedMs);
       const done = runs.filter((it) => it.endedMs <= startedMs && (ephemeral || it.exitCode === 0));
@@ -308,4 +324,30 @@ test('any valid plan keeps its order and concurrency, and stops within its grace
     }
   });
   fc.assert(property, { numRuns: 300 });
+});
+
+test('endless ephemerals keep no step from succeeding, and run if a place is left', () => {
+  const step = fc.record({ failures: fc.nat(2), follows: fc.boolean() });
+  const count = fc.integer({ min: 1, max: 3 });
+  const steps = fc.array(step, { minLength: 1, maxLength: 4 });
+  const property = fc.property(steps, count, count, (all, helpers, maxConcurrency) => {
+    const processes = [
+      ...Array.from({ length: helpers }, (_, index) => ({
+        name: `helper${index}`,
+        ephemeral: true,
+        seconds: FOREVER,
+      })),
+      ...all.map(({ failures, follows }, index) => ({
+        name: `p${index}`,
+        maxFailures: 3,
+        exits: [...Array.from({ length: failures }, () => 1), 0],
+        after: follows && index > 0 ? [`p${index - 1}`] : [],
+      })),
+    ];
+    const { state, story } = run(processes, { runner: { maxConcurrency } });
+    expect(state.result).toBe('Succeeded');
+    if (all.slice(1).every(({ follows }) => follows))
+      expect(story.startsWith('0 p0, 0 helper0')).toBe(maxConcurrency > 1);
+  });
+  fc.assert(property, { numRuns: 200 });
 });

@@ -1,4 +1,11 @@
-import { CALL_TIMEOUT_MS, type Plan, type Process, type ShutdownCall } from './plan.ts';
+import { decideGivenUp, readyFromMs } from './health.ts';
+import {
+  CALL_TIMEOUT_MS,
+  MIN_HELPER_GRACE_MS,
+  type Plan,
+  type Process,
+  type ShutdownCall,
+} from './plan.ts';
 import {
   decideResult,
   decideStarts,
@@ -11,16 +18,17 @@ import {
 /**
  * The life of a task with processes, as a pure state machine.
  *
- *     active ──stop──► calling ─► cleaning ─► finalizing ─► ended
+ *     active ──stop──► calling ─► cleaning ─► cleaningHelpers ─► finalizing ─► ended
  *        └──── result is known ──────┘
  *
  * Source: Aurora `thermos/core/runner.py` and `executor/http_lifecycle.py`. Unlike there, cleaning
  * and finalizing each have their own time, so that a slow process cannot prevent the final ones.
+ * The ephemeral processes (*helpers*) stop after the others, which may need them until their end.
  */
 type Phase =
   | { readonly kind: 'active' | 'ended' }
   | { readonly kind: 'calling'; readonly call: ShutdownCall; readonly untilMs: number }
-  | { readonly kind: 'cleaning' | 'finalizing'; readonly untilMs: number };
+  | { readonly kind: 'cleaning' | 'cleaningHelpers' | 'finalizing'; readonly untilMs: number };
 
 export interface RunnerState {
   readonly plan: Plan;
@@ -50,6 +58,8 @@ export interface Step {
   readonly effects: readonly Effect[];
   /** When the next tick is due. Infinity if only another event can change the state. */
   readonly wakeAtMs: number;
+  /** True while the task works. Set only if the plan has `judgesHealth`. */
+  readonly isReady?: boolean;
 }
 
 /** Number of runs that are remembered per process. */
@@ -86,18 +96,17 @@ export function step(state: RunnerState, event: RunnerEvent, nowMs: number): Ste
 function advance(state: RunnerState, nowMs: number): Step {
   const { plan, phase, processes } = state;
   switch (phase.kind) {
-    case 'active': {
-      const group = processes.filter(({ spec }) => !spec.final);
-      const result = decideResult(group, plan.maxFailures);
-      return result === undefined
-        ? startDue(state, group, nowMs)
-        : beginCleaning({ ...state, result }, nowMs);
-    }
+    case 'active':
+      return advanceActive(state, nowMs);
     case 'calling':
       return isProgramRunning(state) && nowMs < phase.untilMs
         ? wait(state)
         : beginCall(state, plan.calls.indexOf(phase.call) + 1, nowMs);
     case 'cleaning':
+      return isProgramRunning(state) && nowMs < phase.untilMs
+        ? wait(state)
+        : beginCleaningHelpers(state, nowMs);
+    case 'cleaningHelpers':
       return processes.some(isRunning) && nowMs < phase.untilMs
         ? wait(state)
         : killAndEnter(state, { kind: 'finalizing', untilMs: nowMs + plan.finalizationMs }, nowMs);
@@ -112,8 +121,34 @@ function advance(state: RunnerState, nowMs: number): Step {
   }
 }
 
-const isProgramRunning = ({ processes }: RunnerState): boolean =>
-  processes.some((progress) => isRunning(progress) && !progress.spec.ephemeral);
+function advanceActive(state: RunnerState, nowMs: number): Step {
+  const { maxFailures, judgesHealth = false } = state.plan;
+  const group = withoutFinals(state);
+  const result = decideResult(group, maxFailures);
+  if (result !== undefined) return beginCleaning({ ...state, result }, nowMs);
+  if (!judgesHealth) return startDue(state, group, nowMs);
+  const givenUp = decideGivenUp(group);
+  if (givenUp.length > 0) {
+    const processes = state.processes.map((progress) => ({
+      ...progress,
+      isGivenUp: givenUp.includes(progress),
+    }));
+    return beginCleaning({ ...state, processes, result: 'Failed' }, nowMs);
+  }
+  const next = startDue(state, group, nowMs);
+  const readyAtMs = readyFromMs(withoutFinals(next.state));
+  return readyAtMs <= nowMs
+    ? { ...next, isReady: true }
+    : { ...next, wakeAtMs: Math.min(next.wakeAtMs, readyAtMs) };
+}
+
+const withoutFinals = ({ processes }: RunnerState): readonly Progress[] =>
+  processes.filter(({ spec }) => !spec.final);
+
+const withoutHelpers = ({ processes }: RunnerState): readonly Progress[] =>
+  processes.filter(({ spec }) => !spec.ephemeral);
+
+const isProgramRunning = (state: RunnerState): boolean => withoutHelpers(state).some(isRunning);
 
 const deadlineOf = ({ phase }: RunnerState): number =>
   'untilMs' in phase ? phase.untilMs : Number.POSITIVE_INFINITY;
@@ -125,7 +160,7 @@ function startDue(state: RunnerState, group: readonly Progress[], nowMs: number)
   const processes = state.processes.map((progress) => {
     if (!starts.includes(progress)) return progress;
     const run: Run = { run: nextRunOf(progress), state: 'Running', startedMs: nowMs };
-    return { ...progress, runs: [...progress.runs, run].slice(-KEPT_RUNS) };
+    return { firstStartedMs: nowMs, ...progress, runs: [...progress.runs, run].slice(-KEPT_RUNS) };
   });
   return {
     state: { ...state, processes },
@@ -147,22 +182,43 @@ function beginCall(state: RunnerState, index: number, nowMs: number): Step {
 
 function beginCleaning(state: RunnerState, nowMs: number): Step {
   const phase = { kind: 'cleaning', untilMs: nowMs + state.plan.killGraceMs } as const;
-  return enter({ ...state, phase }, signalAll(state, 'SIGTERM'), nowMs);
+  return enter({ ...state, phase }, signalAll(withoutHelpers(state), 'SIGTERM'), nowMs);
 }
 
-/** Does not wait for the exits, because a process that hangs in the kernel outlives SIGKILL. */
-function killAndEnter(state: RunnerState, phase: Phase, nowMs: number): Step {
-  const end = { state: 'Killed', endedMs: nowMs, exitCode: SIGKILL_CODE } as const;
-  const processes = state.processes.map((progress) => endRun(progress, end));
-  return enter({ ...state, phase, processes }, signalAll(state, 'SIGKILL'), nowMs);
+function beginCleaningHelpers(state: RunnerState, nowMs: number): Step {
+  const untilMs = Math.max(deadlineOf(state), nowMs + MIN_HELPER_GRACE_MS);
+  const processes = state.processes.map((progress) =>
+    progress.spec.ephemeral ? progress : killed(progress, nowMs),
+  );
+  const effects = [
+    ...signalAll(withoutHelpers(state), 'SIGKILL'),
+    ...signalAll(processes, 'SIGTERM'),
+  ];
+  return enter(
+    { ...state, processes, phase: { kind: 'cleaningHelpers', untilMs } },
+    effects,
+    nowMs,
+  );
 }
+
+function killAndEnter(state: RunnerState, phase: Phase, nowMs: number): Step {
+  const processes = state.processes.map((progress) => killed(progress, nowMs));
+  return enter({ ...state, phase, processes }, signalAll(state.processes, 'SIGKILL'), nowMs);
+}
+
+/** Does not wait for the exit, because a process that hangs in the kernel outlives SIGKILL. */
+const killed = (progress: Progress, nowMs: number): Progress =>
+  endRun(progress, { state: 'Killed', endedMs: nowMs, exitCode: SIGKILL_CODE });
 
 function enter(state: RunnerState, effects: readonly Effect[], nowMs: number): Step {
   const next = advance(state, nowMs);
   return { ...next, effects: [...effects, ...next.effects] };
 }
 
-const signalAll = ({ processes }: RunnerState, signal: 'SIGTERM' | 'SIGKILL'): readonly Effect[] =>
+const signalAll = (
+  processes: readonly Progress[],
+  signal: 'SIGTERM' | 'SIGKILL',
+): readonly Effect[] =>
   processes.filter(isRunning).map(({ spec: { name } }) => ({ kind: 'signal', name, signal }));
 
 /** A run that was asked to stop counts as killed, whatever its exit code. */
@@ -171,7 +227,7 @@ function recordExit(
   { name, exitCode, note }: Extract<RunnerEvent, { kind: 'exit' }>,
   nowMs: number,
 ): RunnerState {
-  const isStopping = state.phase.kind === 'calling' || state.phase.kind === 'cleaning';
+  const isStopping = state.phase.kind !== 'active' && state.phase.kind !== 'finalizing';
   const own = exitCode === 0 ? 'Succeeded' : 'Failed';
   const end = { state: isStopping ? 'Killed' : own, endedMs: nowMs, exitCode, note } as const;
   const processes = state.processes.map((progress) =>
@@ -181,11 +237,11 @@ function recordExit(
 }
 
 function endRun(progress: Progress, end: Omit<Run, 'run' | 'startedMs'>): Progress {
-  const { spec, runs, failures } = progress;
+  const { runs, failures } = progress;
   const last = runs.at(-1);
   if (last?.state !== 'Running') return progress;
   return {
-    spec,
+    ...progress,
     runs: [...runs.slice(0, -1), { ...last, ...end }],
     failures: failures + Number(end.state === 'Failed'),
   };

@@ -26,6 +26,8 @@ export interface Playback {
   /** Time of the last event. */
   readonly atMs: number;
   readonly effects: readonly (Effect & { readonly atMs: number })[];
+  /** The changes of `Step.isReady`, which begins as false. */
+  readonly readiness: readonly { readonly atMs: number; readonly isReady: boolean }[];
 }
 
 interface DueEvent {
@@ -36,6 +38,7 @@ interface DueEvent {
 /** Runs the planner in virtual time, until the task ends or nothing is due before `untilMs`. */
 export function play(plan: Plan, script: Script): Playback {
   const effects: Playback['effects'][number][] = [];
+  const readiness: Playback['readiness'][number][] = [];
   const due = new Map<string, DueEvent>([['tick', { atMs: 0, event: { kind: 'tick' } }]]);
   due.set('stop', { atMs: script.stopAtMs ?? Number.POSITIVE_INFINITY, event: { kind: 'stop' } });
   let state = initialState(plan);
@@ -49,6 +52,8 @@ export function play(plan: Plan, script: Script): Playback {
     atMs = first.atMs;
     const next = step(state, first.event, atMs);
     state = next.state;
+    const { isReady = false } = next;
+    if (isReady !== (readiness.at(-1)?.isReady ?? false)) readiness.push({ atMs, isReady });
     due.set('tick', { atMs: next.wakeAtMs, event: { kind: 'tick' } });
     for (const effect of next.effects) {
       effects.push({ ...effect, atMs });
@@ -56,7 +61,7 @@ export function play(plan: Plan, script: Script): Playback {
       due.set(String(effects.length), { atMs: atMs + afterMs, event });
     }
   }
-  return { state, atMs, effects };
+  return { state, atMs, effects, readiness };
 }
 
 const NEVER = { afterMs: Number.POSITIVE_INFINITY, event: { kind: 'tick' } } as const;

@@ -20,13 +20,16 @@ export interface Progress {
   readonly runs: readonly Run[];
   /** Number of failed runs. A success does not reset it. */
   readonly failures: number;
+  readonly firstStartedMs?: number;
+  /** Set if the task has failed because this process failed at every start. */
+  readonly isGivenUp?: boolean;
 }
 
 export const isRunning = ({ runs }: Progress): boolean => runs.at(-1)?.state === 'Running';
 
-/** True if the process has reached its limit of failed runs. */
-export const hasFailed = ({ spec, failures }: Progress): boolean =>
-  spec.maxFailures > 0 && failures >= spec.maxFailures;
+/** True if the process has reached its limit of failed runs, or was given up. */
+export const hasFailed = ({ spec, failures, isGivenUp = false }: Progress): boolean =>
+  isGivenUp || (spec.maxFailures > 0 && failures >= spec.maxFailures);
 
 const hasSucceeded = ({ spec, runs }: Progress): boolean =>
   !spec.daemon && runs.at(-1)?.state === 'Succeeded';
@@ -57,22 +60,45 @@ export function failureCauses(all: readonly Progress[]): ReadonlyMap<string, str
   return causes;
 }
 
+/** Returns the processes that the task waits for, and that run or can still start. */
+export function remainingIn(group: readonly Progress[]): readonly Progress[] {
+  const causes = failureCauses(group);
+  return group.filter(
+    (progress) =>
+      !progress.spec.ephemeral && !hasEnded(progress) && !causes.has(progress.spec.name),
+  );
+}
+
 /** Returns the result of the ordinary or the final processes; undefined while work remains. */
 export function decideResult(
   group: readonly Progress[],
   maxFailures: number,
 ): 'Succeeded' | 'Failed' | undefined {
   if (maxFailures > 0 && group.filter(isHarmful).length >= maxFailures) return 'Failed';
-  const open = group.filter((progress) => !progress.spec.ephemeral && !hasEnded(progress));
-  if (open.length === 0) return 'Succeeded';
-  const causes = failureCauses(group);
-  return open.every(({ spec }) => causes.has(spec.name)) ? 'Failed' : undefined;
+  if (remainingIn(group).length > 0) return undefined;
+  return group.every((progress) => progress.spec.ephemeral || hasEnded(progress))
+    ? 'Succeeded'
+    : 'Failed';
 }
 
 export const nextRunOf = ({ runs }: Progress): number => (runs.at(-1)?.run ?? -1) + 1;
 
 const dueMsOf = ({ spec, runs }: Progress): number =>
   (runs.at(-1)?.endedMs ?? Number.NEGATIVE_INFINITY) + spec.pauseMs;
+
+/**
+ * Returns how many more ephemeral processes may start. They may never end, so a place is kept for
+ * each other process that runs or pauses, and for each daemon that is still to come.
+ */
+function placesForHelpers(group: readonly Progress[], places: number): number {
+  const remaining = remainingIn(group);
+  const current = remaining.filter(({ spec }) => awaitedBy(spec, group).length === 0);
+  const daemons = remaining.filter(({ spec }) => spec.daemon);
+  const hasSteps = remaining.length > daemons.length;
+  const kept = Math.max(current.length, daemons.length + Number(hasSteps));
+  const helpers = group.filter((progress) => progress.spec.ephemeral && isRunning(progress));
+  return Math.max(0, places - kept - helpers.length);
+}
 
 /**
  * Chooses the processes to start now, and returns when the next pause ends. Under a concurrency
@@ -87,14 +113,19 @@ export function decideStarts(
     (progress) =>
       !isRunning(progress) && !hasEnded(progress) && awaitedBy(progress.spec, group).length === 0,
   );
-  const free = (maxConcurrency || group.length) - group.filter(isRunning).length;
-  const starts = ready
+  const places = maxConcurrency || group.length;
+  const due = ready
     .filter((progress) => dueMsOf(progress) <= nowMs)
     .toSorted(
       (left, right) =>
         nextRunOf(left) - nextRunOf(right) ||
         Number(left.spec.ephemeral) - Number(right.spec.ephemeral),
-    )
-    .slice(0, free);
+    );
+  const withoutPlace = due
+    .filter(({ spec }) => spec.ephemeral)
+    .slice(placesForHelpers(group, places));
+  const starts = due
+    .filter((progress) => !withoutPlace.includes(progress))
+    .slice(0, places - group.filter(isRunning).length);
   return { starts, nextDueMs: Math.min(...ready.map(dueMsOf).filter((dueMs) => dueMs > nowMs)) };
 }

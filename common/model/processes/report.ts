@@ -1,3 +1,4 @@
+import { isOrdinary } from './plan.ts';
 import { type RunnerState, SIGTERM_CODE } from './planner.ts';
 import { awaitedBy, failureCauses, hasFailed, isRunning, type Progress } from './progress.ts';
 import { formatOutcome, formatRows, type Outcome, type Row } from './runnerLog.ts';
@@ -24,7 +25,8 @@ function whyNotStarted(
   if (spec.final && phase.kind !== 'finalizing')
     return { state: 'Waiting', note: 'runs when the task ends' };
   const awaited = awaitedBy(spec, processes);
-  const note = awaited.length === 0 ? 'maxConcurrency is reached' : `follows ${listed(awaited)}`;
+  const note =
+    awaited.length === 0 ? 'maxConcurrency leaves no place' : `follows ${listed(awaited)}`;
   return { state: 'Waiting', note };
 }
 
@@ -35,17 +37,16 @@ function listed(items: readonly string[], separator = ', '): string {
   return [...items.slice(0, MAX_NAMED), ...(more > 0 ? [`and ${more} more`] : [])].join(separator);
 }
 
-const isOrdinary = ({ spec }: Progress): boolean => !spec.final && !spec.ephemeral;
-
 /** Returns the processes that have failed; first those that count against the task. */
 const failedProcesses = ({ processes }: RunnerState): readonly Progress[] =>
   processes
     .filter(hasFailed)
-    .toSorted((left, right) => Number(isOrdinary(right)) - Number(isOrdinary(left)));
+    .toSorted((left, right) => Number(isOrdinary(right.spec)) - Number(isOrdinary(left.spec)));
 
-function describeFailure({ spec, runs, failures }: Progress): string {
+function describeFailure({ spec, runs, failures, isGivenUp }: Progress): string {
   const { exitCode, note = `exit code ${exitCode}` } = runs.at(-1) ?? {};
-  const times = failures > 1 ? ` ${failures} times` : '';
+  const count = failures > 1 ? ` ${failures} times` : '';
+  const times = isGivenUp ? ` at each of its ${failures} starts` : count;
   return `${spec.final ? 'final ' : ''}process ${spec.name} failed${times} (${note})`;
 }
 

@@ -11,32 +11,36 @@ export const RUNNER_DIR = '/.mezzo';
  * kill its runner.
  */
 export const RUNNER_FILES = {
-  loader: 'mezzo-runner',
+  /** Hides the environment, and passes its arguments to the loader. */
+  launcher: 'mezzo-runner',
+  loader: 'lib/mezzo-runner',
   libraries: 'lib',
   engine: 'engine',
   program: 'runner.mjs',
   sandbox: 'sandbox',
   /** A link to the engine, which the runner removes when the task's result is known. */
   active: 'active',
+  /** A link to the engine, which exists while a task with `judgesHealth` works. */
+  ready: 'ready',
 } as const;
 
 const loaderIn = (dir: string): readonly string[] => [
-  `${dir}/${RUNNER_FILES.loader}`,
+  `${dir}/${RUNNER_FILES.launcher}`,
   '--library-path',
   `${dir}/${RUNNER_FILES.libraries}`,
 ];
 
-/** Succeeds while the task is active. The loader serves as `test -e`, which an image may lack. */
-export const activeCommand = (dir: string): readonly string[] => [
+/** Succeeds while the link exists. The loader serves as `test -e`, which an image may lack. */
+export const probeCommand = (dir: string, link: 'active' | 'ready'): readonly string[] => [
   ...loaderIn(dir),
   '--list',
-  `${dir}/${RUNNER_FILES.active}`,
+  `${dir}/${RUNNER_FILES[link]}`,
 ];
 
-/** True for a probe that runs `activeCommand`. */
+/** True for a probe that runs `probeCommand`. */
 export const isRunnerProbe = (probe?: {
   readonly exec?: { readonly command: readonly string[] };
-}): boolean => probe?.exec?.command[0] === `${RUNNER_DIR}/${RUNNER_FILES.loader}`;
+}): boolean => probe?.exec?.command[0] === `${RUNNER_DIR}/${RUNNER_FILES.launcher}`;
 
 /** Starts the runner with its own loader and libraries, so that it needs nothing from the image. */
 export const runnerCommand = (dir: string): readonly string[] => [
@@ -55,15 +59,14 @@ export const runnerCommand = (dir: string): readonly string[] => [
 /** The environment variable that holds the task's `Plan` as JSON. */
 export const PLAN_VARIABLE = 'MEZZO_PROCESSES';
 
-/** A variable with this prefix reaches the processes without it, and has no effect on the runner. */
-export const PASSED_PREFIX = 'MEZZO_PASS_';
-
 /** Annotations of a Pod that has a runner. */
 export const RUNNER_ANNOTATION = {
   /** The names of the processes in their order, separated by commas. */
   processes: 'mezzo.dev/processes',
   /** The part of the Pod's requests that is for the runner: `mem 64Mi, disk 160Mi`. */
   adds: 'mezzo.dev/runner-adds',
+  /** The processes whose failed runs make the task unready, separated by commas. */
+  judged: 'mezzo.dev/judged-processes',
 } as const;
 
 /** Returns the names of a Pod's processes; none if it has no runner. */

@@ -34,10 +34,9 @@ test('the grace period covers the calls, SIGTERM and the finals', () => {
   expect(spec.terminationGracePeriodSeconds).toBe(6 + 6 + 30 + 900 + 2);
 });
 
-test('the runner does not get NODE_OPTIONS, and the kubelet expands no command', () => {
+test('variables stay as written, and the kubelet expands no command', () => {
   expect(specOf({ env: [{ name: 'NODE_OPTIONS', value: '-r x' }] }).containers[0]?.env).toEqual([
-    { name: 'MEZZO_PASS_NODE_OPTIONS', value: '-r x' },
-    { name: 'NODE_OPTIONS', value: '' },
+    { name: 'NODE_OPTIONS', value: '-r x' },
     { name: 'MEZZO_PROCESSES', value: expect.stringContaining('echo $$(date)') },
   ]);
 });

@@ -1,24 +1,22 @@
+import { LABEL } from '../../../common/model/labels.ts';
+import { judgedNames } from '../../../common/model/processes/health.ts';
 import {
   longestStopMs,
+  type Plan,
   type ProcessTemplate,
   planOf,
 } from '../../../common/model/processes/plan.ts';
 import {
-  activeCommand,
-  PASSED_PREFIX,
+  isRunnerProbe,
   PLAN_VARIABLE,
+  probeCommand,
   RUNNER_ANNOTATION,
   RUNNER_DIR,
   RUNNER_NAME,
   runnerCommand,
 } from '../../../common/model/processes/runnerLayout.ts';
 import { amountOf, type Resources, resources } from '../../../common/model/resources.ts';
-import type {
-  Container,
-  EnvVar,
-  Pod,
-  PodTemplateSpec,
-} from '../../../common/schema/kubeObjects.ts';
+import type { Container, Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import { RESTRICTED_CONTAINER } from './buildTaskPod.ts';
 import { TASK_CONTAINER } from './containerFacts.ts';
@@ -46,7 +44,7 @@ const IMAGE_VOLUME = { name: `${RUNNER_NAME}-image`, mountPath: `${RUNNER_DIR}-i
  * processes, get calls, and count as a success of an update.
  */
 const WHILE_ACTIVE = {
-  exec: { command: activeCommand(RUNNER_DIR) },
+  exec: { command: probeCommand(RUNNER_DIR, 'active') },
   periodSeconds: 5,
   timeoutSeconds: 60,
   failureThreshold: 1,
@@ -92,10 +90,7 @@ export function withRunner(
         ...(plan.processes.some(({ final }) => final) ? { readinessProbe: WHILE_ACTIVE } : {}),
         ...task,
         command: runnerCommand(RUNNER_DIR),
-        env: [
-          ...env.flatMap(shielded),
-          { name: PLAN_VARIABLE, value: literal(JSON.stringify(plan)) },
-        ],
+        env: [...env, { name: PLAN_VARIABLE, value: literal(JSON.stringify(plan)) }],
         volumeMounts: [mount, ...volumeMounts],
       })),
     },
@@ -117,17 +112,31 @@ function installerOf(task: Container): Container {
   };
 }
 
-/** Variables that would change or break the runner. Its loader ignores `LD_LIBRARY_PATH`. */
-const RUNTIME_VARIABLE = /^(NODE_(OPTIONS|DEBUG|EXTRA_CA_CERTS)|LD_(PRELOAD|AUDIT|DEBUG))$/;
-
-/** The empty value hides a variable of the same name in the image or in `envFrom`. */
-const shielded = (variable: EnvVar): readonly EnvVar[] =>
-  RUNTIME_VARIABLE.test(variable.name)
-    ? [
-        { ...variable, name: PASSED_PREFIX + variable.name },
-        { name: variable.name, value: '' },
-      ]
-    : [variable];
+/** Lets the runner judge the health of a service that has no health check. */
+function withJudgedHealth(pod: Pod): Pod {
+  const { metadata, spec } = pod;
+  const [task] = spec.containers;
+  if (task === undefined || metadata.labels?.[LABEL.jobKind] !== 'ServiceJob') return pod;
+  const { env = [], readinessProbe } = task;
+  const hasHealthCheck = readinessProbe !== undefined && !isRunnerProbe(readinessProbe);
+  const written = env.findLast(({ name }) => name === PLAN_VARIABLE);
+  if (written?.value === undefined || hasHealthCheck) return pod;
+  // The escapes of `literal` are inside JSON strings, so they survive.
+  const plan: Plan = { ...(JSON.parse(written.value) as Plan), judgesHealth: true };
+  const names = judgedNames(plan);
+  if (names.length === 0) return pod;
+  const judged = {
+    ...task,
+    env: env.with(env.indexOf(written), { ...written, value: JSON.stringify(plan) }),
+    readinessProbe: { ...WHILE_ACTIVE, exec: { command: probeCommand(RUNNER_DIR, 'ready') } },
+  };
+  const annotations = { ...metadata.annotations, [RUNNER_ANNOTATION.judged]: names.join(',') };
+  return {
+    ...pod,
+    metadata: { ...metadata, annotations },
+    spec: { ...spec, containers: [judged] },
+  };
+}
 
 export const lacksRunnerImage = ({ spec }: Pod): boolean =>
   spec.initContainers?.[0]?.name === RUNNER_NAME && spec.initContainers[0].image === '';
@@ -144,7 +153,10 @@ export function withRunnerImage(pod: Pod, source: RunnerSource | undefined): Pod
     initContainers: initContainers.map(({ env: _env, ...installer }) => ({ ...installer, image })),
     ...(secrets.size === 0 ? {} : { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
   };
-  return { ...pod, spec: volume === 'image' ? withImageVolume(spec, image) : spec };
+  return withJudgedHealth({
+    ...pod,
+    spec: volume === 'image' ? withImageVolume(spec, image) : spec,
+  });
 }
 
 function withImageVolume(spec: Pod['spec'], reference: string): Pod['spec'] {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { activeCommand, RUNNER_DIR } from '../../../common/model/processes/runnerLayout.ts';
+import { probeCommand, RUNNER_DIR } from '../../../common/model/processes/runnerLayout.ts';
 import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
 import { taskStateOf } from './rules/podState.ts';
 
@@ -22,7 +22,10 @@ test.each<Case>([
     message: 'it exited with 0, and its node is cleaning up',
   },
   {
-    container: { name: 'task', readinessProbe: { exec: { command: activeCommand(RUNNER_DIR) } } },
+    container: {
+      name: 'task',
+      readinessProbe: { exec: { command: probeCommand(RUNNER_DIR, 'active') } },
+    },
     state: { name: 'task' },
     message: 'its processes are starting, or already ending; mezzo task status shows them',
   },

@@ -1,4 +1,4 @@
-import { isRunnerProbe } from '../../../common/model/processes/runnerLayout.ts';
+import { isRunnerProbe, RUNNER_ANNOTATION } from '../../../common/model/processes/runnerLayout.ts';
 import type { Container, Pod, Probe } from '../../../common/schema/kubeObjects.ts';
 import { allStatusesOf, isSidecar, specOf, statusOf, TASK_CONTAINER } from './containerFacts.ts';
 import { isOfPodTemplate } from './jobOfPod.ts';
@@ -68,10 +68,17 @@ function failingProbe(pod: Pod): string | undefined {
     : `the ${field} of ${part ?? `container ${container.name}`} (${action}) ${verdict}`;
 }
 
+const MAX_NAMED = 4;
+
 function inactiveRunner(pod: Pod): string | undefined {
   const { state, ready } = statusOf(pod, TASK_CONTAINER) ?? {};
-  if (ready || !state?.running || !isRunnerProbe(specOf(pod, TASK_CONTAINER)?.readinessProbe))
-    return undefined;
+  const probe = specOf(pod, TASK_CONTAINER)?.readinessProbe;
+  if (ready || !state?.running || !isRunnerProbe(probe)) return undefined;
+  const names = pod.metadata.annotations?.[RUNNER_ANNOTATION.judged]?.split(',') ?? [];
+  if (names.length > 0) {
+    const subject = names.length > MAX_NAMED ? 'a process' : `process ${names.join(' or ')}`;
+    return `${subject} ${wasReady(pod) ? '' : 'is starting, '}keeps failing or has ended; mezzo task status shows its runs`;
+  }
   return wasReady(pod)
     ? 'it is ending, with its final processes; mezzo task status shows them'
     : 'its processes are starting, or already ending; mezzo task status shows them';

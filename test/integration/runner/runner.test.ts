@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { type ProcessTemplate, planOf } from '../../../common/model/processes/plan.ts';
 import {
-  activeCommand,
   PLAN_VARIABLE,
+  probeCommand,
   runnerCommand,
 } from '../../../common/model/processes/runnerLayout.ts';
 import {
@@ -26,10 +26,14 @@ import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 let dir: string;
 let runner: ChildProcess | undefined;
 
-function start(template: ProcessTemplate, env: NodeJS.ProcessEnv = {}) {
+function start(template: ProcessTemplate, env: NodeJS.ProcessEnv = {}, judgesHealth = false) {
   const [loader = '', ...args] = runnerCommand(dir);
   const child = spawn(loader, [...args, join(dir, 'message')], {
-    env: { PATH: process.env['PATH'], ...env, [PLAN_VARIABLE]: JSON.stringify(planOf(template)) },
+    env: {
+      PATH: process.env['PATH'],
+      ...env,
+      [PLAN_VARIABLE]: JSON.stringify({ ...planOf(template), judgesHealth }),
+    },
   });
   runner = child;
   const log = { stdout: '', stderr: '' };
@@ -62,7 +66,7 @@ const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/c
   afterAll(() => rmSync(dir, { recursive: true }));
 
   test('a task is ready until its final processes begin', async () => {
-    const command = activeCommand(dir);
+    const command = probeCommand(dir, 'active');
     const task = start({
       processes: [
         { name: 'a', command },
@@ -71,6 +75,14 @@ const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/c
     });
     await task.exitCode;
     expect(task.message()).toMatch(/a\/0 Succeeded .*\n.* z\/0 Failed/);
+  });
+
+  test('a service is no longer ready once its program crashes', async () => {
+    const shell = `${probeCommand(dir, 'ready').join(' ')} >&2 && echo up || echo down; exit 1`;
+    const processes = [{ name: 'serve', shell, maxFailures: 2, minDurationSeconds: 0 }];
+    const task = start({ processes }, {}, true);
+    await task.exitCode;
+    expect(task.output('serve')).toEqual(['up', 'down']);
   });
 
   test('processes share a sandbox, and the failed one is named with its last output', async () => {
@@ -156,15 +168,42 @@ const isAlive = (pid: string | undefined): boolean => existsSync(`/proc/${pid}/c
           { name: 'b', command: ['no-such-program'], after: ['env'] },
         ],
       },
-      { PATH: '/nowhere', NODE_OPTIONS: '', MEZZO_PASS_NODE_OPTIONS: '--require=x' },
+      { PATH: '/nowhere' },
     );
     expect(await task.exitCode).toBe(127);
     expect(outcomeIn(task.message())?.problems).toBe(
       'process b failed (the program no-such-program or its interpreter was not found)',
     );
-    expect(task.output('env').filter((line) => /OPTIONS|PROCESSES/.test(line))).toEqual([
-      'NODE_OPTIONS=--require=x',
+    expect(task.output('env').filter((line) => /^PATH|PROCESSES/.test(line))).toEqual([
+      'PATH=/nowhere',
     ]);
+  });
+
+  test('every variable reaches the processes, and none acts on Node or its loader', async () => {
+    const env = {
+      NODE_OPTIONS: '--require dd-trace/init --no-such-option',
+      NODE_DEBUG: '*',
+      NODE_EXTRA_CA_CERTS: '/nowhere.pem',
+      LD_PRELOAD: '/nowhere.so',
+      'discovery.type': 'a=b',
+      Ölpreis: '2 €',
+      EMPTY: '',
+    };
+    const task = start({ processes: [{ name: 'env', command: ['env'] }] }, env);
+    expect(await task.exitCode).toBe(0);
+    expect(task.output('env')).toEqual(
+      expect.arrayContaining(Object.entries(env).map((entry) => entry.join('='))),
+    );
+    expect(task.log.stderr.split('\n').filter((line) => !outputOf(line, 'env'))).toEqual(['']);
+  });
+
+  test('the error after a long progress bar is in the message, and in a line that the console shows whole', async () => {
+    const shell = 'seq 9000 | tr "\\n" "\\r"; printf "connection reset\\r\\n"; exit 1';
+    const task = start({ processes: [{ name: 'fetch', shell }] });
+    await task.exitCode;
+    expect(task.message()).toContain('[fetch/0] connection reset\n');
+    expect(task.output('fetch').join('').split('\r')).toHaveLength(9002);
+    expect(task.output('fetch').at(-1)?.length).toBeLessThan(16_000);
   });
 
   test('a command line in place of a program points to shell', async () => {

@@ -1,0 +1,66 @@
+import { isOrdinary, type Plan } from './plan.ts';
+import { isRunning, nextRunOf, type Progress, type Run, remainingIn } from './progress.ts';
+
+/**
+ * The health of a service that has no health check. Its container outlives the failed runs of its
+ * processes, so without these rules its job would count a crash loop as a working instance.
+ */
+
+/** A run that has lasted this long has started successfully. */
+const STARTED_AFTER_MS = 10_000;
+/** A run that fails within this time is a crash. Updates judge containers by the same time. */
+const CRASH_WITHIN_MS = 300_000;
+/** A daemon with such a pause is a periodic chore, and its service works without it. */
+const CHORE_PAUSE_MS = 60_000;
+const GIVE_UP = { runs: 3, afterMs: 60_000 };
+
+/** Returns the names of the processes that can keep a living task from being ready. */
+export const judgedNames = ({ processes }: Plan): readonly string[] =>
+  processes
+    .filter((spec) => isOrdinary(spec) && (spec.daemon || spec.maxFailures !== 1))
+    .filter(({ name }) => !processes.some((spec) => isOrdinary(spec) && spec.after.includes(name)))
+    .map(({ name }) => name);
+
+/** The program of a service is its daemons, or the only process that remains. */
+const programIn = (remaining: readonly Progress[]): readonly Progress[] =>
+  remaining.length === 1
+    ? remaining
+    : remaining.filter(({ spec }) => spec.daemon && spec.pauseMs < CHORE_PAUSE_MS);
+
+const failedWithin = ({ state, startedMs, endedMs = startedMs }: Run, timeMs: number): boolean =>
+  state === 'Failed' && endedMs - startedMs < timeMs;
+
+/** One crash after a good run is tolerated. Otherwise a run must last before it counts. */
+function worksFromMs(progress: Progress): number {
+  const { spec, runs } = progress;
+  const ended = runs.filter(({ state }) => state !== 'Running').slice(-2);
+  const isTrusted =
+    ended.length === 0 ? !spec.daemon : ended.some((run) => !failedWithin(run, CRASH_WITHIN_MS));
+  if (isTrusted) return Number.NEGATIVE_INFINITY;
+  if (!isRunning(progress)) return Number.POSITIVE_INFINITY;
+  return (runs.at(-1)?.startedMs ?? 0) + (spec.maxFailures === 1 ? 0 : STARTED_AFTER_MS);
+}
+
+/** Returns from when the task is ready, if no run starts or ends. Input: no final processes. */
+export const readyFromMs = (group: readonly Progress[]): number =>
+  Math.max(...programIn(remainingIn(group)).map(worksFromMs));
+
+function failsAtEveryStart(progress: Progress): boolean {
+  const { spec, runs, failures, firstStartedMs = 0 } = progress;
+  return (
+    spec.maxFailures === 0 &&
+    failures === nextRunOf(progress) &&
+    failures >= GIVE_UP.runs &&
+    runs.every((run) => failedWithin(run, STARTED_AFTER_MS)) &&
+    (runs.at(-1)?.endedMs ?? 0) - firstStartedMs >= GIVE_UP.afterMs
+  );
+}
+
+/**
+ * Returns the processes to give up, so that the job sees the failure and retries the whole task.
+ * Returns none while another process works, because they may be waiting for it.
+ */
+export function decideGivenUp(group: readonly Progress[]): readonly Progress[] {
+  const remaining = remainingIn(group);
+  return remaining.every(failsAtEveryStart) ? remaining : [];
+}
