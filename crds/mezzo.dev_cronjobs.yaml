@@ -190,9 +190,9 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
-                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
-                          Succeeded otherwise.
+                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
+                          then follows each retry too), or is Ready with at least one healthy instance.
+                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -1811,9 +1811,10 @@ spec:
                                   - CronJob
                               until:
                                 description: >-
-                                  What to wait for: the parent has Succeeded, has Ended with any result, or is
-                                  Ready with at least one healthy instance. Defaults to Ready for a
-                                  ServiceJob, and to Succeeded otherwise.
+                                  What to wait for: the parent has Succeeded, has Ended in any way (an
+                                  AdhocJob or run then follows each retry too), or is Ready with at least one
+                                  healthy instance. Defaults to Ready for a ServiceJob, and to Succeeded
+                                  otherwise.
                                 type: string
                                 enum:
                                   - Succeeded
@@ -2256,6 +2257,74 @@ spec:
                         description: Runs of the parent that ended before this time start no run.
                         type: string
                         maxLength: 64
+                  x-kubernetes-list-type: atomic
+                lastRun:
+                  description: >-
+                    The newest run, also after its deletion. A CronJob that follows this one reads it when
+                    another of its parents is run manually.
+                  type: object
+                  required:
+                    - name
+                    - createdAt
+                  properties:
+                    name:
+                      description: Name of the AdhocJob.
+                      type: string
+                      maxLength: 253
+                    createdAt:
+                      description: When it was created.
+                      type: string
+                      maxLength: 64
+                    result:
+                      description: How it ended.
+                      type: string
+                      enum:
+                        - Succeeded
+                        - Failed
+                owedRuns:
+                  description: >-
+                    Runs that wait for their parents and lead to a clean-up (until: Ended). They are created
+                    even if the runs of the parents are deleted.
+                  type: array
+                  maxItems: 1000
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - time
+                      - parameters
+                    properties:
+                      name:
+                        description: Name that the run will have.
+                        type: string
+                        maxLength: 253
+                      time:
+                        description: Its scheduled time.
+                        type: string
+                        maxLength: 64
+                      origin:
+                        description: The manual run that it follows, as CRONJOB/RUN/UID.
+                        type: string
+                        maxLength: 600
+                      parameters:
+                        description: The values that it takes from its parents.
+                        type: array
+                        maxItems: 64
+                        items:
+                          type: object
+                          required:
+                            - name
+                            - value
+                          properties:
+                            name:
+                              description: Name of the parameter.
+                              type: string
+                              maxLength: 256
+                            value:
+                              description: Value of the parameter.
+                              type: string
+                              maxLength: 32768
+                        x-kubernetes-list-type: atomic
                   x-kubernetes-list-type: atomic
                 waitingScheduleTime:
                   description: A scheduled start that waits for an earlier run to end.

@@ -1660,9 +1660,9 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
-                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
-                          Succeeded otherwise.
+                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
+                          then follows each retry too), or is Ready with at least one healthy instance.
+                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -2400,7 +2400,7 @@ spec:
                     - parents
                   properties:
                     state:
-                      description: 'Met is final: the parents have no further effect on the job.'
+                      description: 'After Met the parents have no further effect, unless one with until: Ended runs again.'
                       type: string
                       enum:
                         - Waiting
@@ -2414,6 +2414,11 @@ spec:
                       description: The first cause of a skip, which may be several jobs away.
                       type: string
                       maxLength: 1024
+                    runsAgain:
+                      description: >-
+                        True if a parent with until: Ended has run again, and this job has yet to wait for it
+                        again.
+                      type: boolean
                     parents:
                       description: The last observed state of each parent.
                       type: array
@@ -2437,6 +2442,12 @@ spec:
                               - Succeeded
                               - Failed
                               - TimedOut
+                          attempt:
+                            description: >-
+                              Identifies the attempt of an AdhocJob that has ended. It is "open" while the
+                              attempt lasts.
+                            type: string
+                            maxLength: 16
                       x-kubernetes-list-type: atomic
                 counts:
                   description: Instances by state.

@@ -34,10 +34,19 @@ export function withCause(patch: object, { metadata }: KubeObject, given: CauseI
 }
 
 /** Adds the change cause to a new object. */
-export function madeWithCause(object: { readonly metadata: object }, given: CauseInput): object {
+export function madeWithCause(
+  object: { readonly metadata: object & { readonly annotations?: object } },
+  given: CauseInput,
+): object {
   const annotations = annotationsOf(given);
   if (annotations === undefined) return object;
-  return { ...object, metadata: { ...object.metadata, annotations } };
+  return {
+    ...object,
+    metadata: {
+      ...object.metadata,
+      annotations: { ...object.metadata.annotations, ...annotations },
+    },
+  };
 }
 
 /** Adds the change cause to every object in a manifest. */

@@ -21,6 +21,19 @@ export const RUN_WALKS: readonly Walk[] = [
     },
   },
   {
+    name: 'a job that is stopped ends as failed, and can be run again',
+    go: async (page, { url }) => {
+      await page.goto(`${url}jobs/AdhocJob/ml/train-large`);
+      await page.click('button:text-is("Stop")');
+      await page.waitForSelector('form :text("will end as failed")');
+      await page.click('form button[type=submit]');
+      await page.waitForSelector('main :text("stopped on request")');
+      await page.click('button:text-is("Run again")');
+      await page.click('form button[type=submit]');
+      await page.waitForSelector('button:text-is("Stop")');
+    },
+  },
+  {
     name: 'the graph explains a skipped step, and repairs the failed step of the chosen time only',
     go: async (page, { url }) => {
       const step = (name: string): string => `.graph button:has(.strong:text-is("${name}"))`;

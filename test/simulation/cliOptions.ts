@@ -25,6 +25,7 @@ npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its wh
 npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts caught within 200 seeds
   --scenario NAME                       faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
+                                        pipelines: joins, stops, retries and clean-ups;
                                         sharing: reclaim, room for big tasks, and gangs;
                                         everything: all features at once, with failed writes and changes of leader;
                                         untidy-guests, sharing-guests: with Pods of other controllers;

@@ -1,3 +1,4 @@
+import { STOPPED } from '../../common/model/dependencies/stop.ts';
 import { LABEL } from '../../common/model/labels.ts';
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
@@ -10,7 +11,6 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
-import { STOPPED } from '../../operator/src/jobs/cron/decideCronStatus.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { CAPPED, FILLER } from './jobs.ts';

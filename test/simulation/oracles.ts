@@ -19,7 +19,7 @@ export const ORACLES = {
   finished: 'a finished instance never runs again',
   unfinished: 'nothing counts as finished that was stopped half-way',
   lifecycle: 'no task is seen to take a way its lifecycle does not know',
-  parents: 'a job starts only after its parents have finished',
+  parents: 'a job starts when its parents have finished, and a clean-up follows each attempt',
   cron: 'at most one run per cron target',
   needless: 'no healthy, wanted Pod is killed',
   lease: 'nothing is written without a valid lease',

@@ -50,7 +50,7 @@ test('runs requested at one moment run side by side, and outlast the history lim
   await clock.advance(5_000);
   const values = shop.live.map(({ spec }) =>
     spec.containers[0]?.env
-      ?.slice(2)
+      ?.slice(3)
       .map(({ value }) => value)
       .join(' '),
   );

@@ -7,6 +7,7 @@ import { withGuests } from './guests/storyGuests.ts';
 import { drawStory as drawOwnerStory } from './owner/drawStory.ts';
 import { OWNER_PLANTS } from './owner/plants.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
+import { runStory as runPipelineStory } from './pipelines/runStory.ts';
 import { PLANTS, type Plant } from './plants.ts';
 import { realOperator } from './realOperator.ts';
 import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
@@ -54,6 +55,8 @@ export const SCENARIOS = {
     run: (options) =>
       runOwnerStory(drawOwnerStory(createSeededRng(`${options.seed}/story`)), options),
   },
+  /** An owner runs, stops, retries and suspends the steps of a pipeline. */
+  pipelines: { plants: {}, run: runPipelineStory },
   /** Roles compete for a full cluster over time: reclaim, room for big tasks, and gangs. */
   sharing: {
     plants: SHARING_PLANTS,

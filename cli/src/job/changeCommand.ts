@@ -30,7 +30,7 @@ async function change(decide: DecideChange, call: Call): Promise<Answer> {
   const job = await findObserved(cluster, name);
   if (job.kind !== 'ServiceJob')
     throw new Error(
-      `${name} is an AdhocJob, which cannot be changed; delete it and apply it again`,
+      `${name} is an AdhocJob, which cannot be changed; delete it and apply it again, or end it with mezzo job stop ${name}`,
     );
   const { patch, done, replacesList } = decide(job, { args, options, now });
   const warning = isBehind(job)

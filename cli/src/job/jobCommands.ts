@@ -11,6 +11,7 @@ import { RETRY_COMMAND } from './retryCommand.ts';
 import { RUN_COMMAND } from './runCommand.ts';
 import { setImage } from './setImage.ts';
 import { STATUS_COMMAND } from './statusCommand.ts';
+import { STOP_COMMAND } from './stopCommand.ts';
 import { UPDATE_COMMAND } from './updateCommand.ts';
 import { WAIT_COMMAND } from './waitCommand.ts';
 import { WHY_COMMAND } from './whyCommand.ts';
@@ -68,6 +69,7 @@ export const JOB_COMMANDS: readonly CommandEntry[] = [
     does: 'replaces all instances; after a rollback, with the revision that runs (spec.update.restart)',
     ...changing(act('restart')),
   },
+  STOP_COMMAND,
   RETRY_COMMAND,
   {
     usage: 'job pause <job>',

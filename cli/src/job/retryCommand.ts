@@ -1,14 +1,15 @@
 import type { LinkedJob } from '../../../common/model/dependencies/linkedJob.ts';
 import { type Repair, repairPatch } from '../../../common/model/dependencies/repair.ts';
-import { cronOfRun } from '../../../common/model/dependencies/round.ts';
+import { cronOfRun, roundOf } from '../../../common/model/dependencies/round.ts';
 import { equalJson } from '../../../common/model/hash.ts';
-import { withCause } from '../cause.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import type { CronObject, JobObject } from '../objects.ts';
 import { changing } from './changeCommand.ts';
 import { act } from './changes.ts';
-import { findJob, resourceOf } from './findJob.ts';
+import { findJob } from './findJob.ts';
+import { sendRequest } from './sendRequest.ts';
 
 const DONE = {
   retry: 'runs again; the jobs that were skipped because of it follow if it succeeds',
@@ -34,16 +35,12 @@ async function oldTemplateNote(cluster: Cluster, run: JobObject): Promise<string
     run.spec.template ?? run.spec.podTemplate,
   )
     ? ''
-    : `\n  this run keeps its old template; to run the changed one, and the jobs after it: mezzo job run ${name}`;
+    : `\n  this run keeps its old template; to run the changed one, and the jobs after it: mezzo job run ${name} --scheduled-time ${isoTime(roundOf(run).atMs)}`;
 }
 
 async function repair(job: JobObject, how: Repair, call: Call): Promise<Answer> {
-  const request = repairPatch(job as LinkedJob, how);
-  if (!request.ok) throw new Error(request.refusal);
-  const cause: { readonly metadata?: { readonly annotations: object } } = withCause({}, job, call);
-  const annotations = { ...cause.metadata?.annotations, ...request.value.metadata.annotations };
+  const data = await sendRequest(job, repairPatch(job as LinkedJob, how), call);
   const { name } = job.metadata;
-  const data = await call.cluster.patch(resourceOf(job), name, { metadata: { annotations } });
   const note = how === 'retry' ? await oldTemplateNote(call.cluster, job) : '';
   return { text: `${name} ${DONE[how]}${note}`, data };
 }

@@ -1,4 +1,6 @@
+import { RUN_FOR } from '../../../common/model/dependencies/round.ts';
 import type { ParameterValue } from '../../../common/model/runParameters.ts';
+import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { decideManualRun, RESULT_KEPT_SECONDS } from '../../../common/schema/cronRun.ts';
 import { MESSAGE_OPTION, madeWithCause } from '../cause.ts';
 import { type Answer, type Call, type CommandEntry, UsageError } from '../command.ts';
@@ -14,6 +16,22 @@ function parseValue(pair: string): ParameterValue {
   return { name: pair.slice(0, equals), value: pair.slice(equals + 1) };
 }
 
+/** Returns the metadata that gives a manual run the time of `--scheduled-time`. */
+function timeMetadata({ options: { scheduledTime: time } }: Call): object {
+  if (typeof time !== 'string') return {};
+  const day = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(:\d\d)?(Z|[+-]\d\d:\d\d)$/.exec(time)?.[1];
+  // The parser would take 30 February for a day in March.
+  if (
+    day === undefined ||
+    Number.isNaN(parseTime(time)) ||
+    !isoTime(parseTime(day)).startsWith(day)
+  )
+    throw new UsageError(
+      `--scheduled-time ${time} is not a time with a zone, such as 2026-03-01T02:00:00Z`,
+    );
+  return { annotations: { [RUN_FOR]: isoTime(parseTime(time)) } };
+}
+
 type RunSpec = CronObject['spec']['jobTemplate']['spec'];
 
 /** Extends a short time to live, which would delete the run before its result is read. */
@@ -27,6 +45,7 @@ async function run(call: Call): Promise<Answer> {
   const { set, wait, timeout } = options;
   const values = typeof set === 'object' ? set.map(parseValue) : [];
   if (timeout !== undefined && wait !== true) throw new UsageError('--timeout needs --wait');
+  const timed = timeMetadata(call);
   const untilMs = deadlineOf(call);
   const cron = await findCron(cluster, args[0] ?? '');
   const decided = decideManualRun(cron, values, Math.random());
@@ -37,8 +56,12 @@ async function run(call: Call): Promise<Answer> {
       [`${cron.metadata.name} was not started: ${decided.refusal}`, ...advice].join('\n'),
     );
   }
-  const { spec } = decided.value;
-  const manifest = { ...decided.value, spec: wait === true ? withResultKept(spec) : spec };
+  const { metadata, spec } = decided.value;
+  const manifest = {
+    ...decided.value,
+    metadata: { ...metadata, ...timed },
+    spec: wait === true ? withResultKept(spec) : spec,
+  };
   const created = (await cluster.create(madeWithCause(manifest, call))) as JobObject;
   const started = `started ${created.metadata.name}`;
   if (wait !== true) return { text: started, data: created };
@@ -52,6 +75,10 @@ export const RUN_COMMAND: CommandEntry = {
   does: 'starts a run of a CronJob now, as an AdhocJob created from its template',
   options: [
     ['--set <name=value>', 'value of a parameter; may be repeated', 'repeatable'],
+    [
+      '--scheduled-time <time>',
+      'MEZZO_SCHEDULED_TIME of this run and the runs that follow it, such as 2026-03-01T02:00:00Z; defaults to now',
+    ],
     ['--wait', 'waits for the result; exit code 1 if the run failed, is stalled or takes too long'],
     TIMEOUT_OPTION,
     MESSAGE_OPTION,

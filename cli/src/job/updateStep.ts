@@ -22,7 +22,7 @@ export function updateStepOf(job: JobObject, generation: number): UpdateStep {
   if (requestedRepair(job) !== undefined)
     return {
       state: 'under way',
-      text: 'the retry waits for the operator, or until the old Pods are gone',
+      text: 'the retry waits for the operator, for a running clean-up, or until the old Pods are gone',
     };
   const text = whyOf(job);
   const { status, reason } = conditionOf(job) ?? {};

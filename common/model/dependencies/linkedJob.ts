@@ -28,13 +28,17 @@ interface LinkedStatus {
     | { readonly [State in (typeof LIVE_STATES)[number]]?: number | undefined }
     | undefined;
   readonly result?: 'Succeeded' | 'Failed' | undefined;
+  readonly placedAt?: string | undefined;
   readonly finishedAt?: string | undefined;
   readonly lastSuccessfulTime?: string | undefined;
   readonly followedBy?: readonly string[] | undefined;
-  readonly retry?: { readonly of: string } | undefined;
+  readonly retry?:
+    | { readonly count?: number; readonly of: string; readonly stop?: string | undefined }
+    | undefined;
   readonly after?:
     | {
         readonly state: 'Waiting' | 'Met' | 'Skipped';
+        readonly runsAgain?: boolean | undefined;
         readonly cause?: string | undefined;
         readonly parents: readonly { readonly job: string; readonly state: string }[];
       }
@@ -90,3 +94,18 @@ export const isStoppingTasks = ({ status }: Pick<LinkedJob, 'status'>): boolean 
 /** True for a job that ended without running. Its result is Failed. */
 export const isSkipped = ({ status }: Pick<LinkedJob, 'status'>): boolean =>
   status?.after?.state === 'Skipped';
+
+/** True for a job with parents that is skipped, or was marked as succeeded without having run. */
+export const isPassedOver = ({ status = {} }: Pick<LinkedJob, 'status'>): boolean =>
+  isSkipped({ status }) ||
+  (status.result === 'Succeeded' && status.after !== undefined && status.placedAt === undefined);
+
+/** Returns the cause of a skip by the suspension of a CronJob. */
+export const suspensionOf = (cron: string): string => `${cron} was suspended`;
+
+/** True for a cause from `suspensionOf`. Its user asked for such a skip, so it is no failure. */
+export const isSuspension = (cause = ''): boolean => /^\S+ was suspended$/.test(cause);
+
+/** True for a job that follows any end of a parent. */
+export const isCleanUp = ({ spec }: Pick<LinkedJob, 'spec'>): boolean =>
+  spec.after?.some(({ until }) => until === 'Ended') === true;

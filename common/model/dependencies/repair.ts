@@ -1,6 +1,7 @@
 import { ok, type Result, refuse } from '../result.ts';
 import { isSkipped, type LinkedJob } from './linkedJob.ts';
 import { cronOfRun } from './round.ts';
+import type { RequestPatch } from './stop.ts';
 
 /**
  * The annotations that request the repair of a failed AdhocJob. The value is the job's
@@ -27,12 +28,8 @@ export function requestedRepair({
   return isRequested && status.retry?.of !== status.finishedAt ? 'retry' : undefined;
 }
 
-interface RepairPatch {
-  readonly metadata: { readonly annotations: { readonly [name: string]: string } };
-}
-
 /** Returns the merge patch that requests a repair of an AdhocJob, or why it cannot be repaired. */
-export function repairPatch(job: LinkedJob, repair: Repair): Result<RepairPatch, string> {
+export function repairPatch(job: LinkedJob, repair: Repair): Result<RequestPatch, string> {
   const {
     metadata: { name, annotations },
     spec,

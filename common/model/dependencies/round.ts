@@ -5,7 +5,9 @@ import type { LinkedJob } from './linkedJob.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
 /** On a run that follows a manual run: `CRONJOB/RUN/UID` of that manual run. */
-const ORIGIN = 'mezzo.dev/origin';
+export const ORIGIN = 'mezzo.dev/origin';
+/** On the runs of a manual round: the time that they work for, if it is not their creation. */
+export const RUN_FOR = 'mezzo.dev/run-for';
 
 /**
  * The runs of several CronJobs that belong together: the runs of one scheduled time, or one manual
@@ -13,7 +15,13 @@ const ORIGIN = 'mezzo.dev/origin';
  */
 export type Round =
   | { readonly kind: 'scheduled'; readonly atMs: number }
-  | { readonly kind: 'manual'; readonly cron: string; readonly run: string; readonly uid: string };
+  | {
+      readonly kind: 'manual';
+      readonly cron: string;
+      readonly run: string;
+      readonly uid: string;
+      readonly atMs: number;
+    };
 
 /** Returns the name of the CronJob of a run; undefined for any other job. */
 export const cronOfRun = ({ metadata }: Pick<LinkedJob, 'metadata'>): string | undefined =>
@@ -25,14 +33,16 @@ export function roundOf({ metadata }: Pick<LinkedJob, 'metadata'>): Round {
   if (!Number.isNaN(atMs)) return { kind: 'scheduled', atMs };
   const [cron = cronOfRun({ metadata }) ?? '', run = metadata.name, uid = metadata.uid ?? ''] =
     metadata.annotations?.[ORIGIN]?.split('/') ?? [];
-  return { kind: 'manual', cron, run, uid };
+  const times = [metadata.annotations?.[RUN_FOR], metadata.creationTimestamp];
+  const forMs = times.map((time = '') => parseTime(time)).find((ms) => !Number.isNaN(ms));
+  return { kind: 'manual', cron, run, uid, atMs: forMs ?? 0 };
 }
 
 /** Returns the annotations from which `roundOf` reads the round. */
 export const roundAnnotations = (round: Round): { readonly [name: string]: string } =>
   round.kind === 'scheduled'
     ? { [SCHEDULED_AT]: isoTime(round.atMs) }
-    : { [ORIGIN]: `${round.cron}/${round.run}/${round.uid}` };
+    : { [ORIGIN]: `${round.cron}/${round.run}/${round.uid}`, [RUN_FOR]: isoTime(round.atMs) };
 
 /** Returns the name of a CronJob's run in a round. The API server thus refuses a second run. */
 export function runNameIn(round: Round, cron: string): string {
@@ -43,3 +53,14 @@ export function runNameIn(round: Round, cron: string): string {
 /** Names a round in a message, after "for". */
 export const roundText = (round: Round): string =>
   round.kind === 'scheduled' ? isoTime(round.atMs) : `run ${round.run}`;
+
+/** Returns the variable that tells a run the time of its round. Other jobs get none. */
+export const roundVariables = (
+  job: Pick<LinkedJob, 'metadata'>,
+): readonly { readonly name: string; readonly value: string }[] =>
+  cronOfRun(job) === undefined
+    ? []
+    : [{ name: 'MEZZO_SCHEDULED_TIME', value: isoTime(roundOf(job).atMs) }];
+
+/** Returns the CronJob that a run of this name would belong to. */
+export const cronInRunName = (run: string): string => run.replace(/-\w+$/, '');

@@ -4,7 +4,14 @@ import { AdhocJobSpec, Parameter } from './adhocJob.ts';
 import { Allowance } from './allowance.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
 import { CRON_FIELDS, RANGE_MUST, SCHEDULE_MUST, SHORTHANDS } from './cronFields.ts';
-import { after, Following, MAX_PARENTS, notAfterItself } from './dependencies.ts';
+import {
+  after,
+  Following,
+  LastRun,
+  MAX_OWED_RUNS,
+  MAX_PARENTS,
+  notAfterItself,
+} from './dependencies.ts';
 import { celString, count, jobName, labels, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
@@ -189,6 +196,27 @@ export const CronJobSpec = z
   )
   .meta(kube({ description: 'Trigger and job.', rules: triggerRules }));
 
+const OwedRuns = z
+  .array(
+    z.object({
+      name: text(253, 'Name that the run will have.'),
+      time: time('Its scheduled time.'),
+      origin: text(600, 'The manual run that it follows, as CRONJOB/RUN/UID.').optional(),
+      parameters: z
+        .array(Parameter.extend({ name: text(256, 'Name of the parameter.') }))
+        .max(MAX_PARAMETERS)
+        .meta(kube({ description: 'The values that it takes from its parents.', list: 'atomic' })),
+    }),
+  )
+  .max(MAX_OWED_RUNS)
+  .meta(
+    kube({
+      description:
+        'Runs that wait for their parents and lead to a clean-up (until: Ended). They are created even if the runs of the parents are deleted.',
+      list: 'atomic',
+    }),
+  );
+
 export const CronJobStatus = StatusBase.extend({
   lastScheduleTime: time('Last scheduled start that was handled.').optional(),
   lastRunTime: time('When the newest run was created, by any trigger or manually.').optional(),
@@ -201,6 +229,8 @@ export const CronJobStatus = StatusBase.extend({
     'When the schedule was first seen; no run is started for earlier times.',
   ).optional(),
   following: Following.optional(),
+  lastRun: LastRun.optional(),
+  owedRuns: OwedRuns.optional(),
   waitingScheduleTime: time('A scheduled start that waits for an earlier run to end.').optional(),
   queuedScheduleTimes: z
     .array(time('A scheduled start.'))

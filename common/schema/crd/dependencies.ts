@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_STOP_LENGTH } from '../../model/dependencies/stop.ts';
 import { count, patterned, seconds, text, time } from './fields.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 
@@ -27,7 +28,7 @@ const Dependency = z
       .enum(['Succeeded', 'Ended', 'Ready'])
       .optional()
       .describe(
-        'What to wait for: the parent has Succeeded, has Ended with any result, or is Ready with at least one healthy instance. ' +
+        'What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run then follows each retry too), or is Ready with at least one healthy instance. ' +
           'Defaults to Ready for a ServiceJob, and to Succeeded otherwise.',
       ),
     timeoutSeconds: seconds(
@@ -73,9 +74,17 @@ export const AfterStatus = z
   .object({
     state: z
       .enum(['Waiting', 'Met', 'Skipped'])
-      .describe('Met is final: the parents have no further effect on the job.'),
+      .describe(
+        'After Met the parents have no further effect, unless one with until: Ended runs again.',
+      ),
     since: time('When the job entered this state.'),
     cause: text(1024, 'The first cause of a skip, which may be several jobs away.').optional(),
+    runsAgain: z
+      .boolean()
+      .optional()
+      .describe(
+        'True if a parent with until: Ended has run again, and this job has yet to wait for it again.',
+      ),
     parents: z
       .array(
         z.object({
@@ -83,6 +92,10 @@ export const AfterStatus = z
           state: z
             .enum(['Waiting', 'Ready', 'Succeeded', 'Failed', 'TimedOut'])
             .describe('Succeeded and Failed still count after the parent has been deleted.'),
+          attempt: text(
+            16,
+            'Identifies the attempt of an AdhocJob that has ended. It is "open" while the attempt lasts.',
+          ).optional(),
         }),
       )
       .max(MAX_PARENTS)
@@ -94,9 +107,13 @@ export const RetryStatus = z
   .object({
     count: count('How often the job was run again.'),
     at: time('When it was last run again.'),
-    of: time('The finishedAt of the failure that was last retried.'),
+    of: time('The finishedAt of the attempt before.'),
+    stop: text(
+      MAX_STOP_LENGTH,
+      'The value of the annotation mezzo.dev/stop at that time, which has no further effect.',
+    ).optional(),
   })
-  .describe('Set once the job has been run again with mezzo job retry.');
+  .describe('Set once the job has been run again, with mezzo job retry or as a clean-up.');
 
 export const FollowedBy = z
   .array(text(40, 'Name of a CronJob.'))
@@ -118,3 +135,16 @@ export const Following = z
   )
   .max(MAX_PARENTS)
   .meta(kube({ description: 'When each entry of spec.after took effect.', list: 'atomic' }));
+
+export const LastRun = z
+  .object({
+    name: text(253, 'Name of the AdhocJob.'),
+    createdAt: time('When it was created.'),
+    result: z.enum(['Succeeded', 'Failed']).optional().describe('How it ended.'),
+  })
+  .describe(
+    'The newest run, also after its deletion. A CronJob that follows this one reads it when another of its parents is run manually.',
+  );
+
+/** Maximum length of `status.owedRuns` of a CronJob. */
+export const MAX_OWED_RUNS = 1000;

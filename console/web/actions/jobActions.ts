@@ -3,6 +3,7 @@ import type { AdhocJobObject, ServiceJobObject } from '../../../common/schema/me
 import { countText, numberText } from '../../words/numbers.ts';
 import type { Action, Target } from './plan.ts';
 import { repairActions } from './repairActions.ts';
+import { stopActions, stopsText } from './stopActions.ts';
 import { updateActions } from './updateActions.ts';
 import { withManagerWarning } from './withManagerWarning.ts';
 import { deleted, MESSAGE, patched, rightTo, scaled, targetOf } from './writes.ts';
@@ -79,11 +80,8 @@ export function serviceJobActions(job: ServiceJobObject, nowMs: number): ActionS
 }
 
 export const adhocJobActions = (job: AdhocJobObject): ActionSet => ({
-  shown: repairActions(job),
+  shown: [...stopActions(job), ...repairActions(job)],
   more: [remove(targetOf('AdhocJob', job), stopsText(job.status?.counts?.running))].map((action) =>
     withManagerWarning(job, action),
   ),
 });
-
-const stopsText = (running = 0): string =>
-  countText(running, 'running instance stops', 'running instances stop');

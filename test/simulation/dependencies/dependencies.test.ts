@@ -1,6 +1,4 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { decideManualRun } from '../../../common/schema/cronRun.ts';
-import { ADHOC_JOBS, CRON_JOBS, type CronJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { after, EVERY_MINUTE, Pipeline } from './pipeline.ts';
 
 const NO_HISTORY = { historyLimits: { succeeded: 0, failed: 0 } };
@@ -9,14 +7,6 @@ let jobs: Pipeline;
 beforeEach(() => {
   jobs = new Pipeline();
 });
-
-function runByHand(cron: string, random: number, day?: string): void {
-  const values = day === undefined ? [] : [{ name: 'DAY', value: day }];
-  const stored = jobs.all.api.get(CRON_JOBS, { namespace: 'apps', name: cron }) as CronJobObject;
-  const run = decideManualRun(stored, values, random);
-  if (!run.ok) throw new Error(run.refusal);
-  jobs.all.api.create(ADHOC_JOBS, run.value);
-}
 
 describe('a diamond of CronJobs', () => {
   test('joins only runs of one scheduled time', async () => {
@@ -68,9 +58,9 @@ describe('a diamond of CronJobs', () => {
 
   test('follows concurrent manual runs, with their parameters', async () => {
     jobs.diamond({ parameters: [{ name: 'DAY', default: 'today' }] });
-    runByHand('a', 0.1, 'monday');
-    runByHand('a', 0.2, 'friday');
-    runByHand('b', 0.3);
+    jobs.runByHand('a', 0.1, 'monday');
+    jobs.runByHand('a', 0.2, 'friday');
+    jobs.runByHand('b', 0.3);
     await jobs.at(15);
     expect(jobs.started.replaceAll(/-\w+/g, '')).toBe('a a b b b c c d d d');
     const days = jobs.started
@@ -97,7 +87,7 @@ describe('a diamond of CronJobs', () => {
     jobs.diamond();
     jobs.edit('b', { suspend: true });
     await jobs.at(70);
-    expect(jobs.report('d@1')).toBe('Skipped: skipped because b was suspended');
+    expect(jobs.report('d@1')).toBe('Suspended: skipped because b was suspended');
     jobs.repair('b@1', 'retry');
     await jobs.at(80);
     expect(jobs.started).toBe('a@1 b@1 c@1 d@1');
@@ -180,7 +170,7 @@ describe('a CronJob after another', () => {
     jobs.seconds.set('a@1', 8);
     await jobs.at(75);
     expect(jobs.started).toBe('a@1');
-    expect(jobs.report('b@1')).toContain('off has no run for 2026-01-01T00:01:00Z');
+    expect(jobs.report('b@1')).toContain('Suspended: skipped because off was suspended');
     expect(jobs.report('c@1')).toContain('c waited longer than timeoutSeconds (3) for a');
   });
 });
@@ -221,13 +211,13 @@ describe('AdhocJobs and ServiceJobs', () => {
     // One request repeats the failed instance once.
     jobs.repair('a', 'retry');
     await jobs.at(20);
-    expect(jobs.started).toBe('a a a tidy');
+    expect(jobs.started).toBe('a a a tidy tidy');
     jobs.delete('a');
     await jobs.at(22);
     expect(jobs.report('b')).toMatch(/^Skipped: skipped because a failed: 1 of 2/);
     jobs.job('a');
     await jobs.at(32);
-    expect(jobs.started).toBe('a a a a b c tidy web');
+    expect(jobs.started).toBe('a a a a b c tidy tidy tidy web');
   });
 
   test('a skipped job outlives its time to live while its parent can be repaired', async () => {

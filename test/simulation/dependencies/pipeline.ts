@@ -1,13 +1,16 @@
 import { mainCondition } from '../../../common/model/dependencies/linkedJob.ts';
 import { type Repair, repairPatch } from '../../../common/model/dependencies/repair.ts';
+import { stopPatch } from '../../../common/model/dependencies/stop.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { decideManualRun } from '../../../common/schema/cronRun.ts';
 import { LEASES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
   CRON_JOBS,
+  type CronJobObject,
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
@@ -36,7 +39,7 @@ const keyOf = (name: string) => ({
 const jobOf = ({ metadata }: Pod): string => short(metadata.labels?.[LABEL.job] ?? '');
 const taskSpec = (image: string) => ({
   role: '*',
-  template: { image, resources: { cpus: '100m', mem: '16Mi' } },
+  template: { image, killGraceSeconds: 4, resources: { cpus: '100m', mem: '16Mi' } },
 });
 
 /** The whole operator with one node, on which each batch task runs for a second. */
@@ -48,6 +51,9 @@ export class Pipeline {
   readonly failing = new Set<string>();
   /** Run times other than a second, by job or run. */
   readonly seconds = new Map<string, number>();
+  /** The environment of the last Pod of each job. */
+  readonly env = new Map<string, Record<string, string | undefined>>();
+  stopSeconds: number | undefined;
   kills = 0;
   #network = new ScriptedNetwork();
   #operator: ProcessClock | undefined;
@@ -58,6 +64,7 @@ export class Pipeline {
     void new GarbageCollector(api, this.clock, () => 50);
     pretendKubelet({
       api,
+      stopMsOf: () => this.stopSeconds && this.stopSeconds * 1000,
       stepsOf: (pod) => {
         const job = jobOf(pod);
         const fails =
@@ -70,6 +77,8 @@ export class Pipeline {
     const ended = new Set<string | undefined>();
     this.all.world.pods.subscribe(({ kind, object: pod }) => {
       if (kind === 'added') this.log.push(`+${jobOf(pod)}`);
+      const { env = [] } = pod.spec.containers[0] ?? {};
+      this.env.set(jobOf(pod), Object.fromEntries(env.map(({ name, value }) => [name, value])));
       if (!/Succeeded|Failed/.test(pod.status?.phase ?? '') || ended.has(pod.metadata.uid)) return;
       ended.add(pod.metadata.uid);
       this.log.push(`-${jobOf(pod)}`);
@@ -147,6 +156,29 @@ export class Pipeline {
     const patch = repairPatch(this.get(name), repair);
     if (!patch.ok) throw new Error(short(patch.refusal));
     this.all.api.patch(ADHOC_JOBS, keyOf(name), 'merge', patch.value);
+  }
+
+  stop(name: string): void {
+    const patch = stopPatch(this.get(name));
+    if (!patch.ok) throw new Error(short(patch.refusal));
+    this.all.api.patch(ADHOC_JOBS, keyOf(name), 'merge', patch.value);
+  }
+
+  /** Returns the name of the run. */
+  runByHand(cron: string, random: number, day?: string): string {
+    const values = day === undefined ? [] : [{ name: 'DAY', value: day }];
+    const run = decideManualRun(
+      this.all.api.get(CRON_JOBS, keyOf(cron)) as CronJobObject,
+      values,
+      random,
+    );
+    if (!run.ok) throw new Error(run.refusal);
+    return this.all.api.create(ADHOC_JOBS, run.value).metadata.name;
+  }
+
+  /** The log in one line, with the runs under the names of their CronJobs. */
+  get story(): string {
+    return this.log.join(' ').replaceAll(/\b[-@]\w+/g, '');
   }
 
   /** Returns the reason and message of a job. */

@@ -8,6 +8,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
+import { STEPS } from '../pipelines/drawStory.ts';
 import { requestsOf } from '../podFacts.ts';
 import { hasFinished } from '../sharing/scene.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -27,6 +28,8 @@ export class Chronicle {
       const pod = change.object as Pod;
       const { [LABEL.job]: job, [LABEL.instance]: instance = '' } = pod.metadata.labels ?? {};
       if (ref.plural !== PODS.plural || job === undefined) return;
+      // The final pipeline has its own oracles, which know retries and clean-ups.
+      if (STEPS.includes(job.split('-')[0] ?? '')) return;
       if (change.type === 'added') {
         this.#judgeLaunch(job, instance);
         this.lastCpus.set(job, requestsOf(pod).cpuMillis);

@@ -61,9 +61,8 @@ class Author extends StoryAuthor {
       kills: this.some([0, 1, 1, 1, 2], () => this.#kill()),
       failureRate: this.pick([0, 0.02, 0.05, 0.15]),
     } as const;
-    return this.chance(0.15)
-      ? { ...story, steps: [...steps, ...this.#restartAboveLimit()] }
-      : story;
+    const last = this.chance(0.15) ? this.#restartAboveLimit() : [];
+    return { ...story, steps: [...steps, ...last], endsWithPipeline: this.chance(0.25) };
   }
 
   /** The CPUs that the jobs so far ask for. */

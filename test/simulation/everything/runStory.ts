@@ -3,6 +3,7 @@ import type { Rng } from '../../../common/ports/rng.ts';
 import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { parseQuantity } from '../../../common/schema/quantity.ts';
 import type { WriteFault } from '../../support/fakeApi/directTransport.ts';
+import { playPipeline } from '../pipelines/runStory.ts';
 import { configFor } from '../sharing/runStory.ts';
 import { ownerOf, type Scene, type SharedJob } from '../sharing/scene.ts';
 import { SceneWatch } from '../sharing/sceneWatch.ts';
@@ -36,6 +37,7 @@ const RESTLESS: Finding = {
 export async function runStory(story: Story, options: StoryOptions): Promise<RunResult> {
   const run = new StoryRun(story, options);
   for (const step of story.steps) if (!run.hasFailed) await run.play(step);
+  if (story.endsWithPipeline && !run.hasFailed) await run.playPipeline(options.seed);
   return run.close();
 }
 
@@ -76,6 +78,12 @@ class StoryRun {
     stage.changedMs = this.#editedMs;
     if (seconds === undefined) return this.#rest();
     for (let count = 0; count < seconds; count += 1) await this.#tick();
+  }
+
+  /** The new node has room for all waiting tasks too, so that each step can start when it is due. */
+  async playPipeline(seed: string): Promise<void> {
+    await this.play({ changes: [{ kind: 'node', name: 'node-large', cpus: 96 }] });
+    if (!this.hasFailed) this.#findingsAtRest = await playPipeline(this.#stage, seed);
   }
 
   close(): RunResult {

@@ -33,4 +33,6 @@ export interface Story {
   readonly kills: readonly Kill[];
   /** The share of the operator's writes that fail while the faults last. */
   readonly failureRate: number;
+  /** If true, a story of the scenario `pipelines` follows the last step. */
+  readonly endsWithPipeline?: boolean;
 }

@@ -1501,9 +1501,9 @@ spec:
                           - CronJob
                       until:
                         description: >-
-                          What to wait for: the parent has Succeeded, has Ended with any result, or is Ready
-                          with at least one healthy instance. Defaults to Ready for a ServiceJob, and to
-                          Succeeded otherwise.
+                          What to wait for: the parent has Succeeded, has Ended in any way (an AdhocJob or run
+                          then follows each retry too), or is Ready with at least one healthy instance.
+                          Defaults to Ready for a ServiceJob, and to Succeeded otherwise.
                         type: string
                         enum:
                           - Succeeded
@@ -2013,7 +2013,7 @@ spec:
                     - parents
                   properties:
                     state:
-                      description: 'Met is final: the parents have no further effect on the job.'
+                      description: 'After Met the parents have no further effect, unless one with until: Ended runs again.'
                       type: string
                       enum:
                         - Waiting
@@ -2027,6 +2027,11 @@ spec:
                       description: The first cause of a skip, which may be several jobs away.
                       type: string
                       maxLength: 1024
+                    runsAgain:
+                      description: >-
+                        True if a parent with until: Ended has run again, and this job has yet to wait for it
+                        again.
+                      type: boolean
                     parents:
                       description: The last observed state of each parent.
                       type: array
@@ -2050,11 +2055,17 @@ spec:
                               - Succeeded
                               - Failed
                               - TimedOut
+                          attempt:
+                            description: >-
+                              Identifies the attempt of an AdhocJob that has ended. It is "open" while the
+                              attempt lasts.
+                            type: string
+                            maxLength: 16
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
                 retry:
-                  description: Set once the job has been run again with mezzo job retry.
+                  description: Set once the job has been run again, with mezzo job retry or as a clean-up.
                   type: object
                   required:
                     - count
@@ -2071,9 +2082,13 @@ spec:
                       type: string
                       maxLength: 64
                     of:
-                      description: The finishedAt of the failure that was last retried.
+                      description: The finishedAt of the attempt before.
                       type: string
                       maxLength: 64
+                    stop:
+                      description: The value of the annotation mezzo.dev/stop at that time, which has no further effect.
+                      type: string
+                      maxLength: 256
                   x-kubernetes-preserve-unknown-fields: true
                 followedBy:
                   description: >-

@@ -1,3 +1,4 @@
+import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -29,17 +30,17 @@ export type AdhocJobFacts = JobFacts<Spec, Status>;
 
 /**
  * Decides the next steps for one AdhocJob. Every instance runs to completion once. Failed instances
- * are retried.
+ * are retried. With `isStopped`, a job that has no result yet fails.
  */
-export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
+export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan<Status> {
   const desired = facts.spec.instances ?? 1;
   const timedOut = hasTimedOut(facts);
   // Evaluate this in every reconcile. Tasks are killed after the job's end is recorded, and those
   // kills may fail or be interrupted.
-  const planned = planInstances(facts, overReason(facts, timedOut));
+  const planned = planInstances(facts, isStopped ? STOP_TEXT : overReason(facts, timedOut));
   const broken = whyGangFailed(facts.spec, decodeIndexRanges(planned.slots.failed).size);
   const common = broken === undefined ? planned : planInstances(facts, broken);
-  const isCutShort = timedOut || broken !== undefined;
+  const isCutShort = isStopped || timedOut || broken !== undefined;
   const done = facts.status.result !== undefined || isCutShort;
   const finished = [...decodeIndexRanges(common.slots.finished)].length;
   const failed = [...decodeIndexRanges(common.slots.failed)].length;
@@ -58,7 +59,14 @@ export function decideAdhocJob(facts: AdhocJobFacts): JobPlan<Status> {
   };
   const result = facts.status.result ?? resultOf({ desired, finished, failed, isCutShort });
   const { live } = common;
-  const condition = succeededCondition(facts, { counts, live, waiting, result, timedOut });
+  const condition = succeededCondition(facts, {
+    counts,
+    live,
+    waiting,
+    result,
+    timedOut,
+    isStopped,
+  });
   const status = statusOf(facts, { ...common.slots, counts, waiting, result, condition });
   return {
     status,
@@ -217,6 +225,7 @@ function hasTimedOut(facts: AdhocJobFacts): boolean {
 }
 
 const RAN_TOO_LONG = 'RanTooLong';
+const STOP_TEXT = 'the job was stopped on request';
 
 function overReason(facts: AdhocJobFacts, timedOut: boolean): string | undefined {
   if (timedOut) return `the job ran longer than spec.maxRunSeconds (${facts.spec.maxRunSeconds})`;
@@ -229,11 +238,12 @@ interface JobProgress {
   readonly waiting: WaitingInstances;
   readonly result: 'Succeeded' | 'Failed' | undefined;
   readonly timedOut: boolean;
+  readonly isStopped: boolean;
 }
 
 function succeededCondition(
   facts: AdhocJobFacts,
-  { counts, live, waiting, result, timedOut }: JobProgress,
+  { counts, live, waiting, result, timedOut, isStopped }: JobProgress,
 ): ConditionValue {
   // The final condition must not change, even after the Pods that it was derived from are deleted.
   const recorded = recordedEnd(facts);
@@ -242,6 +252,8 @@ function succeededCondition(
   const figures = `${counts.finished} of ${counts.desired} instances finished`;
   if (result === 'Succeeded')
     return { type, status: 'True', reason: 'AllInstancesFinished', message: figures };
+  if (isStopped)
+    return { type, status: 'False', reason: STOPPED, message: `${STOP_TEXT}; ${figures}` };
   const last = findProblemTask(facts.tasks);
   const detail = last === undefined ? '' : `; ${describeTrouble(last)}`;
   if (result === 'Failed') {

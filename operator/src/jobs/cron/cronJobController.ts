@@ -1,4 +1,6 @@
+import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { roundOf, roundText } from '../../../../common/model/dependencies/round.ts';
+import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -45,7 +47,6 @@ import {
   type CronFacts,
   decideCronStatus,
   NEVER_STARTED,
-  STOPPED,
   statusOfFault,
 } from './decideCronStatus.ts';
 import { decideManualStarts } from './decideManualStarts.ts';
@@ -245,7 +246,13 @@ async function startRuns(
     if (!(await createRun(kube, run))) continue;
     if (cause === undefined)
       recorder.event(cron, 'Normal', 'RunStarted', startedNote(name, roundText(roundOf(run))));
-    else recorder.event(cron, 'Warning', 'RunSkipped', `skipped ${name} because ${cause}`);
+    else
+      recorder.event(
+        cron,
+        isSuspension(cause) ? 'Normal' : 'Warning',
+        'RunSkipped',
+        `skipped ${name} because ${cause}`,
+      );
   }
   return started;
 }

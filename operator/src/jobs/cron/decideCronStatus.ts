@@ -1,5 +1,6 @@
-import { isSkipped } from '../../../../common/model/dependencies/linkedJob.ts';
+import { isSkipped, isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
+import { isStopRequested } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -8,7 +9,9 @@ import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type FollowerPlan } from '../dependencies/planFollower.ts';
-import { SKIP_CAUSE, WAITING } from '../dependencies/rules/gate.ts';
+import { SKIP_CAUSE } from '../dependencies/rules/attempts.ts';
+import { WAITING } from '../dependencies/rules/gate.ts';
+import { newestRun } from '../dependencies/rules/lastRun.ts';
 import { closureRemark } from '../shared/decideClosure.ts';
 import type { ScheduleMemory } from './decideScheduleMemory.ts';
 import type { CronRuns, RunView } from './gatherCronRuns.ts';
@@ -16,9 +19,8 @@ import { type CronDecision, ON_TIME_MS } from './rules/cron.ts';
 
 type Status = NonNullable<CronJobObject['status']>;
 
-/** Reasons set on the `Succeeded` condition of a run that was stopped early. */
+/** The reason of the `Succeeded` condition of a run that was stopped because it could not start. */
 export const NEVER_STARTED = 'NeverStarted';
-export const STOPPED = 'Stopped';
 
 export interface CronFacts extends CronRuns {
   readonly cron: CronJobObject;
@@ -93,15 +95,24 @@ function followerFields({ cron: { spec, status }, follower }: CronFacts): Status
     .at(-1);
   return {
     following: follower.following,
-    skipped: (status?.skipped ?? 0) + (spec.suspend === true ? 0 : created(SKIP_CAUSE).length),
+    ...(follower.owedRuns.length === 0 ? {} : { owedRuns: follower.owedRuns }),
+    skipped:
+      (status?.skipped ?? 0) +
+      (spec.suspend === true
+        ? 0
+        : created(SKIP_CAUSE).filter((cause) => !isSuspension(cause)).length),
     ...(lastScheduleTime ? { lastScheduleTime } : {}),
   };
 }
 
-function lastRun({ cron, runs }: CronFacts): Pick<Status, 'lastRunTime'> {
+function lastRun({ cron, runs }: CronFacts): Pick<Status, 'lastRunTime' | 'lastRun'> {
   const recordedMs = timeOf(cron.status?.lastRunTime) ?? 0;
   const lastMs = runs.reduce((newest, run) => Math.max(newest, run.createdMs), recordedMs);
-  return lastMs === 0 ? {} : { lastRunTime: isoTime(lastMs) };
+  const newest = newestRun(
+    runs.map(({ object }) => object),
+    cron.status?.lastRun,
+  );
+  return lastMs === 0 ? {} : { lastRunTime: isoTime(lastMs), ...(newest && { lastRun: newest }) };
 }
 
 /** The status of a CronJob with an invalid schedule. */
@@ -127,6 +138,7 @@ function statusOf(
     nextScheduleTime: _next,
     madeUpUntil: _until,
     following: _following,
+    owedRuns: _owed,
     ...kept
   } = cron.status ?? {};
   return {
@@ -227,7 +239,7 @@ function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   if (isSkipped(run.object)) return { ...verdict, kind: 'skipped' };
   if (status?.result === 'Failed') {
     const hasTried = run.hasStarted && end?.reason !== NEVER_STARTED;
-    return { ...verdict, kind: hasTried ? 'failed' : 'cannotStart' };
+    return { ...verdict, kind: hasTried || isStopRequested(run.object) ? 'failed' : 'cannotStart' };
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
   if (end === undefined || end.reason === WAITING) return undefined;

@@ -1,3 +1,4 @@
+import { isPassedOver } from '../../../../common/model/dependencies/linkedJob.ts';
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { isProgressCondition } from '../../../../common/model/progress.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
@@ -9,6 +10,7 @@ import type {
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import type { JobFacts, JobPlan } from '../shared/types.ts';
+import { SKIP_CAUSE } from './rules/attempts.ts';
 import { isGated } from './rules/cycle.ts';
 import { decideGate, type Gate, WAITING } from './rules/gate.ts';
 import type { Neighbours } from './rules/neighbours.ts';
@@ -27,14 +29,25 @@ export function decideGatedPlan(
   { job, jobs }: { readonly job: JobObject; readonly jobs: Neighbours },
   decide: () => JobPlan<Status>,
 ): JobPlan<Status> {
-  const hasParents = (job.spec.after ?? []).length > 0 || facts.status.after !== undefined;
-  if (!hasParents || facts.stopping || !isGated(job)) return decide();
+  const hasParents =
+    (job.spec.after ?? []).length > 0 ||
+    facts.status.after !== undefined ||
+    job.metadata.annotations?.[SKIP_CAUSE] !== undefined;
+  if (!hasParents || facts.stopping) return decide();
+  if (!isGated(job))
+    return isPassedOver(job) ? withParents(decide(), decideGate(job, jobs)) : decide();
   if (!hasStarted(facts)) return heldPlan(facts, decideGate(job, jobs));
   const plan = decide();
   return {
     ...plan,
     status: { ...plan.status, after: { state: 'Met', since: isoTime(facts.nowMs), parents: [] } },
   };
+}
+
+/** Renews the record of the parents, which a clean-up after this job reads. */
+function withParents(plan: JobPlan<Status>, { after: { parents } }: Gate): JobPlan<Status> {
+  const { after } = plan.status;
+  return { ...plan, status: { ...plan.status, ...(after && { after: { ...after, parents } }) } };
 }
 
 /** True for a job that ran before it got its `spec.after`, or that has adopted tasks. */

@@ -1,25 +1,63 @@
+import { isStoppingTasks } from '../../../../common/model/dependencies/linkedJob.ts';
 import { requestedRepair } from '../../../../common/model/dependencies/repair.ts';
+import { isStopRequested } from '../../../../common/model/dependencies/stop.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from '../adhoc/decideAdhocJob.ts';
 import type { JobPlan } from '../shared/types.ts';
 import { decideGatedPlan } from './decideGatedPlan.ts';
-import { decideRepair } from './decideRepair.ts';
+import { CHECK_MS, decideRepair, decideRepeat, withAwaitedCleanUp } from './decideRepair.ts';
+import { isOutdated } from './rules/cleanUp.ts';
 import type { Neighbours } from './rules/neighbours.ts';
 import { followedBy, isStillNeeded } from './rules/retention.ts';
+
+type Plan = JobPlan<AdhocJobFacts['status']>;
 
 /** Interval at which an expired job checks whether other jobs still need it. */
 const KEPT_CHECK_MS = 5_000;
 
 /** Decides the next steps for an AdhocJob, with regard to its parents and children. */
 export function decideLinkedAdhocJob(
-  facts: AdhocJobFacts,
+  stored: AdhocJobFacts,
   job: AdhocJobObject,
   jobs: Neighbours,
-): JobPlan<AdhocJobFacts['status']> {
+): Plan {
+  const facts = withOutdated(withAwaitedCleanUp(stored, undefined), isOutdated(job, jobs));
+  const { result, after } = facts.status;
+  if (!facts.stopping && result !== undefined) {
+    if (after?.runsAgain === true) return decideRepeat(facts, job);
+    const repair = requestedRepair(job);
+    if (repair !== undefined) return decideRepair(facts, { job, jobs }, repair);
+  }
+  const plan = decideGatedPlan(facts, { job, jobs }, () =>
+    withComingTasks(decideAdhocJob(facts, isStopRequested(job)), facts),
+  );
+  return withRetention(plan, facts, { job, jobs });
+}
+
+/** Records that a clean-up has to run again, because its step may be deleted before it can. */
+function withOutdated(facts: AdhocJobFacts, runsAgain: boolean): AdhocJobFacts {
+  const { status } = facts;
+  return runsAgain && status.after !== undefined
+    ? { ...facts, status: { ...status, after: { ...status.after, runsAgain } } }
+    : facts;
+}
+
+/** A failed job counts a Pod that is still being created as stopping, so that its children wait. */
+function withComingTasks(plan: Plan, { coming, nowMs }: AdhocJobFacts): Plan {
+  const { result, counts } = plan.status;
+  if (result !== 'Failed' || counts === undefined || coming.length === 0) return plan;
+  const status = isStoppingTasks(plan)
+    ? plan.status
+    : { ...plan.status, counts: { ...counts, killing: coming.length } };
+  return { ...plan, status, wakeAtMs: Math.min(plan.wakeAtMs ?? Infinity, nowMs + CHECK_MS) };
+}
+
+function withRetention(
+  plan: Plan,
+  facts: AdhocJobFacts,
+  { job, jobs }: { readonly job: AdhocJobObject; readonly jobs: Neighbours },
+): Plan {
   const { nowMs } = facts;
-  const repair = facts.stopping ? undefined : requestedRepair(job);
-  if (repair !== undefined) return decideRepair(facts, repair);
-  const plan = decideGatedPlan(facts, { job, jobs }, () => decideAdhocJob(facts));
   const followers = followedBy(job, jobs);
   const status = followers.length === 0 ? plan.status : { ...plan.status, followedBy: followers };
   // A skipped job may just have begun to wait again.

@@ -1,22 +1,68 @@
 import { mainCondition } from '../../../../common/model/dependencies/linkedJob.ts';
 import type { Repair } from '../../../../common/model/dependencies/repair.ts';
+import { stopValueOf } from '../../../../common/model/dependencies/stop.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob } from '../adhoc/decideAdhocJob.ts';
 import type { JobPlan } from '../shared/types.ts';
 import { statusOnlyPlan } from './decideGatedPlan.ts';
+import { runningCleanUp } from './rules/cleanUp.ts';
+import type { Neighbours } from './rules/neighbours.ts';
 
 type Plan = JobPlan<AdhocJobFacts['status']>;
 
-/** A create that fails causes no Pod event, so a retry that waits for old tasks also polls. */
-const CHECK_MS = 5_000;
+/** A create that fails causes no Pod event, so a job that waits for old tasks also polls. */
+export const CHECK_MS = 5_000;
 
-/** Carries out the requested repair of a failed AdhocJob. */
-export function decideRepair(facts: AdhocJobFacts, repair: Repair): Plan {
+const WAIT_NOTE = '; the requested repair waits for the clean-up ';
+
+/** Carries out the requested repair of a failed AdhocJob, once no clean-up after it is running. */
+export function decideRepair(
+  facts: AdhocJobFacts,
+  { job, jobs }: { readonly job: AdhocJobObject; readonly jobs: Neighbours },
+  repair: Repair,
+): Plan {
+  const cleanUp = runningCleanUp(job, jobs);
+  if (cleanUp !== undefined) return later(withAwaitedCleanUp(facts, cleanUp));
   if (repair === 'succeed') return markSucceeded(facts);
-  if (facts.tasks.length + facts.coming.length === 0) return reopen(facts);
-  // The old Pods go first: their failures would end the new attempt.
-  return { ...decideAdhocJob({ ...facts, retentionMs: 0 }), wakeAtMs: facts.nowMs + CHECK_MS };
+  return (
+    withoutOldPods(facts) ??
+    reopen(facts, job, 'the instances that have not finished run again on request')
+  );
 }
+
+/** Lets a clean-up that has ended wait for its parents again. All its instances will run. */
+export function decideRepeat(facts: AdhocJobFacts, job: AdhocJobObject): Plan {
+  const { finished: _finished, after, ...kept } = facts.status;
+  const status = { ...kept, ...(after && { after: { ...after, state: 'Waiting' as const } }) };
+  return (
+    withoutOldPods(facts) ??
+    reopen({ ...facts, status }, job, 'the job runs again, because a job before it has run again')
+  );
+}
+
+/** Names the clean-up that delays a repair in the job's final message, or removes that note. */
+export function withAwaitedCleanUp(
+  facts: AdhocJobFacts,
+  cleanUp: string | undefined,
+): AdhocJobFacts {
+  const note = cleanUp === undefined ? '' : `${WAIT_NOTE}${cleanUp}`;
+  const conditions = facts.status.conditions?.map((condition) =>
+    condition.type === 'Succeeded'
+      ? { ...condition, message: `${condition.message.split(WAIT_NOTE)[0]}${note}` }
+      : condition,
+  );
+  return conditions === undefined ? facts : { ...facts, status: { ...facts.status, conditions } };
+}
+
+const later = (facts: AdhocJobFacts): Plan => ({
+  ...decideAdhocJob(facts),
+  wakeAtMs: facts.nowMs + CHECK_MS,
+});
+
+/** Removes the old Pods, whose ends would count for the new attempt. Undefined if none is left. */
+const withoutOldPods = (facts: AdhocJobFacts): Plan | undefined =>
+  facts.tasks.length + facts.coming.length === 0 ? undefined : later({ ...facts, retentionMs: 0 });
 
 function markSucceeded(facts: AdhocJobFacts): Plan {
   const nowIso = isoTime(facts.nowMs);
@@ -39,7 +85,7 @@ function markSucceeded(facts: AdhocJobFacts): Plan {
 }
 
 /** Forgets the result, the failed instances and the run time. Finished instances stay finished. */
-function reopen(facts: AdhocJobFacts): Plan {
+function reopen(facts: AdhocJobFacts, job: AdhocJobObject, message: string): Plan {
   const {
     result: _result,
     failed: _failed,
@@ -50,12 +96,18 @@ function reopen(facts: AdhocJobFacts): Plan {
     ...kept
   } = facts.status;
   const { after, retry } = kept;
+  const stop = stopValueOf(job);
   const at = isoTime(facts.nowMs);
   return statusOnlyPlan(
     facts,
     {
       ...kept,
-      retry: { count: (retry?.count ?? 0) + 1, at, of: finishedAt },
+      retry: {
+        count: (retry?.count ?? 0) + 1,
+        at,
+        of: finishedAt,
+        ...(stop === undefined ? {} : { stop }),
+      },
       ...(after && {
         after: {
           state: after.state === 'Met' ? 'Met' : 'Waiting',
@@ -68,7 +120,7 @@ function reopen(facts: AdhocJobFacts): Plan {
       type: 'Succeeded',
       status: 'Unknown',
       reason: 'Retried',
-      message: 'the instances that have not finished run again on request',
+      message,
     },
   );
 }

@@ -1,13 +1,19 @@
-import { type LinkedJob } from '../../../../common/model/dependencies/linkedJob.ts';
-import { cronOfRun } from '../../../../common/model/dependencies/round.ts';
+import {
+  isCleanUp,
+  isPassedOver,
+  type LinkedJob,
+} from '../../../../common/model/dependencies/linkedJob.ts';
+import { cronInRunName, cronOfRun } from '../../../../common/model/dependencies/round.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { AdhocJobObject, JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type CacheEvent, type CacheReader } from '../../runtime/cache.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
-import { isGated } from './rules/cycle.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { recordsParents } from './rules/cycle.ts';
 import { parentRuns } from './rules/retention.ts';
 
 type Job = KubeObject & LinkedJob;
@@ -24,18 +30,40 @@ function cronKeys(job: Job): string[] {
 /** Indexes jobs by `namespace/name` of each parent, and runs also by their CronJob. */
 export const JOB_CACHE = { indexers: { after: parentKeys, cron: cronKeys } };
 
-/** Enqueues the waiting and skipped jobs among `children` when one of their parents changes. */
+/** Enqueues the waiting jobs, skipped jobs and clean-ups among `children` when a parent changes. */
 export function watchParents(world: World, children: CacheReader<JobObject>): Watch[] {
   const caches: readonly CacheReader<Job>[] = [world.serviceJobs, world.adhocJobs, world.cronJobs];
-  return caches.map((cache) =>
-    watch(cache, ({ object }) =>
-      [keyOf(object), ...cronKeys(object)]
-        .flatMap((key) => children.byIndex('after', key))
-        .filter(isGated)
-        .map(keyOf),
+  const affected = (parents: readonly string[]): readonly string[] => {
+    const waiting = parents.flatMap((key) => children.byIndex('after', key)).filter(recordsParents);
+    // A clean-up also waits for the jobs before a skipped step.
+    const steps = new Set(parents);
+    for (const key of steps)
+      for (const job of world.adhocJobs.byIndex('after', key))
+        if (isPassedOver(job)) steps.add(keyOf(job));
+    const cleanUps = [...steps].flatMap((key) => children.byIndex('after', key)).filter(isCleanUp);
+    return [...waiting, ...cleanUps].map(keyOf);
+  };
+  return [
+    ...caches.map((cache) =>
+      watch(cache, ({ object }) => affected([keyOf(object), ...cronKeys(object)])),
     ),
-  );
+    watchLastTasks(world, (key) => affected([key])),
+  ];
 }
+
+/** Calls `keysFor` with the key of an ended or deleted AdhocJob when one of its tasks ends. */
+const watchLastTasks = (
+  { pods, adhocJobs }: World,
+  keysFor: (key: string) => readonly string[],
+): Watch =>
+  watch(pods, ({ kind, object: pod }) => {
+    const { namespace = '', labels = {} } = pod.metadata;
+    const name = labels[LABEL.job];
+    if (name === undefined || labels[LABEL.jobKind] !== 'AdhocJob') return [];
+    const job = adhocJobs.get({ namespace, name });
+    if (job !== undefined && job.status?.result === undefined) return [];
+    return kind === 'deleted' || taskViewOf(pod).terminal ? keysFor(`${namespace}/${name}`) : [];
+  });
 
 /** Enqueues the runs that have to add a follower to `status.followedBy`. */
 export function watchFollowerRuns({ adhocJobs, cronJobs }: World): Watch[] {
@@ -57,9 +85,11 @@ export function watchFollowerRuns({ adhocJobs, cronJobs }: World): Watch[] {
 }
 
 /** Enqueues the CronJobs that may owe a run, or may now delete one, after a change of another. */
-export function watchRelatedCronJobs({ adhocJobs, cronJobs }: World): Watch[] {
+export function watchRelatedCronJobs(world: World): Watch[] {
+  const { adhocJobs, cronJobs } = world;
   const followers = (key: string): readonly string[] => cronJobs.byIndex('after', key).map(keyOf);
   return [
+    watchLastTasks(world, (key) => [cronInRunName(key), ...followers(cronInRunName(key))]),
     watch(adhocJobs, (event) => {
       const { namespace = '' } = event.object.metadata;
       const cron = cronJobs.get({ namespace, name: cronOfRun(event.object) ?? '' });

@@ -1,4 +1,6 @@
+import { jobKeyOf } from '../../../../common/model/job.ts';
 import type { World } from '../../runtime/world.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { scheduleOf } from '../cron/nextRun.ts';
 import type { Neighbours } from './rules/neighbours.ts';
 
@@ -16,6 +18,10 @@ export function gatherNeighbours(
     cron: (name) => cronJobs.get({ namespace, name }),
     run: (name) => adhocJobs.get({ namespace, name }),
     runsOf: (cron) => adhocJobs.byIndex('cron', `${namespace}/${cron}`),
+    hasLiveTasks: (name) =>
+      world.pods
+        .byIndex('job', jobKeyOf('AdhocJob', namespace, name))
+        .some((pod) => !taskViewOf(pod).terminal),
     followersOf: (cron) => cronJobs.byIndex('after', `${namespace}/${cron}`),
     childrenOf: (name) => [
       ...serviceJobs.byIndex('after', `${namespace}/${name}`),

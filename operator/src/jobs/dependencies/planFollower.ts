@@ -1,13 +1,14 @@
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { CronRuns } from '../cron/gatherCronRuns.ts';
 import { runObject } from '../cron/runWrites.ts';
+import { isParentRun } from './rules/attempts.ts';
 import { describeCycle, isGated } from './rules/cycle.ts';
 import { decideFollower } from './rules/follower.ts';
 import { followerCondition, type Trigger } from './rules/followerCondition.ts';
 import { followerRun } from './rules/followerRun.ts';
 import { decideGate } from './rules/gate.ts';
 import type { Neighbours } from './rules/neighbours.ts';
-import { parentRuns } from './rules/retention.ts';
+import { decideOwedRuns, type OwedRun } from './rules/owedRuns.ts';
 import { followingSince, openRounds } from './rules/rounds.ts';
 
 /** The next steps of a CronJob with `spec.after`. */
@@ -20,6 +21,7 @@ export interface FollowerPlan {
   readonly openRounds: number;
   readonly trigger: Trigger;
   readonly following: { job: string; since: string }[];
+  readonly owedRuns: OwedRun[];
   readonly wakeAtMs: number;
 }
 
@@ -43,13 +45,19 @@ export function planFollower(
     openRounds: rounds.length,
     trigger: followerCondition(cron, decision, jobs),
     following: after.map(({ job }) => ({ job, since: followingSince(cron, job, nowMs) })),
+    owedRuns: decideOwedRuns(cron, rounds, jobs),
     wakeAtMs: decision.wakeAtMs,
   };
 }
 
-/** A run collides with nothing while it is about to be skipped, or waits for a retried parent. */
+/** A run collides with nothing while it is about to be skipped, or waits for a parent's run. */
 const isHeldInRound = (run: AdhocJobObject, jobs: Neighbours): boolean =>
   run.status?.result === undefined &&
   isGated(run) &&
   (decideGate(run, jobs).after.state === 'Skipped' ||
-    parentRuns(run, jobs).some(({ status }) => status?.result === undefined));
+    (run.spec.after ?? []).some(
+      ({ job }) => isParentRun(run, job, jobs) && isActive(jobs.run(job)),
+    ));
+
+const isActive = (run: AdhocJobObject | undefined): boolean =>
+  run !== undefined && run.status?.result === undefined;

@@ -1,3 +1,4 @@
+import { roundVariables } from '../../../../common/model/dependencies/round.ts';
 import { type JobKind } from '../../../../common/model/job.ts';
 import { claimedVolumesOf } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -40,7 +41,7 @@ export function setPending<T extends JobObject>(
 /** Describes a waiting instance to the scheduler, with the input for its Pod. */
 export function demandOf<T extends JobObject>(
   options: JobControllerOptions<T>,
-  facts: FactsOf<T>,
+  { object, facts }: { readonly object: T; readonly facts: FactsOf<T> },
   slot: DemandSlot,
 ): JobDemand {
   const { spec } = facts;
@@ -63,7 +64,14 @@ export function demandOf<T extends JobObject>(
       isCalled: isCalled(options.kind, spec, fields),
       isBoundLater: slot.isBoundLater === true || (slot.former ?? facts).boundLater === true,
       claimedVolumes: claimedVolumesOf(spec),
-      extraEnv: 'parameters' in spec ? (spec.parameters ?? []) : [],
+      extraEnv: variablesOf(object),
     }),
   };
+}
+
+/** A parameter takes precedence over a variable of the round. */
+function variablesOf(job: JobObject): ReturnType<typeof roundVariables> {
+  const parameters = 'parameters' in job.spec ? (job.spec.parameters ?? []) : [];
+  const given = new Set(parameters.map(({ name }) => name));
+  return [...roundVariables(job).filter(({ name }) => !given.has(name)), ...parameters];
 }

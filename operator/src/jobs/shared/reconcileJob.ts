@@ -100,7 +100,7 @@ export async function reconcileJob<T extends JobObject>(
   setPending(
     options,
     facts.key,
-    plan.demand.map((slot) => demandOf(options, facts, slot)),
+    plan.demand.map((slot) => demandOf(options, { object, facts }, slot)),
   );
   const decidedInMs = options.clock.monotonicMs() - fromMs;
   const reported = withPosition(plan, () => options.scheduler.positionOf(facts.key));

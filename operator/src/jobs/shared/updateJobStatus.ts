@@ -17,6 +17,7 @@ const NORMAL_REASONS: ReadonlySet<string> = new Set([
   'WaitingForParents',
   'ParentsDone',
   'Retried',
+  'Suspended',
   'MarkedSucceeded',
 ]);
 

@@ -1,3 +1,4 @@
+import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
@@ -34,7 +35,8 @@ const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) 
   // The failure of a parent has its own notice. A parent that is too late has none.
   const isConsequence =
     after?.state === 'Skipped' && after.parents.some(({ state }) => state === 'Failed');
-  if (result !== 'Failed' || isConsequence || at === undefined) return {};
+  if (result !== 'Failed' || isConsequence || isSuspension(after?.cause) || at === undefined)
+    return {};
   const audience = presentAt(receivers, at);
   if (at === handled.failedAt || audience.length === 0) return {};
   const message = conditions?.find(({ type }) => type === 'Succeeded')?.message ?? 'the job failed';

@@ -67,6 +67,7 @@ export const OUTLOOKS = {
     NeverStarted: FAILED,
     Stopped: FAILED,
     Skipped: FAILED,
+    Suspended: 'rests',
   },
   CronJob: {
     ...JOB_FAULTS,

@@ -2,7 +2,7 @@ import type { GraphNode } from '../../../../../common/model/dependencies/jobGrap
 import { mainCondition } from '../../../../../common/model/dependencies/linkedJob.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { ActionButtons } from '../../../actions/actionButton.tsx';
-import { repairActions } from '../../../actions/repairActions.ts';
+import { adhocJobActions } from '../../../actions/jobActions.ts';
 import { useObject } from '../../../data/kube.ts';
 import { useRows } from '../../../data/live.ts';
 import { State } from '../../../parts/mark.tsx';
@@ -54,7 +54,7 @@ export function StepDetails({
       </div>
       {/* The key closes an open form when another run takes this place. */}
       <div class="actions" key={key}>
-        <ActionButtons of={data === undefined ? [] : repairActions(data)} />
+        <ActionButtons of={data === undefined ? [] : adhocJobActions(data).shown} />
       </div>
       {error === undefined ? null : <Failure text={error.message} retry={reload} />}
     </div>

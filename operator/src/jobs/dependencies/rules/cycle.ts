@@ -2,6 +2,7 @@ import {
   candidatesFor,
   dependenciesOf,
   type FindJob,
+  isPassedOver,
   isSkipped,
   type LinkedJob,
 } from '../../../../../common/model/dependencies/linkedJob.ts';
@@ -11,6 +12,10 @@ const MAX_NAMED = 12;
 /** True while the parents of a ServiceJob or AdhocJob decide what becomes of it. */
 export const isGated = (job: Pick<LinkedJob, 'status'>): boolean =>
   isSkipped(job) || (job.status?.result === undefined && job.status?.after?.state !== 'Met');
+
+/** True while the job records the states of its parents, for itself or for a clean-up after it. */
+export const recordsParents = (job: Pick<LinkedJob, 'status'>): boolean =>
+  isGated(job) || isPassedOver(job);
 
 /** Describes the shortest cycle in which the job waits for itself; undefined if there is none. */
 export function describeCycle(start: LinkedJob, find: FindJob): string | undefined {

@@ -1,3 +1,4 @@
+import { isCleanUp, suspensionOf } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
@@ -87,24 +88,34 @@ const deadlineMs = ({ parents }: OpenRound, parent: RoundParent): number =>
 
 function whyTimedOut({ cron, nowMs }: FollowerInput, open: OpenRound): string | undefined {
   const late = open.parents.find((parent) => deadlineMs(open, parent) <= nowMs)?.entry;
+  if (late !== undefined && cron.spec.suspend === true) return suspensionOf(cron.metadata.name);
   return (
     late &&
     `${cron.metadata.name} waited longer than timeoutSeconds (${late.timeoutSeconds}) for ${late.job}`
   );
 }
 
-function whySkipped(
-  { cron: { metadata, spec }, nowMs }: FollowerInput,
-  open: OpenRound,
-): string | undefined {
+function whySkipped(input: FollowerInput, open: OpenRound): string | undefined {
+  const { metadata, spec } = input.cron;
   const { round, parents } = open;
-  if (spec.suspend === true) return `${metadata.name} was suspended`;
+  if (spec.suspend === true) return suspensionOf(metadata.name);
   const missed = parents.find(
     ({ entry, presence }) => presence === 'missed' && entry.until !== 'Ended',
   );
+  if (missed?.isSuspended === true && round.kind === 'scheduled')
+    return suspensionOf(missed.entry.job);
   if (missed !== undefined) return `${missed.entry.job} has no run for ${roundText(round)}`;
-  if (round.kind === 'manual' || hasFailedParent(open)) return undefined;
-  const lateMs = nowMs - Math.max(...timesOf(parents.map(({ run }) => run?.status?.finishedAt)));
+  if (round.kind === 'manual') return open.others?.find((other) => other.kind === 'unmet')?.cause;
+  return hasFailedParent(open) ? undefined : whyLate(input, open);
+}
+
+function whyLate(
+  { cron: { metadata, spec }, nowMs }: FollowerInput,
+  { parents }: OpenRound,
+): string | undefined {
+  // The end of a deleted run is unknown.
+  const ends = timesOf(parents.map(({ run }) => run?.status?.finishedAt));
+  const lateMs = ends.length === 0 ? 0 : nowMs - Math.max(...ends);
   const late = `${metadata.name} could not start in time after its parents`;
   if (lateMs > (spec.startingDeadlineSeconds ?? Infinity) * 1000)
     return `${late} (spec.startingDeadlineSeconds)`;
@@ -125,7 +136,7 @@ function resolveCollision(
     )
     .map(({ id }) => id);
   if (collisionPolicy === 'Allow') return { create: due, kill, queued: [] };
-  const queues = collisionPolicy === 'CancelNew' && spec.catchUp === 'All';
+  const queues = collisionPolicy === 'CancelNew' && (spec.catchUp === 'All' || isCleanUp({ spec }));
   const active = live.find(({ state }) => state === 'active');
   if (collisionPolicy === 'CancelNew' && !queues && active !== undefined) {
     const skip = `${active.id} was still active (spec.collisionPolicy CancelNew)`;

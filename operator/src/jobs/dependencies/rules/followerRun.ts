@@ -1,9 +1,12 @@
+import type { Dependency } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { PARAMETER_FAULT } from '../../../../../common/model/dependencies/repair.ts';
 import { roundAnnotations, runNameIn } from '../../../../../common/model/dependencies/round.ts';
 import { MAX_PARAMETERS, runParameters } from '../../../../../common/model/runParameters.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { SKIP_CAUSE } from './attempts.ts';
 import type { DueRun } from './follower.ts';
-import { firstFew, SKIP_CAUSE } from './gate.ts';
+import { firstFew } from './gate.ts';
+import { inheritedValues } from './owedRuns.ts';
 
 type Parameters = NonNullable<AdhocJobObject['spec']['parameters']>;
 
@@ -13,22 +16,14 @@ type Parameters = NonNullable<AdhocJobObject['spec']['parameters']>;
  */
 export function followerRun(
   { cron, plain }: { readonly cron: CronJobObject; readonly plain: AdhocJobObject },
-  { round, parents, skip }: DueRun,
+  due: DueRun,
 ): AdhocJobObject {
-  const used = parents
-    .filter(({ presence }) => presence !== 'missed')
-    .map(({ entry: { job, until = 'Succeeded' } }) => ({
-      job: runNameIn(round, job),
-      kind: 'AdhocJob' as const,
-      until,
-    }));
+  const { round, skip } = due;
+  const used = parentEntries(due);
   const others = (plain.spec.after ?? []).filter(
     ({ job }) => !used.some((entry) => entry.job === job),
   );
-  const parameters = runParameters(
-    cron.spec,
-    parents.flatMap(({ run }) => run?.spec.parameters ?? []),
-  );
+  const parameters = runParameters(cron.spec, inheritedValues(cron, due));
   const fault = parameterFault(cron, parameters);
   const cause = skip ?? fault;
   return {
@@ -48,6 +43,21 @@ export function followerRun(
       ...(parameters.length === 0 ? {} : { parameters: parameters.slice(0, MAX_PARAMETERS) }),
     },
   };
+}
+
+function parentEntries({ round, parents, others = [] }: DueRun): readonly Dependency[] {
+  const reached = parents
+    .filter(({ presence }) => presence !== 'missed')
+    .map(({ entry: { job, until } }) => ({ job: runNameIn(round, job), until }));
+  // The run itself waits for these, so their entries keep the timeout.
+  const named = others
+    .filter((other) => other.kind === 'named')
+    .map(({ entry, run }) => ({ ...entry, job: run }));
+  return [...reached, ...named].map((entry) => ({
+    ...entry,
+    kind: 'AdhocJob',
+    until: entry.until ?? 'Succeeded',
+  }));
 }
 
 function parameterFault(

@@ -1,12 +1,17 @@
-import { type Dependency, isSkipped } from '../../../../../common/model/dependencies/linkedJob.ts';
+import {
+  type Dependency,
+  isPassedOver,
+  isSuspension,
+  mainCondition,
+} from '../../../../../common/model/dependencies/linkedJob.ts';
+import { isStopRequested, STOPPED } from '../../../../../common/model/dependencies/stop.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import type { JobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { type AfterStatus, SKIP_CAUSE } from './attempts.ts';
 import { describeCycle } from './cycle.ts';
 import type { Neighbours } from './neighbours.ts';
-import { type AfterStatus, type ParentView, recordedState, viewParent } from './parentView.ts';
+import { type ParentView, recordedState, viewParent } from './parentView.ts';
 
-/** On a run that its CronJob created only to record a skip: the cause. A retry overrides it. */
-export const SKIP_CAUSE = 'mezzo.dev/skip-cause';
 export const WAITING = 'WaitingForParents';
 
 const MAX_CAUSE_LENGTH = 800;
@@ -37,6 +42,7 @@ interface GateFacts {
 /** What keeps a job from starting. The first rule with a verdict decides. */
 const RULES: readonly ((facts: GateFacts) => Verdict | undefined)[] = [
   skippedByCron,
+  stopped,
   timedOut,
   inCycle,
   parentFailed,
@@ -61,7 +67,7 @@ export function decideGate(job: JobObject, jobs: Neighbours): Gate {
   const parents = (job.spec.after ?? []).map((entry): Parent => {
     const view = viewParent(job, entry, jobs);
     const deadlineMs = sinceMs + (entry.timeoutSeconds ?? Infinity) * 1000;
-    const isLate = isSkipped(job)
+    const isLate = isPassedOver(job)
       ? recordedState(job, entry.job) === 'TimedOut'
       : view.state === 'Waiting' && deadlineMs <= nowMs;
     return { ...entry, ...view, deadlineMs, state: isLate ? 'TimedOut' : view.state };
@@ -81,7 +87,11 @@ export function decideGate(job: JobObject, jobs: Neighbours): Gate {
     after: {
       ...decided,
       since,
-      parents: parents.map(({ job: name, state }) => ({ job: name, state })),
+      parents: parents.map(({ job: name, state, attempt }) => ({
+        job: name,
+        state,
+        ...(attempt && { attempt }),
+      })),
     },
     wakeAtMs: decided.state === 'Waiting' && nextMs < Infinity ? nextMs : undefined,
   };
@@ -89,7 +99,8 @@ export function decideGate(job: JobObject, jobs: Neighbours): Gate {
 
 function skipped(text: string): Verdict {
   const cause = text.slice(0, MAX_CAUSE_LENGTH);
-  return { state: 'Skipped', reason: 'Skipped', message: `skipped because ${cause}`, cause };
+  const reason = isSuspension(cause) ? 'Suspended' : 'Skipped';
+  return { state: 'Skipped', reason, message: `skipped because ${cause}`, cause };
 }
 
 const waiting = (reason: string, message: string): Verdict => ({
@@ -103,6 +114,13 @@ function skippedByCron({ job: { kind, metadata, status = {} } }: GateFacts): Ver
   return cause === undefined || kind !== 'AdhocJob' || 'retry' in status
     ? undefined
     : skipped(cause);
+}
+
+function stopped({ job }: GateFacts): Verdict | undefined {
+  const isStopped = isStopRequested(job) || mainCondition(job)?.reason === STOPPED;
+  return job.kind === 'AdhocJob' && isStopped
+    ? { ...skipped(`${job.metadata.name} was stopped on request`), reason: STOPPED }
+    : undefined;
 }
 
 function timedOut({ job, parents }: GateFacts): Verdict | undefined {
@@ -120,7 +138,8 @@ function inCycle({ job, jobs }: GateFacts): Verdict | undefined {
 }
 
 function parentFailed({ job, parents }: GateFacts): Verdict | undefined {
-  const failed = parents.find(({ state, until }) => state === 'Failed' && until !== 'Ended');
+  const all = parents.filter(({ state, until }) => state === 'Failed' && until !== 'Ended');
+  const failed = all.find(({ text }) => !isSuspension(text)) ?? all[0];
   if (failed === undefined) return undefined;
   return job.kind === 'ServiceJob'
     ? waiting(
@@ -139,10 +158,7 @@ function parentAwaited({ parents }: GateFacts): Verdict | undefined {
   if (awaited.length === 0) return undefined;
   return waiting(
     awaited[0]?.fault ?? WAITING,
-    `waits for ${firstFew(
-      awaited.map(({ text }) => text),
-      ', and for ',
-    )}`,
+    `waits for ${firstFew([...new Set(awaited.map(({ text }) => text))], ', and for ')}`,
   );
 }
 

@@ -12,6 +12,8 @@ export interface Neighbours {
   readonly cron: (name: string) => CronJobObject | undefined;
   readonly run: (name: string) => AdhocJobObject | undefined;
   readonly runsOf: (cron: string) => readonly AdhocJobObject[];
+  /** True if an AdhocJob of this name, also a deleted one, has a task that has not ended. */
+  readonly hasLiveTasks: (name: string) => boolean;
   /** Returns the CronJobs whose `spec.after` has this name. */
   readonly followersOf: (cron: string) => readonly CronJobObject[];
   /** Returns the ServiceJobs and AdhocJobs whose `spec.after` has this name. */

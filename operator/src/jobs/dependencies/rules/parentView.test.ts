@@ -10,15 +10,16 @@ test.each([
   [{ killing: 0 }, 'Failed'],
 ])('a child sees a failed parent with %j as %s, and keeps it', (counts, state) => {
   const entry = { job: 'a', kind: 'AdhocJob', until: 'Ended' } as const;
-  const child = { spec: { after: [entry] } } as AdhocJobObject;
+  const child = { metadata: { name: 'b' }, spec: { after: [entry] } } as AdhocJobObject;
   const status = { result: 'Failed', counts };
-  const parent = { metadata: { name: 'a' }, spec: {}, status } as AdhocJobObject;
+  const parent = { kind: 'AdhocJob', metadata: { name: 'a' }, spec: {}, status } as AdhocJobObject;
   const jobs: Neighbours = {
     nowMs: 0,
     find: () => parent,
     run: () => parent,
     cron: () => undefined,
     nextTime: () => undefined,
+    hasLiveTasks: () => false,
     runsOf: () => [],
     followersOf: () => [],
     childrenOf: () => [child],

@@ -3,22 +3,35 @@ import {
   type Dependency,
   isSkipped,
   isStoppingTasks,
+  isSuspension,
   type LinkedJob,
   mainCondition,
   type Until,
   untilFor,
 } from '../../../../../common/model/dependencies/linkedJob.ts';
-import type { JobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { AdhocJobObject, JobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import {
+  adhocParent,
+  attemptOf,
+  isOver,
+  isParentRun,
+  OPEN,
+  type ParentRecord,
+  recordOf,
+  SKIP_CAUSE,
+} from './attempts.ts';
+import { unfinishedWork } from './cleanUp.ts';
 import type { Neighbours } from './neighbours.ts';
 
-export type AfterStatus = NonNullable<NonNullable<JobObject['status']>['after']>;
-type ParentState = AfterStatus['parents'][number]['state'];
+type ParentState = ParentRecord['state'];
 
 /** One parent, as a waiting job sees it. */
 export interface ParentView {
   readonly state: ParentState;
   /** For Waiting: the words after "waits for". For Failed: the first cause. */
   readonly text: string;
+  /** For an AdhocJob that no longer waits for its own parents: see `attemptOf`. */
+  readonly attempt?: string | undefined;
   /** The reason of the job's condition, if the entry or the parent needs a correction. */
   readonly fault?: 'ParentNotFound' | 'InvalidParent';
 }
@@ -30,31 +43,71 @@ const GOALS = {
 } as const satisfies Record<Until, string>;
 
 /** Returns the state of a parent in the job's stored status. */
-export const recordedState = ({ status }: JobObject, parent: string): ParentState | undefined =>
-  status?.after?.parents.find(({ job }) => job === parent)?.state;
+export const recordedState = (job: JobObject, parent: string): ParentState | undefined =>
+  recordOf(job, parent)?.state;
 
 /** Reads the state of a parent. A recorded result counts once the parent or its run is gone. */
 export function viewParent(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
   const name = entry.job;
   const [parent, other] = candidatesFor(entry, jobs.find);
-  const recorded = recordedState(child, name);
-  const result = recorded === 'Succeeded' || recorded === 'Failed' ? recorded : undefined;
-  if (parent === undefined) {
-    if (result !== undefined) return { state: result, text: causeOfDeleted(child, name) };
-    const text = `${entry.kind === undefined ? '' : `${entry.kind} `}${name}, which does not exist`;
-    return { state: 'Waiting', text, fault: 'ParentNotFound' };
-  }
+  if (parent === undefined) return viewMissing(child, entry, jobs);
   const until = untilFor(entry, parent.kind);
   const invalid = whyInvalid(parent, other, until);
   if (invalid !== undefined)
     return { state: 'Waiting', text: `${name}, ${invalid}`, fault: 'InvalidParent' };
+  const adhoc = adhocParent(entry, jobs);
+  if (adhoc !== undefined) return viewAdhocJob(adhoc, until, jobs);
   if (parent.kind !== 'CronJob') return viewJob(parent, until);
   const runs = jobs.runsOf(name).filter((run) => !isStoppingTasks(run));
-  const results = new Set([result, ...runs.map(({ status }) => status?.result)]);
+  const results = new Set([
+    recordedState(child, name),
+    ...runs.map(({ status }) => status?.result),
+  ]);
   const text = `a run of ${name} to ${GOALS[until]}`;
   if (parent.status?.lastSuccessfulTime !== undefined || results.has('Succeeded'))
     return { state: 'Succeeded', text };
   return { state: until === 'Ended' && results.has('Failed') ? 'Failed' : 'Waiting', text };
+}
+
+const DELETED = 'deleted';
+
+const stopping = (name: string): ParentView => ({
+  state: 'Waiting',
+  text: `the tasks of ${name} to stop`,
+  attempt: OPEN,
+});
+
+/** An AdhocJob that was deleted during an attempt has failed, once its tasks have stopped. */
+function viewMissing(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
+  const { job: name, kind } = entry;
+  const { state, attempt } = recordOf(child, name) ?? {};
+  const isBatch = child.kind === 'AdhocJob' && (kind ?? 'AdhocJob') === 'AdhocJob';
+  const deleted = { state: 'Failed', text: `${name} was deleted`, attempt: DELETED } as const;
+  if (isBatch && jobs.hasLiveTasks(name)) return stopping(name);
+  if (attempt === DELETED) return deleted;
+  if (state === 'Succeeded' || state === 'Failed')
+    return { state, text: causeOfDeleted(child, name), attempt };
+  if (isBatch && (attempt === OPEN || wasCreatedAfter(child, name, jobs))) return deleted;
+  const text = `${kind === undefined ? '' : `${kind} `}${name}, which does not exist`;
+  return { state: 'Waiting', text, fault: 'ParentNotFound' };
+}
+
+/** Only a run that its CronJob has skipped may name a run that has not existed yet. */
+const wasCreatedAfter = (child: JobObject, name: string, jobs: Neighbours): boolean =>
+  isParentRun(child, name, jobs) && child.metadata.annotations?.[SKIP_CAUSE] === undefined;
+
+function viewAdhocJob(parent: AdhocJobObject, until: Until, jobs: Neighbours): ParentView {
+  const { metadata, spec, status = {} } = parent;
+  if (status.result === undefined) {
+    const isReleased = (spec.after ?? []).length === 0 || status.after?.state === 'Met';
+    return { ...viewJob(parent, until), attempt: isReleased ? OPEN : undefined };
+  }
+  // A skip waits too, or a clean-up further down would run beside these tasks.
+  if (!isOver(parent, jobs)) return stopping(metadata.name);
+  const unfinished = until === 'Ended' ? unfinishedWork(parent, jobs) : undefined;
+  return unfinished === undefined
+    ? { ...viewJob(parent, until), attempt: attemptOf(parent, jobs) }
+    : { state: 'Waiting', text: `${unfinished} to end`, attempt: OPEN };
 }
 
 /** The stored cause belongs to the first failed parent. */
@@ -62,7 +115,7 @@ function causeOfDeleted({ status }: JobObject, name: string): string {
   const isFirst = status?.after?.parents.find(({ state }) => state === 'Failed')?.job === name;
   const cause = (isFirst ? status?.after?.cause : undefined) ?? `${name} failed`;
   const note = `; ${name} was deleted`;
-  return cause.endsWith(note) ? cause : `${cause}${note}`;
+  return cause.endsWith(note) || isSuspension(cause) ? cause : `${cause}${note}`;
 }
 
 function whyInvalid(
@@ -82,8 +135,6 @@ function whyInvalid(
 function viewJob(parent: LinkedJob, until: Until): ParentView {
   const { name } = parent.metadata;
   const { result, counts, after } = parent.status ?? {};
-  // A skip waits too, or a clean-up further down would run beside these tasks.
-  if (isStoppingTasks(parent)) return { state: 'Waiting', text: `the tasks of ${name} to stop` };
   if (result === 'Failed') {
     const cause = isSkipped(parent) ? after?.cause : undefined;
     return { state: result, text: cause ?? `${name} failed: ${mainCondition(parent)?.message}` };

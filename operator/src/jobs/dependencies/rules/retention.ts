@@ -1,12 +1,21 @@
-import { isSkipped, isStoppingTasks } from '../../../../../common/model/dependencies/linkedJob.ts';
+import {
+  isPassedOver,
+  isSkipped,
+  isStoppingTasks,
+} from '../../../../../common/model/dependencies/linkedJob.ts';
 import { requestedRepair } from '../../../../../common/model/dependencies/repair.ts';
 import { cronOfRun, roundOf, runNameIn } from '../../../../../common/model/dependencies/round.ts';
+import { equalJson } from '../../../../../common/model/hash.ts';
 import { MAX_FOLLOWERS } from '../../../../../common/schema/crd/dependencies.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { describeCycle, isGated } from './cycle.ts';
+import { isInEndedCycle, OPEN, recordOf } from './attempts.ts';
+import { cleanUpsOf, hasNewAttempt, isOutdated, stepsOf } from './cleanUp.ts';
+import { describeCycle, recordsParents } from './cycle.ts';
+import { newestRun } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
+import { owedRun } from './owedRuns.ts';
 import { recordedState, viewParent } from './parentView.ts';
-import { isFollowedBy, openRound } from './rounds.ts';
+import { isFollowedBy, isOpenRound } from './rounds.ts';
 
 /** The reasons to keep an ended job beyond its history limit or time to live. */
 const KEEPS: readonly ((job: AdhocJobObject, jobs: Neighbours) => boolean)[] = [
@@ -16,6 +25,9 @@ const KEEPS: readonly ((job: AdhocJobObject, jobs: Neighbours) => boolean)[] = [
   isUnknownToParent,
   mayFollowRepair,
   hasRepairableParent,
+  mayCleanUpAgain,
+  isUnreadByCleanUp,
+  isUnknownToCron,
 ];
 
 /** True if deleting this ended job now would lose a run, or cause a second one. */
@@ -50,13 +62,14 @@ function isUnreadByChild(job: AdhocJobObject, jobs: Neighbours): boolean {
   return [job.metadata.name, cronOfRun(job) ?? ''].some((name) =>
     jobs
       .childrenOf(name)
-      .filter(isGated)
+      .filter(recordsParents)
       .some((child) => {
         const entry = child.spec.after?.find((candidate) => candidate.job === name);
         const recorded = recordedState(child, name);
-        if (entry === undefined || (recorded === 'TimedOut' && isSkipped(child))) return false;
-        const { state } = viewParent(child, entry, jobs);
-        return state === 'Waiting' ? isStoppingTasks(job) : state !== recorded;
+        if (entry === undefined || (recorded === 'TimedOut' && isPassedOver(child))) return false;
+        const { state, attempt } = viewParent(child, entry, jobs);
+        if (state === 'Waiting') return isStoppingTasks(job) || attempt === OPEN;
+        return state !== recorded || attempt !== recordOf(child, name)?.attempt;
       }),
   );
 }
@@ -66,7 +79,7 @@ function awaitsFollower(run: AdhocJobObject, jobs: Neighbours): boolean {
     .followersOf(cronOfRun(run) ?? '')
     .some(
       (follower) =>
-        openRound(follower, roundOf(run), jobs) !== undefined &&
+        isOpenRound(follower, roundOf(run), jobs) &&
         describeCycle(follower, jobs.find) === undefined,
     );
 }
@@ -90,4 +103,44 @@ function hasRepairableParent(job: AdhocJobObject, jobs: Neighbours): boolean {
       until !== 'Ended' && recordedState(job, name) === 'Failed' && jobs.run(name) !== undefined,
   );
   return hasFailedParent && describeCycle(job, jobs.find) === undefined;
+}
+
+/** Keeps a clean-up, and the jobs that connect it with a step that may run again. */
+function mayCleanUpAgain(job: AdhocJobObject, jobs: Neighbours): boolean {
+  if (
+    isPassedOver(job) &&
+    (jobs.childrenOf(job.metadata.name).length === 0 || isInEndedCycle(job, jobs))
+  )
+    return false;
+  return isOutdated(job, jobs) || stepsOf(job, jobs).some((step) => mayRunAgain(step, jobs));
+}
+
+/** A step that has succeeded runs again only as the clean-up of another step. */
+function mayRunAgain(first: AdhocJobObject, jobs: Neighbours): boolean {
+  const steps = new Set([first]);
+  for (const step of steps) {
+    if (step.status?.result !== 'Succeeded' || isOutdated(step, jobs)) return true;
+    for (const earlier of stepsOf(step, jobs)) steps.add(earlier);
+  }
+  return false;
+}
+
+function isUnreadByCleanUp(job: AdhocJobObject, jobs: Neighbours): boolean {
+  return cleanUpsOf(job, jobs).some((cleanUp) => hasNewAttempt(cleanUp, job, jobs));
+}
+
+/** True until the status of the run's CronJob no longer owes it, and has its result for followers. */
+function isUnknownToCron(run: AdhocJobObject, jobs: Neighbours): boolean {
+  const cron = jobs.cron(cronOfRun(run) ?? '');
+  if (
+    cron === undefined ||
+    !run.metadata.ownerReferences?.some(({ uid }) => uid === cron.metadata.uid)
+  )
+    return false;
+  if (owedRun(cron, run.metadata.name) !== undefined) return true;
+  const recorded = cron.status?.lastRun;
+  return (
+    jobs.followersOf(cron.metadata.name).length > 0 &&
+    !equalJson(newestRun([run], recorded), recorded)
+  );
 }

@@ -1,9 +1,12 @@
 import type { Dependency } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { type Round, roundOf, runNameIn } from '../../../../../common/model/dependencies/round.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { NO_SCHEDULE } from '../../cron/decideScheduleMemory.ts';
+import { runStandingFor } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
+import { owedRounds, owedRun } from './owedRuns.ts';
 
 /**
  * Whether a CronJob has a run in a round. `missed`: it should have one, and never will.
@@ -15,13 +18,24 @@ export interface RoundParent {
   readonly entry: Dependency;
   readonly presence: Presence;
   readonly run: AdhocJobObject | undefined;
+  readonly isSuspended?: boolean;
 }
+
+/** A parent that a manual round does not reach. Its last run has to meet the entry instead. */
+type OtherParent =
+  /** The follower's run names this run, and its gate decides. */
+  | { readonly kind: 'named'; readonly entry: Dependency; readonly run: string }
+  | { readonly kind: 'unmet'; readonly cause: string }
+  /** The parent is about to get its first run, or the tasks of a deleted run still stop. */
+  | { readonly kind: 'awaited'; readonly entry: Dependency }
+  | { readonly kind: 'met' };
 
 /** A round in which a follower has no run yet, and will get one. */
 export interface OpenRound {
   readonly round: Round;
   /** The parents that take part in the round. */
   readonly parents: readonly RoundParent[];
+  readonly others?: readonly Extract<OtherParent, { kind: 'named' | 'unmet' }>[];
 }
 
 /** Returns the time before which ended runs of a parent do not concern the follower. */
@@ -37,28 +51,60 @@ export function followingSince(
 
 /** Returns the open rounds of a follower: scheduled rounds by time, then manual rounds. */
 export function openRounds(follower: CronJobObject, jobs: Neighbours): readonly OpenRound[] {
+  const views = new Map(
+    (follower.spec.after ?? []).map((entry) => [entry, lazy(() => viewOther(entry, jobs))]),
+  );
+  return knownRounds(follower, jobs).flatMap((round) => {
+    const search = { round, jobs, known: new Map<string, Presence>() };
+    if (presenceOf(follower.metadata.name, search) !== 'coming') return [];
+    const all = parentsIn(follower, search);
+    const others = all.flatMap(({ entry, presence }) =>
+      presence === 'unrelated' ? (views.get(entry)?.() ?? []) : [],
+    );
+    const awaited = others
+      .filter((other) => other.kind === 'awaited')
+      .map(({ entry }): RoundParent => ({ entry, presence: 'coming', run: undefined }));
+    return {
+      round,
+      parents: [...all.filter(({ presence }) => presence !== 'unrelated'), ...awaited],
+      others: others.filter((other) => other.kind === 'named' || other.kind === 'unmet'),
+    };
+  });
+}
+
+function knownRounds(follower: CronJobObject, jobs: Neighbours): readonly Round[] {
   const { name } = follower.metadata;
   const rounds = (follower.spec.after ?? [])
     .flatMap(({ job }) => jobs.runsOf(job))
     .filter((run) => !isFollowedBy(run, name))
-    .map(roundOf);
+    .map(roundOf)
+    .concat(owedRounds(follower));
   return [...new Map(rounds.map((round) => [runNameIn(round, name), round]))]
     .toSorted(([left], [right]) => (left < right ? -1 : 1))
-    .flatMap(([, round]) => openRound(follower, round, jobs) ?? []);
+    .map(([, round]) => round);
 }
 
-/** Returns the round with the follower's parents, if it is open. */
-export function openRound(
-  follower: CronJobObject,
-  round: Round,
-  jobs: Neighbours,
-): OpenRound | undefined {
-  const search = { round, jobs, known: new Map<string, Presence>() };
-  if (presenceOf(follower.metadata.name, search) !== 'coming') return undefined;
-  return {
-    round,
-    parents: parentsIn(follower, search).filter(({ presence }) => presence !== 'unrelated'),
-  };
+/** True if the follower has no run in this round yet, and will get one. */
+export const isOpenRound = (follower: CronJobObject, round: Round, jobs: Neighbours): boolean =>
+  presenceOf(follower.metadata.name, { round, jobs, known: new Map() }) === 'coming';
+
+function viewOther(entry: Dependency, jobs: Neighbours): OtherParent {
+  const unmet = (cause: string): OtherParent =>
+    entry.until === 'Ended' ? { kind: 'met' } : { kind: 'unmet', cause };
+  const last = runStandingFor(entry, jobs);
+  if (last === undefined) {
+    const cron = jobs.cron(entry.job);
+    const isComing =
+      cron !== undefined && knownRounds(cron, jobs).some((round) => isOpenRound(cron, round, jobs));
+    return isComing ? { kind: 'awaited', entry } : unmet(`no run of ${entry.job} is known`);
+  }
+  const hasLiveTasks = jobs.hasLiveTasks(last.name);
+  // A successful run is not named, because its history limit may delete it at any moment.
+  if (last.result === 'Succeeded' && !hasLiveTasks) return { kind: 'met' };
+  if (jobs.run(last.name) !== undefined) return { kind: 'named', entry, run: last.name };
+  return hasLiveTasks
+    ? { kind: 'awaited', entry }
+    : unmet(`${last.name}, the last run of ${entry.job}, did not succeed`);
 }
 
 /** True if the run has recorded that this follower created its run of the same round. */
@@ -76,6 +122,7 @@ const parentsIn = ({ spec }: CronJobObject, search: Search): readonly RoundParen
     entry,
     presence: presenceOf(entry.job, search),
     run: search.jobs.run(runNameIn(search.round, entry.job)),
+    isSuspended: search.jobs.cron(entry.job)?.spec.suspend === true,
   }));
 
 function presenceOf(name: string, search: Search): Presence {
@@ -91,6 +138,8 @@ function presenceOf(name: string, search: Search): Presence {
 function findPresence(name: string, search: Search): Presence {
   const { round, jobs } = search;
   if (jobs.run(runNameIn(round, name)) !== undefined) return 'exists';
+  // A deleted run is awaited until its tasks have stopped.
+  if (jobs.hasLiveTasks(runNameIn(round, name))) return 'coming';
   if (round.kind === 'manual' && round.cron === name) return 'missed';
   const cron = jobs.cron(name);
   if (cron === undefined) return 'coming';
@@ -102,11 +151,12 @@ function findPresence(name: string, search: Search): Presence {
 function presenceOfFollower(cron: CronJobObject, search: Search): Presence {
   const parents = parentsIn(cron, search);
   const unrelated = parents.filter(({ presence }) => presence === 'unrelated').length;
-  // A scheduled time must be common to all parents. A manual run needs to reach only one.
+  // A scheduled time must be common to all parents. For a manual run, see `OtherParent`.
   if (unrelated >= (search.round.kind === 'scheduled' ? 1 : parents.length)) return 'unrelated';
   if (parents.some(({ run }) => run !== undefined && isFollowedBy(run, cron.metadata.name)))
     return 'missed';
   if (wasOnOwnSchedule(cron, search.round)) return 'missed';
+  if (owedRun(cron, runNameIn(search.round, cron.metadata.name)) !== undefined) return 'coming';
   const triggers = ({ entry, presence, run }: RoundParent): boolean => {
     if (run === undefined) return presence === 'coming';
     const { finishedAt } = run.status ?? {};

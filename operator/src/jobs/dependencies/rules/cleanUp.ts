@@ -1,0 +1,109 @@
+import {
+  type Dependency,
+  isCleanUp,
+  isPassedOver,
+} from '../../../../../common/model/dependencies/linkedJob.ts';
+import { requestedRepair } from '../../../../../common/model/dependencies/repair.ts';
+import {
+  cronInRunName,
+  cronOfRun,
+  roundOf,
+  runNameIn,
+} from '../../../../../common/model/dependencies/round.ts';
+import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { adhocParent, attemptOf, isOver, OPEN, recordOf, SKIP_CAUSE } from './attempts.ts';
+import type { Neighbours } from './neighbours.ts';
+
+/**
+ * A clean-up is a job with `until: Ended`, and its steps are the parents of these entries. A skipped
+ * step stands for the jobs before it. A clean-up follows each attempt, and never runs beside one.
+ */
+
+/**
+ * Returns the parents whose retries the job follows, or passes on because it has not run. For a run
+ * these are only the parents of its own round.
+ */
+export const stepsOf = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
+  (job.spec.after ?? [])
+    .filter(({ until }) => until === 'Ended' || isPassedOver(job))
+    .filter(
+      ({ job: name }) =>
+        cronOfRun(job) === undefined || name === runNameIn(roundOf(job), cronInRunName(name)),
+    )
+    .flatMap((entry) => adhocParent(entry, jobs) ?? []);
+
+/** Returns the clean-ups that have been released after this step. */
+export const cleanUpsOf = (step: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
+  adhocChildren(step, jobs).filter(
+    (child) =>
+      child.status?.after?.state === 'Met' &&
+      !isPassedOver(child) &&
+      stepsOf(child, jobs).some(({ metadata }) => metadata.name === step.metadata.name),
+  );
+
+const adhocChildren = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
+  jobs
+    .childrenOf(job.metadata.name)
+    .flatMap(({ kind, metadata }) => (kind === 'AdhocJob' ? (jobs.run(metadata.name) ?? []) : []));
+
+/** True if the step has begun another attempt since the clean-up was released. */
+export function hasNewAttempt(
+  cleanUp: AdhocJobObject,
+  step: AdhocJobObject,
+  jobs: Neighbours,
+): boolean {
+  const { state, attempt } = recordOf(cleanUp, step.metadata.name) ?? {};
+  if (state !== 'Succeeded' && state !== 'Failed') return false;
+  const { result, placedAt, retry } = step.status ?? {};
+  if (result === undefined) return placedAt !== undefined || retry !== undefined;
+  // An earlier release recorded no attempt.
+  return attempt !== undefined && attempt !== attemptOf(step, jobs);
+}
+
+/** True for a clean-up that has been released, and has to follow another attempt. */
+export function isOutdated(job: AdhocJobObject, jobs: Neighbours): boolean {
+  const { state, runsAgain } = job.status?.after ?? {};
+  if (state !== 'Met' || !isCleanUp(job)) return false;
+  if (isPassedOver(job)) return false;
+  return runsAgain === true || stepsOf(job, jobs).some((step) => hasNewAttempt(job, step, jobs));
+}
+
+/** Returns the name of a clean-up that has to end before the job may be repaired. */
+export function runningCleanUp(job: AdhocJobObject, jobs: Neighbours): string | undefined {
+  const steps = new Set([job]);
+  for (const step of steps) {
+    const running = cleanUpsOf(step, jobs).find((cleanUp) => !isOver(cleanUp, jobs));
+    if (running !== undefined) return running.metadata.name;
+    for (const child of adhocChildren(step, jobs).filter(isPassedOver)) steps.add(child);
+  }
+  return undefined;
+}
+
+/** Returns the name of a job for which a clean-up has to wait although its step is over. */
+export function unfinishedWork(ended: AdhocJobObject, jobs: Neighbours): string | undefined {
+  const steps = new Set([ended]);
+  for (const step of steps) {
+    if (requestedRepair(step) !== undefined || isOutdated(step, jobs)) return step.metadata.name;
+    for (const entry of isPassedOver(step) ? (step.spec.after ?? []) : []) {
+      if (isUnfinished(step, entry, jobs)) return entry.job;
+      const parent = adhocParent(entry, jobs);
+      if (parent !== undefined) steps.add(parent);
+    }
+  }
+  return undefined;
+}
+
+/** True until the skipped job has recorded the end of this parent, or has given up on it. */
+function isUnfinished(skipped: AdhocJobObject, entry: Dependency, jobs: Neighbours): boolean {
+  const { state, attempt } = recordOf(skipped, entry.job) ?? {};
+  if (entry.until === 'Ready' || state === 'TimedOut') return false;
+  const parent = adhocParent(entry, jobs);
+  if (parent === undefined) return attempt === OPEN;
+  if (isOver(parent, jobs))
+    return state !== parent.status?.result || attempt !== attemptOf(parent, jobs);
+  // A CronJob skips a run before the first result of a parent only if it has waited too long.
+  const { result, retry } = parent.status ?? {};
+  return (
+    skipped.metadata.annotations?.[SKIP_CAUSE] === undefined || (result ?? retry) !== undefined
+  );
+}

@@ -1,0 +1,193 @@
+import { beforeEach, describe, expect, test } from '@jest/globals';
+import { after, EVERY_MINUTE, Pipeline } from './pipeline.ts';
+
+const NO_HISTORY = { historyLimits: { succeeded: 0, failed: 0 } };
+const ON_DEMAND = { onDemand: true };
+const ended = (job: string) => ({ after: [{ job, until: 'Ended' }] });
+
+let jobs: Pipeline;
+beforeEach(() => {
+  jobs = new Pipeline();
+  jobs.stopSeconds = 3;
+});
+
+describe.each([
+  ['with', {}],
+  ['without', { ttlSecondsAfterFinished: 0 }],
+])('a join after a manual run, %s a history,', (_, run) => {
+  beforeEach(() => {
+    for (const name of ['a', 'b']) jobs.cron(name, ON_DEMAND, run);
+    jobs.cron('join', after('a', 'b'));
+  });
+
+  test('runs only once the last run of its other parent has succeeded', async () => {
+    jobs.runByHand('b', 0.1);
+    await jobs.at(5);
+    jobs.failing.add(jobs.runByHand('b', 0.2));
+    await jobs.at(15);
+    jobs.runByHand('a', 0.3);
+    await jobs.at(25);
+    jobs.runByHand('b', 0.4);
+    await jobs.at(32);
+    expect(jobs.story).toBe('+b -b +b -b +a -a +b -b +join -join');
+  });
+
+  test('waits while its other parent runs', async () => {
+    jobs.seconds.set(jobs.runByHand('b', 0.1), 8);
+    await jobs.at(2);
+    jobs.runByHand('a', 0.2);
+    await jobs.at(15);
+    expect(jobs.story).toBe('+b +a -a -b +join +join -join -join');
+  });
+});
+
+describe.each(['AdhocJobs', 'scheduled runs', 'manual runs'])('a clean-up of %s', (kind) => {
+  /** Creates a → b → tidy, and returns the name of the first step. */
+  function chain(): string {
+    if (kind === 'AdhocJobs') {
+      jobs.job('a');
+      jobs.job('b', after('a'));
+      jobs.job('tidy', { ...ended('b'), ttlSecondsAfterFinished: 0 });
+      return 'a';
+    }
+    jobs.cron('a', kind === 'manual runs' ? ON_DEMAND : EVERY_MINUTE);
+    jobs.cron('b', after('a'));
+    jobs.cron('tidy', { ...ended('b'), ...NO_HISTORY });
+    return kind === 'manual runs' ? jobs.runByHand('a', 0.1) : 'a@1';
+  }
+
+  test.each(['stop', 'delete'] as const)('follows the last task after a %s', async (end) => {
+    const step = chain();
+    jobs.seconds.set(step, 900);
+    await jobs.at(63);
+    jobs[end](step);
+    await jobs.at(82);
+    expect(jobs.story).toBe('+a -a +tidy -tidy');
+  });
+
+  test('follows each retry, and is kept for that', async () => {
+    const step = chain();
+    jobs.failing.add(step);
+    await jobs.at(70);
+    jobs.repair(step, 'retry');
+    await jobs.at(85);
+    jobs.failing.clear();
+    jobs.repair(step, 'retry');
+    await jobs.at(kind === 'manual runs' ? 165 : 110);
+    expect(jobs.story).toBe('+a -a +tidy -tidy +a -a +tidy -tidy +a -a +b -b +tidy -tidy');
+    expect(jobs.kept).not.toContain('tidy');
+  });
+});
+
+describe('a clean-up', () => {
+  test('delays a retry while it runs, and does not follow a mark as succeeded', async () => {
+    jobs.job('a');
+    jobs.job('tidy', ended('a'));
+    jobs.failing.add('a');
+    jobs.seconds.set('tidy', 8);
+    await jobs.at(5);
+    jobs.repair('a', 'retry');
+    await jobs.at(8);
+    expect(jobs.report('a')).toMatch(/repair waits for the clean-up tidy$/);
+    await jobs.at(35);
+    jobs.repair('a', 'succeed');
+    await jobs.at(45);
+    expect(jobs.story).toBe('+a -a +tidy -tidy +a -a +tidy -tidy');
+  });
+
+  test('waits for the job before a step that was stopped while it waited', async () => {
+    jobs.job('a');
+    jobs.job('b', after('a'));
+    jobs.job('tidy', ended('b'));
+    jobs.seconds.set('a', 10);
+    await jobs.at(3);
+    jobs.stop('b');
+    await jobs.at(6);
+    expect(jobs.report('tidy')).toBe('WaitingForParents: waits for a to end');
+    await jobs.at(20);
+    expect(jobs.story).toBe('+a -a +tidy -tidy');
+  });
+
+  test('follows a retry before a step that was marked as succeeded', async () => {
+    jobs.job('a');
+    jobs.job('b', { ...after('a'), ttlSecondsAfterFinished: 0 });
+    jobs.job('tidy', ended('b'));
+    jobs.failing.add('a');
+    await jobs.at(6);
+    jobs.repair('b', 'succeed');
+    await jobs.at(14);
+    jobs.repair('a', 'retry');
+    await jobs.at(25);
+    expect(jobs.story).toBe('+a -a +tidy -tidy +a -a +tidy -tidy');
+  });
+
+  test('runs once after a cycle whose members were stopped', async () => {
+    jobs.job('a', after('b'));
+    jobs.job('b', after('a'));
+    jobs.job('tidy', ended('b'));
+    await jobs.at(2);
+    for (const name of ['a', 'b']) jobs.stop(name);
+    await jobs.at(12);
+    expect(jobs.story).toBe('+tidy -tidy');
+  });
+
+  test('gets the parameters and the time of a deleted run', async () => {
+    const parameters = [{ name: 'DAY', default: 'today' }];
+    jobs.cron('a', { ...ON_DEMAND, parameters });
+    jobs.cron('tidy', { ...ended('a'), parameters });
+    await jobs.at(2);
+    const run = jobs.runByHand('a', 0.1, 'monday');
+    jobs.seconds.set(run, 900);
+    await jobs.at(5);
+    jobs.delete(run);
+    await jobs.at(15);
+    const env = { DAY: 'monday', MEZZO_SCHEDULED_TIME: '2026-01-01T00:00:02Z' };
+    expect([...jobs.env.values()]).toMatchObject([env, env]);
+  });
+
+  test('queues behind its previous run, and keeps its scheduled time', async () => {
+    jobs.cron('a', EVERY_MINUTE);
+    jobs.cron('tidy', ended('a'));
+    jobs.seconds.set('tidy@1', 70);
+    await jobs.at(140);
+    expect(jobs.isInOrder('tidy@1', 'tidy@2')).toBe(true);
+    expect(jobs.env.get('tidy@2')?.['MEZZO_SCHEDULED_TIME']).toBe('2026-01-01T00:02:00Z');
+  });
+});
+
+test('a stop ends one attempt, and a retry can be stopped again', async () => {
+  jobs.job('a');
+  jobs.seconds.set('a', 900);
+  await jobs.at(3);
+  jobs.stop('a');
+  await jobs.at(8);
+  expect(jobs.report('a')).toBe(
+    'Stopped: the job was stopped on request; 0 of 1 instances finished',
+  );
+  expect(() => jobs.stop('a')).toThrow('a has already ended');
+  jobs.repair('a', 'retry');
+  await jobs.at(25);
+  expect(jobs.story).toBe('+a -a +a');
+  jobs.stop('a');
+  await jobs.at(40);
+  expect(jobs.story).toBe('+a -a +a -a');
+});
+
+test('a run that is stopped while it is pending leaves its CronJob ready', async () => {
+  jobs.cron('a', ON_DEMAND, { template: { image: 'batch:1', resources: { cpus: '9' } } });
+  const run = jobs.runByHand('a', 0.1);
+  await jobs.at(3);
+  jobs.stop(run);
+  await jobs.at(6);
+  expect(jobs.report('a')).toMatch(/^OnDemand: .* stopped on request/);
+});
+
+test('a suspension stalls no run, also after a timeout', async () => {
+  jobs.cron('a', EVERY_MINUTE);
+  jobs.cron('b', { after: [{ job: 'a', timeoutSeconds: 2 }], suspend: true });
+  jobs.cron('c', after('b'));
+  jobs.seconds.set('a@1', 5);
+  await jobs.at(70);
+  for (const run of ['b@1', 'c@1'])
+    expect(jobs.get(run).status?.conditions).toMatchObject([{ reason: 'Suspended' }]);
+});
