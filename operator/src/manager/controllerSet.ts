@@ -381,7 +381,11 @@ function platformControllers(
       kube,
       clock,
       shares,
-      consumed: () => consumptionWithoutOffers(allocation.snapshot().snapshot).consumed,
+      consumed: (withoutHolds) => {
+        const { snapshot } = allocation.snapshot();
+        const counted = withoutHolds ? snapshot.sums?.withoutHolds() : undefined;
+        return consumptionWithoutOffers(counted ?? snapshot).consumed;
+      },
     }),
     createReservationController({
       world,

@@ -26,9 +26,9 @@ import {
 interface QuotaControllerOptions extends RefreshOptions {
   /**
    * Returns the resources that each role and its sub-roles consume through tasks and reservations,
-   * as quotas count them.
+   * as quotas count them. Held room counts unless `withoutHolds` is true.
    */
-  readonly consumed: () => ReadonlyMap<string, Resources>;
+  readonly consumed: (withoutHolds?: boolean) => ReadonlyMap<string, Resources>;
 }
 
 interface Totals extends Pick<QuotaControllerOptions, 'consumed'> {
@@ -90,7 +90,9 @@ async function writeQuota(
   const totals = isDecided(quota) ? options.shown : options.current;
   const figures = {
     table: roleTableOf(world.roles.list(), world.quotas.list()),
-    consumed: totals.consumed(),
+    // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
+    // it could get the Quota refused, and so lift the limit that the preemption is keeping.
+    consumed: totals.consumed(!isDecided(quota) && quota.status?.inEffect === undefined),
     capacity: totals.capacity(),
     reservedShares: (limits: Resources) => reservedShares(world, quota.spec.role, limits),
     ...(withTierLimits(world.quotas.list()).length > 0 ? { tierUse: options.tierUse() } : {}),
