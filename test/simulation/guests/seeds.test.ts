@@ -7,7 +7,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults', seeds: [1, 3, 64_000_142, 66_000_915] },
+  { scenario: 'faults', seeds: [1, 3, 64_000_142, 66_000_915, 77_001_399, 77_001_427] },
   {
     scenario: 'untidy-guests',
     seeds: [

@@ -69,7 +69,11 @@ async function releaseOrphans(
   tasks: readonly TaskView[],
 ): Promise<void> {
   const nowMs = clock.nowMs();
-  const due = Map.groupBy(tasks, (task) => decideOrphan(task, nowMs));
+  const slotOf = ({ jobUid, instance }: TaskView): string => `${jobUid}/${instance}`;
+  const busy = new Set(tasks.filter((task) => !task.terminal && ownerOf(task.pod)).map(slotOf));
+  // An ended Pod keeps its name while its successor runs, or a late create would double the task.
+  const unblocked = tasks.filter((task) => !(task.terminal && busy.has(slotOf(task))));
+  const due = Map.groupBy(unblocked, (task) => decideOrphan(task, nowMs));
   const podsTo = (step: OrphanStep): readonly Pod[] => due.get(step)?.map(({ pod }) => pod) ?? [];
   const labelMatchesOwner = (jobUid: string): boolean =>
     world.pods.byIndex('jobLabel', jobUid).every((pod) => taskViewOf(pod).jobUid === jobUid);

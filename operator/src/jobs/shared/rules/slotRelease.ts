@@ -23,6 +23,7 @@ import {
  *   new leader which room to hold.
  * - A Pod with another finalizer would not disappear, so its slot cannot wait for that. It stays
  *   until it has a successor or needs none, so that every leader gives the successor the same name.
+ * - A Pod of a deleted job stays only while its successor runs.
  * - Sidecars that outlive the program get their grace period.
  * - No other deletion waits longer than `retentionMs`.
  */
@@ -33,7 +34,8 @@ export function releaseAtMs(
   ended: Ended,
 ): number | undefined {
   if (!isTerminal(pod.state)) return undefined;
-  if (input.jobDeleted === true) return input.nowMs;
+  if (input.jobDeleted === true)
+    return slot?.pods.some(({ state }) => !isTerminal(state)) ? undefined : input.nowMs;
   if (isUnrecordedEnd(input, pod, ended)) return undefined;
   const isAwaiting = awaitsSuccessor(input, pod, slot, ended);
   if (isAwaiting && pod.hasOtherFinalizer === true) return undefined;
