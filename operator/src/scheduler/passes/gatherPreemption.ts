@@ -17,6 +17,7 @@ import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { Holds } from '../holds/holds.ts';
@@ -59,7 +60,12 @@ export function gatherPreemption(
   const state = { forecast, order, budgets };
   const requests = allocation.unspent(holds.requests());
   const victims = requests.flatMap((request) => request.victims);
-  for (const task of [...leavingTasks(world, nowMs), ...victims])
+  // A successor that must preempt needs the quota of its old task, even if that task's agent is
+  // closed and so has no hold for it.
+  const leaving = leavingTasks(world, nowMs).filter(
+    (task) => !(isReplaced(task.pod) && successorOf(task).needsVictims),
+  );
+  for (const task of [...leaving, ...victims])
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
   return {
     ...state,

@@ -82,9 +82,9 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
-    // Check the victims for refused evictions. The search avoids such Pods, but a plan can still
-    // include one, because a gang is evicted as a whole.
-    const cause = plan?.victims.map(({ pod }) => state.budgets.refusalOf(pod)).find(Boolean)?.cause;
+    const cause = plan?.victims
+      .map((task) => whyUnreliable(state, task, times.nowMs))
+      .find(Boolean);
     if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
       failures.push(decision);
@@ -96,6 +96,25 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
   }
   return { victims, whyNotMore: whyNotMore(failures) };
+}
+
+/** A task that is not ready at this age is not expected to become ready soon. */
+const MAX_START_MS = 60_000;
+
+/**
+ * Says why a victim may not be evictable once the old task has ended. A plan includes a Pod whose
+ * eviction was refused if its gang is evicted as a whole.
+ */
+function whyUnreliable(
+  { budgets }: GatheredState,
+  { pod, key, createdAtMs }: TaskView,
+  nowMs: number,
+): string | undefined {
+  const budget = nowMs - createdAtMs < MAX_START_MS ? budgets.comingLimitOf(pod) : undefined;
+  return (
+    budgets.refusalOf(pod)?.cause ??
+    (budget && `until ${key} has started, because ${budget} may then protect it`)
+  );
 }
 
 /**
