@@ -3,6 +3,7 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { nodeOf } from '../support/operatorWorld.ts';
+import { setNodeReady } from './fleet.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 /** Tests when a version counts as failed or as good, and what an update leaves behind. */
@@ -141,14 +142,16 @@ test('an update pauses when agents die where it starts, names them, and continue
   const isNew = (pod: Pod): boolean => imageOf(pod) === 'good:2';
   await shop.until('two are new', () => shop.ready().filter(isNew).length === 2);
   const doomed = shop.ready().filter(isNew);
-  const setReady = (status: string): void => {
+  const setReady = (status: 'True' | 'Unknown'): void => {
     const change = { status: { conditions: [{ type: 'Ready', status }] } };
+    for (const { spec } of doomed)
+      setNodeReady(shop.all.api, spec.nodeName ?? '', status, shop.clock.nowMs());
     for (const { metadata } of doomed)
       shop.all.api.patch(PODS, { ...KEY, name: metadata.name }, 'merge', change, {
         subresource: 'status',
       });
   };
-  setReady('False');
+  setReady('Unknown');
   await shop.until('paused', () => conditionOf(shop, 'Stalled')?.reason === 'AgentsFailing');
   for (const { spec } of doomed) expect(shop.report).toContain(spec.nodeName);
   setReady('True');

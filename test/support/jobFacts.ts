@@ -61,6 +61,8 @@ export const serviceFactsOf = (
 ): ServiceJobFacts => ({
   ...factsOf(spec, status, tasks),
   drainingAgents: new Set(),
+  isAgentDown: () => false,
+  attributesOf: (hostname) => ({ hostname }),
   replaceable: ({ candidates, count }) => ({ tasks: candidates.slice(0, count) }),
   queuedForMs: () => 90_000,
   readinessOf: ({ readySinceMs, createdAtMs }) => ({

@@ -50,6 +50,12 @@ test.each<[string, JobObject | undefined, JobObject, string]>([
     job({ update: { revision: 4 } }),
     'instances 0-2 will restart, 1 at a time',
   ],
+  [
+    'new constraints',
+    job(),
+    job({ constraints: [{ attribute: 'rack', operator: 'Exists' }] }),
+    'only instances that break the new constraints or are not ready will restart, 1 at a time',
+  ],
   ['more', job(), job({ instances: 5 }), 'no instance restarts; 2 instances more will start'],
   ['less', job(), job({ instances: 2 }), 'no instance restarts; 1 instance will stop'],
   ['an AdhocJob', job({}, 'AdhocJob'), job({}, 'AdhocJob'), 'its tasks continue unchanged'],

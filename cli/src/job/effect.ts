@@ -35,13 +35,22 @@ function restartOf(before: JobObject, after: JobObject): string {
   if (!isRestart && !isMoved && !isNew) return 'no instance restarts';
   if (!isRestart && !isMoved && revision !== undefined)
     return `no instance restarts: the manifest's spec.update.revision keeps the job at revision ${revision}`;
-  const { numbers = '', update } = before.status ?? {};
+  const { numbers = '' } = before.status ?? {};
   if (numbers === '') return 'no running instance to restart';
-  const isMixed = !isRestart && update !== undefined && update.state !== 'ROLLED_FORWARD';
-  const which = isMixed
-    ? 'instances with another template'
-    : `${/[-,]/.test(numbers) ? 'instances' : 'instance'} ${numbers}`;
+  const all = `${/[-,]/.test(numbers) ? 'instances' : 'instance'} ${numbers}`;
+  const which = isRestart ? all : (outdatedOf(before, after) ?? all);
   return paused === true && revision === undefined
     ? `${which} will restart once spec.update.paused is cleared`
     : `${which} will restart, ${batchSize} at a time`;
+}
+
+/** Names the instances that another template replaces; undefined if it replaces all. */
+function outdatedOf(before: JobObject, { spec }: JobObject): string | undefined {
+  const { state = 'ROLLED_FORWARD' } = before.status?.update ?? {};
+  if (state !== 'ROLLED_FORWARD') return 'instances with another template';
+  const { constraints } = before.spec;
+  const hasSamePods =
+    spec.update?.revision === before.spec.update?.revision &&
+    !hasNewTemplate(before, { ...before, spec: { ...spec, constraints } });
+  return hasSamePods ? 'only instances that break the new constraints or are not ready' : undefined;
 }

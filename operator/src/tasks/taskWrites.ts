@@ -10,7 +10,7 @@ import { STOP_DEADLINE_SECONDS } from './containerFacts.ts';
 import { hasLeft } from './discovery.ts';
 import { disruptionOf } from './endCause.ts';
 import { type EvictionApi, evictPod } from './evictPod.ts';
-import { jobOfPod } from './jobOfPod.ts';
+import { isOfPodTemplate, jobOfPod, POD_TEMPLATE_HASH } from './jobOfPod.ts';
 import { readJobOf, trackAgain, untrack, whyJobWouldFail } from './jobTracking.ts';
 import { programEndOf } from './program.ts';
 import type { Intent } from './rules/podState.ts';
@@ -255,6 +255,23 @@ async function clearKillReason(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<
 export async function spareTask(kube: Pick<KubeApi, 'patch'>, pod: Pod): Promise<void> {
   try {
     await clearKillReason(kube, pod);
+  } catch (error) {
+    if (!isGoneOrReplaced(error)) throw error;
+  }
+}
+
+/** Makes a running task one of another revision of its job. */
+export async function relabelTask(
+  kube: Pick<KubeApi, 'patch'>,
+  pod: Pod,
+  hash: string,
+): Promise<void> {
+  const labels = {
+    [LABEL.templateHash]: hash,
+    ...(isOfPodTemplate(pod) && { [POD_TEMPLATE_HASH]: hash }),
+  };
+  try {
+    await kube.patch(PODS, keyOf(pod), 'merge', { metadata: { uid: pod.metadata.uid, labels } });
   } catch (error) {
     if (!isGoneOrReplaced(error)) throw error;
   }

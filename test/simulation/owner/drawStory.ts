@@ -1,5 +1,5 @@
 import type { Rng } from '../../../common/ports/rng.ts';
-import type { Action, Behaviour, Settings, Step, Story, Version } from './story.ts';
+import type { Action, BadDay, Behaviour, Settings, Step, Story, Version } from './story.ts';
 
 type Weights<Name extends string> = { readonly [Key in Name]: number };
 
@@ -19,7 +19,12 @@ const ACTIONS: Weights<Action['kind']> = {
   losePod: 2,
   loseNode: 1,
   killOperator: 1,
+  constrain: 0,
 };
+
+/** The troubles of a bad day. Most come from an autoscaler. */
+const TROUBLES = { scale: 8, loseNode: 2, losePod: 1, killOperator: 1 } as const;
+const BAD_DAY_VERSIONS = { neverReady: 4, killsNodes: 3, crashesLate: 1, good: 2 } as const;
 
 const BEHAVIOURS: Weights<Behaviour> = {
   good: 7,
@@ -29,6 +34,7 @@ const BEHAVIOURS: Weights<Behaviour> = {
   neverReady: 1,
   invalid: 2,
   tooBig: 1,
+  killsNodes: 0,
 };
 
 /** Only the watch of an update exposes these two, and a job that never worked may have no update. */
@@ -62,8 +68,38 @@ export function drawStory(rng: Rng): Story {
     const gap = beginsWell && steps.length === 0 ? 'rest' : pick(rng, GAPS);
     steps.push({ after: gap === 'rest' ? gap : gap + rng.int(gap / 2 + 1), action });
   }
-  return { settings, instances, first, steps };
+  const badDay = chance(rng, 0.6) && {
+    badDay: drawBadDay(rng, { settings, versions, behaviours }),
+  };
+  const gate = settings.form === 'podTemplate' && chance(rng, 0.3) && { hasGate: true };
+  return { settings: { ...settings, ...gate }, instances, first, steps, ...badDay };
 }
+
+/** Draws a new version or new constraints, and up to four troubles. */
+function drawBadDay(rng: Rng, draft: Draft): BadDay {
+  const number = draft.versions.length + 1;
+  const movesOnly = chance(rng, 0.3);
+  const change: Action = movesOnly
+    ? drawAction(rng, 'constrain', draft)
+    : { kind: 'apply', version: drawVersion(rng, number + 1, weighted(rng, BAD_DAY_VERSIONS)) };
+  const troubles = Array.from({ length: rng.int(5) }, () => ({
+    after: 500 + rng.int(pick(rng, [4000, 12_000])),
+    action: drawAction(rng, weighted(rng, { ...TROUBLES, constrain: movesOnly ? 8 : 0 }), draft),
+  }));
+  const instances = Math.max(3 + rng.int(MAX_INSTANCES - 2), leastInstances(draft.settings));
+  return {
+    repair: drawVersion(rng, number, 'good'),
+    steps: [
+      { after: 0, action: { kind: 'scale', instances } },
+      { after: 'rest', action: change },
+      ...troubles,
+    ],
+  };
+}
+
+/** The fewest instances with which the job can still be updated. */
+const leastInstances = ({ minAvailable = 0, update }: Settings): number =>
+  Math.max(1, minAvailable + Number(update.maxSurge === 0));
 
 function drawSettings(rng: Rng, instances: number): Settings {
   const minAvailable = chance(rng, 0.4) ? 1 + rng.int(instances) : undefined;
@@ -131,13 +167,12 @@ function drawAction(rng: Rng, kind: Action['kind'], draft: Draft): Action {
     return { kind, version };
   }
   if (kind === 'scale') {
-    const least = Math.max(
-      1,
-      (settings.minAvailable ?? 0) + Number(settings.update.maxSurge === 0),
-    );
+    const least = leastInstances(settings);
     const draws = [0, 1].map(() => least + rng.int(MAX_INSTANCES - least + 1));
     return { kind, instances: Math.min(...draws) };
   }
+  if (kind === 'constrain')
+    return { kind, excludes: pick(rng, [rng.int(60), rng.int(60), 'unused', 'nothing'] as const) };
   if (kind === 'rollBack') return { kind, restarts: chance(rng, 0.15) };
   if (kind === 'losePod' || kind === 'loseNode') return { kind, pick: rng.int(60) };
   return kind === 'killOperator' ? { kind, afterWrites: rng.int(4) } : { kind };

@@ -31,6 +31,10 @@ function judgeReady(scene: Scene, notes: Notes): readonly Finding[] {
   const others = scene.instances.filter(({ version }) => version !== asked);
   if (!isGood(asked) || others.length > 0)
     return [finding('Ready, but not with a good request', `${asked.image} was asked for`)];
+  const misplaced = scene.instances.filter(
+    ({ pod }) => pod.spec.nodeName === notes.excluded.at(-1),
+  );
+  if (misplaced.length > 0) return [finding('Ready on an excluded node', names(misplaced))];
   return [
     ...incomplete(scene, notes, 'Ready'),
     ...stale(scene, restartDueMs(notes), 'Ready', 'restart'),
@@ -64,8 +68,9 @@ const STALLED_REASONS: { readonly [reason: string]: (notes: Notes, scene: Scene)
 
 /** One dead node costs an instance half of the deadline, so two in a row can use it up. */
 const keepsLosingNodes = ({ nodesLostMs }: Notes, { nowMs, spec }: Scene): boolean =>
-  nodesLostMs.filter((ms) => nowMs - ms < 2000 * (spec.update?.progressDeadlineSeconds ?? 0))
-    .length >= 2;
+  [...nodesLostMs.values()].filter(
+    (ms) => nowMs - ms < 2000 * (spec.update?.progressDeadlineSeconds ?? 0),
+  ).length >= 2;
 
 const mayRollBack = (notes: Notes): boolean =>
   failsInUpdate(notes) &&
@@ -134,7 +139,7 @@ function judgeWaiting(scene: Scene, notes: Notes): readonly Finding[] {
     if (scene.approval === undefined || notes.settings.update.steps === undefined)
       return [finding('UpdatePaused without a pause or an approval', scene.message)];
     if (!isGood(asked)) return [finding(`${asked.behaviour} passes a step`, scene.message)];
-    if (notes.proven.includes(asked) && renewedMs < 0)
+    if (notes.proven.includes(asked) && renewedMs < 0 && notes.excluded.length === 0)
       return [finding('a version that was good needs an approval', scene.message)];
   }
   const isAllGood = isGood(asked) && scene.instances.every(({ version }) => isGood(version));

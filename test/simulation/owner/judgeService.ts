@@ -3,6 +3,7 @@ import { matches } from '../untidy/cluster.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { askedOf, type Notes } from './owner.ts';
 import { type Instance, isGood, names, readyOf, type Scene } from './scene.ts';
+import type { Settings } from './story.ts';
 
 // The oracles for what the job's clients notice: ready instances, and their ports.
 
@@ -14,13 +15,17 @@ const CONFIG_CHECK_MS = 5_000;
 const isScaling = ({ scaled }: Notes, nowMs: number): boolean =>
   scaled !== undefined && nowMs <= (scaled.seenMs ?? nowMs) + SCALING_MS;
 
+/** The number of extra instances that an update may start. */
+export const surgeOf = ({ minAvailable = 0, form, update }: Settings, instances: number): number =>
+  update.maxSurge ?? Number(form === 'podTemplate' || minAvailable >= instances);
+
 /**
  * The number of instances that must stay ready when the operator stops a ready one.
  * Source: docs/guide/updates.md, and the description of `update.maxSurge`.
  */
 function promised({ settings }: Notes, instances: number): number {
-  const { minAvailable = 0, form, update } = settings;
-  const surge = update.maxSurge ?? Number(form === 'podTemplate' || minAvailable >= instances);
+  const { minAvailable = 0, update } = settings;
+  const surge = surgeOf(settings, instances);
   return Math.max(surge > 0 ? instances : instances - update.batchSize, minAvailable);
 }
 

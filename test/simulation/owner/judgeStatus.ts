@@ -15,7 +15,11 @@ export function judgeConditions(scene: Scene, notes: Notes): readonly Finding[] 
     const all = `Ready ${isReady} (${reason}), Reconciling ${isReconciling}, Stalled ${stalled}`;
     return [finding('not exactly one of Ready, Reconciling and Stalled is true', all)];
   }
-  const { state, finishedAt } = scene.status.update ?? {};
+  const { state, finishedAt, lostAgents = [] } = scene.status.update ?? {};
+  const healthy = lostAgents.filter((agent) => !notes.nodesLostMs.has(agent));
+  if (healthy.length > 0) return [finding('an update blames a healthy node', healthy.join(', '))];
+  if (state === 'ROLLED_FORWARD' && askedOf(notes).behaviour === 'invalid')
+    return [finding('ROLLED_FORWARD for a refused template', message)];
   if (isReconciling && state === 'ABORTED' && finishedAt === undefined)
     return [finding('Reconciling although the update is aborted', `${reason}: ${message}`)];
   if (!isReady) return [];

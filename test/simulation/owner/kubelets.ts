@@ -4,6 +4,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { Kubelets, type PodStep } from '../../support/kubelets/kubelets.ts';
+import { openGates } from '../../support/kubelets/openGates.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { setNodeReady } from '../fleet.ts';
 import { keyOf } from '../jobs.ts';
@@ -18,6 +19,7 @@ const NEVER_READY = [readiness(0, false)];
 
 const SCRIPTS: { readonly [Name in Behaviour]?: (watchMs: number) => readonly PodStep[] } = {
   good: () => [],
+  killsNodes: () => [],
   crashesEarly: () => [...NEVER_READY, { afterMs: 1000, crashes: 3 }],
   crashesLate: (watchMs) => [
     readiness(watchMs + 1000, true),
@@ -39,6 +41,8 @@ export interface VersionKubeletsOptions {
   readonly rng: Rng;
   readonly watchMs: number;
   readonly behaviourOf: (pod: Pod) => Behaviour;
+  /** Called when a Pod is about to kill its node. */
+  readonly onFatal: (pod: Pod) => void;
 }
 
 /** Nodes whose containers follow the script of their version. */
@@ -46,14 +50,18 @@ export class VersionKubelets extends Kubelets {
   readonly #api: FakeApiServer;
   #nodes = 0;
 
-  constructor({ api, rng, watchMs, behaviourOf }: VersionKubeletsOptions) {
+  constructor({ api, rng, watchMs, behaviourOf, onFatal }: VersionKubeletsOptions) {
     super(api, {
       startMs: () => 100 + rng.int(900),
-      lifeOf: (pod) => SCRIPTS[behaviourOf(pod)]?.(watchMs) ?? NEVER_READY,
+      lifeOf: (pod) => {
+        if (behaviourOf(pod) === 'killsNodes') api.clock.setTimer(BRIEFLY_MS, () => onFatal(pod));
+        return SCRIPTS[behaviourOf(pod)]?.(watchMs) ?? NEVER_READY;
+      },
       stopMs: (pod) => (isTerminal(pod) ? undefined : 100 + rng.int(1400)),
       endsScriptAtDeletion: true,
     });
     this.#api = api;
+    openGates(api);
   }
 
   addNode(): void {

@@ -40,8 +40,12 @@ export interface Notes {
   fallbacks: ReadonlySet<Version>;
   /** The versions that had a Pod on a node when it died. */
   readonly onDeadNodes: Set<Version>;
-  /** When each node died. */
-  readonly nodesLostMs: number[];
+  /** When each node died, by its name. */
+  readonly nodesLostMs: Map<string, number>;
+  /** When a Pod or a node was last lost. */
+  lostMs: number;
+  /** The node that each change of the constraints excluded, the latest last. */
+  readonly excluded: (string | undefined)[];
 }
 
 export const askedOf = ({ rollback, template }: Notes): Version => rollback?.version ?? template;
@@ -79,7 +83,9 @@ export class Owner {
       proven: [],
       fallbacks: new Set(),
       onDeadNodes: new Set(),
-      nodesLostMs: [],
+      nodesLostMs: new Map(),
+      lostMs: 0,
+      excluded: [],
     };
   }
 
@@ -122,6 +128,8 @@ export class Owner {
         return this.#abort(scene);
       case 'rotateSecret':
         return this.#rotateSecret(scene);
+      case 'constrain':
+        return this.#constrain(action, scene);
       case 'losePod':
       case 'loseNode':
         return this.#lose(action, scene);
@@ -217,6 +225,18 @@ export class Owner {
     return 'rotate the secret';
   }
 
+  #constrain({ excludes }: Extract<Action, { kind: 'constrain' }>, scene: Scene): string {
+    const nodes = scene.instances.map(({ pod }) => pod.spec.nodeName);
+    const node =
+      typeof excludes === 'number'
+        ? nodes[excludes % nodes.length]
+        : { unused: 'node-0', nothing: undefined }[excludes];
+    this.notes.excluded.push(node);
+    const constraint = { attribute: 'hostname', operator: 'NotIn', values: [node] };
+    this.#patch({ constraints: node === undefined ? null : [constraint] });
+    return `exclude ${node ?? 'no node'}`;
+  }
+
   #lose({ kind, pick }: Extract<Action, { pick: number }>, scene: Scene): string | undefined {
     const { api, kubelets } = this.#options;
     const candidates = scene.instances.filter(
@@ -225,14 +245,19 @@ export class Owner {
     const { name, pod } = candidates[pick % candidates.length] ?? {};
     const node = pod?.spec.nodeName;
     if (name === undefined || !node) return undefined;
-    if (kind === 'losePod') {
-      api.delete(PODS, { ...JOB, name }, { by: 'owner' });
-      return `lose Pod ${name}`;
-    }
+    if (kind === 'loseNode') return this.loseNode(node, scene);
+    this.notes.lostMs = scene.nowMs;
+    api.delete(PODS, { ...JOB, name }, { by: 'owner' });
+    return `lose Pod ${name}`;
+  }
+
+  /** Lets a node die, and returns a description of the loss. */
+  loseNode(node: string, scene: Scene): string {
     const there = scene.instances.filter((instance) => instance.pod.spec.nodeName === node);
     for (const { version } of there) this.notes.onDeadNodes.add(version);
-    this.notes.nodesLostMs.push(scene.nowMs);
-    kubelets.loseNode(node);
+    this.notes.nodesLostMs.set(node, scene.nowMs);
+    this.notes.lostMs = scene.nowMs;
+    this.#options.kubelets.loseNode(node);
     return `lose ${node} with ${there.map((instance) => instance.name).join(', ')}`;
   }
 

@@ -18,8 +18,7 @@ const apply = (behaviour: Behaviour, more: Partial<Version> = {}): Action => ({
 interface Case {
   readonly plant: keyof typeof OWNER_PLANTS;
   readonly action: Action;
-  /** A second step. */
-  readonly next?: Step;
+  readonly next?: readonly Step[];
   readonly settings?: Partial<Settings>;
   readonly kind: string;
 }
@@ -48,13 +47,17 @@ const CASES: readonly Case[] = [
   {
     plant: 'firstStaysGood',
     action: apply('good'),
-    next: { after: 'rest', action: apply('crashesEarly', { image: 'app:3' }) },
+    next: [{ after: 'rest', action: apply('crashesEarly', { image: 'app:3' }) }],
     kind: 'RolledBack, but not to the last good version',
   },
   {
     plant: 'allHaveWorked',
     action: apply('crashesLate'),
-    next: { after: 7000, action: { kind: 'scale', instances: 1 } },
+    next: [
+      { after: 7000, action: { kind: 'pause' } },
+      { after: 0, action: apply('good', { image: 'app:3' }) },
+      { after: 100, action: { kind: 'scale', instances: 1 } },
+    ],
     kind: 'scaling down stops a good instance before a bad one',
   },
   { plant: 'oneTooMany', action: apply('good'), kind: 'replicas is wrong' },
@@ -76,7 +79,7 @@ test.each(CASES)(
       // A second instance would keep the update open until the first has crashed.
       instances: plant === 'noWatch' ? 1 : 2,
       first: version('good', 1),
-      steps: [{ after: 'rest', action }, ...(next === undefined ? [] : [next])],
+      steps: [{ after: 'rest', action }, ...(next ?? [])],
     };
     expect(await kindsIn(story)).toEqual([]);
     expect(await kindsIn(story, plant)).toContain(kind);

@@ -17,14 +17,24 @@ import { watchSafety } from '../safety/safety.ts';
 import type { StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { RunResult } from '../world.ts';
+import { judgeDeadline, judgeMove, judgeSpread } from './judgeBadDay.ts';
 import { judgeOutcome, judgeStalledReason, numbersOf } from './judgeOutcome.ts';
 import { isScaledAway, judgePace, judgePorts, judgeScaling, judgeStop } from './judgeService.ts';
 import { judgeConditions, judgeFigures } from './judgeStatus.ts';
 import { VersionKubelets } from './kubelets.ts';
 import { describeJob, describePods, describeState, stateOf } from './narrate.ts';
 import { Owner } from './owner.ts';
-import { Observer, type Scene } from './scene.ts';
-import { type Action, JOB, SECRET, type Step, type Story, specOf } from './story.ts';
+import { type Instance, isGood, Observer, type Scene } from './scene.ts';
+import {
+  type Action,
+  allSteps,
+  type BadDay,
+  JOB,
+  SECRET,
+  type Step,
+  type Story,
+  specOf,
+} from './story.ts';
 
 const CHECK_EVERY_MS = 1000;
 /** More calls or timers than this between two checks indicate a busy loop. */
@@ -48,7 +58,9 @@ const MAX_APPROVALS = 4;
 export async function runStory(story: Story, options: StoryOptions): Promise<RunResult> {
   const run = new StoryRun(story, options);
   for (const step of story.steps) await run.play(step);
-  await run.finish();
+  await run.settle();
+  if (story.badDay !== undefined) await run.playBadDay(story.badDay);
+  run.stop();
   const { history, clock, violations } = run;
   return {
     seed: options.seed,
@@ -82,19 +94,23 @@ class StoryRun {
   #podsChangedMs = 0;
   #portsServedMs = 0;
   #state = '';
+  readonly #scalingChecks: (() => readonly Finding[])[] = [];
+  /** Set during the bad day. `triedMs` is when the first Pod of a bad version was created. */
+  #badDay: { triedMs: number } | undefined;
 
   constructor(story: Story, options: StoryOptions) {
     const api = this.#api;
     const { settings, first, instances } = story;
     this.#options = options;
-    const hasTakeover = story.steps.some(({ action }) => action.kind === 'killOperator');
+    const hasTakeover = allSteps(story).some(({ action }) => action.kind === 'killOperator');
     this.#lease = hasTakeover ? SHORT_LEASE : LONG_LEASE;
     this.history = new History(this.clock, options.keepsHistory === true);
     this.#observer = new Observer(api, story);
     const behaviourOf = (pod: Pod) => this.#observer.versionOf(pod).behaviour;
     const rng = createSeededRng(`${options.seed}/kubelets`);
     const watchMs = settings.update.watchSeconds * 1000;
-    const kubelets = new VersionKubelets({ api, rng, watchMs, behaviourOf });
+    const onFatal = (pod: Pod) => this.#killNodeOf(pod);
+    const kubelets = new VersionKubelets({ api, rng, watchMs, behaviourOf, onFatal });
     this.#owner = new Owner({ api, kubelets, story });
     refusePods(api, (pod) => behaviourOf(pod) === 'invalid');
     kubelets.addNode();
@@ -125,14 +141,26 @@ class StoryRun {
     if (!this.#hasFailed) this.#act(action);
   }
 
+  async playBadDay({ repair, steps }: BadDay): Promise<void> {
+    if (!this.#observer.read().isReady || this.#owner.notes.rollback !== undefined) {
+      await this.play({ after: 0, action: { kind: 'apply', version: repair } });
+      await this.settle();
+    }
+    this.#badDay = { triedMs: Infinity };
+    for (const step of steps) await this.play(step);
+    await this.settle();
+  }
+
   /** The owner lets the last update continue to its end, and checks that the end holds. */
-  async finish(): Promise<void> {
+  async settle(): Promise<void> {
     await this.#rest();
     if (this.#owner.notes.isPaused) {
       await this.play({ after: 0, action: { kind: 'resume' } });
       await this.#rest();
     }
-    for (let count = 0; !this.#hasFailed && this.#observer.read().approval; count += 1) {
+    const approves = () =>
+      this.#owner.notes.template.behaviour !== 'killsNodes' && this.#observer.read().approval;
+    for (let count = 0; !this.#hasFailed && approves(); count += 1) {
       const { message } = this.#observer.read();
       if (count === MAX_APPROVALS)
         this.#fail([{ oracle: 'outcome', kind: 'approvals do not end an update', message }]);
@@ -141,7 +169,18 @@ class StoryRun {
     }
     await this.#pass(EPILOGUE_MS);
     await this.#rest();
+  }
+
+  stop(): void {
     this.#stopOperator();
+  }
+
+  #killNodeOf({ metadata, spec: { nodeName = '' } }: Pod): void {
+    this.#checkScaling();
+    const scene = this.#observer.read();
+    const runs = scene.instances.some(({ name }) => name === metadata.name);
+    if (runs && !this.#owner.notes.nodesLostMs.has(nodeName))
+      this.history.record('==>', this.#owner.loseNode(nodeName, scene));
   }
 
   #act(action: Action): void {
@@ -188,21 +227,40 @@ class StoryRun {
     const before = previous && observer.instanceOf(previous as Pod);
     const after = type === 'deleted' ? undefined : observer.instanceOf(object as Pod);
     if (stateOf(before) === stateOf(after)) return;
-    const { image } = observer.versionOf(object as Pod);
+    const version = observer.versionOf(object as Pod);
     const news = type === 'added' ? 'created' : stateOf(after);
     if (!before?.isStopping)
-      this.history.record('     ', `${object.metadata.name} ${image} ${news}`);
+      this.history.record('     ', `${object.metadata.name} ${version.image} ${news}`);
     const scene = observer.read();
     this.#owner.observe(scene);
-    if (!isByOperator || before?.isReady !== true) return;
-    const stopped = after ?? before;
-    this.#fail([...judgeStop(stopped, scene, notes), ...judgePace(stopped, scene, notes)]);
+    if (this.#badDay !== undefined && type === 'added' && !isGood(version)) {
+      this.#badDay.triedMs = Math.min(this.#badDay.triedMs, scene.nowMs);
+      this.#fail(judgeSpread(scene, notes));
+    }
+    // The stops that follow a new readiness are the update's next step, and no part of the scaling.
+    if (after?.isReady === true) this.#checkScaling();
+    if (isByOperator && before?.isReady === true) this.#onStop(after ?? before, scene);
+  }
+
+  #onStop(stopped: Instance, scene: Scene): void {
+    const observer = this.#observer;
+    const { notes } = this.#owner;
+    this.#fail([
+      ...judgeStop(stopped, scene, notes),
+      ...judgePace(stopped, scene, notes),
+      ...judgeMove(stopped, notes),
+    ]);
     if (!isScaledAway(stopped, scene, notes)) return;
     const { scaled } = notes;
-    this.clock.setTimer(STOPS_MS, () => {
-      if (notes.scaled === scaled && !this.#isTakingOver())
-        this.#fail(judgeScaling(stopped, observer.read(), notes));
-    });
+    this.#scalingChecks.push(() =>
+      notes.scaled === scaled ? judgeScaling(stopped, observer.read(), notes) : [],
+    );
+    this.clock.setTimer(STOPS_MS, () => this.#checkScaling());
+  }
+
+  #checkScaling(): void {
+    const checks = this.#scalingChecks.splice(0);
+    if (!this.#isTakingOver()) this.#fail(checks.flatMap((check) => check()));
   }
 
   #onStatus(): void {
@@ -247,7 +305,7 @@ class StoryRun {
     }).start();
   }
 
-  /** Lets time pass, and checks the ports meanwhile. */
+  /** Lets time pass, and checks the deadline and the ports meanwhile. */
   async #pass(durationMs: number): Promise<void> {
     for (let leftMs = durationMs; leftMs > 0 && !this.#hasFailed; leftMs -= CHECK_EVERY_MS) {
       const { firedCount } = this.clock;
@@ -255,6 +313,8 @@ class StoryRun {
       await this.clock.advance(Math.min(leftMs, CHECK_EVERY_MS));
       if (this.clock.firedCount - firedCount > MAX_WORK_PER_CHECK) this.#fail([spinning('timers')]);
       const { notes } = this.#owner;
+      if (this.#badDay !== undefined && !this.#isTakingOver())
+        this.#fail(judgeDeadline(this.#observer.read(), notes, this.#badDay.triedMs));
       if (!notes.settings.hasDiscovery) continue;
       const scene = this.#observer.read();
       const findings = this.#isTakingOver() ? [] : judgePorts(scene, notes);

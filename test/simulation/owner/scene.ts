@@ -5,7 +5,7 @@ import type { Pod, Service } from '../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isLost, isTerminal } from '../podFacts.ts';
-import { JOB, type Story, type Version } from './story.ts';
+import { allSteps, JOB, type Story, type Version } from './story.ts';
 
 // The job and its Pods as the owner sees them with kubectl.
 
@@ -56,10 +56,15 @@ export class Observer {
   readonly #versions: ReadonlyMap<string, Version>;
   readonly #createdMs = new Map<string | undefined, number>();
 
-  constructor(api: FakeApiServer, { first, steps }: Story) {
-    const applied = steps.flatMap(({ action }) => (action.kind === 'apply' ? action.version : []));
+  constructor(api: FakeApiServer, story: Story) {
+    const { first, badDay } = story;
+    const applied = allSteps(story).flatMap(({ action }) =>
+      action.kind === 'apply' ? action.version : [],
+    );
     this.#api = api;
-    this.#versions = new Map([first, ...applied].map((version) => [version.image, version]));
+    this.#versions = new Map(
+      [first, badDay?.repair ?? first, ...applied].map((version) => [version.image, version]),
+    );
     api.onCommit(({ ref, change }) => {
       if (ref.plural === PODS.plural && change.type === 'added')
         this.#createdMs.set(change.object.metadata.uid, api.clock.monotonicMs());

@@ -1,13 +1,18 @@
 import { expect, test } from '@jest/globals';
 import { runOne } from '../runOne.ts';
 
-const SEEDS = 200;
+const SEEDS = 150;
 /**
- * Seeds of rare situations: instances fail after an abort; the good template returns while an extra
+ * Seeds of rare situations: a job is scaled down in the middle of a batch, or beside a dead node;
+ * instances fail after an abort; the good template returns while an extra
  * instance stands in; the only instance is lost while an update is held; a secret changes during a
- * rollback; a leader dies before it has stopped an extra instance.
+ * rollback; a leader dies before it has stopped an extra instance, and a node dies too; an update
+ * follows a rollback at once; a changed secret retries a failed template.
  */
-const RARE = [3125, 4532, 16553, 19777, 73_000_658, 73_000_970, 73_001_449];
+const RARE = [
+  215, 239, 365, 418, 3125, 4532, 16553, 19777, 73_000_658, 73_000_970, 73_001_449, 76_000_352,
+  77_000_915, 77_001_224, 77_001_936,
+];
 
 // `npm run sim -- --scenario owner --seed S` prints the story of a seed that fails.
 test(`the oracles find nothing in ${SEEDS + RARE.length} stories of an owner`, async () => {

@@ -5,6 +5,7 @@ export type Behaviour =
   | 'crashesLate'
   | 'flaps'
   | 'neverReady'
+  | 'killsNodes'
   | 'invalid'
   | 'tooBig';
 
@@ -20,6 +21,8 @@ export interface Version {
 export interface Settings {
   readonly form: 'template' | 'podTemplate';
   readonly hasDiscovery: boolean;
+  /** True if a `podTemplate` has a readiness gate. */
+  readonly hasGate?: boolean;
   readonly minAvailable?: number;
   readonly update: {
     readonly batchSize: number;
@@ -40,6 +43,8 @@ export type Action =
   | { readonly kind: 'scale'; readonly instances: number }
   /** `pick` selects among the Pods that exist at the time. */
   | { readonly kind: 'losePod' | 'loseNode'; readonly pick: number }
+  /** Excludes the node of the picked Pod, or a node that does not exist, or removes the constraint. */
+  | { readonly kind: 'constrain'; readonly excludes: number | 'unused' | 'nothing' }
   | { readonly kind: 'killOperator'; readonly afterWrites: number }
   | {
       readonly kind:
@@ -63,12 +68,28 @@ export interface Story {
   readonly instances: number;
   readonly first: Version;
   readonly steps: readonly Step[];
+  readonly badDay?: BadDay;
 }
+
+/**
+ * A last change to a healthy job, and the troubles that meet it. The owner then asks for nothing
+ * else, so the oracles can demand more: see `judgeBadDay.ts`.
+ */
+export interface BadDay {
+  /** A good version, which is rolled out first unless the job is healthy. */
+  readonly repair: Version;
+  readonly steps: readonly Step[];
+}
+
+export const allSteps = ({ steps, badDay }: Story): readonly Step[] => [
+  ...steps,
+  ...(badDay?.steps ?? []),
+];
 
 export const JOB = { name: 'shop', namespace: 'apps' } as const;
 export const SECRET = { name: 'db', namespace: 'apps' } as const;
 
-const DEADLINE_SECONDS = 30;
+export const DEADLINE_SECONDS = 30;
 const MAX_WAIT_SECONDS = 20;
 
 /** The manifest's spec for one version. */
@@ -89,7 +110,7 @@ export function specOf(settings: Settings, version: Version, instances: number):
 }
 
 /** The template of a version. Every version sets the same fields, so a merge replaces them all. */
-export function templateOf({ form }: Settings, version: Version): object {
+export function templateOf({ form, hasGate }: Settings, version: Version): object {
   const cpu = version.behaviour === 'tooBig' ? '64' : '1';
   const common = {
     image: version.image,
@@ -99,5 +120,6 @@ export function templateOf({ form }: Settings, version: Version): object {
   if (form === 'template')
     return { template: { ...common, resources: { cpus: cpu, mem: '64Mi' } } };
   const container = { name: 'web', ...common, resources: { requests: { cpu, memory: '64Mi' } } };
-  return { podTemplate: { spec: { containers: [container] } } };
+  const gates = hasGate && { readinessGates: [{ conditionType: 'example.com/target-health' }] };
+  return { podTemplate: { spec: { containers: [container], ...gates } } };
 }

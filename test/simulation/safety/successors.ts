@@ -76,7 +76,9 @@ export function successors(books: Books): Check {
 
 /** Counts how often an update has stopped this instance with this template since the last edit. */
 function countStops(facts: Facts, record: PodRecord): number {
-  const editedMs = facts.edits.at(-1)?.atMs ?? 0;
+  const spec = facts.jobs.get(record.owner ?? '')?.latest?.spec;
+  const follows = spec !== undefined && 'update' in spec && spec.update?.followConfig === true;
+  const editedMs = Math.max(facts.edits.at(-1)?.atMs ?? 0, follows ? facts.secretChangedMs : 0);
   const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
   return facts
     .podsOf(record.owner ?? '')

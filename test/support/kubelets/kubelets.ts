@@ -51,6 +51,8 @@ interface Task {
   process?: PodProcess;
 }
 
+/** A kubelet sets the condition Ready only at its next sync after a readiness gate has changed. */
+const GATE_LAG_MS = 600;
 const FIRST_RESTART_MS = 500;
 const CRASH_BACK_OFF_MS = 10_000;
 
@@ -119,6 +121,7 @@ export class Kubelets {
 
   #sync(pod: Pod): void {
     const task = this.#tasks.get(pod.metadata.uid ?? '') ?? this.#accept(pod);
+    if (task.run.lagsBehindGates) this.#later(task, GATE_LAG_MS, () => task.run.followGates());
     if (pod.metadata.deletionTimestamp !== undefined) this.#stopLater(task, pod);
     else if (pod.spec.activeDeadlineSeconds !== undefined)
       this.#later(task, this.#workloads.expireMs?.(pod, task.run.hasFirstExited), () =>

@@ -38,6 +38,12 @@ interface Report {
 
 const CRASH_LOOP = { reason: 'CrashLoopBackOff', message: 'back-off restarting it' };
 
+export const gatesOf = (pod: Pod | undefined): readonly string[] =>
+  pod?.spec.readinessGates?.map(({ conditionType }) => conditionType) ?? [];
+
+export const isTrue = (pod: Pod | undefined, condition: string): boolean =>
+  pod?.status?.conditions?.find(({ type }) => type === condition)?.status === 'True';
+
 /** Writes the status of one Pod as its kubelet does. It writes nothing once the Pod has ended. */
 export class PodRun {
   readonly node: string;
@@ -73,6 +79,19 @@ export class PodRun {
 
   get hasFirstExited(): boolean {
     return this.#first !== undefined;
+  }
+
+  /** True if a readiness gate has changed, and the condition Ready does not show it yet. */
+  get lagsBehindGates(): boolean {
+    const pod = this.livePod;
+    const gates = gatesOf(pod);
+    const isDue = ['ContainersReady', ...gates].every((type) => isTrue(pod, type));
+    return gates.length > 0 && isDue !== isTrue(pod, 'Ready');
+  }
+
+  followGates(): void {
+    if (this.lagsBehindGates)
+      this.#patch({ conditions: this.#conditions(isTrue(this.livePod, 'ContainersReady')) });
   }
 
   /** Notes that the containers start now, from these images. The next event reports it. */
@@ -152,19 +171,14 @@ export class PodRun {
 
   #report({ phase, state, ready = false, started = false, reason, message }: Report): void {
     const pod = this.livePod;
-    const was = pod?.status?.conditions?.find(({ type }) => type === 'ContainersReady');
-    const next = { status: ready ? 'True' : 'False', lastTransitionTime: this.#now() };
-    const condition = was?.status === next.status ? was : { type: 'ContainersReady', ...next };
     const containers = state === undefined ? [] : (pod?.spec.containers ?? []);
-    const disruptions =
-      pod?.status?.conditions?.filter(({ type }) => type === 'DisruptionTarget') ?? [];
     this.#patch({
       phase,
       ...(reason && { reason }),
       ...(message && { message }),
       podIP: '10.1.0.5',
       ...(this.#startTime && { startTime: this.#startTime }),
-      conditions: [condition, { ...condition, type: 'Ready' }, ...disruptions],
+      conditions: this.#conditions(ready),
       containerStatuses: containers.map(({ name }, index) => ({
         name,
         ready,
@@ -175,6 +189,25 @@ export class PodRun {
         imageID: this.#imageIds[index],
       })),
     });
+  }
+
+  /** Returns the Pod's conditions. Those that other controllers own are kept. */
+  #conditions(areContainersReady: boolean): readonly object[] {
+    const pod = this.livePod;
+    const stored = pod?.status?.conditions ?? [];
+    const condition = (type: string, holds: boolean): object => {
+      const status = holds ? 'True' : 'False';
+      const same = stored.find((other) => other.type === type && other.status === status);
+      return same ?? { type, status, lastTransitionTime: this.#now() };
+    };
+    const gates = gatesOf(pod);
+    const containers = condition('ContainersReady', areContainersReady);
+    const isReady = areContainersReady && gates.every((gate) => isTrue(pod, gate));
+    return [
+      containers,
+      gates.length === 0 ? { ...containers, type: 'Ready' } : condition('Ready', isReady),
+      ...stored.filter(({ type }) => type === 'DisruptionTarget' || gates.includes(type)),
+    ];
   }
 
   #patch(status: object): void {

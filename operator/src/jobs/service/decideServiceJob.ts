@@ -11,10 +11,11 @@ import { whyBlocked } from '../state/decideState.ts';
 import { askedHashOf, fallsBackAtMs, isUnderWay, ownUpdate } from './currentUpdate.ts';
 import { decideReadyCondition } from './decideReadyCondition.ts';
 import { decideRolling, type RollingPlan } from './decideRolling.ts';
+import { decideUnmoved } from './decideUnmoved.ts';
 import { extraForDrain } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
 import { overdueAtMs } from './progressDeadline.ts';
-import { factsForRolling } from './refusedUpdate.ts';
+import { factsForRolling, withRefusal } from './refusedUpdate.ts';
 import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
 import { hasFailedBefore } from './rules/readiness.ts';
 import { statusOf } from './serviceJobStatus.ts';
@@ -26,6 +27,14 @@ import { stepLimit } from './updateSteps.ts';
 
 /** The next steps for one ServiceJob. */
 export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
+  const unmoved = decideUnmoved(facts);
+  if (unmoved.size === 0) return decidePlan(facts);
+  const { templateHash } = facts;
+  const tasks = facts.tasks.map((task) => (unmoved.has(task) ? { ...task, templateHash } : task));
+  return { ...decidePlan({ ...facts, tasks }), relabels: [...unmoved] };
+}
+
+function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
   const desired = facts.spec.instances ?? 1;
   const restedAt = restedAtOf(facts, desired);
   const forDrain = extraForDrain(facts);
@@ -82,7 +91,7 @@ export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
     restedAt,
     waiting,
     replicas: common.live.length,
-    update: rolling.status,
+    update: withRefusal(facts, rolling.status),
     isProven: rolling.isProven,
   });
   const wakes = [

@@ -2,8 +2,10 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { attributesOf, isNodeReady } from '../../capacity/agents.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { withBudget } from '../../placement/protectingBudget.ts';
+import type { World } from '../../runtime/world.ts';
 import { type ClusterSources, explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
 import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -55,6 +57,7 @@ export function gatherServiceJob(
     ...(strictNumbersField(spec) === undefined ? {} : { spec: { ...spec, strictNumbers: true } }),
     ...(claims?.exclusive === undefined ? {} : { exclusiveClaim: claims.exclusive }),
     drainingAgents: drainingAgentsOf(world, spec, facts.tasks),
+    ...agentFacts(world),
     isGangRestored,
     isTargetBlocked:
       isGangRestored ||
@@ -83,6 +86,20 @@ export function gatherServiceJob(
     },
   };
 }
+
+const agentFacts = ({
+  nodes,
+  agents,
+}: World): Pick<ServiceJobFacts, 'isAgentDown' | 'attributesOf'> => ({
+  isAgentDown: (name) => {
+    const node = nodes.get({ name });
+    return node === undefined || !isNodeReady(node);
+  },
+  attributesOf: (name) => {
+    const node = agents.isUnreadable({ name }) ? undefined : nodes.get({ name });
+    return node && attributesOf(node, agents.get({ name }));
+  },
+});
 
 /** Returns the stopped instances that get their former template back: see `withoutRoom`. */
 function successorsWithoutRoom(

@@ -8,6 +8,7 @@ import type { JobNumbers, ServiceJobFacts } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
 import { surgeOf } from './updateInstances.ts';
 import { stepLimit } from './updateSteps.ts';
+import { instancesOnTrial } from './updateTrial.ts';
 
 /**
  * Decides a job's instance numbers. During an update the job keeps its own numbers, and extra
@@ -47,23 +48,84 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
     numbered(task, !verified.has(task) && isDoubtful(facts, task)),
   );
   const known = kept ?? before;
+  const onTrial = instancesOnTrial(facts);
   const own =
-    known.size === desired
-      ? known
-      : new Set(decideInstanceNumbers({ count: desired, before: known, live }));
+    known.size === desired ? known : afterScaling(facts, { known, live, onTrial, verified });
   const stuck = givenUp(facts);
   const usable = [...own].filter((instance) => !stuck.has(instance));
-  const working = input.live.filter(isWorking);
-  const ownWorking = working.filter(({ instance }) => own.has(instance)).length;
-  const standingIn = Math.min(working.length, desired) - ownWorking;
   const surge = surgeOf(facts, own);
+  const standIns = countStandIns(facts, own, new Set(onTrial));
+  const tried = onTrial.filter((instance) => !own.has(instance)).slice(0, surge);
+  const count = Math.max(
+    Math.max(surge, forDrain) + desired - usable.length,
+    standIns.working,
+    standIns.proven + tried.length,
+  );
+  const working = new Set(input.live.filter(isWorking).map(({ instance }) => instance));
   const extras = decideInstanceNumbers({
-    count: Math.max(Math.max(surge, forDrain) + desired - usable.length, standingIn),
+    count,
+    needed: tried.filter((instance, at) => working.has(instance) || at < count - standIns.working),
     before,
     givenUp: new Set([...own, ...stuck]),
     live,
   });
   return { own, surge, instances: [...usable, ...extras].toSorted((left, right) => left - right) };
+}
+
+/** The numbers of working instances that must stay beside the job's own. */
+interface StandIns {
+  /** One instance stays for each own instance that does not work. */
+  readonly working: number;
+  /** An instance of a revision that has worked also stays for one that is still on trial. */
+  readonly proven: number;
+}
+
+function countStandIns(
+  facts: ServiceJobFacts,
+  own: ReadonlySet<number>,
+  onTrial: ReadonlySet<number>,
+): StandIns {
+  const { inside = [], outside = [] } = Object.groupBy(facts.tasks.filter(isWorking), (task) =>
+    own.has(task.instance) ? 'inside' : 'outside',
+  );
+  const missing = own.size - inside.length;
+  const watched = inside.filter(({ instance }) => onTrial.has(instance)).length;
+  const proven = outside.filter(
+    ({ templateHash }) => templateHash !== facts.templateHash && hasWorked(facts, templateHash),
+  );
+  return {
+    working: Math.min(outside.length, missing),
+    proven: Math.min(proven.length, missing + watched),
+  };
+}
+
+interface Scaling {
+  /** The job's own numbers before it was scaled. */
+  readonly known: ReadonlySet<number>;
+  readonly live: readonly NumberedPod[];
+  readonly onTrial: readonly number[];
+  readonly verified: ReadonlySet<TaskView>;
+}
+
+/**
+ * Returns the own numbers of a job that is scaled during an update. They keep the batch on trial,
+ * unless enough instances have passed their watch.
+ */
+function afterScaling(
+  facts: ServiceJobFacts,
+  { known, live, onTrial, verified }: Scaling,
+): ReadonlySet<number> {
+  const { instances: count = 1, update } = facts.spec;
+  // Until the template has passed a watch, an extra instance is no part of the job's capacity.
+  const extra = verified.size > 0 ? [] : onTrial.filter((instance) => !known.has(instance));
+  const staysExtra = new Set(extra.slice(0, surgeOf(facts, known)));
+  const maxKept = Math.min(update?.batchSize ?? 1, (stepLimit(facts) ?? count) - verified.size);
+  const needed = onTrial
+    .filter((instance) => !staysExtra.has(instance))
+    .slice(0, Math.max(maxKept, 0));
+  return new Set(
+    decideInstanceNumbers({ count, before: known, live, givenUp: staysExtra, needed }),
+  );
 }
 
 /** The own numbers that the update under way has recorded. */

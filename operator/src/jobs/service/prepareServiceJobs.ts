@@ -50,13 +50,19 @@ export function prepareServiceJobs(
       const stepAnswer = gate.answerFor(key, stored);
       const live = tasksOf(world, stored.metadata.uid ?? '').filter((task) => !task.terminal);
       const sources = { kube, revisions, reader };
-      const { job, config, templates, refusal } = await readTemplates(sources, key, stored, live);
+      const { job, config, templates, samePodHashes, refusal } = await readTemplates(
+        sources,
+        key,
+        stored,
+        live,
+      );
       const { spec: template } = templates.former ?? templates.target;
       const discoverable = await services.reconcile(key, job, { live, template });
       const budget = await budgets.reconcile(key, { job, live, template });
       const measured = sizing.reported('ServiceJob', job);
       return {
         templates,
+        samePodHashes,
         requests: seenRequests(stored),
         budget,
         ...(refusal === undefined ? {} : { refusal: unrecorded(refusal, clock.nowMs()) }),

@@ -4,11 +4,12 @@ import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/m
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { ConfigFacts } from '../shared/followedConfig.ts';
+import type { Revision } from '../shared/revision.ts';
 import { type ChosenTemplates, chooseTemplate } from './chooseTemplate.ts';
 import type { ConfigReader } from './configReader.ts';
 import type { RevisionBook } from './revisionBook.ts';
 import { outlivedRequests } from './rules/requests.ts';
-import { withRestarts } from './rules/restarts.ts';
+import { samePodHashes, withRestarts } from './rules/restarts.ts';
 
 interface TemplateSources {
   readonly kube: KubeApi;
@@ -21,6 +22,7 @@ interface TemplateReads {
   readonly job: ServiceJobObject;
   readonly config: ConfigFacts | undefined;
   readonly templates: ChosenTemplates;
+  readonly samePodHashes: ReadonlySet<string>;
   /** Why the revision of the requested template could not be recorded. */
   readonly refusal: KubeApiError | undefined;
 }
@@ -34,10 +36,10 @@ export async function readTemplates(
 ): Promise<TemplateReads> {
   const { templateHash = '' } = stored.status ?? {};
   const running = new Set([templateHash, ...live.map((task) => task.templateHash)]);
+  const isRunning = (revision: Revision): boolean =>
+    [...running].some((hash) => isSameRevision(hash, revision.hash));
   const config = await reader.follow(stored, async () =>
-    (await revisions.stored(key, stored))
-      .filter((revision) => [...running].some((hash) => isSameRevision(hash, revision.hash)))
-      .map(({ spec }) => spec),
+    (await revisions.stored(key, stored)).filter(isRunning).map(({ spec }) => spec),
   );
   const job =
     config === undefined
@@ -58,7 +60,13 @@ export async function readTemplates(
   );
   // A rollback does not need the revision of the newest template.
   const refusal = templates.target.hash === specHash ? recorded.refusal : undefined;
-  return { job, config, templates, refusal };
+  const { hash } = templates.target;
+  const isOutdated = ready.some((task) => task.templateHash !== hash);
+  const known = isOutdated ? await revisions.list(key, job) : [];
+  const inUse = known.filter(isRunning);
+  // The target's own spec may name its images by digest.
+  const { spec } = known.find((revision) => isSameRevision(revision.hash, hash)) ?? job;
+  return { job, config, templates, refusal, samePodHashes: samePodHashes(job, spec, inUse) };
 }
 
 /**

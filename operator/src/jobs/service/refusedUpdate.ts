@@ -1,11 +1,13 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { askedHashOf } from './currentUpdate.ts';
 import { isUpdateTo } from './rules/requests.ts';
-import type { ServiceJobFacts } from './types.ts';
+import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { deadlineMsOf } from './updateAttempts.ts';
+import { withEvents } from './updateEvents.ts';
 
 /**
  * Returns the facts by which instances are replaced. While the requested template is refused,
@@ -40,3 +42,30 @@ const isLeftBroken = (facts: ServiceJobFacts, task: TaskView): boolean =>
   (STUCK_REASONS.has(task.state.reason) ||
     lastCrashOf(task.pod) !== undefined ||
     facts.nowMs - task.createdAtMs >= deadlineMsOf(facts));
+
+/**
+ * Replaces the record of a successful update while a later template cannot start, because programs
+ * that wait for ROLLED_FORWARD would take it for the outcome of that template. The new record is
+ * closed, so the template gets an update of its own once it can start.
+ */
+export function withRefusal(
+  facts: ServiceJobFacts,
+  update: UpdateStatus | undefined,
+): UpdateStatus | undefined {
+  const fault = facts.refusal ?? facts.fault;
+  if (update?.state !== 'ROLLED_FORWARD' || fault === undefined || !facts.templates) return update;
+  const { hash, revision } = facts.templates.asked;
+  if (hash === update.targetHash) return update;
+  const now = isoTime(facts.nowMs);
+  return withEvents(facts, update, {
+    state: 'ABORTED',
+    message: `the update did not begin: ${fault.message}`.slice(0, 1024),
+    ...(revision === undefined ? {} : { revision }),
+    targetHash: hash,
+    previousHash: update.targetHash,
+    updatedInstances: 0,
+    startedAt: now,
+    finishedAt: now,
+    supersededAt: now,
+  });
+}

@@ -3,6 +3,7 @@ import type { Replaceable, ReplaceableInput } from '../../placement/decideReplac
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { SharedFacts } from './types.ts';
+import { newestTasks } from './updateInstances.ts';
 
 /** The back-off after the first stop of an instance. It doubles with each further stop. */
 const FIRST_BACK_OFF_MS = 10_000;
@@ -34,9 +35,11 @@ export class RepeatedStops {
     const known = this.#attempts.get(jobKey);
     const { stopped }: Attempt = known?.id === id ? known : { id, stopped: new Map() };
     this.#attempts.set(jobKey, { id, stopped });
-    // A task of the target template was stopped by an earlier update, which this one reverts.
+    // An earlier update stopped the tasks that have the target template, or already a successor.
     const isOld = (task: TaskView): boolean => task.templateHash !== templateHash;
-    for (const { instance, generation, deleting, pod } of tasks.filter(isOld))
+    for (const { instance, generation, deleting, pod } of [...newestTasks(tasks).values()].filter(
+      isOld,
+    ))
       if (deleting && isReplaced(pod))
         stopped.set(instance, (stopped.get(instance) ?? new Set()).add(generation));
     return ({ instance, createdAtMs }) => {

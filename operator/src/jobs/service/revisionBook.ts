@@ -76,7 +76,7 @@ export class RevisionBook {
 
   /** Returns the stored revisions, or none if the job's template is the good one. */
   async stored(key: string, job: ServiceJobObject): Promise<readonly Revision[]> {
-    return this.#isUpToDate(key, job, this.#hashOf(job)) ? [] : await this.#listOf(key, job);
+    return this.#isUpToDate(key, job, this.#hashOf(job)) ? [] : await this.list(key, job);
   }
 
   /**
@@ -91,11 +91,11 @@ export class RevisionBook {
     const plain = this.#hashOf(job);
     const cause = this.#causes.of(job.metadata);
     if (this.#isUpToDate(key, job, plain) || job.metadata.deletionTimestamp !== undefined) {
-      this.#known.delete(key);
+      if ([...running].every((hash) => hash === plain)) this.#known.delete(key);
       return { hash: plain };
     }
     const uid = job.metadata.uid ?? '';
-    let list = await this.#listOf(key, job);
+    let list = await this.list(key, job);
     const alike = list.filter((revision) => isHashOf(plain, revision.hash));
     const exact = alike.find((revision) => isSameTemplate(revision.spec, job.spec));
     let hash = (stillFailed(job, plain, list) ?? exact ?? alreadyRestarted(job, list))?.hash;
@@ -141,7 +141,8 @@ export class RevisionBook {
     this.#upToDate.delete(key);
   }
 
-  async #listOf(key: string, job: ServiceJobObject): Promise<readonly Revision[]> {
+  /** Returns the stored revisions, newest first. */
+  async list(key: string, job: ServiceJobObject): Promise<readonly Revision[]> {
     const { uid = '' } = job.metadata;
     const held = this.#known.get(key);
     const list = held?.uid === uid ? held.list : await this.#read(job);

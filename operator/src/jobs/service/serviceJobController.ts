@@ -1,7 +1,9 @@
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import {
   type MaintenanceWindowObject,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { isNodeReady } from '../../capacity/agents.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
@@ -55,7 +57,7 @@ export function createServiceJobController(
       watch(webhookAnswers, (key) => [key]),
       watch(world.maintenanceWindows, (event) => new Set(drainChanges(event).flatMap(jobsOn))),
       watch(world.nodes, (event) =>
-        isCordonChange(event) ? jobsOn(event.object.metadata.name) : [],
+        isCordonChange(event) || goesDown(event) ? jobsOn(event.object.metadata.name) : [],
       ),
       watchBudgets(world),
     ],
@@ -121,6 +123,9 @@ function recordSuccessors(
   if (wantsNodes) scheduler.heldUpdates.set(key, unplaced);
   else scheduler.heldUpdates.delete(key);
 }
+
+const goesDown = (event: CacheEvent<Node>): boolean =>
+  event.kind === 'modified' && isNodeReady(event.previous) && !isNodeReady(event.object);
 
 /** Returns the agents that a maintenance window has begun to drain or no longer drains. */
 function drainChanges(event: CacheEvent<MaintenanceWindowObject>): readonly string[] {

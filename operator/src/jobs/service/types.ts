@@ -15,6 +15,7 @@ import type { JobFacts, JobPlan } from '../shared/types.ts';
 import type { MeasuredUsage } from '../sizing/sizingStatus.ts';
 import type { JobState } from '../state/decideState.ts';
 import type { ChosenTemplates } from './chooseTemplate.ts';
+import type { IsAgentDown } from './rules/lostAgents.ts';
 import type { Readiness } from './rules/readiness.ts';
 import type { SeenRequests } from './rules/requests.ts';
 
@@ -29,6 +30,8 @@ export interface StepAnswer {
 export interface ServiceJobReads {
   /** All templates of the job. Unset while the operator lacks permission to read them. */
   readonly templates?: ChosenTemplates;
+  /** The hashes of live tasks whose templates differ from the target only in their constraints. */
+  readonly samePodHashes?: ReadonlySet<string>;
   /** The owner's requests, as the next status records them. */
   readonly requests?: SeenRequests;
   /**
@@ -61,6 +64,9 @@ export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentF
   readonly exclusiveClaim?: string;
   /** Agents that are being drained: see `drainingAgentsOf`. */
   readonly drainingAgents: ReadonlySet<string>;
+  readonly isAgentDown: IsAgentDown;
+  /** Returns the attributes of an agent; undefined if they are not known. */
+  readonly attributesOf: (agent: string) => Readonly<Record<string, string>> | undefined;
   /**
    * True when new instances cannot start for now: a claim is unusable, their last Pod was refused,
    * or only the former template finds room.

@@ -7,7 +7,7 @@ import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
 import { isReturning, watchMsOf } from './currentUpdate.ts';
-import { hasExited, isCutOff } from './rules/readiness.ts';
+import { awaitsKubelet, hasExited } from './rules/readiness.ts';
 import type { Attempt } from './rules/updateVerdict.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
@@ -67,7 +67,7 @@ const isOnTrial = (facts: ServiceJobFacts, task: TaskView): boolean =>
   !task.deleting &&
   (task.terminal
     ? hasExited(task) || isOfTemplate(task.pod.status?.reason)
-    : !isCutOff(task) && !facts.readinessOf(task).hasPassed);
+    : !awaitsKubelet(task) && !facts.readinessOf(task).hasPassed);
 
 /**
  * Describes a task for `decideUpdateVerdict`. `onTrialSinceMs` is set if its instance is among the
@@ -82,7 +82,7 @@ export function attemptOf(
   const exit = lastExitOf(task);
   const failures = task.flaps + Math.max(exit?.count ?? 0, lapses, 1) - 1;
   const hasExitedEarly = exit !== undefined && exit.ranMs < shortestRunMs(facts, exit, failures);
-  const isStarting = !task.terminal && !task.deleting && !isCutOff(task);
+  const isStarting = !task.terminal && !task.deleting && !awaitsKubelet(task);
   const unreadySinceMs = isStarting ? Math.min(onTrialSinceMs ?? sinceMs, sinceMs) : onTrialSinceMs;
   return {
     instance: task.instance,

@@ -42,13 +42,19 @@ export function behindOf(
   if (isStoppedByAgents(facts) || facts.isGangRestored === true) return new Set(vacant);
   const isNew = startsNew(facts, own, newest);
   // Extra instances get the new template, and so do replacements of old instances that were never
-  // ready.
+  // ready, and instances that are added together with the template.
+  const isFirst = ownUpdate(facts) === undefined;
   const known = decodeIndexRanges(facts.status.numbers ?? '');
   const room = (stepLimit(facts) ?? instances.length) - instances.filter(isNew).length;
   const extra = new Set(
     (surge === 0 && givenUp(facts).size === 0) || room <= 0
       ? []
-      : instances.filter((instance) => !known.has(instance) && !isNew(instance)).slice(0, room),
+      : instances
+          .filter(
+            (instance) =>
+              !known.has(instance) && !isNew(instance) && (isFirst || !own.has(instance)),
+          )
+          .slice(0, room),
   );
   return new Set(vacant.filter((instance) => !isNew(instance) && !extra.has(instance)));
 }

@@ -17,6 +17,7 @@ import {
 } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
 import { isAtStepEnd, stepLimit } from './updateSteps.ts';
+import { instancesOnTrial, trialOf } from './updateTrial.ts';
 
 export interface JobInstances extends JobNumbers {
   readonly live: readonly TaskView[];
@@ -77,6 +78,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     ),
     behind,
     isTargetBlocked: facts.isTargetBlocked,
+    trial: trialOf(facts),
     tolerated,
     mayRecover: (instance) =>
       !isRollback(facts) && hasWorked(facts, liveOf.get(instance)?.templateHash ?? ''),
@@ -87,7 +89,9 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       if (spare <= 0) return [];
       const leaving = liveAmong(stopped);
       const owed = stopped.length - leaving.length;
-      const wish = { candidates: liveAmong(inTurn), count: Math.min(count, spare), leaving, owed };
+      const candidates = withoutStandIns(facts, job, liveAmong(inTurn));
+      if (candidates.length === 0) return [];
+      const wish = { candidates, count: Math.min(count, spare), leaving, owed };
       const found = facts.replaceable(wish);
       endsSurge = found.tasks.length === 0 && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
@@ -110,6 +114,20 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     endsSurge,
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
+}
+
+/** Leaves out the old instances that stay only until the own instances have passed their watch. */
+function withoutStandIns(
+  facts: ServiceJobFacts,
+  { own, live }: JobInstances,
+  tasks: readonly TaskView[],
+): readonly TaskView[] {
+  const others = tasks.filter(
+    (task) => own.has(task.instance) || !isWorking(task) || !hasWorked(facts, task.templateHash),
+  );
+  if (others.length === tasks.length) return tasks;
+  const onTrial = new Set(instancesOnTrial(facts));
+  return live.some(({ instance }) => own.has(instance) && onTrial.has(instance)) ? others : tasks;
 }
 
 /**

@@ -169,13 +169,15 @@ function earlierTasksStatus(
   return lastMs === 0 ? {} : { earlierTasksUntil: isoTime(lastMs) };
 }
 
-function agentsStatus(
+/** Returns the record of the agents that died under the new template. */
+export function agentsStatus(
   facts: ServiceJobFacts,
   own: UpdateStatus | undefined,
 ): Partial<UpdateStatus> {
   if (own === undefined || own.failedAt !== undefined || isRollback(facts)) return {};
   return decideLostAgents(own, startedBy(facts, own, facts.tasks), {
     approved: facts.spec.update?.approved,
+    isAgentDown: facts.isAgentDown,
     nowMs: facts.nowMs,
   });
 }

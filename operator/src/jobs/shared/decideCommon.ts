@@ -84,9 +84,10 @@ export function decideCommon<Spec, Status>(
     group: facts.group,
     sinceMs: facts.pendingSinceMs,
   };
+  const reprieved = interruptedScaling(facts);
   const kills = slots.kill.flatMap(({ pod, why }) =>
     viewOf(pod)
-      .filter(isNotStopping)
+      .filter((task) => isNotStopping(task) && !(why === 'Surplus' && reprieved.has(task)))
       .map((task) => ({
         task,
         intent: 'kill' as const,
@@ -204,14 +205,23 @@ function begunKills<Spec, Status>(
   });
 }
 
+/** Returns the surplus tasks whose stop was interrupted, and is taken back. */
+const interruptedScaling = <Spec, Status>(facts: JobFacts<Spec, Status>): ReadonlySet<TaskView> =>
+  new Set(
+    begunKills(facts)
+      .filter((kill) => kill.intent === 'kill' && kill.dueMs <= facts.nowMs && canBeTakenBack(kill))
+      .map(({ task }) => task),
+  );
+
 /**
- * A restart that an update has begun is taken back if the task still serves. The update then decides
+ * A stop for an update or for scaling is taken back if the task still serves. The job then decides
  * again, because other instances may have failed in the meantime, or the template may have changed.
  */
-const canBeTakenBack = ({ intent, task }: KillOrder): boolean =>
-  intent === 'restart' &&
-  task.pod.metadata.annotations?.[ANNOTATION.successor] !== undefined &&
-  isNotStopping(task);
+const canBeTakenBack = ({ intent, task, why }: KillOrder): boolean =>
+  isNotStopping(task) &&
+  (intent === 'restart'
+    ? task.pod.metadata.annotations?.[ANNOTATION.successor] !== undefined
+    : why === KILL_SENTENCES.Surplus && task.readySinceMs !== undefined);
 
 /**
  * False if the kubelet is stopping the task, or if the task is being removed from its Services

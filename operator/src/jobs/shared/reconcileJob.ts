@@ -23,6 +23,7 @@ import { isLingering } from '../../tasks/program.ts';
 import { isEndingSlowerThan, type TaskView } from '../../tasks/taskView.ts';
 import {
   explainDeletion,
+  relabelTask,
   releaseTask,
   shortenGracePeriod,
   spareTask,
@@ -169,7 +170,7 @@ async function applyPlan<T extends JobObject>(
 async function writeTasks<T extends JobObject>(
   options: JobControllerOptions<T>,
   { object, facts, prepared }: ReconciledJob<T>,
-  plan: Pick<JobPlan<unknown>, 'kills' | 'spared' | 'releases'>,
+  plan: Pick<JobPlan<unknown>, 'kills' | 'spared' | 'relabels' | 'releases'>,
 ): Promise<number | undefined> {
   // The reason for a deletion can be recorded only until the kubelet's final update.
   const unexplained = facts.tasks.filter(({ pod }) => isUnexplainedDeletion(pod));
@@ -191,6 +192,9 @@ async function writeTasks<T extends JobObject>(
       .filter(({ pod, deleting }) => isLingering(pod) && !deleting && !isStoppedByDeadline(pod))
       .map((task) => () => stopSidecars(options.kube, task.pod)),
     ...(plan.spared ?? []).map((task) => () => spareTask(options.kube, task.pod)),
+    ...(plan.relabels ?? []).map(
+      (task) => () => relabelTask(options.kube, task.pod, facts.templateHash),
+    ),
     ...plan.releases.map((task) => () => releaseTask(options.kube, task.pod)),
     ...binding.handOvers.map((task) => () => handOver(options.kube, task.pod)),
   ];

@@ -95,6 +95,8 @@ export interface JobPlan<Status> {
   readonly victims?: readonly TaskView[];
   /** The tasks whose kill reason is removed, because their restart was interrupted. */
   readonly spared?: readonly TaskView[];
+  /** The tasks that get the job's template hash, because a new Pod would be the same. */
+  readonly relabels?: readonly TaskView[];
   readonly releases: readonly TaskView[];
   readonly condition: ConditionValue;
   /** True if `status` reports instances that only wait for an offer. */

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { NODES } from '../../../../common/schema/kubeKinds.ts';
+import { NODES, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
@@ -56,6 +56,8 @@ export class Facts {
   /** The readable specs of each job, by uid. */
   readonly jobs = new Map<string, Versions<JobObject>>();
   readonly edits: Edit[] = [];
+  /** When a Secret last changed, which begins a new update of the jobs that follow it. */
+  secretChangedMs = 0;
   /** When the network failed the creation of a Pod, by the name of that Pod. */
   readonly failedCreations: { readonly name: string; readonly atMs: number }[] = [];
   /** The operator that wrote last, and the time of its first write since another one wrote. */
@@ -205,6 +207,7 @@ export class Facts {
       type === 'modified' &&
       generation === previous?.metadata.generation &&
       deletionTimestamp === previous?.metadata.deletionTimestamp;
+    if (plural === SECRETS.plural) this.secretChangedMs = this.nowMs;
     const isNode = plural === NODES.plural;
     if (!isNode && (isSameSpec || !(JOBS.has(plural) || SETTINGS.has(plural)))) return undefined;
     const isGone = type === 'deleted' || deletionTimestamp !== undefined;

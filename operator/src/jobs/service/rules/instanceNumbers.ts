@@ -18,6 +18,7 @@ export interface NumberedPod {
  *
  * `before` holds the previous numbers. The numbers of live Pods are added, in case that record was
  * lost. `givenUp` holds numbers to replace because their Pods never worked and cannot be removed.
+ * The numbers in `needed` are removed last, whatever their health.
  *
  * Record the result before stopping anything, because it is the only record of instances that
  * currently have no Pod.
@@ -27,6 +28,7 @@ export function decideInstanceNumbers(input: {
   readonly before: ReadonlySet<number>;
   readonly live: readonly NumberedPod[];
   readonly givenUp?: ReadonlySet<number>;
+  readonly needed?: readonly number[];
 }): readonly number[] {
   const { before, givenUp = new Set() } = input;
   const isComplete = before.size === input.count && givenUp.size === 0;
@@ -36,10 +38,12 @@ export function decideInstanceNumbers(input: {
   for (const pod of input.live)
     health.set(pod.instance, Math.max(rankOf(pod), health.get(pod.instance) ?? 0));
   const staying = input.live.filter((pod) => healthOf(pod) > 0).map((pod) => pod.instance);
+  const needed = new Set(input.needed);
   const known = [...new Set([...before, ...staying])]
     .filter((instance) => !givenUp.has(instance))
     .toSorted(
       (left, right) =>
+        Number(needed.has(right)) - Number(needed.has(left)) ||
         (health.get(right) ?? 0) - (health.get(left) ?? 0) ||
         Number(before.has(right)) - Number(before.has(left)) ||
         left - right,

@@ -14,6 +14,16 @@ export interface UpdateInstance {
   readonly isRestored?: boolean;
 }
 
+/** The evidence for and against a template that is tried for the first time. */
+export interface Trial {
+  /** True if an agent has died under the target template, and no person has accepted that. */
+  readonly isSuspect: boolean;
+  /** True if the instance does not work because its agent has died. */
+  readonly hasLostAgent: (instance: number) => boolean;
+  /** True if the instance's program has exited, so that the update may repair it. */
+  readonly hasCrashed: (instance: number) => boolean;
+}
+
 export interface UpdateInput {
   /** Numbers of the job's desired instances, ascending. */
   readonly wanted: readonly number[];
@@ -55,6 +65,8 @@ export interface UpdateInput {
   readonly isSuccessorOverdue?: (instance: number) => boolean;
   /** True if a broken instance may recover, so that it is stopped only if its successor fits. */
   readonly mayRecover?: (instance: number) => boolean;
+  /** Set if the former template has worked, and the target template never has. */
+  readonly trial?: Trial | undefined;
   /** True while no Pod of the target template can be created. */
   readonly isTargetBlocked?: boolean | undefined;
   /**
@@ -157,6 +169,8 @@ type InstanceProgress =
  * 6. At most `limit` instances move to the target template, regardless of their state.
  * 7. An instance in `tolerated` delays no other, and the update ends without it.
  * 8. The update also ends without instances that find no room, once all others have arrived.
+ * 9. During a trial, lost and added instances move to the target template only within the batch:
+ *    see `withinBatch`.
  * Does not: create or replace Pods (see `decideSlots`), or check whether the new template fails
  * (see `decideUpdateVerdict`).
  * Source: Aurora `InstanceUpdater`; Kubernetes Deployment, `cleanupUnhealthyReplicas`.
@@ -194,10 +208,15 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     (input.limit ?? input.wanted.length) - done - inProgress.length - having('Waiting').length,
     0,
   );
-  const free = isUnproven
-    ? []
-    : stoppable(input, having('Broken').slice(0, open), having('Replaced'));
-  const catchUp = isUnproven ? [] : having('Behind').slice(0, open - free.length);
+  const mayMove = isUnproven ? () => false : withinBatch(input, having);
+  const free = stoppable(
+    input,
+    having('Broken').filter(mayMove).slice(0, open),
+    having('Replaced'),
+  );
+  const catchUp = having('Behind')
+    .filter(mayMove)
+    .slice(0, open - free.length);
   const isMidBatch = input.waitForBatch === true && inProgress.length > 0;
   const inTurn = [...(isUnproven ? having('Broken') : []), ...having('Outdated')].filter(
     // An instance whose stop failed still belongs to its batch.
@@ -224,6 +243,26 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     absences,
     ...(nextWakeMs === undefined ? {} : { nextWakeMs }),
   };
+}
+
+/**
+ * Returns a test for the broken and missing instances that may move to the target template now.
+ * Until an instance has passed its watch, those that the former template could serve need a free
+ * place in the batch. All need one while the target template is suspected of killing agents.
+ */
+function withinBatch(
+  { trial, batchSize, isShortOfRoom }: UpdateInput,
+  having: (...kinds: readonly InstanceProgress[]) => readonly number[],
+): (instance: number) => boolean {
+  if (trial === undefined || (!trial.isSuspect && having('Arrived').length > 0)) return () => true;
+  const starting = isShortOfRoom === true ? [] : having('Waiting');
+  const taken = having('Replaced', 'Arriving').length + starting.length;
+  // Instances that are broken or missing when the update begins may be its very reason.
+  const needsPlace = (instance: number): boolean =>
+    trial.isSuspect || trial.hasLostAgent(instance) || (taken > 0 && !trial.hasCrashed(instance));
+  const queue = having('Broken', 'Behind').filter(needsPlace);
+  const waiting = new Set(queue.slice(Math.max(batchSize - taken, 0)));
+  return (instance) => !waiting.has(instance);
 }
 
 /**

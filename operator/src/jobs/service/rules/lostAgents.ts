@@ -1,7 +1,6 @@
 import { MAX_LOST_AGENTS } from '../../../../../common/schema/crd/updateStatus.ts';
 import { type EndCause, endOfPod } from '../../../tasks/endCause.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { isCutOff } from './readiness.ts';
 
 /** The fields of `status.update` that record agents which died under the new template. */
 interface AgentRecord {
@@ -26,6 +25,21 @@ const AGENT_DEATHS: ReadonlySet<EndCause | undefined> = new Set([
 
 const APPROVAL = /^(?<revision>\d+)\/agents-(?<count>\d+)$/;
 
+/** Returns true if an agent's Node is not ready, or is gone. */
+export type IsAgentDown = (agent: string) => boolean;
+
+/** True if the task ended with its agent, or is not ready on an agent that is down. */
+export const hasLostAgent = (task: TaskView, isAgentDown: IsAgentDown): boolean =>
+  task.terminal
+    ? AGENT_DEATHS.has(endOfPod(task.pod))
+    : task.readySinceMs === undefined && isAgentDown(task.agent);
+
+interface Circumstances {
+  readonly approved: string | undefined;
+  readonly isAgentDown: IsAgentDown;
+  readonly nowMs: number;
+}
+
 /**
  * Adds the agents that died under the `tasks` of an update to its record. Sets `approval` if so
  * many have died that the update must wait for a person.
@@ -33,11 +47,12 @@ const APPROVAL = /^(?<revision>\d+)\/agents-(?<count>\d+)$/;
 export function decideLostAgents(
   before: AgentRecord | undefined,
   tasks: readonly TaskView[],
-  { approved, nowMs }: { readonly approved: string | undefined; readonly nowMs: number },
+  { approved, isAgentDown, nowMs }: Circumstances,
 ): Omit<AgentRecord, 'revision'> {
   const dead = tasks.filter(
     (task) =>
-      (task.terminal ? AGENT_DEATHS.has(endOfPod(task.pod)) : isCutOff(task)) &&
+      hasLostAgent(task, isAgentDown) &&
+      (task.terminal || !task.deleting) &&
       (task.terminalAtMs ?? nowMs) - task.createdAtMs < MAX_TASK_AGE_MS,
   );
   const names = new Set([...(before?.lostAgents ?? []), ...dead.map(({ agent }) => agent)]);

@@ -72,13 +72,14 @@ function endedRuns(task: TaskView, before: Observation | undefined): number {
 
 /** A revocable task also fails its checks while the CPU that it borrows is taken back. */
 const isUnreadyByItself = (task: TaskView): boolean =>
-  task.state.state === 'STARTING' && task.tier !== 'revocable' && !isCutOff(task);
+  task.state.state === 'STARTING' && task.tier !== 'revocable' && !awaitsKubelet(task);
 
 /**
- * True if the task is not ready only because its node does not report. Kubernetes then clears the
- * Pod's Ready condition, and leaves the rest of its status as the kubelet last wrote it.
+ * True if the task is not ready only because its kubelet has not reported. That is so on a dead
+ * node, whose Pods Kubernetes marks as not ready. It is also so on a healthy node, for a moment
+ * after a readiness gate has opened, so it is no evidence against the node.
  */
-export function isCutOff({ pod, state: { state } }: TaskView): boolean {
+export function awaitsKubelet({ pod, state: { state } }: TaskView): boolean {
   if (state === 'PARTITIONED') return true;
   const containers = pod.status?.containerStatuses ?? [];
   const gates = (pod.spec.readinessGates ?? []).map(({ conditionType }) => conditionType);

@@ -8,7 +8,7 @@ import type { ServiceJobObject } from '../../../../../common/schema/mezzoKinds.t
 import { podTemplateOf } from '../../../tasks/podTemplateOf.ts';
 import { configMarkOf } from '../../shared/followedConfig.ts';
 import { configName, namedConfig } from '../../shared/namedConfig.ts';
-import { isSameTemplate, type Revision } from '../../shared/revision.ts';
+import { isSameTemplate, type Revision, templateHashOf } from '../../shared/revision.ts';
 import { hasNewRestart, hasNewTemplate } from './requests.ts';
 
 interface RestartInput {
@@ -102,6 +102,29 @@ export const alreadyRestarted = (
       recordedHash(revision, job) === hashAfterRestart(revision, job) &&
       isSameTemplate(revision.spec, job.spec),
   );
+
+/**
+ * Returns the hashes of the tasks that have the same Pods as those of `target`: their revisions
+ * differ only in the constraints, and they owe no restart, neither by request nor for their config.
+ */
+export function samePodHashes(
+  job: ServiceJobObject,
+  target: Revision['spec'],
+  revisions: readonly Revision[],
+): ReadonlySet<string> {
+  const { role, update } = job.spec;
+  const alike = revisions.filter(
+    ({ spec }) =>
+      isSameTemplate({ ...spec, constraints: target.constraints }, target) &&
+      !isSameTemplate(spec, target),
+  );
+  return new Set(
+    alike.flatMap((revision) => [
+      templateHashOf({ spec: { ...revision.spec, role, update }, status: job.status }),
+      hashAfterRestart(revision, job),
+    ]),
+  );
+}
 
 /**
  * Returns the revision that was rolled back if `specHash` differs from its hash only by a change of

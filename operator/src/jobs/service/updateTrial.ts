@@ -1,0 +1,49 @@
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { lazy } from '../../../../common/model/memo.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { hasWorked, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
+import type { Trial } from './rules/jobUpdate.ts';
+import { hasLostAgent } from './rules/lostAgents.ts';
+import { hasExited, hasFailedBefore } from './rules/readiness.ts';
+import type { ServiceJobFacts } from './types.ts';
+import { startedBy } from './updateAttempts.ts';
+import { newestTasks } from './updateInstances.ts';
+import { agentsStatus } from './updateStatus.ts';
+
+/** Returns the trial of the target template; undefined unless the former one is the safer one. */
+export function trialOf(facts: ServiceJobFacts): Trial | undefined {
+  const { former, templateHash, tasks, isAgentDown } = facts;
+  if (former === undefined || isRollback(facts) || !hasWorked(facts, former.hash)) return undefined;
+  if (hasWorked(facts, templateHash)) return undefined;
+  const { lostAgents = [], acceptedAgents = 0 } = agentsStatus(facts, ownUpdate(facts));
+  const newest = lazy(() => newestTasks(tasks));
+  const byInstance = (holds: (task: TaskView) => boolean) => (instance: number) => {
+    const task = newest().get(instance);
+    return task !== undefined && holds(task);
+  };
+  return {
+    isSuspect: lostAgents.length > acceptedAgents,
+    hasLostAgent: byInstance((task) => hasLostAgent(task, isAgentDown)),
+    hasCrashed: byInstance((task) => hasExited(task) || hasFailedBefore(task)),
+  };
+}
+
+/**
+ * Returns the instances on whose outcome a running update waits, the earliest first. Scaling keeps
+ * them. Otherwise the update would stop other instances in their place, with a new deadline.
+ */
+export function instancesOnTrial(facts: ServiceJobFacts): readonly number[] {
+  const update = ownUpdate(facts);
+  if (update?.state !== 'ROLLING_FORWARD' || isStopped(facts)) return [];
+  const failed = decodeIndexRanges(update.failed ?? '');
+  const wanted = decodeIndexRanges(facts.status.numbers ?? '');
+  const earliest = decodeIndexRanges(update.unproven?.instances ?? '');
+  const started = startedBy(facts, update, newestTasks(facts.tasks).values())
+    .filter((task) => !facts.readinessOf(task).hasPassed)
+    .map(({ instance }) => instance);
+  return [...new Set([...started, ...decodeIndexRanges(update.replaced ?? '')])]
+    .filter((instance) => wanted.has(instance) && !failed.has(instance))
+    .toSorted(
+      (left, right) => Number(earliest.has(right)) - Number(earliest.has(left)) || left - right,
+    );
+}
