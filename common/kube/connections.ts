@@ -1,6 +1,6 @@
 import { Agent, type buildConnector, type Dispatcher } from 'undici';
+import { openTunnel, type ProxyRoute } from '../system/tunnel.ts';
 import type { TlsMaterial } from './kubeConfig.ts';
-import { openTunnel, type ProxyRoute } from './tunnel.ts';
 
 /** Each purpose has its own connections, so that no call waits behind a burst of another kind. */
 export type Purpose = 'watch' | 'read' | 'write';

@@ -1,8 +1,8 @@
 import type { Authenticator } from '@kubernetes/client-node/dist/auth.js';
 import type { Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
+import type { ProxyRoute } from '../system/tunnel.ts';
 import { type AuthProviders, type Credential, KubeConfig } from './kubeConfig.ts';
-import type { ProxyRoute } from './tunnel.ts';
 
 /** Where the API server's address and the credentials come from. */
 export type KubeConfigSource =

@@ -13,9 +13,9 @@ import {
   type User,
 } from '@kubernetes/client-node/dist/config_types.js';
 import { loadAll } from 'js-yaml';
+import { proxyFor } from '../system/proxyFor.ts';
 import { type ExecPlugin, ExecPlugins } from './execPlugins.ts';
 import { type Impersonation, impersonationHeaders, type RequestHeaders } from './impersonation.ts';
-import { proxyFor } from './proxyFor.ts';
 
 export interface TlsMaterial {
   readonly ca?: string | Buffer;

@@ -10,7 +10,7 @@ spec:
     - name: chat
       secretName: team-chat
       format: Slack
-      events: [RunFailed, LongWait]
+      events: [RunFailed, RunSkipped, LongWait]
       longWaitSeconds: 1800
   jobTemplate:
     spec:

@@ -96,3 +96,75 @@ test('instances that take turns under spec.parallelism are no long wait', async 
   await shop.until('deleted', () => runs(shop).length === 0);
   expect(heard.map(({ event }) => event)).toEqual(['RunFailed']);
 });
+
+describe('a CronJob that does not run', () => {
+  const EVERY_MINUTE = { schedule: '* * * * *' };
+  const after = (job: string) => ({ after: [{ job }] });
+  const runOf = (image: string, role = 'eng') => ({
+    jobTemplate: { spec: { role, template: template(image) } },
+  });
+
+  function shopWith(crons: Record<string, object>) {
+    const shop = new Shop({ instances: 0 });
+    for (const [name, spec] of Object.entries(crons))
+      shop.all.make(CRON_JOBS, name, { notify, ...runOf('completes'), ...spec });
+    return { shop, heard: listen(shop) };
+  }
+
+  test.each([
+    { spec: { ...EVERY_MINUTE, ...runOf('good') }, event: 'RunSkipped', cause: 'had not ended' },
+    { spec: after('misspelt'), event: 'LongWait', cause: 'misspelt, which does not exist' },
+    { spec: after('child'), event: 'LongWait', cause: 'cycle' },
+    { spec: { ...EVERY_MINUTE, timeZone: 'Mars/Base' }, event: 'LongWait', cause: 'Mars/Base' },
+    { spec: { onDemand: true, ...runOf('good', 'unknown') }, event: 'LongWait', cause: 'unknown' },
+  ])('sends one $event over a change of leader: $cause', async ({ spec, event, cause }) => {
+    const { shop, heard } = shopWith({ backup: spec, child: { ...after('backup'), notify: [] } });
+    await shop.clock.advance(130_000);
+    shop.replaceOperator('two');
+    await shop.clock.advance(130_000);
+    expect(heard).toMatchObject([
+      { event, kind: 'CronJob', name: 'backup', message: expect.stringContaining(cause) },
+    ]);
+  });
+
+  test('reports a follower whose runs the API server forbids', async () => {
+    const { shop, heard } = shopWith({ parent: EVERY_MINUTE, child: after('parent') });
+    shop.refusal = (what) => (/^create adhocjobs.*child/.test(what) ? 'no owner' : undefined);
+    await shop.clock.advance(200_000);
+    expect(heard).toMatchObject([{ name: 'child', message: expect.stringContaining('no owner') }]);
+  });
+
+  test('reports each skip of a follower behind its hung run only once', async () => {
+    const { shop, heard } = shopWith({
+      parent: EVERY_MINUTE,
+      child: { ...after('parent'), ...runOf('good') },
+    });
+    await shop.clock.advance(170_000);
+    expect(heard).toMatchObject([{ message: expect.stringContaining('was still active') }]);
+  });
+
+  test('sends nothing while it is suspended, nor do its followers', async () => {
+    const { shop, heard } = shopWith({
+      idle: { ...EVERY_MINUTE, suspend: true },
+      parent: EVERY_MINUTE,
+      child: { ...after('parent'), suspend: true },
+      grandchild: after('child'),
+    });
+    await shop.clock.advance(170_000);
+    expect(runs(shop).filter(({ metadata }) => metadata.name.startsWith('parent'))).toHaveLength(2);
+    expect(heard).toEqual([]);
+  });
+});
+
+test('a new leader repeats the alerts that still fire', async () => {
+  const shop = new Shop({ instances: 0 });
+  shop.gate = () => Promise.resolve({ status: 200, body: '' });
+  shop.all.make(ADHOC_JOBS, 'run', {
+    ...FAILING,
+    notify: [{ ...notify[0], format: 'Alertmanager' }],
+  });
+  await shop.clock.advance(20_000);
+  shop.replaceOperator('two');
+  await shop.clock.advance(110_000);
+  expect(shop.asked).toEqual(Array(3).fill(shop.asked[0]));
+});

@@ -15,6 +15,7 @@ import { SHARING_PLANTS } from './sharing/plants.ts';
 import { runStory as runSharingStory } from './sharing/runStory.ts';
 import type { StoryOptions } from './stage.ts';
 import { drawDuel } from './untidy/drawDuel.ts';
+import { drawNight } from './untidy/drawNight.ts';
 import { drawStory } from './untidy/drawStory.ts';
 import { UNTIDY_PLANTS } from './untidy/plants.ts';
 import { runStory } from './untidy/runStory.ts';
@@ -46,7 +47,9 @@ export const SCENARIOS = {
     plants: UNTIDY_PLANTS,
     run: (options) => {
       const story = drawStory(createSeededRng(`${options.seed}/story`));
-      return runStory([...story, ...drawDuel(createSeededRng(`${options.seed}/duel`))], options);
+      const duel = drawDuel(createSeededRng(`${options.seed}/duel`));
+      const night = drawNight(createSeededRng(`${options.seed}/night`));
+      return runStory([...story, ...duel], options, night);
     },
   },
   /** An owner changes one ServiceJob in any order, and every order must end well. */

@@ -1,5 +1,6 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
+import type { Webhook } from '../../common/ports/webhook.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
@@ -53,8 +54,8 @@ export class Stage {
   killedMs = -Infinity;
   /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
   faultOf: (what: string) => WriteFault | undefined = () => undefined;
-  /** Receives the requests to `NOTICE_URL`, and returns the HTTP status. */
-  answerOf: (body: object) => number = () => 200;
+  /** Receives the requests to `NOTICE_URL` and the paths below it. */
+  onPost: Webhook['post'] = () => Promise.resolve({ status: 200, body: '' });
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
   readonly #kubelets: SeededKubelets;
@@ -143,7 +144,7 @@ export class Stage {
     this.operator = createTestOperator({
       kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),
       clock,
-      webhook: { post: (_url, body) => Promise.resolve({ status: this.answerOf(body), body: '' }) },
+      webhook: { post: (...request) => this.onPost(...request) },
       rng: createSeededRng(`${seed}/${identity}`),
       config: { identity, ...this.#config },
     });

@@ -73,6 +73,18 @@ tests:
     documentIndex: 0
     asserts:
       - contains: {path: 'spec.egress[1].ports', content: {port: 9093}}
+  - it: lets the operator reach the proxies of its webhooks
+    template: templates/policy/networkpolicy.yaml
+    set:
+      networkPolicy.enabled: true
+      operator.extraEnv:
+        - {name: HTTPS_PROXY, value: 'http://ana:1@proxy.ops:3128/'}
+        - {name: http_proxy, value: 'socks5://proxy.ops'}
+        - {name: HTTP_PROXY, valueFrom: {secretKeyRef: {name: proxy, key: url}}}
+        - {name: NO_PROXY, value: 'alerts.ops:9093'}
+    documentIndex: 0
+    asserts:
+      - equal: {path: 'spec.egress[1].ports', value: [{port: 443}, {port: 6443}, {port: 3128}, {port: 1080}]}
   - it: lets the operator reach the database of its journal
     template: templates/policy/networkpolicy.yaml
     set: {networkPolicy.enabled: true, journal: {secret: journal, port: 6432}}

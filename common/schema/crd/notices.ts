@@ -13,7 +13,7 @@ export const DEFAULT_LONG_WAIT_SECONDS = 600;
 export const WEBHOOK_SECRET_TYPE = 'mezzo.dev/webhook';
 
 const NoticeEvent = z
-  .enum(['RunFailed', 'RollBack', 'UpdateFailed', 'Preempted', 'LongWait'])
+  .enum(['RunFailed', 'RollBack', 'UpdateFailed', 'Preempted', 'LongWait', 'RunSkipped'])
   .describe('What happened. UpdateFailed is a failed update that is not rolled back.');
 
 export const ReceiverSpec = z
@@ -35,7 +35,7 @@ export const ReceiverSpec = z
       'Address that notices are posted to. The platform must allow it (operator.noticeWebhooks).',
     ).optional(),
     secretName: objectName(
-      `Secret of type ${WEBHOOK_SECRET_TYPE} with the address in its key url. It is in the namespace of the job; for a Role, in the operator's.`,
+      `Secret of type ${WEBHOOK_SECRET_TYPE} with the address in its key url, and optionally a token, or a username and a password. It is in the namespace of the job; for a Role, in the operator's.`,
     ).optional(),
     format: z
       .enum(['Mezzo', 'Slack', 'Alertmanager'])
@@ -79,7 +79,7 @@ export const Notify = z
   .meta(
     kube({
       description:
-        'Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.',
+        'Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.',
       list: { keys: ['name'] },
     }),
   );
@@ -109,8 +109,13 @@ export const UnsentNotice = z.object({
   event: NoticeEvent,
   at: time('When it happened.'),
   message: text(MAX_NOTICE_LENGTH, 'Human-readable details.'),
-  count: count('Number of preempted tasks or pending instances.').optional(),
+  count: count('Number of preempted tasks, pending instances or skipped times.').optional(),
   to: receiverKeys('Receivers that have not accepted it yet.'),
+});
+
+const FiringAlert = UnsentNotice.extend({
+  to: receiverKeys('Receivers that have accepted it.'),
+  endsAt: time('When the alert ends.'),
 });
 
 export const Outbox = z
@@ -120,11 +125,18 @@ export const Outbox = z
       .max(MAX_UNSENT)
       .optional()
       .meta(kube({ description: 'Notices to deliver, oldest first.', list: 'atomic' })),
+    firing: z
+      .array(FiringAlert)
+      .max(MAX_UNSENT)
+      .optional()
+      .meta(kube({ description: 'Notices that are repeated for Alertmanager.', list: 'atomic' })),
     dropped: count('Notices that were given up, counted once for each receiver.').optional(),
     failedAt: time('End of the last failed run that was handled.').optional(),
     updateAt: time('Time of the last rollback or failed update that was handled.').optional(),
     preempted: count('Number of the last entry of status.preempted that was handled.').optional(),
     preemptedAt: time('When preemptions last became a notice.').optional(),
+    skipped: count("Value of a CronJob's status.skipped that was handled.").optional(),
+    skippedAt: time('When skipped times last became a notice.').optional(),
     blockedSince: time('When Mezzo first saw the fault that blocks the job.').optional(),
     waitSince: time('Start of the last long wait that was handled.').optional(),
     waitTo: receiverKeys('Receivers for which that wait became a notice.').optional(),

@@ -7,10 +7,10 @@ import {
 } from '../../../common/kube/credentials.ts';
 import { exchange, type ReplyReader } from '../../../common/kube/exchange.ts';
 import type { Credential } from '../../../common/kube/kubeConfig.ts';
-import { openTunnel } from '../../../common/kube/tunnel.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { KubeApiError } from '../../../common/ports/kubeApi.ts';
+import { openTunnel } from '../../../common/system/tunnel.ts';
 import type { Cluster, ClusterCall, Identity, Upgrades } from './cluster.ts';
 import { upgrade } from './upgrade.ts';
 

@@ -3,30 +3,33 @@ import { equalJson } from '../../../common/model/hash.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
-import type { Logger } from '../../../common/ports/logger.ts';
-import type { Metrics } from '../../../common/ports/metrics.ts';
-import type { Webhook } from '../../../common/ports/webhook.ts';
 import { Channel } from '../runtime/controller.ts';
 import { WorkQueue, type WorkResult } from '../runtime/workQueue.ts';
 import { Addresses, type AddressOptions } from './addresses.ts';
-import { Poster } from './poster.ts';
+import {
+  type AddressQueueOptions,
+  AddressQueues,
+  type Attempt,
+  type Entry,
+} from './addressQueues.ts';
+import { FiringAlerts } from './firingAlerts.ts';
 import { ReceiverQueue } from './receiverQueue.ts';
 import { ownerKeyOf } from './receivers.ts';
-import { FORMATS } from './rules/formats.ts';
-import type { Notice, Outcome, Receiver, ReceiverReport, ReceiverSpec } from './types.ts';
+import type { Address, Notice, Outcome, Receiver, ReceiverReport, ReceiverSpec } from './types.ts';
 
-export interface CourierOptions extends AddressOptions {
-  readonly webhook?: Webhook | undefined;
-  readonly log: Logger;
-  readonly metrics: Pick<Metrics, 'notice' | 'noticeAttempt'>;
+export interface CourierOptions extends AddressOptions, AddressQueueOptions {
   /** The operator's namespace, which has the Secrets of Roles. */
   readonly namespace: string;
 }
 
 interface Route {
   readonly queue: ReceiverQueue;
-  spec: ReceiverSpec;
+  readonly firing: FiringAlerts;
+  readonly spec: ReceiverSpec;
+  /** Set while the receiver waits in the queue of its address. */
+  entry?: Entry | undefined;
   failures: number;
+  refusals: number;
   notBeforeMs: number;
   /** False until the address has been checked. */
   isChecked: boolean;
@@ -35,8 +38,8 @@ interface Route {
   deliveredAt?: string;
 }
 
-/** Minimum interval between two requests to one receiver. Slack accepts one a second. */
-const INTERVAL_MS = 2_000;
+/** A receiver in a queue resolves its address again at this interval, because a Secret may change. */
+const RECHECK_MS = 15_000;
 const RETRY = { firstMs: 5_000, longestMs: 60_000, jitter: [0.75, 1] } as const;
 
 /** Delivers stored notices. It writes nothing to Kubernetes, and no reconcile waits for it. */
@@ -45,7 +48,7 @@ export class Courier {
   readonly changes = new Channel();
   readonly #options: CourierOptions;
   readonly #addresses: Addresses;
-  readonly #poster: Poster;
+  readonly #queues: AddressQueues;
   readonly #rng = createSeededRng('notices');
   readonly #work: WorkQueue;
   readonly #routes = new Map<string, Route>();
@@ -55,13 +58,13 @@ export class Courier {
   constructor(options: CourierOptions) {
     this.#options = options;
     this.#addresses = new Addresses(options);
-    this.#poster = new Poster(options);
+    this.#queues = new AddressQueues(options, this.#rng);
     this.#work = new WorkQueue({
       name: 'receiver',
       clock: options.clock,
       log: options.log,
       rng: this.#rng,
-      // `Poster` and `Addresses` limit the requests. A limit here would be shared by all receivers.
+      // `Addresses` limits the reads of Secrets. A limit here would be shared by all receivers.
       concurrency: Number.POSITIVE_INFINITY,
       work: (key) => this.#serve(key),
     });
@@ -70,20 +73,34 @@ export class Courier {
   /** Delivers until the returned function is called. */
   start(): () => void {
     this.#work.start();
-    return () => void this.#work.stop();
+    this.#queues.start();
+    return () => {
+      void this.#work.stop();
+      this.#queues.stop();
+    };
   }
 
   /** Adds a receiver, or applies a change to it, which ends its back-off. */
   register({ key, spec }: Receiver): void {
     const route = this.#routes.get(key);
     if (equalJson(route?.spec, spec)) return;
-    const fresh = { spec, failures: 0, notBeforeMs: 0, requestProblem: undefined };
+    this.#leave(route);
+    const firing = route && route.spec.format === spec.format ? route.firing : new FiringAlerts();
+    const fresh = {
+      spec,
+      firing,
+      failures: 0,
+      refusals: 0,
+      notBeforeMs: 0,
+      requestProblem: undefined,
+    };
     this.#routes.set(key, { queue: new ReceiverQueue(), isChecked: false, ...route, ...fresh });
     this.#work.add(key);
   }
 
   unregister(key: string): void {
     const queue = this.#routes.get(key)?.queue;
+    this.#leave(this.#routes.get(key));
     this.#routes.delete(key);
     for (const { event } of queue?.first(queue.size) ?? [])
       this.#options.metrics.notice(event, 'cancelled');
@@ -91,6 +108,13 @@ export class Courier {
 
   send(key: string, notice: Notice): void {
     if (this.#routes.get(key)?.queue.add(notice) === true) this.#work.add(key);
+  }
+
+  /** Repeats an alert until its `endsAt`, even if its subject is deleted. */
+  repeat(key: string, alert: Notice): void {
+    const route = this.#routes.get(key);
+    if (route?.spec.format !== 'Alertmanager') return;
+    if (route.firing.add(alert, this.#options.clock.nowMs())) this.#work.add(key);
   }
 
   drop(key: string, notice: Notice): void {
@@ -128,6 +152,7 @@ export class Courier {
     if (queue === undefined) return;
     for (const { id, event, kind, namespace, name } of notices) {
       const subjectKey = `${kind}/${namespace}/${name}`;
+      if (queue.outcomeOf(id) !== undefined) continue;
       queue.finish(id, outcome);
       this.#finished.set(subjectKey, [...(this.#finished.get(subjectKey) ?? []), { key, id }]);
       this.#options.metrics.notice(event, outcome);
@@ -140,39 +165,79 @@ export class Courier {
     const { clock } = this.#options;
     const route = this.#routes.get(key);
     if (route === undefined) return { kind: 'awaitChange' };
-    if (clock.monotonicMs() >= route.notBeforeMs) {
-      await this.#attempt(key, route);
-      this.changes.send(ownerKeyOf(key));
-    }
-    if (route.queue.size === 0 && route.addressProblem === undefined)
-      return { kind: 'awaitChange' };
-    return { kind: 'requeueAfter', delayMs: Math.max(route.notBeforeMs - clock.monotonicMs(), 1) };
+    if (clock.monotonicMs() >= route.notBeforeMs) await this.#resolve(key, route);
+    if (route.entry !== undefined) return { kind: 'requeueAfter', delayMs: RECHECK_MS };
+    const isIdle = route.queue.size === 0 && route.addressProblem === undefined;
+    const dueInMs = isIdle ? route.firing.dueMs - clock.nowMs() : 0;
+    const delayMs = Math.max(dueInMs, route.notBeforeMs - clock.monotonicMs(), 1);
+    return Number.isFinite(delayMs) ? { kind: 'requeueAfter', delayMs } : { kind: 'awaitChange' };
   }
 
-  /** Checks the address, and posts the first notices if there are any. */
-  async #attempt(key: string, route: Route): Promise<void> {
+  /** Checks the address, and joins its queue if a notice or a repeat is due. */
+  async #resolve(key: string, route: Route): Promise<void> {
     const { clock, metrics, namespace } = this.#options;
-    const { spec, queue } = route;
-    const { format = 'Mezzo' } = spec;
+    const { spec, queue, firing } = route;
     const address = await this.#addresses.resolve(spec, parseJobKey(key).namespace || namespace);
-    const batch = queue.first(FORMATS[format].batchSize);
+    // During the read, the receiver may have changed, or its request may have failed.
+    if (this.#routes.get(key) !== route || clock.monotonicMs() < route.notBeforeMs) return;
+    const isDue = firing.due(1, clock.nowMs()).length + queue.size > 0;
+    if (!isDue || !equalJson(route.entry?.address, address)) this.#leave(route);
     route.addressProblem = 'problem' in address ? address.problem : undefined;
-    if ('url' in address && batch.length > 0)
-      route.requestProblem = await this.#poster.post(
-        address.url,
-        FORMATS[format].body(batch, clock.nowMs()),
-      );
+    if ('problem' in address) {
+      if (isDue) metrics.noticeAttempt(spec.format ?? 'Mezzo', 'error');
+      this.#backOff(route, this.#rng.next());
+    } else if (isDue) route.entry ??= this.#join(key, route, address);
+    route.isChecked ||= route.entry === undefined;
+    this.changes.send(ownerKeyOf(key));
+  }
+
+  #join(key: string, route: Route, address: Address): Entry {
+    const entry: Entry = {
+      key,
+      address,
+      namespace: parseJobKey(key).namespace,
+      format: route.spec.format ?? 'Mezzo',
+      refusals: route.refusals,
+      unsent: (count) => route.queue.first(count),
+      repeats: (count) => route.firing.due(count, this.#options.clock.nowMs()),
+      onAttempt: (attempt) => this.#record(entry, attempt),
+    };
+    this.#queues.join(entry);
+    return entry;
+  }
+
+  #leave(route: Route | undefined): void {
+    if (route?.entry === undefined) return;
+    this.#queues.leave(route.entry);
+    route.entry = undefined;
+  }
+
+  #record(entry: Entry, { unsent, repeats, failure, jitter }: Attempt): void {
+    const { key } = entry;
+    const route = this.#routes.get(key);
+    // A failure says nothing about a receiver that has changed during the request.
+    if (route === undefined || (failure !== undefined && route.entry !== entry)) return;
+    this.#leave(route);
     route.isChecked = true;
-    if ('url' in address && batch.length === 0) return;
-    const isAccepted = (route.addressProblem ?? route.requestProblem) === undefined;
-    if (batch.length > 0) metrics.noticeAttempt(format, isAccepted ? 'ok' : 'error');
-    route.failures = isAccepted ? 0 : route.failures + 1;
-    route.notBeforeMs =
-      clock.monotonicMs() +
-      Math.max(backOffMs(RETRY, route.failures, this.#rng.next()), INTERVAL_MS);
-    if (isAccepted) {
-      route.deliveredAt = isoTime(clock.nowMs());
-      this.#finish(key, batch, 'delivered');
-    } else queue.dropExpired(clock.nowMs());
+    route.requestProblem = failure?.problem;
+    if (failure === undefined) {
+      const nowMs = this.#options.clock.nowMs();
+      [route.failures, route.refusals] = [0, 0];
+      if (unsent.length > 0) route.deliveredAt = isoTime(nowMs);
+      route.firing.markRepeated(repeats, nowMs);
+      this.#finish(key, unsent, 'delivered');
+    } else {
+      if (failure.isRefusal === true) route.refusals += 1;
+      this.#backOff(route, jitter);
+    }
+    this.changes.send(ownerKeyOf(key));
+    this.#work.add(key);
+  }
+
+  #backOff(route: Route, jitter: number): void {
+    const { clock } = this.#options;
+    route.failures += 1;
+    route.notBeforeMs = clock.monotonicMs() + backOffMs(RETRY, route.failures, jitter);
+    route.queue.dropExpired(clock.nowMs());
   }
 }

@@ -1,6 +1,8 @@
 import { shortHash } from '../../../common/model/hash.ts';
+import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { MAX_NOTICE_LENGTH, MAX_UNSENT } from '../../../common/schema/crd/notices.ts';
 import { asksFor, EVENT_RULES, type EventFacts } from './rules/events.ts';
+import { ALERT_MS } from './rules/formats.ts';
 import type { Outbox, Outcome, UnsentNotice } from './types.ts';
 
 export interface OutboxPlan {
@@ -12,16 +14,16 @@ export interface OutboxPlan {
   readonly wakeAtMs: number;
 }
 
+type OutcomeOf = (receiverKey: string, id: string) => Outcome | undefined;
+
 /** Removes the notices that have an outcome or no receiver any more, and adds the new events. */
-export function decideOutbox(
-  facts: EventFacts,
-  outcomeOf: (receiverKey: string, id: string) => Outcome | undefined,
-): OutboxPlan {
+export function decideOutbox(facts: EventFacts, outcomeOf: OutcomeOf): OutboxPlan {
   const { subject, receivers } = facts;
   if (receivers.length === 0) return { outbox: undefined, overflow: [], wakeAtMs: Infinity };
   const {
     unsent: stored = [],
     dropped: droppedBefore = 0,
+    firing: _firing,
     ...marks
   } = subject.status?.notices ?? {};
   const findings = EVENT_RULES.map((rule) => rule(facts, marks));
@@ -46,16 +48,38 @@ export function decideOutbox(
     droppedBefore +
     overflow.flatMap(({ to }) => to).length +
     stored.flatMap(({ id, to }) => to.filter((key) => outcomeOf(key, id) === 'dropped')).length;
+  const firing = decideFiring(facts, outcomeOf);
   const outbox = {
     ...Object.fromEntries(Object.entries(marks).filter(([, mark]) => mark !== undefined)),
     ...(unsent.length > 0 && { unsent }),
+    ...(firing.length > 0 && { firing }),
     ...(dropped > 0 && { dropped }),
   };
   return {
     outbox: Object.keys(outbox).length === 0 ? undefined : outbox,
     overflow,
-    wakeAtMs: Math.min(...findings.map(({ wakeAtMs = Infinity }) => wakeAtMs)),
+    wakeAtMs: Math.min(
+      ...findings.map(({ wakeAtMs = Infinity }) => wakeAtMs),
+      ...firing.map(({ endsAt }) => parseTime(endsAt)),
+    ),
   };
+}
+
+/** Keeps the notices that Alertmanager has accepted until their alerts end. */
+function decideFiring({ subject, receivers, nowMs }: EventFacts, outcomeOf: OutcomeOf) {
+  const { unsent = [], firing = [] } = subject.status?.notices ?? {};
+  const keys = new Set(
+    receivers.filter(({ spec }) => spec.format === 'Alertmanager').map(({ key }) => key),
+  );
+  const accepted = unsent.map((notice) => ({
+    ...notice,
+    to: notice.to.filter((key) => outcomeOf(key, notice.id) === 'delivered'),
+    endsAt: isoTime(nowMs + ALERT_MS),
+  }));
+  return [...firing, ...accepted]
+    .map((alert) => ({ ...alert, to: alert.to.filter((key) => keys.has(key)) }))
+    .filter(({ to, endsAt }) => to.length > 0 && parseTime(endsAt) > nowMs)
+    .slice(-MAX_UNSENT);
 }
 
 const isFailure = ({ event }: UnsentNotice): boolean =>

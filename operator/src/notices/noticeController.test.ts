@@ -3,8 +3,15 @@ import { keyOf } from '../../../common/model/keys.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { Webhook, WebhookAnswer } from '../../../common/ports/webhook.ts';
 import { SECRETS } from '../../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, POD_SETS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import {
+  ADHOC_JOBS,
+  API_VERSION,
+  CRON_JOBS,
+  POD_SETS,
+  ROLES,
+} from '../../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../../test/support/fakeApi/directTransport.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
@@ -23,24 +30,39 @@ const skipped = (state: string) => ({
   after: { state: 'Skipped', since: '', parents: [{ job: 'parent', state }] },
 });
 
+interface Request {
+  readonly url: string;
+  readonly body: object;
+  readonly notices: Notice[];
+  readonly authorization: string | undefined;
+  readonly atMs: number;
+}
+
 /** The controller alone, with the Role `eng`. The path of an address selects its behaviour. */
 class Scene {
   readonly clock = new FakeClock();
   readonly all = new OperatorWorld(this.clock);
   readonly recorder = new EventList();
-  readonly requests: { url: string; notices: Notice[] }[] = [];
+  readonly requests: Request[] = [];
   readonly calls: string[] = [];
   secretRefusal: string | undefined;
+  answer: (request: Request) => Partial<WebhookAnswer> = () => ({});
 
   constructor(notify?: readonly object[], role: object = {}) {
     const { clock, all, recorder } = this;
     all.make(ROLES, 'eng', { path: 'eng', notify, ...role });
     const ports = { clock, log: silentLog, metrics: NO_METRICS, rng: createSeededRng('test') };
-    const post = (url: string, body: object) => {
-      this.requests.push({ url, ...(body as { notices: Notice[] }) });
+    const post: Webhook['post'] = (url, body, { authorization }) => {
+      const { notices } = body as { notices: Notice[] };
+      const request = { url, body, notices, authorization, atMs: clock.nowMs() };
+      this.requests.push(request);
       if (url.includes('hangs')) return new Promise<never>(() => undefined);
       if (url.includes('throws')) return Promise.reject(new Error(`cannot reach ${url}`));
-      return Promise.resolve({ status: url.includes('down') ? 503 : 204, body: url });
+      return Promise.resolve({
+        status: url.includes('down') ? 503 : 204,
+        body: url,
+        ...this.answer(request),
+      });
     };
     const kube = directClient(all.api, 'operator', (what) => {
       this.calls.push(what);
@@ -89,6 +111,25 @@ class Scene {
     const job = this.all.make(ADHOC_JOBS, name, { role: 'eng/web', template, ...spec });
     this.setStatus(ADHOC_JOBS, job, { result: 'Failed', finishedAt: this.now, ...status });
     return job;
+  }
+
+  /** Lets a job fail whose receiver is in a Secret. Job and namespace have the team's name. */
+  failWithSecret(team: string, keys: object): void {
+    const metadata = { name: team, namespace: team };
+    const entries = Object.entries({ url: `${SERVER}/up`, ...keys });
+    const data = Object.fromEntries(entries.map(([key, value]) => [key, btoa(value)]));
+    const secret = { metadata, type: 'mezzo.dev/webhook', data };
+    const template = { image: 'app', resources: { cpus: '1' } };
+    const spec = { role: 'eng', template, notify: [{ name: 'own', secretName: team }] };
+    const job = { apiVersion: API_VERSION, kind: 'AdhocJob', metadata, spec };
+    this.all.api.create(SECRETS, secret);
+    this.all.api.create(ADHOC_JOBS, job);
+    this.setStatus(ADHOC_JOBS, job, { result: 'Failed', finishedAt: this.now });
+  }
+
+  cronJob(): KubeObject {
+    const spec = { role: 'eng', template: { image: 'app', resources: { cpus: '1' } } };
+    return this.all.make(CRON_JOBS, 'backup', { schedule: '* * * * *', jobTemplate: { spec } });
   }
 
   podSet(name: string): KubeObject {
@@ -207,7 +248,9 @@ describe('limits', () => {
   test('many jobs with an address that hangs do not delay another address', async () => {
     const scene = new Scene();
     for (let index = 0; index < 70; index += 1)
-      scene.fail(`run-${index}`, { notify: [receiver('hangs')] });
+      scene.fail(`run-${index}`, {
+        notify: [receiver('own', { url: `${SERVER}/hangs?${index}=hangs` })],
+      });
     scene.fail('last', { notify: [receiver('up')] });
     await scene.clock.advance(1_000);
     expect([scene.heard('hangs').length, scene.heard().length]).toEqual([4, 1]);
@@ -289,4 +332,157 @@ describe('an address in a Secret appears in no status or event', () => {
     expect(visible).not.toContain('TOKEN');
     expect(scene.requests[0]?.url).toBe(row.isCalled ? url.trim() : undefined);
   });
+});
+
+describe('a CronJob', () => {
+  test('reports its first new skip immediately, and later ones once an hour with their number', async () => {
+    const scene = new Scene();
+    const cron = scene.cronJob();
+    for (let total = 1; total <= 70; total += 1) {
+      if (total === 4) scene.setNotify([receiver('up')]);
+      await scene.clock.advance(1_000);
+      scene.setStatus(CRON_JOBS, cron, { skipped: total, lastSkip: { at: scene.now, cause: 'x' } });
+      await scene.clock.advance(69_000);
+    }
+    await scene.clock.advance(7_200_000);
+    expect(scene.heard().map(({ count }) => count)).toEqual([1, 51, 15]);
+  });
+
+  test('is blocked if a scheduled time is never handled, although no condition has the cause', async () => {
+    const scene = new Scene([receiver('up', { longWaitSeconds: 30 })]);
+    scene.setStatus(CRON_JOBS, scene.cronJob(), { nextScheduleTime: scene.now });
+    await scene.clock.advance(85_000);
+    expect(scene.heard()).toEqual([]);
+    await scene.clock.advance(600_000);
+    expect(scene.heard()).toMatchObject([{ event: 'LongWait', kind: 'CronJob', role: 'eng' }]);
+  });
+});
+
+describe('receivers with the same address', () => {
+  const own = { notify: [receiver('up')] };
+  const namesIn = ({ notices }: Request): string =>
+    notices
+      .map(({ name }) => name)
+      .toSorted()
+      .join();
+
+  test('share one request in 2 s', async () => {
+    const scene = new Scene();
+    for (let index = 0; index < 70; index += 1) scene.fail(`run-${index}`, own);
+    await scene.clock.advance(2_000);
+    expect(scene.requests).toHaveLength(1);
+    await scene.clock.advance(1_000);
+    expect(scene.requests.map(({ notices }) => notices.length)).toEqual([50, 20]);
+  });
+
+  test('get a common notice once', async () => {
+    const scene = new Scene([receiver('up')]);
+    scene.fail('run', own);
+    await scene.clock.advance(10_000);
+    expect([scene.heard().length, scene.isOwed]).toEqual([1, false]);
+  });
+
+  test.each([
+    { form: 'seconds', header: () => '40', seconds: 40 },
+    { form: 'a date', header: (ms: number) => new Date(ms + 90_000).toUTCString(), seconds: 90 },
+    { form: 'years', header: () => '999999999999', seconds: 3_600 },
+    { form: 'nonsense', header: () => 'soon', seconds: 2 },
+  ])('all pause for $seconds s after a Retry-After with $form', async ({ header, seconds }) => {
+    const scene = new Scene();
+    scene.answer = ({ atMs }) => ({ status: 429, retryAfter: header(atMs) });
+    scene.fail('first', own);
+    await scene.clock.advance(1_000);
+    scene.answer = () => ({});
+    scene.fail('second', own);
+    await scene.clock.advance(3_700_000);
+    const [refusedMs = 0, nextMs = 0] = scene.requests.map(({ atMs }) => atMs);
+    expect([Math.round((nextMs - refusedMs) / 1000), scene.isOwed]).toEqual([seconds, false]);
+  });
+
+  test('share a request only if they have the same login, and a wrong login fails alone', async () => {
+    const scene = new Scene();
+    scene.answer = ({ authorization }) => (authorization === 'Bearer OLD' ? { status: 401 } : {});
+    scene.failWithSecret('a', { token: 'OLD' });
+    scene.failWithSecret('b', { token: 'NEW\n' });
+    scene.failWithSecret('c', { username: 'ana', password: 'p: w\n' });
+    scene.failWithSecret('d', {});
+    scene.failWithSecret('e', { token: 'NEW' });
+    await scene.clock.advance(7_000);
+    const logins = scene.requests.map(
+      (request) => `${namesIn(request)} ${request.authorization ?? 'none'}`,
+    );
+    expect(logins.toSorted()).toEqual([
+      'a Bearer OLD',
+      'b,e Bearer NEW',
+      `c Basic ${btoa('ana:p: w')}`,
+      'd none',
+    ]);
+    const jobs = scene.all.world.adhocJobs.list();
+    expect(jobs.flatMap(({ status }) => status?.receivers?.[0]?.problem ?? [])).toEqual([
+      'the last request got HTTP status 401; check the address, and the login in the Secret',
+    ]);
+  });
+
+  test('do not lose their notices to one that the server refuses', async () => {
+    const scene = new Scene();
+    scene.answer = (request) => (namesIn(request).includes('odd') ? { status: 400 } : {});
+    for (const name of ['odd', 'plain']) scene.fail(name, own);
+    scene.failWithSecret('other', {});
+    await scene.clock.advance(30_000);
+    expect(scene.requests.map(namesIn).filter((names) => !names.includes('odd'))).toEqual([
+      'other',
+      'plain',
+    ]);
+  });
+
+  test('take turns by namespace', async () => {
+    const scene = new Scene();
+    for (let index = 0; index < 200; index += 1) scene.fail(`run-${index}`, own);
+    await scene.clock.advance(1_000);
+    scene.failWithSecret('other', {});
+    await scene.clock.advance(4_000);
+    expect(scene.heard().map(({ name }) => name)).toContain('other');
+  });
+});
+
+test('notices that wait for a pause go to the new address of a changed Secret', async () => {
+  const scene = new Scene();
+  scene.answer = ({ url }) => (url.endsWith('up') ? { status: 429, retryAfter: '600' } : {});
+  scene.failWithSecret('a', {});
+  await scene.clock.advance(100_000);
+  const data = { url: btoa(`${SERVER}/new`) };
+  scene.all.api.patch(SECRETS, { name: 'a', namespace: 'a' }, 'merge', { data });
+  await scene.clock.advance(60_000);
+  expect(scene.heard('new')).toHaveLength(1);
+  await scene.clock.advance(600_000);
+  expect(scene.requests).toHaveLength(2);
+});
+
+test.each([
+  { token: 'TOKEN\r\nx: y' },
+  { token: '' },
+  { password: 'TOKEN' },
+  { username: 'a:b', password: 'TOKEN' },
+  { token: 'TOKEN', username: 'ana', password: 'TOKEN' },
+])('the login %j is refused, and is not shown', async (login) => {
+  const scene = new Scene();
+  scene.failWithSecret('a', login);
+  await scene.clock.advance(1_000);
+  const visible = JSON.stringify([scene.all.world.adhocJobs.list(), scene.recorder.lines]);
+  expect(visible).toContain('the login in Secret a/a is invalid');
+  expect([visible.includes('TOKEN'), scene.requests]).toEqual([false, []]);
+});
+
+test('alerts are repeated together every minute until they end, without writes', async () => {
+  const scene = new Scene([receiver('up', { format: 'Alertmanager' })]);
+  const jobs = [scene.fail('deleted'), scene.fail('kept')] as const;
+  await scene.clock.advance(1_000);
+  expect(scene.isOwed).toBe(false);
+  scene.all.api.delete(ADHOC_JOBS, keyOf(jobs[0]));
+  const calls = scene.calls.length;
+  await scene.clock.advance(14 * 60_000);
+  expect(scene.calls).toHaveLength(calls);
+  await scene.clock.advance(3_600_000);
+  expect(scene.requests.map(({ body }) => body)).toEqual(Array(15).fill(scene.requests[0]?.body));
+  expect(JSON.stringify(scene.all.world.adhocJobs.list())).not.toContain('RunFailed');
 });

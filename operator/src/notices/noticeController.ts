@@ -17,7 +17,7 @@ import {
   receiversCondition,
 } from './decideReceivers.ts';
 import { noticeWatches } from './noticeWatches.ts';
-import { cronJobOf, ownReceivers, receiversOf } from './receivers.ts';
+import { cronJobOf, ownReceivers, receiversOf, roleNameOf } from './receivers.ts';
 import type { Notice, Owner, Subject, UnsentNotice } from './types.ts';
 
 export interface NoticeOptions extends CourierOptions {
@@ -58,7 +58,7 @@ export function createNoticeController(options: NoticeOptions): Controller {
   };
 }
 
-const isSubject = (object: Owner | Subject): object is Subject => 'role' in object.spec;
+const isSubject = (object: Owner | Subject): object is Subject => !('path' in object.spec);
 
 async function reconcile(context: Context, key: string): Promise<WorkResult> {
   const { world, kube, clock, courier } = context;
@@ -100,6 +100,8 @@ function handOver(courier: Courier, subject: Subject, { outbox, overflow }: Outb
     for (const key of to) courier.drop(key, noticeAbout(subject, notice));
   for (const { to, ...notice } of outbox?.unsent ?? [])
     for (const key of to) courier.send(key, noticeAbout(subject, notice));
+  for (const { to, endsAt, ...notice } of outbox?.firing ?? [])
+    for (const key of to) courier.repeat(key, { ...noticeAbout(subject, notice), endsAt });
 }
 
 function noticeAbout(subject: Subject, notice: Omit<UnsentNotice, 'to'>): Notice {
@@ -110,7 +112,7 @@ function noticeAbout(subject: Subject, notice: Omit<UnsentNotice, 'to'>): Notice
     kind,
     namespace: metadata.namespace ?? '',
     name: metadata.name,
-    role: spec.role,
+    role: roleNameOf(subject),
     ...(whole && { partOf: { kind: whole.kind, name: whole.name } }),
   };
 }

@@ -3,19 +3,19 @@ import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
 import { isSpecChange, type Watch, watch } from '../runtime/controller.ts';
 import type { World } from '../runtime/world.ts';
 import type { Courier } from './courier.ts';
-import { cronJobOf, objectKey, ownReceivers, receiversOf } from './receivers.ts';
+import { cronJobOf, objectKey, ownReceivers, receiversOf, roleNameOf } from './receivers.ts';
 import type { Owner, Subject } from './types.ts';
 
 /** Keeps the courier's receivers current, and enqueues only objects that have or had a receiver. */
 export function noticeWatches(world: World, courier: Courier): readonly Watch[] {
   const { serviceJobs, adhocJobs, cronJobs, podSets, roles } = world;
   const owners: readonly CacheReader<Owner>[] = [roles, cronJobs, serviceJobs, adhocJobs];
-  const subjects: readonly CacheReader<Subject>[] = [serviceJobs, adhocJobs, podSets];
+  const subjects: readonly CacheReader<Subject>[] = [serviceJobs, adhocJobs, cronJobs, podSets];
 
   const coveredBy = ({ kind, metadata, spec }: Owner): readonly Subject[] => {
     if ('path' in spec)
       return subjects.flatMap((cache) =>
-        cache.list().filter((subject) => isWithin(subject.spec.role, spec.path)),
+        cache.list().filter((subject) => isWithin(roleNameOf(subject), spec.path)),
       );
     return kind === 'CronJob'
       ? adhocJobs.list().filter((run) => cronJobOf(run)?.uid === metadata.uid)

@@ -2,14 +2,16 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import { Semaphore } from '../../../common/system/semaphore.ts';
 import { postWithin, WebhookTimeout } from '../runtime/postWithin.ts';
+import { failureOf } from './rules/answers.ts';
+import type { Address, Failure } from './types.ts';
 
 const TIMEOUT_MS = 10_000;
 const QUEUE_TIMEOUT_MS = 60_000;
 /**
  * Limits of concurrent requests. Servers share no limit, so one that hangs delays no other, and the
- * platform's list bounds their number.
+ * platform's list bounds their number. Addresses that differ only in their query share a path.
  */
-const PER_ADDRESS = 4;
+const PER_PATH = 4;
 const PER_SERVER = 64;
 
 /** Posts to webhooks, and describes failures without the address. */
@@ -21,17 +23,19 @@ export class Poster {
     this.#ports = ports;
   }
 
-  /** Returns the problem, or undefined if the receiver accepted the request. */
-  async post(url: string, body: object): Promise<string | undefined> {
-    const { origin, pathname } = new URL(url);
+  /** Returns undefined if the receiver accepted the request. */
+  async post(address: Address, body: object): Promise<Failure | undefined> {
+    const { origin, pathname } = new URL(address.url);
     const abort = new AbortController();
     const cancel = this.#ports.clock.setTimer(QUEUE_TIMEOUT_MS, () => abort.abort());
     try {
-      return await this.#limited({ key: origin + pathname, max: PER_ADDRESS }, abort.signal, () =>
-        this.#limited({ key: origin, max: PER_SERVER }, abort.signal, () => this.#call(url, body)),
+      return await this.#limited({ key: origin + pathname, max: PER_PATH }, abort.signal, () =>
+        this.#limited({ key: origin, max: PER_SERVER }, abort.signal, () =>
+          this.#call(address, body),
+        ),
       );
     } catch {
-      return 'too many other requests wait for the same server; check that it answers';
+      return { problem: 'too many other requests wait for the same server; check that it answers' };
     } finally {
       cancel();
     }
@@ -54,22 +58,22 @@ export class Poster {
     }
   }
 
-  async #call(url: string, body: object): Promise<string | undefined> {
+  async #call(address: Address, body: object): Promise<Failure | undefined> {
     try {
-      const { status } = await postWithin(this.#ports, { url, body, timeoutMs: TIMEOUT_MS });
-      if (status >= 200 && status < 300) return undefined;
-      const suspect = status >= 500 || status === 429 ? 'the server' : 'the address and the format';
-      return `the last request got HTTP status ${status}; check ${suspect}`;
+      const answer = await postWithin(this.#ports, { ...address, body, timeoutMs: TIMEOUT_MS });
+      return failureOf(answer, this.#ports.clock.nowMs());
     } catch (error) {
       const detail =
         error instanceof WebhookTimeout ? ` within ${TIMEOUT_MS / 1000} s` : codeOf(error);
-      return `the last request got no answer${detail}; check that the operator can reach the server`;
+      return {
+        problem: `the last request got no answer${detail}; check that the operator can reach the server`,
+      };
     }
   }
 }
 
 /** Returns only a code such as ECONNREFUSED, because the message may contain the address. */
 function codeOf(error: unknown): string {
-  const code = (error as { cause?: { code?: unknown } } | undefined)?.cause?.code;
+  const code = (error as { code?: unknown } | undefined)?.code;
   return typeof code === 'string' && /^[A-Z_]{1,64}$/.test(code) ? ` (${code})` : '';
 }

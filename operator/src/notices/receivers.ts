@@ -22,6 +22,9 @@ export const cronJobOf = ({ metadata }: KubeObject) =>
     ({ apiVersion, kind }) => apiVersion === API_VERSION && kind === 'CronJob',
   );
 
+export const roleNameOf = ({ spec }: Subject): string =>
+  'jobTemplate' in spec ? spec.jobTemplate.spec.role : spec.role;
+
 /** Returns the receivers that the object itself names. */
 export function ownReceivers(owner: Owner | Subject, nowMs: number): readonly Receiver[] {
   return (owner.spec.notify ?? []).map((spec) => ({
@@ -52,10 +55,12 @@ export function receiversOf(world: World, subject: Subject, nowMs: number): read
 
 const withReceivers = filterOnce(({ spec }: RoleObject) => spec.notify !== undefined);
 
-function rolesOf({ roles, quotas }: World, { metadata, spec }: Subject): readonly RoleObject[] {
+function rolesOf({ roles, quotas }: World, subject: Subject): readonly RoleObject[] {
   if (withReceivers(roles.list()).length === 0) return [];
   const { roleOf } = roleTableOf(roles.list(), quotas.list());
-  const chain = pathAndAncestors(spec.role).flatMap((path) => roleOf.get(rolePath(path)) ?? []);
+  const chain = pathAndAncestors(roleNameOf(subject)).flatMap(
+    (path) => roleOf.get(rolePath(path)) ?? [],
+  );
   // A namespace that may not use the role must not be able to send text to its receivers.
-  return namespaceFault(chain[0], metadata.namespace ?? '') === undefined ? chain : [];
+  return namespaceFault(chain[0], subject.metadata.namespace ?? '') === undefined ? chain : [];
 }

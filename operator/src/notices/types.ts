@@ -16,13 +16,19 @@ export type UnsentNotice = z.infer<typeof schema.UnsentNotice>;
 /** An object that may name receivers. */
 export type Owner = ServiceJobObject | AdhocJobObject | CronJobObject | RoleObject;
 
-/** A workload that notices are about. Each kind has a part of these fields. */
+/** A workload or CronJob that notices are about. Each kind has a part of these fields. */
 export interface Subject extends Pick<PodSetObject, 'kind' | 'metadata'> {
-  readonly spec: Pick<AdhocJobObject['spec'], 'role' | 'notify' | 'parallelism'> &
+  readonly spec: (
+    | Pick<AdhocJobObject['spec'], 'role'>
+    | Pick<CronJobObject['spec'], 'jobTemplate'>
+  ) &
+    Pick<AdhocJobObject['spec'], 'notify' | 'parallelism'> &
+    Pick<CronJobObject['spec'], 'schedule' | 'suspend'> &
     Partial<Pick<PodSetObject['spec'], 'owner'>>;
   readonly status?:
     | (Omit<NonNullable<AdhocJobObject['status']>, 'gang'> &
-        Pick<NonNullable<ServiceJobObject['status']>, 'update'>)
+        Pick<NonNullable<ServiceJobObject['status']>, 'update'> &
+        Pick<NonNullable<CronJobObject['status']>, 'skipped' | 'lastSkip' | 'nextScheduleTime'>)
     | undefined;
 }
 
@@ -42,6 +48,25 @@ export interface Notice extends Omit<UnsentNotice, 'to'> {
   readonly role: string;
   /** The CronJob of a run, or the workload of a PodSet. */
   readonly partOf?: { readonly kind: string; readonly name: string };
+  /** Set only on the repeat of an alert. */
+  readonly endsAt?: string;
+}
+
+/** Where a request goes. Both fields may be secret. */
+export interface Address {
+  readonly url: string;
+  /** Value of the header `Authorization`. */
+  readonly authorization?: string | undefined;
+}
+
+/** Why a request was not accepted. */
+export interface Failure {
+  /** A text for the status, without the address. */
+  readonly problem: string;
+  /** The pause that the server asks for. */
+  readonly pauseMs?: number;
+  /** True if a single notice in the request may be the cause. */
+  readonly isRefusal?: boolean;
 }
 
 export type Outcome = 'delivered' | 'dropped';

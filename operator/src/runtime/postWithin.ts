@@ -10,7 +10,13 @@ export async function postWithin(
     url,
     body,
     timeoutMs,
-  }: { readonly url: string; readonly body: object; readonly timeoutMs: number },
+    authorization,
+  }: {
+    readonly url: string;
+    readonly body: object;
+    readonly timeoutMs: number;
+    readonly authorization?: string | undefined;
+  },
 ): Promise<WebhookAnswer> {
   if (webhook === undefined) throw new Error('there are no webhooks');
   const abort = new AbortController();
@@ -21,7 +27,10 @@ export async function postWithin(
     abort.abort(reason);
   });
   try {
-    return await Promise.race([webhook.post(url, body, abort.signal), late.promise]);
+    return await Promise.race([
+      webhook.post(url, body, { signal: abort.signal, authorization }),
+      late.promise,
+    ]);
   } finally {
     cancel();
   }

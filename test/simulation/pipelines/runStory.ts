@@ -59,7 +59,7 @@ class Owner extends StoryAuthor {
     this.#book = new RunBook(this.#story.graph);
     stage.api.onCommit((commit) => this.#observe(commit));
     stage.faultOf = (what) => this.#drawFault(what);
-    stage.answerOf = (body) => this.#receive(body);
+    stage.onPost = (_url, body) => Promise.resolve({ status: this.#receive(body), body: '' });
   }
 
   async play(): Promise<readonly Finding[]> {

@@ -4,6 +4,7 @@ import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts
 import {
   ADHOC_JOBS,
   API_VERSION,
+  CRON_JOBS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -74,6 +75,7 @@ const KINDS = {
   budget: DISRUPTION_BUDGETS,
   service: SERVICE_JOBS,
   adhoc: ADHOC_JOBS,
+  cron: CRON_JOBS,
   pod: PODS,
   node: NODES,
 } as const;

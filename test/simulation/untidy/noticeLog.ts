@@ -6,18 +6,13 @@ import { NOTICE_URL, type Stage } from '../stage.ts';
 import type { Change } from './changes.ts';
 import { readCluster, sum } from './cluster.ts';
 import type { Finding } from './finding.ts';
+import type { WebhookServer } from './webhookServer.ts';
 
 // Source: docs/guide/notices.md.
 
 /** A workload sends at most one notice in 30 s, and a refused request is repeated after 5 s. */
 const DELIVERY_MS = 45_000;
 const CHECK_EVERY_MS = 1000;
-
-interface Notice {
-  readonly id: string;
-  readonly name: string;
-  readonly count: number;
-}
 
 /** Adds a receiver to a new top-level Role. It is notified about the sub-roles too. */
 export function withReceiver(change: Change): Change {
@@ -28,26 +23,19 @@ export function withReceiver(change: Change): Change {
 }
 
 /**
- * Plays the receiver of all Roles, and compares the notices with the Pods that were preempted. The
+ * Compares the notices for the receiver of all Roles with the Pods that were preempted. The
  * receiver refuses the first request, which the operator must repeat.
  */
 export class NoticeLog {
   readonly #stage: Stage;
   /** The job of each Pod that was preempted, by the Pod's uid. */
   readonly #victims = new Map<string | undefined, string | undefined>();
-  /** The notices by id. A new leader may send a notice again. */
-  readonly #notices = new Map<string, Notice>();
+  readonly #server: WebhookServer;
 
-  constructor(stage: Stage) {
+  constructor(stage: Stage, server: WebhookServer) {
     this.#stage = stage;
-    let requests = 0;
-    stage.answerOf = (body) => {
-      requests += 1;
-      if (requests === 1) return 503;
-      for (const notice of (body as { notices: Notice[] }).notices)
-        this.#notices.set(notice.id, notice);
-      return 200;
-    };
+    this.#server = server;
+    server.refusals.set(NOTICE_URL, [{ status: 503 }]);
     stage.api.onCommit(({ ref, change }) => {
       const { uid, annotations, deletionTimestamp } = change.object.metadata;
       if (ref.plural === PODS.plural && deletionTimestamp && annotations?.[ANNOTATION.preemptedBy])
@@ -66,9 +54,11 @@ export class NoticeLog {
 
   /** A job that was deleted sends nothing more, so only the existing jobs are judged. */
   #judge(): readonly Finding[] {
+    // A new leader may send a notice again.
+    const notices = new Map(this.#server.arrivals.map((notice) => [notice.id, notice]));
     return readCluster(this.#stage.api).jobs.flatMap(({ name }): Finding[] => {
       const preempted = [...this.#victims.values()].filter((job) => job === name).length;
-      const notified = sum([...this.#notices.values()], (notice) =>
+      const notified = sum([...notices.values()], (notice) =>
         notice.name === name ? notice.count : 0,
       );
       if (notified === preempted) return [];

@@ -11,10 +11,12 @@ import { judgeReasons } from './judgeReasons.ts';
 import { judgeReservations } from './judgeReservations.ts';
 import { judgeWaiting } from './judgeWaiting.ts';
 import { describeCluster } from './narrate.ts';
+import { type Night, playNight } from './night.ts';
 import { NoticeLog, withReceiver } from './noticeLog.ts';
 import { Observer } from './observer.ts';
 import { PlacementLog } from './placementLog.ts';
 import { PreemptionLog } from './preemptionLog.ts';
+import { WebhookServer } from './webhookServer.ts';
 
 const CHECK_EVERY_MS = 1000;
 /** The cluster is at rest if no Pod has changed for this long and the oracles find nothing. */
@@ -29,17 +31,23 @@ const LONG_PATIENCE_MS = 100_000;
 const MAX_STEP_MS = 400_000;
 
 /** Runs a story with the real operator, and stops after the first step that has findings. */
-export async function runStory(story: Story, options: StoryOptions): Promise<RunResult> {
+export async function runStory(
+  story: Story,
+  options: StoryOptions,
+  night?: Night,
+): Promise<RunResult> {
   const stage = new Stage(options);
   const run = new StoryRun(stage);
+  const server = new WebhookServer(stage);
   // The notices of guests are stored in PodSets, which come and go with their Pods.
-  const notices = options.hasGuests ? undefined : new NoticeLog(stage);
+  const notices = options.hasGuests ? undefined : new NoticeLog(stage, server);
   let findings: readonly Finding[] = [];
   for (const step of story) {
     const changes = notices ? step.changes.map(withReceiver) : step.changes;
     if (findings.length === 0) findings = await run.play({ ...step, changes });
   }
   if (notices && findings.length === 0) findings = await notices.close();
+  if (night && findings.length === 0) findings = await playNight(night, stage, server);
   return stage.close(findings);
 }
 

@@ -459,6 +459,7 @@ spec:
                               - UpdateFailed
                               - Preempted
                               - LongWait
+                              - RunSkipped
                           at:
                             description: When it happened.
                             type: string
@@ -468,7 +469,7 @@ spec:
                             type: string
                             maxLength: 1024
                           count:
-                            description: Number of preempted tasks or pending instances.
+                            description: Number of preempted tasks, pending instances or skipped times.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
@@ -481,6 +482,62 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    firing:
+                      description: Notices that are repeated for Alertmanager.
+                      type: array
+                      maxItems: 20
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - event
+                          - at
+                          - message
+                          - to
+                          - endsAt
+                        properties:
+                          id:
+                            description: Id of the notice, the same in every request.
+                            type: string
+                            maxLength: 128
+                          event:
+                            description: What happened. UpdateFailed is a failed update that is not rolled back.
+                            type: string
+                            enum:
+                              - RunFailed
+                              - RollBack
+                              - UpdateFailed
+                              - Preempted
+                              - LongWait
+                              - RunSkipped
+                          at:
+                            description: When it happened.
+                            type: string
+                            maxLength: 64
+                          message:
+                            description: Human-readable details.
+                            type: string
+                            maxLength: 1024
+                          count:
+                            description: Number of preempted tasks, pending instances or skipped times.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          to:
+                            description: Receivers that have accepted it.
+                            type: array
+                            maxItems: 72
+                            items:
+                              description: 'A receiver: kind/namespace/name/receiver.'
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                          endsAt:
+                            description: When the alert ends.
+                            type: string
+                            maxLength: 64
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                     dropped:
@@ -503,6 +560,15 @@ spec:
                       maximum: 2147483647
                     preemptedAt:
                       description: When preemptions last became a notice.
+                      type: string
+                      maxLength: 64
+                    skipped:
+                      description: Value of a CronJob's status.skipped that was handled.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    skippedAt:
+                      description: When skipped times last became a notice.
                       type: string
                       maxLength: 64
                     blockedSince:

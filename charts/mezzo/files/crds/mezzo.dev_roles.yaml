@@ -280,8 +280,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 notify:
                   description: >-
-                    Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A
-                    CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
+                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
@@ -312,8 +312,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url. It is in the
-                          namespace of the job; for a Role, in the operator's.
+                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
+                          token, or a username and a password. It is in the namespace of the job; for a Role,
+                          in the operator's.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -334,7 +335,7 @@ spec:
                         description: Events to send; all of them when left out.
                         type: array
                         minItems: 1
-                        maxItems: 5
+                        maxItems: 6
                         items:
                           description: What happened. UpdateFailed is a failed update that is not rolled back.
                           type: string
@@ -344,6 +345,7 @@ spec:
                             - UpdateFailed
                             - Preempted
                             - LongWait
+                            - RunSkipped
                         x-kubernetes-list-type: set
                       longWaitSeconds:
                         description: How long instances are pending or blocked before LongWait is sent.

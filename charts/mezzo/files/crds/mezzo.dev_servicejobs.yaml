@@ -2089,8 +2089,8 @@ spec:
                   x-kubernetes-preserve-unknown-fields: true
                 notify:
                   description: >-
-                    Webhooks that are notified of failed runs, rollbacks, preemptions and long waits. A
-                    CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
+                    Webhooks that are notified of failed and skipped runs, rollbacks, preemptions and long
+                    waits. A CronJob covers its runs, and a Role the workloads of the role and its sub-roles.
                   type: array
                   maxItems: 4
                   items:
@@ -2121,8 +2121,9 @@ spec:
                               password
                       secretName:
                         description: >-
-                          Secret of type mezzo.dev/webhook with the address in its key url. It is in the
-                          namespace of the job; for a Role, in the operator's.
+                          Secret of type mezzo.dev/webhook with the address in its key url, and optionally a
+                          token, or a username and a password. It is in the namespace of the job; for a Role,
+                          in the operator's.
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -2143,7 +2144,7 @@ spec:
                         description: Events to send; all of them when left out.
                         type: array
                         minItems: 1
-                        maxItems: 5
+                        maxItems: 6
                         items:
                           description: What happened. UpdateFailed is a failed update that is not rolled back.
                           type: string
@@ -2153,6 +2154,7 @@ spec:
                             - UpdateFailed
                             - Preempted
                             - LongWait
+                            - RunSkipped
                         x-kubernetes-list-type: set
                       longWaitSeconds:
                         description: How long instances are pending or blocked before LongWait is sent.
@@ -3257,6 +3259,7 @@ spec:
                               - UpdateFailed
                               - Preempted
                               - LongWait
+                              - RunSkipped
                           at:
                             description: When it happened.
                             type: string
@@ -3266,7 +3269,7 @@ spec:
                             type: string
                             maxLength: 1024
                           count:
-                            description: Number of preempted tasks or pending instances.
+                            description: Number of preempted tasks, pending instances or skipped times.
                             type: integer
                             minimum: 0
                             maximum: 2147483647
@@ -3279,6 +3282,62 @@ spec:
                               type: string
                               maxLength: 512
                             x-kubernetes-list-type: atomic
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    firing:
+                      description: Notices that are repeated for Alertmanager.
+                      type: array
+                      maxItems: 20
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - event
+                          - at
+                          - message
+                          - to
+                          - endsAt
+                        properties:
+                          id:
+                            description: Id of the notice, the same in every request.
+                            type: string
+                            maxLength: 128
+                          event:
+                            description: What happened. UpdateFailed is a failed update that is not rolled back.
+                            type: string
+                            enum:
+                              - RunFailed
+                              - RollBack
+                              - UpdateFailed
+                              - Preempted
+                              - LongWait
+                              - RunSkipped
+                          at:
+                            description: When it happened.
+                            type: string
+                            maxLength: 64
+                          message:
+                            description: Human-readable details.
+                            type: string
+                            maxLength: 1024
+                          count:
+                            description: Number of preempted tasks, pending instances or skipped times.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          to:
+                            description: Receivers that have accepted it.
+                            type: array
+                            maxItems: 72
+                            items:
+                              description: 'A receiver: kind/namespace/name/receiver.'
+                              type: string
+                              maxLength: 512
+                            x-kubernetes-list-type: atomic
+                          endsAt:
+                            description: When the alert ends.
+                            type: string
+                            maxLength: 64
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                     dropped:
@@ -3301,6 +3360,15 @@ spec:
                       maximum: 2147483647
                     preemptedAt:
                       description: When preemptions last became a notice.
+                      type: string
+                      maxLength: 64
+                    skipped:
+                      description: Value of a CronJob's status.skipped that was handled.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    skippedAt:
+                      description: When skipped times last became a notice.
                       type: string
                       maxLength: 64
                     blockedSince:

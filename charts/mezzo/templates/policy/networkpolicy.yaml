@@ -55,6 +55,12 @@ spec:
         {{- $url := urlParse . }}
         - port: {{ regexFind ":[0-9]+$" $url.host | trimPrefix ":" | default (eq $url.scheme "http" | ternary "80" "443") }}
         {{- end }}
+        {{- range .Values.operator.extraEnv }}
+        {{- if and (has (upper .name) (list "HTTPS_PROXY" "HTTP_PROXY")) .value }}
+        {{- $usual := hasPrefix "socks5" .value | ternary "1080" (hasPrefix "https:" .value | ternary "443" "80") }}
+        - port: {{ regexFind ":[0-9]+/?$" .value | trimAll ":/" | default $usual }}
+        {{- end }}
+        {{- end }}
     {{- if $isStored }}
     - to:
         - podSelector:

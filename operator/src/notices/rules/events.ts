@@ -46,6 +46,33 @@ const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) 
   };
 };
 
+/** Minimum interval between two notices of skipped times of one CronJob. */
+const SKIPPED_INTERVAL_MS = 3_600_000;
+
+/** Sums up the times that a schedule has skipped. A follower has a run for each skip instead. */
+const skippedTimes: EventRule = ({ subject: { spec, status = {} }, receivers, nowMs }, handled) => {
+  const { skipped = 0, lastSkip } = status;
+  const count = skipped - (handled.skipped ?? 0);
+  if (count === 0) return {};
+  if (count < 0 || lastSkip === undefined || spec.schedule === undefined)
+    return { marks: { skipped } };
+  const { at, cause } = lastSkip;
+  const audience = presentAt(receivers, at).filter((receiver) => asksFor(receiver, 'RunSkipped'));
+  if (audience.length === 0) return { marks: { skipped } };
+  const wakeAtMs =
+    handled.skippedAt === undefined ? 0 : parseTime(handled.skippedAt) + SKIPPED_INTERVAL_MS;
+  if (nowMs < wakeAtMs) return { wakeAtMs };
+  const what =
+    count === 1
+      ? 'a scheduled time was skipped'
+      : `${count} scheduled times were skipped, the last`;
+  const message = `${what} because ${cause}`;
+  return {
+    events: [{ event: 'RunSkipped', occurrence: `${skipped} ${at}`, at, message, count, audience }],
+    marks: { skipped, skippedAt: isoTime(nowMs) },
+  };
+};
+
 const UPDATE_EVENTS: Readonly<Record<string, NewEvent['event']>> = {
   ROLLING_BACK: 'RollBack',
   ROLL_BACK_PAUSED: 'RollBack',
@@ -118,32 +145,50 @@ function isTakingTurns({ spec: { parallelism }, status }: Subject): boolean {
 /** These faults keep a job from running, although it has no pending instance. */
 const BLOCKING = new Set([...STUCK_REASONS, 'ParentNotFound', 'InvalidParent', 'DependencyCycle']);
 
-const blockageOf = ({ status }: Subject) =>
-  status?.conditions?.find(
-    ({ type, reason }) => (type === 'Ready' || type === 'Succeeded') && BLOCKING.has(reason),
-  );
+/** A scheduled time that is not handled for this long shows that its run cannot be created. */
+const OVERDUE_MS = 60_000;
+
+const overdueAtMs = ({ status }: Subject): number =>
+  status?.nextScheduleTime === undefined
+    ? Infinity
+    : parseTime(status.nextScheduleTime) + OVERDUE_MS;
+
+/** Describes the fault that blocks the subject. For a CronJob, every fault counts. */
+function blockageOf({ subject, nowMs }: EventFacts): string | undefined {
+  const { kind, spec, status: { conditions = [], nextScheduleTime } = {} } = subject;
+  const main = conditions.filter(({ type }) => type === 'Ready' || type === 'Succeeded');
+  if (kind !== 'CronJob') return main.find(({ reason }) => BLOCKING.has(reason))?.message;
+  if (spec.suspend === true) return undefined;
+  const fault = main.find(({ status }) => status === 'False');
+  if (fault !== undefined || nowMs < overdueAtMs(subject)) return fault?.message;
+  return `its start at ${nextScheduleTime} is overdue; the operator's log has the cause`;
+}
 
 /** A condition keeps its time when only its reason changes, so the start needs its own mark. */
-const blockageStart: EventRule = ({ subject, nowMs }, { blockedSince = isoTime(nowMs) }) => ({
-  marks: { blockedSince: blockageOf(subject) && blockedSince },
-});
+const blockageStart: EventRule = (facts, { blockedSince = isoTime(facts.nowMs) }) => {
+  if (blockageOf(facts) !== undefined) return { marks: { blockedSince } };
+  const wakeAtMs = overdueAtMs(facts.subject);
+  return { marks: { blockedSince: undefined }, ...(wakeAtMs > facts.nowMs && { wakeAtMs }) };
+};
 
-function currentWait(subject: Subject, { blockedSince }: Outbox) {
+function currentWait(facts: EventFacts, { blockedSince }: Outbox) {
+  const { subject } = facts;
   const pending = subject.status?.pending;
   if (pending?.since !== undefined && !isTakingTurns(subject)) {
     const { since, instances: count, summary } = pending;
     const message = `${count} ${count === 1 ? 'instance is' : 'instances are'} pending, and the wait began at ${since}: ${summary}`;
     return { since, count, message };
   }
-  const blockage = blockageOf(subject);
+  const blockage = blockageOf(facts);
   if (blockage === undefined || blockedSince === undefined) return undefined;
-  const message = `the job has been blocked since ${blockedSince}: ${blockage.message}`;
+  const message = `the job has been blocked since ${blockedSince}: ${blockage}`;
   return { since: blockedSince, message };
 }
 
 /** A wait that still lasts is not history, so a receiver that is added during it is notified. */
-const longWait: EventRule = ({ subject, receivers, nowMs }, handled) => {
-  const wait = currentWait(subject, handled);
+const longWait: EventRule = (facts, handled) => {
+  const { receivers, nowMs } = facts;
+  const wait = currentWait(facts, handled);
   if (wait === undefined) return {};
   const { since, ...content } = wait;
   const isNotified = ({ key }: Receiver): boolean =>
@@ -174,4 +219,5 @@ export const EVENT_RULES: readonly EventRule[] = [
   longWait,
   failedUpdates,
   failedRun,
+  skippedTimes,
 ];

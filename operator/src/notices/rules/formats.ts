@@ -9,6 +9,7 @@ interface Format {
 
 const EVENTS = {
   RunFailed: { verb: 'failed', severity: 'warning' },
+  RunSkipped: { verb: 'did not run', severity: 'warning' },
   RollBack: { verb: 'began a rollback', severity: 'warning' },
   UpdateFailed: { verb: 'failed to update', severity: 'warning' },
   Preempted: { verb: 'was preempted', severity: 'info' },
@@ -38,7 +39,7 @@ function slackLine(notice: Notice): string {
 }
 
 /** An event has no end, so its alert fires for three of Alertmanager's default group intervals. */
-const ALERT_MS = 15 * 60_000;
+export const ALERT_MS = 15 * 60_000;
 
 function alertOf(notice: Notice, nowMs: number): object {
   const { id, event, at, kind, namespace, name, role, partOf, message } = notice;
@@ -55,7 +56,7 @@ function alertOf(notice: Notice, nowMs: number): object {
     },
     annotations: { summary: summaryOf(notice), description: message },
     startsAt: at,
-    endsAt: isoTime(nowMs + ALERT_MS),
+    endsAt: notice.endsAt ?? isoTime(nowMs + ALERT_MS),
   };
 }
 

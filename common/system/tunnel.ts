@@ -1,11 +1,10 @@
 import { once } from 'node:events';
 import { connect, isIP, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { errorMessage } from '../model/errorMessage.ts';
-import type { TlsMaterial } from './kubeConfig.ts';
 import { type Address, addressOf } from './proxyFor.ts';
 
-/** An API server, and the proxy through which it is reached. */
+/** A server, and the proxy through which it is reached. */
 export interface ProxyRoute {
   readonly server: URL;
   readonly proxy: URL;
@@ -22,10 +21,13 @@ const KEEP_ALIVE_MS = 30_000;
 const MAX_HEAD_BYTES = 16_384;
 
 /**
- * Connects to the API server through an HTTP, HTTPS or SOCKS5 proxy. TLS ends at the API server.
+ * Connects to the server through an HTTP, HTTPS or SOCKS5 proxy. TLS ends at the server.
  * Returns a socket, which serves both undici and WebSockets; proxy agents serve only one of them.
  */
-export async function openTunnel({ server, proxy }: ProxyRoute, tls: TlsMaterial): Promise<Socket> {
+export async function openTunnel(
+  { server, proxy }: ProxyRoute,
+  tls: ConnectionOptions,
+): Promise<Socket> {
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const socket =
     proxy.protocol === 'https:'
@@ -84,14 +86,20 @@ async function readBytes(socket: Socket, count: number, signal: AbortSignal): Pr
 const loginOf = ({ username, password }: URL): readonly string[] =>
   [username, password].map(decodeURIComponent);
 
+/** Returns the value of the header `Proxy-Authorization`, if the proxy's URL has a login. */
+export const proxyAuthorization = (proxy: URL): string | undefined =>
+  proxy.username === ''
+    ? undefined
+    : `Basic ${Buffer.from(loginOf(proxy).join(':')).toString('base64')}`;
+
 /** Source: RFC 9110, CONNECT. */
 async function requestConnect(
   { write, read }: Handshake,
   { server, proxy }: ProxyRoute,
 ): Promise<void> {
   const target = `${server.hostname}:${addressOf(server).port}`;
-  const login = Buffer.from(loginOf(proxy).join(':')).toString('base64');
-  const authorization = proxy.username === '' ? '' : `Proxy-Authorization: Basic ${login}\r\n`;
+  const login = proxyAuthorization(proxy);
+  const authorization = login === undefined ? '' : `Proxy-Authorization: ${login}\r\n`;
   write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n${authorization}\r\n`);
   let head = '';
   while (!head.endsWith('\r\n\r\n')) {

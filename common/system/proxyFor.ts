@@ -22,7 +22,7 @@ export const addressOf = ({ hostname, port, protocol }: URL): Address => ({
 });
 
 /**
- * Returns the proxy for an API server, chosen as kubectl does: `proxy-url`, or else the variables
+ * Returns the proxy for a server, chosen as kubectl does: `proxy-url`, or else the variables
  * `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`. The variables never apply to loopback.
  */
 export function proxyFor(
