@@ -131,6 +131,27 @@ describe('a clean-up', () => {
     expect(jobs.story).toBe('+tidy -tidy');
   });
 
+  test('waits for a retry before a suspended step', async () => {
+    jobs.cron('a', EVERY_MINUTE);
+    jobs.cron('b', after('a'));
+    jobs.cron('c', { ...after('b'), suspend: true });
+    jobs.cron('tidy', ended('c'));
+    jobs.failing.add('a@1');
+    await jobs.at(66);
+    jobs.repair('a@1', 'retry');
+    await jobs.at(76);
+    expect(jobs.story).toBe('+a -a +tidy -tidy +a -a +tidy -tidy');
+  });
+
+  test('runs after a timeout, and again when the late step ends', async () => {
+    jobs.cron('a', EVERY_MINUTE);
+    jobs.cron('b', { after: [{ job: 'a', timeoutSeconds: 2 }] });
+    jobs.cron('tidy', ended('b'));
+    jobs.seconds.set('a@1', 10);
+    await jobs.at(78);
+    expect(jobs.story).toBe('+a +tidy -tidy -a +tidy -tidy');
+  });
+
   test('gets the parameters and the time of a deleted run', async () => {
     const parameters = [{ name: 'DAY', default: 'today' }];
     jobs.cron('a', { ...ON_DEMAND, parameters });

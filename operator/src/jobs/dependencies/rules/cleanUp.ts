@@ -12,6 +12,7 @@ import {
 } from '../../../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { adhocParent, attemptOf, isOver, OPEN, recordOf, SKIP_CAUSE } from './attempts.ts';
+import { hasWaitedTooLong } from './follower.ts';
 import type { Neighbours } from './neighbours.ts';
 
 /**
@@ -101,9 +102,8 @@ function isUnfinished(skipped: AdhocJobObject, entry: Dependency, jobs: Neighbou
   if (parent === undefined) return attempt === OPEN;
   if (isOver(parent, jobs))
     return state !== parent.status?.result || attempt !== attemptOf(parent, jobs);
-  // A CronJob skips a run before the first result of a parent only if it has waited too long.
   const { result, retry } = parent.status ?? {};
   return (
-    skipped.metadata.annotations?.[SKIP_CAUSE] === undefined || (result ?? retry) !== undefined
+    !hasWaitedTooLong(skipped.metadata.annotations?.[SKIP_CAUSE]) || (result ?? retry) !== undefined
   );
 }

@@ -86,6 +86,10 @@ const deadlineMs = ({ parents }: OpenRound, parent: RoundParent): number =>
       (parent.entry.timeoutSeconds ?? Infinity) * 1000
     : Infinity;
 
+/** True for the causes with which a follower gives up on parents that have not ended. */
+export const hasWaitedTooLong = (cause = ''): boolean =>
+  / waited (longer than|for parents)/.test(cause);
+
 function whyTimedOut({ cron, nowMs }: FollowerInput, open: OpenRound): string | undefined {
   const late = open.parents.find((parent) => deadlineMs(open, parent) <= nowMs)?.entry;
   if (late !== undefined && cron.spec.suspend === true) return suspensionOf(cron.metadata.name);
