@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createAuthority, issue } from '../../local-cluster/pki/certificate.ts';
-import { createHttpWebhook } from './httpWebhook.ts';
+import { createHttpWebhook, proxyOf } from './httpWebhook.ts';
 
 const asked: string[] = [];
 let root = '';
@@ -83,6 +83,15 @@ test('asks a proxy to forward a plain request, because most refuse tunnels to su
     'proxy-authorization': `Basic ${btoa('ana:pw')}`,
   });
   expect(asked.at(-1)).toBe('POST http://hooks.test:9093/headers {}');
+});
+
+test.each([
+  ['gate', undefined],
+  ['gate.shop.svc', undefined],
+  ['gate.shop.svc.cluster.local', undefined],
+  ['gate.svc.example.com', 'proxy.test'],
+])('the proxy for %s is %s', (host, proxy) => {
+  expect(proxyOf(new URL(`https://${host}`), { HTTPS_PROXY: 'proxy.test' })?.host).toBe(proxy);
 });
 
 test('calls an exempt address directly', async () => {

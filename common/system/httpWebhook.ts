@@ -40,7 +40,12 @@ export function createHttpWebhook(env = process.env): Webhook {
   };
 }
 
-function proxyOf(server: URL, env: NodeJS.ProcessEnv): URL | undefined {
+/** The names of Services, which a proxy outside the cluster cannot resolve. */
+const IN_CLUSTER = /^[\w-]+$|\.(svc|cluster\.local)\.?$/;
+
+/** Returns the proxy for a webhook; undefined if it is called directly. */
+export function proxyOf(server: URL, env: NodeJS.ProcessEnv): URL | undefined {
+  if (IN_CLUSTER.test(server.hostname)) return undefined;
   try {
     return proxyFor(server, undefined, env);
   } catch (error) {

@@ -9,6 +9,7 @@ import {
   ROLES,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../../../test/support/fakeApi/directTransport.ts';
+import { kubeError } from '../../../../test/support/fakeApi/errors.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import {
   EventList,
@@ -130,6 +131,19 @@ describe('a schedule', () => {
     await reconcile();
     expect(runs()).toHaveLength(1);
     expect(ready()).toMatchObject({ status: 'True' });
+  });
+  test('reports that a policy refuses its runs', async () => {
+    make();
+    await reconcile();
+    await clock.advance(300_000);
+    const create = () => Promise.reject(kubeError('invalid', 'runs need the label team'));
+    await expect(reconcile(Object.assign(directClient(all.api), { create }))).rejects.toThrow(
+      'label team',
+    );
+    expect(ready()).toMatchObject({
+      status: 'False',
+      message: expect.stringContaining('runs need the label team'),
+    });
   });
   test('is rechecked at least every ten minutes, because the clock may jump', async () => {
     make({ schedule: '0 0 1 * *' });

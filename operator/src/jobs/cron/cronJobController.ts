@@ -18,6 +18,7 @@ import { owesNotices } from '../../notices/owesNotices.ts';
 import { type Controller, ownKey, type Source, watch } from '../../runtime/controller.ts';
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
+import { REFUSALS } from '../../runtime/refusalCodes.ts';
 import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -141,7 +142,7 @@ function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject):
 }
 
 /**
- * Records a missing permission in the CronJob's status. The rest of the status is unchanged,
+ * Records a refused write in the CronJob's status. The rest of the status is unchanged,
  * because the decision was not applied.
  */
 async function reportForbidden(
@@ -149,7 +150,7 @@ async function reportForbidden(
   { cron, nowMs }: CronFacts,
   error: unknown,
 ): Promise<never> {
-  if (isKubeError(error, 'forbidden', 'quotaExceeded')) {
+  if (isKubeError(error, ...REFUSALS)) {
     const message = missingRight(error.message);
     const condition = { type: 'Ready', status: 'False', reason: 'Forbidden', message } as const;
     const { generation = 0 } = cron.metadata;
