@@ -1,22 +1,17 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
-import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
-import type {
-  AgentObject,
-  MaintenanceWindowObject,
-  ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
+import type { AgentObject, MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { attributesOf, isNodeReady, nodeFault } from '../../capacity/agents.ts';
 import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
+import { perAgentJobs } from '../../capacity/perAgentJobs.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
-import { filterOnce } from '../../runtime/filterOnce.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import type { AgentMatches, MatchingAgent } from './decidePerAgent.ts';
@@ -58,8 +53,6 @@ const agentFields = ({ spec, status }: AgentObject): unknown => [
   hardwareLabels(status?.hardware),
 ];
 
-const perAgentJobs = filterOnce<ServiceJobObject>(isPerAgent);
-
 const MAX_CACHED_SELECTIONS = 256;
 
 /** Caches `matchAgents` until a node, an Agent or a maintenance window changes the result. */
@@ -93,7 +86,7 @@ export class MatchingAgents {
 
   #watch<T>(cache: CacheReader<T>, fields: (object: T) => unknown): Watch {
     return watch(cache, (event) => {
-      const jobs = perAgentJobs(this.#world.serviceJobs.list());
+      const jobs = perAgentJobs(this.#world);
       const mayBeSame = jobs.length > 0 && event.kind === 'modified';
       if (mayBeSame && equalJson(fields(event.object), fields(event.previous))) return [];
       this.#bySelection.clear();

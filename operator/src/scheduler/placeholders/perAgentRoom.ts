@@ -1,5 +1,4 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
-import { isPerAgent } from '../../../../common/model/desiredInstances.ts';
 import { isInfrastructure } from '../../../../common/model/guest.ts';
 import {
   isEmpty,
@@ -9,9 +8,9 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { AllocatorSnapshot } from '../../allocator/types.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
+import { perAgentJobs, perAgentVersion } from '../../capacity/perAgentJobs.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import type { World } from '../../runtime/world.ts';
@@ -37,18 +36,11 @@ export class PerAgentRoom {
   #version = '';
 
   addTo(demands: readonly NodeDemand[], cluster: Cluster): readonly NodeDemand[] {
-    const jobs = cluster.world.serviceJobs.list().filter(isPerAgent);
-    if (jobs.length === 0 || demands.length === 0) return demands;
-    // The Pods of a job change their size until its update has ended.
-    const version = jobs
-      .map(
-        ({ metadata, status }) => `${metadata.uid}/${metadata.generation}/${status?.update?.state}`,
-      )
-      .toSorted()
-      .join();
+    if (perAgentJobs(cluster.world).length === 0 || demands.length === 0) return demands;
+    const version = perAgentVersion(cluster.world);
     if (version !== this.#version) this.#overheads.clear();
     this.#version = version;
-    const sizes = gatherSizes(cluster, jobs);
+    const sizes = gatherSizes(cluster);
     return demands.map((demand) => {
       const key = JSON.stringify([demand.group.jobKey, demand.group.resources]);
       const overhead = max(this.#overheads.get(key) ?? {}, decideOverhead(demand, sizes));
@@ -62,11 +54,8 @@ export class PerAgentRoom {
 const heldBy = (pods: readonly Pod[]): Resources =>
   sumOf(pods.map((pod) => taskViewOf(pod).resources));
 
-function gatherSizes(
-  { world, snapshot }: Cluster,
-  jobs: readonly ServiceJobObject[],
-): readonly AgentSize[] {
-  const pods = jobs
+function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
+  const pods = perAgentJobs(world)
     .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))
     .filter((pod) => !hasEnded(pod));
   const podsOn = Map.groupBy(pods, (pod) => agentOfPod(pod));
