@@ -151,7 +151,9 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'sleep 90': WAITS,
     },
   },
-  'docs/guide/dependencies.md': { commands: { 'mezzo job retry NAME': NAMED } },
+  'docs/guide/dependencies.md': {
+    commands: { 'mezzo job retry NAME': NAMED, 'mezzo job stop NAME': NAMED },
+  },
   'docs/guide/pending.md': {
     values: { NAME: 'greedy', NODE: 'mezzo-node-1' },
     commands: {

@@ -43,6 +43,19 @@ describe.each([0, 1])('with maxSurge %i', (maxSurge) => {
     expect(starts.filter((image) => image === 'hangs:2')).toHaveLength(1);
   });
 
+  test('scaling down keeps the instance that waits for approval', async () => {
+    const steps = [{ instances: 1, approval: true }];
+    const shop = await running({ instances: 3, update: { maxSurge, steps } });
+    shop.change({ image: 'good:2', instances: 4 - maxSurge });
+    await shop.until('it waits', shop.state('ROLL_FORWARD_PAUSED'));
+    const starts = watchStarts(shop);
+    shop.change({ instances: 2 });
+    await shop.clock.advance(30_000);
+    expect(starts).toEqual([]);
+    expect(shop.images).toContain('good:2');
+    expect(shop.fewestReady).toBe(2 + maxSurge);
+  });
+
   test('scaling down does not begin the watch of a good instance again', async () => {
     const shop = await running({ instances: 6 });
     shop.change({ image: 'good:2', update: { maxSurge, watchSeconds: 100 } });
@@ -53,6 +66,25 @@ describe.each([0, 1])('with maxSurge %i', (maxSurge) => {
     const hasSecond = () => shop.images.filter((image) => image === 'good:2').length === 2;
     await shop.until('the update goes on', hasSecond, 20_000);
   });
+});
+
+test('the status names the last instance of an update while it is not ready', async () => {
+  const shop = await running({ instances: 1, update: { maxSurge: 1 } });
+  shop.change({ image: 'good:2' });
+  await shop.until('the extra one runs', () => shop.ready().length === 2);
+  shop.tags.set('good:2', 'hangs:2');
+  await shop.clock.advance(30_000);
+  expect(shop.report).toMatch(/1 of 1 instances run, 1 not ready; instance 0 on/);
+});
+
+test('a perAgent job keeps its former agents until the new template has passed its watch', async () => {
+  const shop = await running({ perAgent: true, sla: { minAvailable: 1 } });
+  shop.change({
+    image: 'late:2',
+    constraints: [{ attribute: 'hostname', operator: 'In', values: ['node-2'] }],
+  });
+  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  expect(shop.fewestReady).toBe(1);
 });
 
 test('a refused template is not ROLLED_FORWARD until it can start', async () => {

@@ -24,6 +24,8 @@ export interface PerAgentInput {
   readonly matches: AgentMatches;
   /** The agents of the previous template, during an update. */
   readonly formerMatches: AgentMatches | undefined;
+  /** A task has passed its watch if it has been ready since this time. */
+  readonly watchedSinceMs: number;
 }
 
 /** The instances of a job with `perAgent`. */
@@ -38,8 +40,8 @@ export interface PerAgentInstances {
  * Decides the instances of a job with `perAgent`. An agent counts if it matches, and either runs a
  * task of the job or is open for one. Vacant numbers are not tied to agents: the job's constraint
  * of one task per agent leads them to the agents without a task.
- * Guarantees: an update that selects other agents gives up no agent before the new template is
- * ready on all of its own, so a wrong selector stops nothing.
+ * Guarantees: an update that selects other agents gives up no agent before the new template has
+ * passed its watch on all of its own, so a wrong selector stops nothing.
  */
 export function decidePerAgent(input: PerAgentInput): PerAgentInstances {
   const { tasks, matches, formerMatches = new Map(), templateHash } = input;
@@ -54,7 +56,10 @@ export function decidePerAgent(input: PerAgentInput): PerAgentInstances {
     );
   const chosen = chooseAgents(input, live, matches);
   const updated = chosen.staying.filter((task) => task.templateHash === templateHash);
-  const isCovered = chosen.agents.size > 0 && updated.filter(isReady).length === chosen.agents.size;
+  const passed = updated.filter(
+    (task) => isReady(task) && (task.readySinceMs ?? 0) <= input.watchedSinceMs,
+  );
+  const isCovered = chosen.agents.size > 0 && passed.length === chosen.agents.size;
   const keepsFormer =
     !isCovered && live.some((task) => task.templateHash !== templateHash && !task.deleting);
   const { staying, agents } = keepsFormer

@@ -15,7 +15,11 @@ export interface PerAgentFacts {
 }
 
 /** Returns the facts with the number of instances that the agents determine, if they do. */
-export function gatherPerAgent(facts: Facts, matching: MatchingAgents): Facts & PerAgentFacts {
+export function gatherPerAgent(
+  facts: Facts,
+  matching: MatchingAgents,
+  watchMs: number,
+): Facts & PerAgentFacts {
   const { spec, group, former } = facts;
   if (spec.perAgent !== true || perAgentConflict(facts) !== undefined) return facts;
   const perAgent = decidePerAgent({
@@ -23,6 +27,7 @@ export function gatherPerAgent(facts: Facts, matching: MatchingAgents): Facts & 
     constraints: group.constraints,
     matches: matching.of(group),
     formerMatches: former && matching.of(former.group),
+    watchedSinceMs: facts.nowMs - watchMs,
   });
   return { ...facts, spec: { ...spec, instances: perAgent.numbers.length }, perAgent };
 }
@@ -36,4 +41,5 @@ export const countPerAgent = (world: World, group: TaskGroup, tasks: readonly Ta
     constraints: group.constraints,
     matches: matchAgents(world, group),
     formerMatches: undefined,
+    watchedSinceMs: 0,
   }).numbers.length;

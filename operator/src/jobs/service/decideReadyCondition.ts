@@ -189,7 +189,7 @@ function instancesUnready(_facts: ServiceJobFacts, { counts, live, vacating }: R
   return { reason: unreadyReason(live, vacating), detail: waits + describeUnready(live) };
 }
 
-function lastWatch(facts: ServiceJobFacts, { isWatched }: ReadinessInput) {
+function lastWatch(facts: ServiceJobFacts, { isWatched, live }: ReadinessInput) {
   if (!isWatched) return undefined;
   const seconds = watchMsOf(facts) / 1000;
   const isFirst = facts.status.update === undefined && facts.former === undefined;
@@ -198,5 +198,8 @@ function lastWatch(facts: ServiceJobFacts, { isWatched }: ReadinessInput) {
         reason: 'InstancesStarting',
         detail: `; some have failed before, so all must stay ready for ${seconds} s`,
       }
-    : { reason: 'Updating', detail: `; the update ends once all have been ready for ${seconds} s` };
+    : {
+        reason: 'Updating',
+        detail: `${describeUnready(live.filter(({ deleting }) => !deleting))}; the update ends once all have been ready for ${seconds} s`,
+      };
 }

@@ -55,7 +55,9 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
   const usable = [...own].filter((instance) => !stuck.has(instance));
   const surge = surgeOf(facts, own);
   const standIns = countStandIns(facts, own, new Set(onTrial));
-  const tried = onTrial.filter((instance) => !own.has(instance)).slice(0, surge);
+  const tried = [...neededByStep(facts, verified), ...onTrial]
+    .filter((instance) => !own.has(instance))
+    .slice(0, surge);
   const count = Math.max(
     Math.max(surge, forDrain) + desired - usable.length,
     standIns.working,
@@ -120,9 +122,13 @@ function afterScaling(
   const extra = verified.size > 0 ? [] : onTrial.filter((instance) => !known.has(instance));
   const staysExtra = new Set(extra.slice(0, surgeOf(facts, known)));
   const maxKept = Math.min(update?.batchSize ?? 1, (stepLimit(facts) ?? count) - verified.size);
-  const needed = onTrial
+  const batch = onTrial
     .filter((instance) => !staysExtra.has(instance))
     .slice(0, Math.max(maxKept, 0));
+  const needed = [
+    ...neededByStep(facts, verified).filter((instance) => known.has(instance)),
+    ...batch,
+  ];
   return new Set(
     decideInstanceNumbers({ count, before: known, live, givenUp: staysExtra, needed }),
   );
@@ -154,6 +160,15 @@ function verifiedTasks(facts: ServiceJobFacts, live: readonly TaskView[]): Reado
     passed.toSorted((left, right) => left.instance - right.instance).slice(0, stepLimit(facts)),
   );
 }
+
+/** Returns the verified instances without which the current step would begin again. */
+const neededByStep = (
+  facts: ServiceJobFacts,
+  verified: ReadonlySet<TaskView>,
+): readonly number[] =>
+  stepLimit(facts) === undefined
+    ? []
+    : [...verified].filter(isWorking).map(({ instance }) => instance);
 
 /** True if the task's revision may not last, so that scaling down keeps other tasks first. */
 const isDoubtful = (facts: ServiceJobFacts, { templateHash }: TaskView): boolean =>

@@ -24,6 +24,7 @@ import { createJobController } from '../shared/jobController.ts';
 import { jobOfKind } from '../shared/jobWatches.ts';
 import { InstanceClaims } from '../state/instanceClaims.ts';
 import { withState } from '../state/withState.ts';
+import { watchMsOf } from './currentUpdate.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import { gatherServiceJob } from './gatherServiceJob.ts';
 import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
@@ -67,7 +68,7 @@ export function createServiceJobController(
       return state === undefined ? reads : { ...reads, state, waiting: state.waiting };
     },
     decide: (shared, job, reads) => {
-      const facts = gatherPerAgent(shared, matching);
+      const facts = gatherPerAgent(shared, matching, watchMsOf(shared));
       let room = NO_SUCCESSORS;
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
         const plan = decideServiceJob(gatherServiceJob(context, observers, { facts, job, reads }));
