@@ -33,6 +33,15 @@ const VIEWS: { readonly [path: string]: object } = {
       },
     ],
   },
+  '/api/jobs?namespace=org': {
+    jobs: ['o/b', 'o/a', 'o/a', 'o/a/x', 'other'].map((role, index) => ({
+      namespace: 'org',
+      job: `job${index}`,
+      role,
+      tasks: 1,
+      used,
+    })),
+  },
   '/api/agents': { agents: [], partial: true },
   '/api/tasks': {
     tasks: [
@@ -108,3 +117,17 @@ test.each([
 ])('top %s shows a Deployment', async (view, text) => {
   expect((await top(view, '-n', 'shop')).stdout).toMatch(text);
 });
+
+test.each([
+  ['jobs', 'o', 'no job has tasks in role o', 'o/a, o/a/x, o/b'],
+  ['sizes', 'o', 'no running job has been measured in role o', 'o/a, o/a/x, o/b'],
+  ['jobs', 'o/a', 'job2', 'o/a/x'],
+])(
+  'top %s --role %s names the busy sub-roles that it leaves out',
+  async (view, role, text, below) => {
+    const { stdout } = await top(view, '-n', 'org', '--role', role);
+    expect(stdout).toContain(text);
+    expect(stdout).toContain(`sub-roles with tasks are not included: ${below}; use --role`);
+    expect(stdout).not.toContain('job3');
+  },
+);

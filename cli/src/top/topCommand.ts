@@ -1,4 +1,5 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
 import {
   type Answer,
   type Call,
@@ -100,6 +101,7 @@ const inNamespace =
   ({ namespace }: { readonly namespace: string }): boolean =>
     options['namespace'] === undefined || options['namespace'] === namespace;
 
+/** Leaves out sub-roles, as the alerts on unused allocations do. */
 const inRole =
   ({ options }: Call) =>
   ({ role }: JobUse): boolean =>
@@ -107,6 +109,23 @@ const inRole =
 
 const placeOf = ({ options: { role } }: Call): string =>
   role === undefined ? 'here' : `in role ${String(role)}`;
+
+function subRoleLines(call: Call, rows: readonly JobUse[]): readonly string[] {
+  const { role: parent } = call.options;
+  if (parent === undefined || call.style?.hasHeaders === false) return [];
+  const busy = rows
+    .filter(inNamespace(call))
+    .filter(({ role, tasks }) => tasks > 0 && role !== parent && isWithin(role, String(parent)));
+  if (busy.length === 0) return [];
+  const roles = [...new Set(busy.map(({ role }) => role))].toSorted().join(', ');
+  return [
+    '',
+    remark(
+      `sub-roles with tasks are not included: ${roles}; use --role with one of them`,
+      call.style,
+    ),
+  ];
+}
 
 const itself = (row: ResourceUsage): ResourceUsage => row;
 
@@ -119,7 +138,7 @@ async function topJobs({ call, order }: TopRequest): Promise<Answer> {
       ? remark(`no job has tasks ${placeOf(call)}${proviso}`, call.style)
       : formatUses(columnsOf(jobs), uses, call.style);
   const notes = call.style?.hasHeaders === false ? [] : gatedLines(jobs);
-  return { text: [text, ...notes].join('\n'), data: jobs };
+  return { text: [text, ...notes, ...subRoleLines(call, rows)].join('\n'), data: jobs };
 }
 
 /** An owner of guests has a row for each role. Only then is the role needed to distinguish rows. */
@@ -145,11 +164,9 @@ async function topSizes({ call, order }: TopRequest): Promise<Answer> {
     .filter(({ sizing }) => sizing !== undefined);
   const jobs = usesOf(sized, itself, order).map(({ of }) => of);
   const none = `no running job has been measured ${placeOf(call)}${proviso}`;
-  return {
-    text:
-      jobs.length === 0 ? remark(none, call.style) : formatSizes(columnsOf(jobs), jobs, call.style),
-    data: jobs,
-  };
+  const text =
+    jobs.length === 0 ? remark(none, call.style) : formatSizes(columnsOf(jobs), jobs, call.style);
+  return { text: [text, ...subRoleLines(call, rows)].join('\n'), data: jobs };
 }
 
 async function topTasks({ call, order, name }: TopRequest): Promise<Answer> {
