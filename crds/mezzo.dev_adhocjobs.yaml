@@ -362,7 +362,9 @@ spec:
                           minimum: 0
                           maximum: 1000000
                         maxConcurrency:
-                          description: Maximum number of processes that run at the same time; 0 for no limit.
+                          description: >-
+                            Maximum number of processes that run at the same time, not counting ephemeral
+                            ones; 0 for no limit.
                           type: integer
                           default: 0
                           minimum: 0

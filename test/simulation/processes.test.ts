@@ -111,6 +111,7 @@ test.each([
     ],
     150,
   ],
+  ['a daemon beside a working daemon', [CRASHING, { ...SERVE, name: 'side', daemon: true }], 150],
   ['a daemon beside a working process', [CRASHING, { ...SERVE, name: 'proxy' }], 700],
 ])('a release is rolled back if %s always fails', async (_name, processes, seconds) => {
   const shop = await release(processes, seconds * 1000);

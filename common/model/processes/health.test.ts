@@ -9,17 +9,25 @@ type ScriptedRun = readonly [seconds: number, exitCode: number];
 const ENDLESS: ScriptedRun = [Number.POSITIVE_INFINITY, 0];
 const CRASH: ScriptedRun = [1, 1];
 
-/** Plays a daemon without a failure limit, whose runs repeat. The `others` never end. */
-function serve(runs: readonly ScriptedRun[], fields = {}, others: readonly string[] = []) {
-  const processes = [
-    { name: 'serve', daemon: true, maxFailures: 0, ...fields },
-    ...others.map((name) => ({ name })),
-  ];
+const SIDE = { name: 'side', daemon: true };
+const MAIN = { name: 'main' };
+const FETCH = { name: 'fetch' };
+
+const crashes = (length: number): ScriptedRun[] => Array.from({ length }, () => CRASH);
+
+/** Plays a daemon without a failure limit, whose runs repeat. Of the `others`, only `FETCH` ends. */
+function serve(
+  runs: readonly ScriptedRun[],
+  fields = {},
+  others: readonly { name: string }[] = [],
+) {
+  const processes = [{ name: 'serve', daemon: true, maxFailures: 0, ...fields }, ...others];
   const { state, readiness } = play(
     { ...planOf({ processes }), judgesHealth: true },
     {
       untilMs: 1_000_000,
       run({ name }, run) {
+        if (name === FETCH.name) return { durationMs: 118_000 };
         const [seconds, exitCode] = (name === 'serve' && runs[run % runs.length]) || ENDLESS;
         return { durationMs: seconds * 1000, exitCode };
       },
@@ -32,10 +40,19 @@ function serve(runs: readonly ScriptedRun[], fields = {}, others: readonly strin
 test.each<[string, Parameters<typeof serve>, string]>([
   ['recovers from a bad start', [[CRASH, CRASH, ENDLESS]], '22 up'],
   ['crashes twice in a row', [[[400, 1], CRASH, CRASH, ENDLESS]], '10 up, 412 down, 427 up'],
-  ['may be waiting for another process', [[CRASH], {}, ['db']], ''],
-  ['has a limit of its own', [[CRASH], { maxFailures: 500 }], ''],
-  ['is ephemeral', [[CRASH], { ephemeral: true }, ['main']], '0 up'],
-  ['is a periodic chore', [[CRASH], { minDurationSeconds: 600 }, ['main']], '0 up'],
+  ['may be waiting for another process', [[CRASH], {}, [MAIN, SIDE]], ''],
+  ['works once a slow step has ended', [[...crashes(21), ENDLESS], {}, [FETCH, SIDE]], '136 up'],
+  ['is left alone by a slow step', [[...crashes(21), ENDLESS], {}, [FETCH]], '136 up'],
+  [
+    'still fails a minute after a slow step',
+    [[CRASH], {}, [FETCH, SIDE]],
+    'process serve failed at each of its 31 starts (exit code 1)',
+  ],
+  ['has worked before', [[[400, 1], ...crashes(200)]], '10 up, 412 down'],
+  ['has worked beside another', [[[400, 1], ...crashes(200)], {}, [SIDE]], '10 up, 412 down'],
+  ['is a chore beside a daemon', [[CRASH], { minDurationSeconds: 60 }, [SIDE]], '0 up'],
+  ['is ephemeral', [[CRASH], { ephemeral: true }, [MAIN]], '0 up'],
+  ['is a periodic chore', [[CRASH], { minDurationSeconds: 600 }, [MAIN]], '0 up'],
 ])('readiness with a daemon that %s', (_name, script, expected) => {
   expect(serve(...script)).toBe(expected);
 });
@@ -50,6 +67,19 @@ test('a daemon that fails at every start is never ready, and fails its task by n
     }),
   );
 });
+
+test.each([
+  [0, [SIDE]],
+  [500, [SIDE]],
+  [500, []],
+])(
+  'a daemon with maxFailures %d that never works fails its task beside %j',
+  (maxFailures, others) => {
+    expect(serve([[1, 7]], { maxFailures }, others)).toBe(
+      'process serve failed at each of its 11 starts (exit code 7)',
+    );
+  },
+);
 
 test('a daemon that succeeds or fails rarely stays ready', () => {
   const good = fc.constantFrom<ScriptedRun>([1, 0], [40, 0], [300, 1]);

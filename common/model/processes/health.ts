@@ -45,22 +45,34 @@ function worksFromMs(progress: Progress): number {
 export const readyFromMs = (group: readonly Progress[]): number =>
   Math.max(...programIn(remainingIn(group)).map(worksFromMs));
 
-function failsAtEveryStart(progress: Progress): boolean {
-  const { spec, runs, failures, firstStartedMs = 0 } = progress;
+function failsAtEveryStart(progress: Progress, preparedMs: number): boolean {
+  const { runs, failures, firstStartedMs = 0, longestRunMs = 0 } = progress;
   return (
-    spec.maxFailures === 0 &&
     failures === nextRunOf(progress) &&
     failures >= GIVE_UP.runs &&
-    runs.every((run) => failedWithin(run, STARTED_AFTER_MS)) &&
-    (runs.at(-1)?.endedMs ?? 0) - firstStartedMs >= GIVE_UP.afterMs
+    longestRunMs < STARTED_AFTER_MS &&
+    (runs.at(-1)?.endedMs ?? 0) - Math.max(firstStartedMs, preparedMs) >= GIVE_UP.afterMs
   );
 }
 
 /**
  * Returns the processes to give up, so that the job sees the failure and retries the whole task.
- * Returns none while another process works, because they may be waiting for it.
+ * The program may be waiting for a process that is no daemon, so its time counts from the end of
+ * the last one. Processes outside the program are given up only if all would fail forever.
  */
 export function decideGivenUp(group: readonly Progress[]): readonly Progress[] {
   const remaining = remainingIn(group);
-  return remaining.every(failsAtEveryStart) ? remaining : [];
+  const program = programIn(remaining);
+  const preparedMs = Math.max(
+    ...group
+      .filter(({ spec }) => isOrdinary(spec) && !spec.daemon)
+      .filter((progress) => !remaining.includes(progress))
+      .flatMap(({ runs }) => runs.at(-1)?.endedMs ?? []),
+  );
+  const failing = remaining
+    .filter((progress) => program.includes(progress) || progress.spec.maxFailures === 0)
+    .filter((progress) => failsAtEveryStart(progress, preparedMs));
+  if (failing.length === remaining.length) return failing;
+  const isPreparing = remaining.some(({ spec }) => !spec.daemon);
+  return isPreparing ? [] : failing.filter((progress) => program.includes(progress));
 }

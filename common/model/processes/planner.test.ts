@@ -128,7 +128,9 @@ describe('order and failures', () => {
       { name: 'a' },
       { name: 'b' },
     ];
-    expect(run(processes, { runner: { maxConcurrency: 1 } }).story).toBe('0 a, 10 b, 20 Succeeded');
+    expect(run(processes, { runner: { maxConcurrency: 1 } }).story).toBe(
+      '0 a, 0 e, 10 b, 20 SIGTERM e, 20 Succeeded',
+    );
   });
 });
 
@@ -318,7 +320,8 @@ test('any valid plan keeps its order and concurrency, and stops in time, its eph
     for (const { startedMs, after, final, ephemeral } of runs) {
       const beside = runs.filter((it) => it.startedMs <= startedMs && it.endedMs > startedMs);
       const done = runs.filter((it) => it.endedMs <= startedMs && (ephemeral || it.exitCode === 0));
-      expect(beside.length).toBeLessThanOrEqual(runner.maxConcurrency || FOREVER);
+      const counted = beside.filter((other) => !other.ephemeral);
+      expect(counted.length).toBeLessThanOrEqual(runner.maxConcurrency || FOREVER);
       expect(final && beside.some((it) => !it.final)).toBe(false);
       expect(done.map(({ name }) => name)).toEqual(expect.arrayContaining([...after]));
     }
@@ -326,7 +329,7 @@ test('any valid plan keeps its order and concurrency, and stops in time, its eph
   fc.assert(property, { numRuns: 300 });
 });
 
-test('endless ephemerals keep no step from succeeding, and run if a place is left', () => {
+test('endless ephemerals start at once under any limit, and delay no step', () => {
   const step = fc.record({ failures: fc.nat(2), follows: fc.boolean() });
   const count = fc.integer({ min: 1, max: 3 });
   const steps = fc.array(step, { minLength: 1, maxLength: 4 });
@@ -344,10 +347,14 @@ test('endless ephemerals keep no step from succeeding, and run if a place is lef
         after: follows && index > 0 ? [`p${index - 1}`] : [],
       })),
     ];
-    const { state, story } = run(processes, { runner: { maxConcurrency } });
+    const limited = { runner: { maxConcurrency } };
+    const { state } = run(processes, limited);
     expect(state.result).toBe('Succeeded');
-    if (all.slice(1).every(({ follows }) => follows))
-      expect(story.startsWith('0 p0, 0 helper0')).toBe(maxConcurrency > 1);
+    for (const { firstStartedMs } of state.processes.slice(0, helpers))
+      expect(firstStartedMs).toBe(0);
+    expect(state.processes.slice(helpers)).toEqual(
+      run(processes.slice(helpers), limited).state.processes,
+    );
   });
   fc.assert(property, { numRuns: 200 });
 });

@@ -237,12 +237,13 @@ function recordExit(
 }
 
 function endRun(progress: Progress, end: Omit<Run, 'run' | 'startedMs'>): Progress {
-  const { runs, failures } = progress;
+  const { runs, failures, longestRunMs = 0 } = progress;
   const last = runs.at(-1);
   if (last?.state !== 'Running') return progress;
   return {
     ...progress,
     runs: [...runs.slice(0, -1), { ...last, ...end }],
     failures: failures + Number(end.state === 'Failed'),
+    longestRunMs: Math.max(longestRunMs, (end.endedMs ?? 0) - last.startedMs),
   };
 }

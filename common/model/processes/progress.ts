@@ -21,6 +21,8 @@ export interface Progress {
   /** Number of failed runs. A success does not reset it. */
   readonly failures: number;
   readonly firstStartedMs?: number;
+  /** Duration of the longest run that has ended, even if `runs` no longer has it. */
+  readonly longestRunMs?: number;
   /** Set if the task has failed because this process failed at every start. */
   readonly isGivenUp?: boolean;
 }
@@ -87,22 +89,9 @@ const dueMsOf = ({ spec, runs }: Progress): number =>
   (runs.at(-1)?.endedMs ?? Number.NEGATIVE_INFINITY) + spec.pauseMs;
 
 /**
- * Returns how many more ephemeral processes may start. They may never end, so a place is kept for
- * each other process that runs or pauses, and for each daemon that is still to come.
- */
-function placesForHelpers(group: readonly Progress[], places: number): number {
-  const remaining = remainingIn(group);
-  const current = remaining.filter(({ spec }) => awaitedBy(spec, group).length === 0);
-  const daemons = remaining.filter(({ spec }) => spec.daemon);
-  const hasSteps = remaining.length > daemons.length;
-  const kept = Math.max(current.length, daemons.length + Number(hasSteps));
-  const helpers = group.filter((progress) => progress.spec.ephemeral && isRunning(progress));
-  return Math.max(0, places - kept - helpers.length);
-}
-
-/**
  * Chooses the processes to start now, and returns when the next pause ends. Under a concurrency
- * limit, processes with fewer runs come first, and then those that the task waits for.
+ * limit, processes with fewer runs come first. Ephemeral processes may never end, so they take no
+ * place and need none.
  */
 export function decideStarts(
   group: readonly Progress[],
@@ -113,19 +102,14 @@ export function decideStarts(
     (progress) =>
       !isRunning(progress) && !hasEnded(progress) && awaitedBy(progress.spec, group).length === 0,
   );
-  const places = maxConcurrency || group.length;
+  const taken = group.filter((progress) => isRunning(progress) && !progress.spec.ephemeral);
+  const places = (maxConcurrency || group.length) - taken.length;
   const due = ready
     .filter((progress) => dueMsOf(progress) <= nowMs)
-    .toSorted(
-      (left, right) =>
-        nextRunOf(left) - nextRunOf(right) ||
-        Number(left.spec.ephemeral) - Number(right.spec.ephemeral),
-    );
-  const withoutPlace = due
-    .filter(({ spec }) => spec.ephemeral)
-    .slice(placesForHelpers(group, places));
-  const starts = due
-    .filter((progress) => !withoutPlace.includes(progress))
-    .slice(0, places - group.filter(isRunning).length);
+    .toSorted((left, right) => nextRunOf(left) - nextRunOf(right));
+  const starts = [
+    ...due.filter(({ spec }) => !spec.ephemeral).slice(0, places),
+    ...due.filter(({ spec }) => spec.ephemeral),
+  ];
   return { starts, nextDueMs: Math.min(...ready.map(dueMsOf).filter((dueMs) => dueMs > nowMs)) };
 }

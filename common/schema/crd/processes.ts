@@ -160,7 +160,7 @@ export const Runner = z
     maxConcurrency: number(
       1000,
       RUNNER_DEFAULTS.maxConcurrency,
-      'Maximum number of processes that run at the same time; 0 for no limit.',
+      'Maximum number of processes that run at the same time, not counting ephemeral ones; 0 for no limit.',
     ),
     finalizationSeconds: number(
       DAY_SECONDS,
