@@ -2033,6 +2033,17 @@ spec:
                               attempt lasts.
                             type: string
                             maxLength: 16
+                          before:
+                            description: >-
+                              The jobs before a parent that waits. If it is deleted, it has failed once they
+                              have ended.
+                            type: array
+                            maxItems: 64
+                            items:
+                              description: Name of an AdhocJob.
+                              type: string
+                              maxLength: 40
+                            x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                 retry:
                   description: Set once the job has been run again, with mezzo job retry or as a clean-up.
@@ -2055,10 +2066,10 @@ spec:
                       description: The finishedAt of the attempt before.
                       type: string
                       maxLength: 64
-                    stop:
-                      description: The value of the annotation mezzo.dev/stop at that time, which has no further effect.
-                      type: string
-                      maxLength: 256
+                handledStop:
+                  description: The last value of the annotation mezzo.dev/stop that has no further effect.
+                  type: string
+                  maxLength: 256
                 followedBy:
                   description: >-
                     For a run of a CronJob: the CronJobs that have created their run after it, and create no

@@ -2310,7 +2310,9 @@ spec:
                         type: string
                         maxLength: 64
                       origin:
-                        description: The manual run that it follows, as CRONJOB/RUN/UID.
+                        description: >-
+                          The manual run that it follows, as CRONJOB/RUN/UID, with /timed if its user chose
+                          the time.
                         type: string
                         maxLength: 600
                       parameters:

@@ -2452,6 +2452,17 @@ spec:
                               attempt lasts.
                             type: string
                             maxLength: 16
+                          before:
+                            description: >-
+                              The jobs before a parent that waits. If it is deleted, it has failed once they
+                              have ended.
+                            type: array
+                            maxItems: 64
+                            items:
+                              description: Name of an AdhocJob.
+                              type: string
+                              maxLength: 40
+                            x-kubernetes-list-type: atomic
                       x-kubernetes-list-type: atomic
                 counts:
                   description: Instances by state.

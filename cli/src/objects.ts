@@ -114,6 +114,8 @@ export interface CronObject extends KubeObject {
     readonly lastScheduleTime?: string;
     readonly lastRunTime?: string;
     readonly activeCount?: number;
+    readonly skipped?: number;
+    readonly lastSkip?: { readonly at: string; readonly cause: string };
   };
 }
 

@@ -17,6 +17,8 @@ const ENTRY: ActivityEntry = {
 
 test.each([
   ['job', 'RolledBack', 'failed', 'Rolled back'],
+  ['cron', 'RunSkipped', 'stopping', 'Run skipped'],
+  ['job', 'Stopped', 'stopping', 'Stopped'],
   ['preemption', 'TaskPreempted', 'stopping', 'Task preempted'],
   ['agent', 'AgentLost', 'lost', 'Agent lost'],
   ['cluster', 'QuotaExceeded', 'pending', 'Quota exceeded'],

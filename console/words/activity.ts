@@ -6,7 +6,7 @@ import { type Shown, taskShown } from './states.ts';
 /** Maps event reasons to marks; the first match wins. */
 const MARKS: readonly (readonly [RegExp, Mark])[] = [
   [/lost|away|unreachable|silent/i, 'lost'],
-  [/preempt|revok|kill|drain|abort|pause/i, 'stopping'],
+  [/preempt|revok|kill|drain|abort|pause|skipped|stopped|suspended/i, 'stopping'],
   [/fail|error|invalid|rolledback|rollingback|missed|conflict/i, 'failed'],
   [/held|exceeded|pending|wait|not[A-Z]|unavailable|above/i, 'pending'],
   [/throttl/i, 'throttled'],

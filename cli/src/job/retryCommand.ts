@@ -1,5 +1,9 @@
 import type { LinkedJob } from '../../../common/model/dependencies/linkedJob.ts';
-import { type Repair, repairPatch } from '../../../common/model/dependencies/repair.ts';
+import {
+  REPAIR_EFFECTS,
+  type Repair,
+  repairPatch,
+} from '../../../common/model/dependencies/repair.ts';
 import { cronOfRun, roundOf } from '../../../common/model/dependencies/round.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -10,11 +14,6 @@ import { changing } from './changeCommand.ts';
 import { act } from './changes.ts';
 import { findJob } from './findJob.ts';
 import { sendRequest } from './sendRequest.ts';
-
-const DONE = {
-  retry: 'runs again; the jobs that were skipped because of it follow if it succeeds',
-  succeed: 'is marked as succeeded; the jobs that were skipped because of it follow',
-} as const satisfies Record<Repair, string>;
 
 const RETRY_UPDATE = changing(act('retry'), [
   ['--mark-succeeded', 'counts a failed or skipped AdhocJob as succeeded, without running it'],
@@ -42,7 +41,7 @@ async function repair(job: JobObject, how: Repair, call: Call): Promise<Answer> 
   const data = await sendRequest(job, repairPatch(job as LinkedJob, how), call);
   const { name } = job.metadata;
   const note = how === 'retry' ? await oldTemplateNote(call.cluster, job) : '';
-  return { text: `${name} ${DONE[how]}${note}`, data };
+  return { text: `${name} ${REPAIR_EFFECTS[how]}${note}`, data };
 }
 
 export const RETRY_COMMAND: CommandEntry = {

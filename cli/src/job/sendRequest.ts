@@ -1,4 +1,4 @@
-import type { RequestPatch } from '../../../common/model/dependencies/stop.ts';
+import type { RequestPatch } from '../../../common/model/dependencies/request.ts';
 import type { Result } from '../../../common/model/result.ts';
 import { withCause } from '../cause.ts';
 import type { Answer, Call } from '../command.ts';

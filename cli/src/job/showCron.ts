@@ -28,6 +28,11 @@ export function parameterLines({ spec }: CronObject): readonly string[] {
   return parameters.length === 0 ? [] : ['', formatTable(PARAMETER_COLUMNS, parameters)];
 }
 
+function skipLines({ status: { skipped = 0, lastSkip } = {} }: CronObject): readonly string[] {
+  const last = lastSkip && `, the last at ${lastSkip.at} because ${lastSkip.cause}`;
+  return skipped === 0 ? [] : [`skipped runs: ${skipped}${last ?? ''}`];
+}
+
 /** A summary of a CronJob: its trigger, state and parameters, and its runs, newest first. */
 export function describeCron(
   cron: CronObject,
@@ -37,6 +42,7 @@ export function describeCron(
   return [
     `CronJob ${cron.metadata.name}: ${triggerText(cron.spec)}`,
     whyOf(cron),
+    ...skipLines(cron),
     ...jobWarnings(cron.status?.conditions).map(({ message }) => `warning: ${message}`),
     ...parameterLines(cron),
     '',

@@ -1,4 +1,4 @@
-import { stopPatch } from '../../../common/model/dependencies/stop.ts';
+import { stopEffect, stopPatch } from '../../../common/model/dependencies/stop.ts';
 import { MESSAGE_OPTION } from '../cause.ts';
 import type { CommandEntry } from '../command.ts';
 import { findJob } from './findJob.ts';
@@ -17,7 +17,7 @@ export const STOP_COMMAND: CommandEntry = {
       );
     return {
       data: await sendRequest(job, stopPatch(job), call),
-      text: `${name} stops and counts as failed; mezzo job retry ${name} runs it again, or with --mark-succeeded continues without it`,
+      text: `${stopEffect(job)}; mezzo job retry ${name} runs it again, or with --mark-succeeded continues without it`,
     };
   },
 };

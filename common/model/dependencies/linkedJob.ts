@@ -32,15 +32,19 @@ interface LinkedStatus {
   readonly finishedAt?: string | undefined;
   readonly lastSuccessfulTime?: string | undefined;
   readonly followedBy?: readonly string[] | undefined;
-  readonly retry?:
-    | { readonly count?: number; readonly of: string; readonly stop?: string | undefined }
-    | undefined;
+  readonly handledStop?: string | undefined;
+  readonly retry?: { readonly count?: number; readonly of: string } | undefined;
   readonly after?:
     | {
         readonly state: 'Waiting' | 'Met' | 'Skipped';
         readonly runsAgain?: boolean | undefined;
         readonly cause?: string | undefined;
-        readonly parents: readonly { readonly job: string; readonly state: string }[];
+        readonly parents: readonly {
+          readonly job: string;
+          readonly state: string;
+          readonly attempt?: string | undefined;
+          readonly before?: readonly string[] | undefined;
+        }[];
       }
     | undefined;
 }

@@ -1,7 +1,7 @@
 import { ok, type Result, refuse } from '../result.ts';
 import { isSkipped, type LinkedJob } from './linkedJob.ts';
+import { type RequestPatch, STOP } from './request.ts';
 import { cronOfRun } from './round.ts';
-import type { RequestPatch } from './stop.ts';
 
 /**
  * The annotations that request the repair of a failed AdhocJob. The value is the job's
@@ -13,6 +13,14 @@ const REQUESTS = { retry: 'mezzo.dev/retry', succeed: 'mezzo.dev/mark-succeeded'
 export const PARAMETER_FAULT = 'mezzo.dev/parameter-fault';
 
 export type Repair = keyof typeof REQUESTS;
+
+/** What a repair does, after the name of the job. The requester may not be able to read other jobs. */
+export const REPAIR_EFFECTS = {
+  retry:
+    'will run again, once no clean-up after it is running; if it succeeds, the jobs that were skipped because of it follow, unless another parent prevents that',
+  succeed:
+    'will count as succeeded, once no clean-up after it is running; when the jobs before it have ended, the jobs that were skipped because of it follow, unless another parent prevents that',
+} as const satisfies Record<Repair, string>;
 
 type Job = Pick<LinkedJob, 'metadata' | 'status'>;
 
@@ -52,5 +60,7 @@ export function repairPatch(job: LinkedJob, repair: Repair): Result<RequestPatch
     return refuse(
       `${name} would be skipped again, because ${status.after?.cause}; ${name} follows by itself once ${failed.job} succeeds, or is removed from its spec.after`,
     );
-  return ok({ metadata: { annotations: { [REQUESTS[repair]]: status.finishedAt } } });
+  // An earlier stop that the operator has not seen yet would cancel the retry.
+  const withdrawn = annotations?.[STOP] === undefined ? {} : { [STOP]: null };
+  return ok({ metadata: { annotations: { ...withdrawn, [REQUESTS[repair]]: status.finishedAt } } });
 }

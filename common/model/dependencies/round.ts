@@ -4,7 +4,7 @@ import { isoTime, parseTime } from '../timestamps.ts';
 import type { LinkedJob } from './linkedJob.ts';
 
 export const SCHEDULED_AT = 'mezzo.dev/scheduled-at';
-/** On a run that follows a manual run: `CRONJOB/RUN/UID` of that manual run. */
+/** On a run that follows a manual run: `CRONJOB/RUN/UID` of that manual run, and `/timed` if it has `RUN_FOR`. */
 export const ORIGIN = 'mezzo.dev/origin';
 /** On the runs of a manual round: the time that they work for, if it is not their creation. */
 export const RUN_FOR = 'mezzo.dev/run-for';
@@ -21,6 +21,8 @@ export type Round =
       readonly run: string;
       readonly uid: string;
       readonly atMs: number;
+      /** Set if the user chose the time. */
+      readonly isTimed?: true;
     };
 
 /** Returns the name of the CronJob of a run; undefined for any other job. */
@@ -31,18 +33,23 @@ export const cronOfRun = ({ metadata }: Pick<LinkedJob, 'metadata'>): string | u
 export function roundOf({ metadata }: Pick<LinkedJob, 'metadata'>): Round {
   const atMs = parseTime(metadata.annotations?.[SCHEDULED_AT] ?? '');
   if (!Number.isNaN(atMs)) return { kind: 'scheduled', atMs };
+  const origin = metadata.annotations?.[ORIGIN]?.split('/');
   const [cron = cronOfRun({ metadata }) ?? '', run = metadata.name, uid = metadata.uid ?? ''] =
-    metadata.annotations?.[ORIGIN]?.split('/') ?? [];
+    origin ?? [];
   const times = [metadata.annotations?.[RUN_FOR], metadata.creationTimestamp];
   const forMs = times.map((time = '') => parseTime(time)).find((ms) => !Number.isNaN(ms));
-  return { kind: 'manual', cron, run, uid, atMs: forMs ?? 0 };
+  const isTimed = origin === undefined ? times[0] !== undefined : origin[3] === 'timed';
+  return { kind: 'manual', cron, run, uid, atMs: forMs ?? 0, ...(isTimed && { isTimed }) };
 }
 
 /** Returns the annotations from which `roundOf` reads the round. */
 export const roundAnnotations = (round: Round): { readonly [name: string]: string } =>
   round.kind === 'scheduled'
     ? { [SCHEDULED_AT]: isoTime(round.atMs) }
-    : { [ORIGIN]: `${round.cron}/${round.run}/${round.uid}`, [RUN_FOR]: isoTime(round.atMs) };
+    : {
+        [ORIGIN]: `${round.cron}/${round.run}/${round.uid}${round.isTimed ? '/timed' : ''}`,
+        [RUN_FOR]: isoTime(round.atMs),
+      };
 
 /** Returns the name of a CronJob's run in a round. The API server thus refuses a second run. */
 export function runNameIn(round: Round, cron: string): string {

@@ -1,11 +1,9 @@
+import { shortHash } from '../hash.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { LinkedJob } from './linkedJob.ts';
+import { requestedRepair } from './repair.ts';
+import { type RequestPatch, STOP } from './request.ts';
 
-/**
- * The annotation that ends an AdhocJob early. Any value counts. A retry records the value in
- * `status.retry.stop`, so a request stops only one attempt.
- */
-const STOP = 'mezzo.dev/stop';
 export const MAX_STOP_LENGTH = 256;
 
 /** The reason of the `Succeeded` condition of a job that was ended early. */
@@ -17,20 +15,23 @@ type Job = Pick<LinkedJob, 'metadata' | 'status'>;
 export const stopValueOf = ({ metadata }: Job): string | undefined =>
   metadata.annotations?.[STOP]?.slice(0, MAX_STOP_LENGTH);
 
-/** True if a user has asked to stop the current attempt of the job. */
+/** True if a user has asked to stop the current attempt of the job, or its requested retry. */
 export const isStopRequested = (job: Job): boolean =>
-  stopValueOf(job) !== undefined && stopValueOf(job) !== job.status?.retry?.stop;
-
-/** A merge patch that asks the operator to do something with an AdhocJob. */
-export interface RequestPatch {
-  readonly metadata: { readonly annotations: { readonly [name: string]: string } };
-}
+  stopValueOf(job) !== undefined && stopValueOf(job) !== job.status?.handledStop;
 
 /** Returns the merge patch that stops an AdhocJob, or why it cannot be stopped. */
 export function stopPatch({ metadata, status }: Job): Result<RequestPatch, string> {
-  if (status?.result !== undefined)
+  if (status?.result !== undefined && requestedRepair({ metadata, status }) !== 'retry')
     return refuse(`${metadata.name} has already ended, with the result ${status.result}`);
   return ok({
-    metadata: { annotations: { [STOP]: `attempt-${(status?.retry?.count ?? 0) + 1}` } },
+    metadata: { annotations: { [STOP]: shortHash(`after ${status?.handledStop}`, 10) } },
   });
+}
+
+/** Says what an accepted stop does to the job. */
+export function stopEffect({ metadata: { name }, status }: Job): string {
+  if (status?.result !== undefined) return `the requested retry of ${name} is canceled`;
+  return status?.after?.state === 'Waiting'
+    ? `${name} will not start, and counts as skipped`
+    : `${name} will end as failed`;
 }

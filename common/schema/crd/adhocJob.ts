@@ -9,7 +9,14 @@ import {
   RecentFailures,
   StatusBase,
 } from './common.ts';
-import { AfterStatus, after, FollowedBy, notAfterItself, RetryStatus } from './dependencies.ts';
+import {
+  AfterStatus,
+  after,
+  FollowedBy,
+  HandledStop,
+  notAfterItself,
+  RetryStatus,
+} from './dependencies.ts';
 import { AdhocJobDiscovery } from './discovery.ts';
 import { count, jobName, patterned, RolePathField, seconds, text, time } from './fields.ts';
 import { adhocGangRules, Gang, GangStatus } from './gang.ts';
@@ -137,6 +144,7 @@ export const AdhocJobStatus = StatusBase.extend({
     ),
   after: AfterStatus.optional(),
   retry: RetryStatus.optional(),
+  handledStop: HandledStop.optional(),
   followedBy: FollowedBy.optional(),
   preemptions: Preemptions,
   gathering: GatheringRecord.optional(),

@@ -201,7 +201,10 @@ const OwedRuns = z
     z.object({
       name: text(253, 'Name that the run will have.'),
       time: time('Its scheduled time.'),
-      origin: text(600, 'The manual run that it follows, as CRONJOB/RUN/UID.').optional(),
+      origin: text(
+        600,
+        'The manual run that it follows, as CRONJOB/RUN/UID, with /timed if its user chose the time.',
+      ).optional(),
       parameters: z
         .array(Parameter.extend({ name: text(256, 'Name of the parameter.') }))
         .max(MAX_PARAMETERS)

@@ -96,6 +96,17 @@ export const AfterStatus = z
             16,
             'Identifies the attempt of an AdhocJob that has ended. It is "open" while the attempt lasts.',
           ).optional(),
+          before: z
+            .array(text(40, 'Name of an AdhocJob.'))
+            .max(MAX_PARENTS)
+            .optional()
+            .meta(
+              kube({
+                description:
+                  'The jobs before a parent that waits. If it is deleted, it has failed once they have ended.',
+                list: 'atomic',
+              }),
+            ),
         }),
       )
       .max(MAX_PARENTS)
@@ -108,12 +119,13 @@ export const RetryStatus = z
     count: count('How often the job was run again.'),
     at: time('When it was last run again.'),
     of: time('The finishedAt of the attempt before.'),
-    stop: text(
-      MAX_STOP_LENGTH,
-      'The value of the annotation mezzo.dev/stop at that time, which has no further effect.',
-    ).optional(),
   })
   .describe('Set once the job has been run again, with mezzo job retry or as a clean-up.');
+
+export const HandledStop = text(
+  MAX_STOP_LENGTH,
+  'The last value of the annotation mezzo.dev/stop that has no further effect.',
+);
 
 export const FollowedBy = z
   .array(text(40, 'Name of a CronJob.'))

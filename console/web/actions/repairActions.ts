@@ -1,4 +1,5 @@
 import {
+  REPAIR_EFFECTS,
   type Repair,
   repairPatch,
   requestedRepair,
@@ -12,20 +13,18 @@ const REPAIRS = [
     repair: 'retry',
     title: 'Run again',
     effect: 'will run again',
-    followers: 'follow once it has succeeded',
   },
   {
     repair: 'succeed',
     title: 'Mark as succeeded',
     effect: 'will count as succeeded without running',
-    followers: 'follow',
   },
 ] as const satisfies readonly { readonly repair: Repair; readonly [text: string]: string }[];
 
 /** Returns the actions that can repair a failed or skipped job, like `mezzo job retry`. */
 export function repairActions(job: AdhocJobObject): readonly Action[] {
   const target = targetOf('AdhocJob', job);
-  return REPAIRS.flatMap(({ repair, title, effect, followers }): Action | [] => {
+  return REPAIRS.flatMap(({ repair, title, effect }): Action | [] => {
     const patch = repairPatch(job, repair);
     if (!patch.ok) return [];
     return {
@@ -36,7 +35,7 @@ export function repairActions(job: AdhocJobObject): readonly Action[] {
       decide: ({ [MESSAGE]: message }) =>
         requestedRepair(job) === undefined
           ? {
-              summary: `${target.name} ${effect}. Any jobs that were skipped because of it ${followers}.`,
+              summary: `${target.name} ${REPAIR_EFFECTS[repair]}.`,
               changes: [],
               warnings: [],
               ...patched(target, patch.value, message),

@@ -1,4 +1,4 @@
-import { isStopRequested, stopPatch } from '../../../common/model/dependencies/stop.ts';
+import { isStopRequested, stopEffect, stopPatch } from '../../../common/model/dependencies/stop.ts';
 import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { countText } from '../../words/numbers.ts';
 import type { Action } from './plan.ts';
@@ -7,7 +7,7 @@ import { MESSAGE, patched, rightTo, targetOf } from './writes.ts';
 export const stopsText = (running = 0): string =>
   countText(running, 'running instance stops', 'running instances stop');
 
-/** Returns the action that ends a job early, like `mezzo job stop`; none for a job that has ended. */
+/** Returns the action that ends a job early, like `mezzo job stop`; none if nothing is left to stop. */
 export function stopActions(job: AdhocJobObject): readonly Action[] {
   const patch = stopPatch(job);
   if (!patch.ok) return [];
@@ -17,11 +17,11 @@ export function stopActions(job: AdhocJobObject): readonly Action[] {
     isStopRequested(job)
       ? 'a stop has been requested, and the operator has not carried it out yet'
       : {
-          summary: `${target.name} will end as failed. Any clean-ups after it run, and other jobs after it are skipped.`,
+          summary: `If you stop it, ${stopEffect(job)}. The jobs after it are skipped, except clean-ups.`,
           changes: [],
           warnings: running > 0 ? [stopsText(running)] : [],
           ...patched(target, patch.value, message),
-          done: `${target.name} stops`,
+          done: stopEffect(job),
           undo: { kind: 'none', why: 'you can run it again afterwards, or mark it as succeeded' },
         };
   return [

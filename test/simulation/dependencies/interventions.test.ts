@@ -212,3 +212,122 @@ test('a suspension stalls no run, also after a timeout', async () => {
   for (const run of ['b@1', 'c@1'])
     expect(jobs.get(run).status?.conditions).toMatchObject([{ reason: 'Suspended' }]);
 });
+
+describe('a join after a manual run for a scheduled time', () => {
+  const runFor = (cron: string, minute: number): void =>
+    jobs.annotate(jobs.runByHand(cron, 0.1), {
+      'mezzo.dev/run-for': `2026-01-01T00:0${minute}:00Z`,
+    });
+
+  test.each(['by hand', 'by a retry'])('needs the other branch repaired %s', async (how) => {
+    jobs.diamond();
+    jobs.failing.add('b@1').add('c@1');
+    await jobs.at(130);
+    jobs.log.length = 0;
+    jobs.failing.clear();
+    runFor('b', 1);
+    await jobs.at(140);
+    expect(jobs.story).toBe('+b -b');
+    if (how === 'by hand') runFor('c', 1);
+    else jobs.repair('c@1', 'retry');
+    await jobs.at(155);
+    expect(jobs.story).toBe('+b -b +c -c +d -d');
+  });
+
+  test('counts a deleted success for that time, and no later failure', async () => {
+    jobs.diamond({ historyLimits: { succeeded: 0, failed: 3 } });
+    jobs.failing.add('b@1').add('c@2');
+    await jobs.at(130);
+    jobs.log.length = 0;
+    expect(jobs.kept).not.toContain('c@1');
+    runFor('b', 1);
+    await jobs.at(140);
+    expect(jobs.story).toBe('+b -b +d -d');
+  });
+
+  test('is skipped without a run for that time, also further down', async () => {
+    for (const name of ['a', 'c']) jobs.cron(name, ON_DEMAND);
+    jobs.cron('b', after('a'), { ttlSecondsAfterFinished: 0 });
+    jobs.cron('d', after('b', 'c'));
+    jobs.runByHand('c', 0.2);
+    await jobs.at(5);
+    runFor('a', 7);
+    await jobs.at(15);
+    expect(jobs.report('d')).toMatch(/no run of c for 2026-01-01T00:07:00Z is known$/);
+  });
+});
+
+describe.each(['command', 'annotation'])('a stop by %s', (how) => {
+  const stop = (value: string): void =>
+    how === 'command' ? jobs.stop('a') : jobs.annotate('a', { 'mezzo.dev/stop': value });
+  const retry = (): void =>
+    how === 'command'
+      ? jobs.repair('a', 'retry')
+      : jobs.annotate('a', { 'mezzo.dev/retry': jobs.get('a').status?.finishedAt });
+
+  test.each([0, 2])('cancels a retry from %i s before, and no later one', async (seconds) => {
+    jobs.job('a');
+    jobs.job('tidy', ended('a'));
+    jobs.seconds.set('a', 900).set('tidy', 15);
+    await jobs.at(3);
+    stop('first');
+    await jobs.at(16);
+    expect(jobs.story).toBe('+a -a +tidy');
+    retry();
+    if (seconds > 0) await jobs.at(16 + seconds);
+    stop('second');
+    await jobs.at(35);
+    expect(jobs.story).toBe('+a -a +tidy -tidy');
+    expect(jobs.report('a')).not.toContain('repair waits');
+    jobs.annotate('a', { 'mezzo.dev/stop': 'third' });
+    if (how === 'annotation') await jobs.at(36);
+    retry();
+    await jobs.at(50);
+    expect(jobs.story).toBe('+a -a +tidy -tidy +a');
+  });
+
+  test('ends a waiting job, and cancels its retry', async () => {
+    jobs.job('first');
+    jobs.job('a', after('first'));
+    jobs.seconds.set('first', 8);
+    await jobs.at(2);
+    stop('first');
+    await jobs.at(4);
+    retry();
+    stop('second');
+    await jobs.at(15);
+    expect(jobs.report('a')).toBe('Stopped: stopped on request before it started');
+    expect(jobs.story).toBe('+first -first');
+  });
+});
+
+test.each(['b', 'c'])('no job overtakes a running ancestor if %s is marked', async (marked) => {
+  jobs.job('a');
+  jobs.job('b', after('a'));
+  jobs.job('c', after('b'));
+  jobs.job('d', after('c'));
+  jobs.job('tidy', ended('d'));
+  jobs.seconds.set('a', 12);
+  await jobs.at(2);
+  jobs.stop('b');
+  await jobs.at(5);
+  jobs.repair(marked, 'succeed');
+  await jobs.at(25);
+  expect(jobs.story).toBe(`+a -a ${marked === 'b' ? '+c -c ' : ''}+d -d +tidy -tidy`);
+});
+
+test.each([
+  [['b'], '+a -a +tidy -tidy'],
+  [['c'], '+a -a +b -b +tidy -tidy'],
+  [['b', 'c'], '+a -a +tidy -tidy'],
+])('a clean-up follows the earlier steps if the waiting %j are deleted', async (names, story) => {
+  jobs.job('a');
+  jobs.job('b', after('a'));
+  jobs.job('c', after('b'));
+  jobs.job('tidy', ended('c'));
+  jobs.seconds.set('a', 10);
+  await jobs.at(4);
+  for (const name of names) jobs.delete(name);
+  await jobs.at(30);
+  expect(jobs.story).toBe(story);
+});

@@ -164,6 +164,10 @@ export class Pipeline {
     this.all.api.patch(ADHOC_JOBS, keyOf(name), 'merge', patch.value);
   }
 
+  annotate(name: string, annotations: object): void {
+    this.all.api.patch(ADHOC_JOBS, keyOf(name), 'merge', { metadata: { annotations } });
+  }
+
   /** Returns the name of the run. */
   runByHand(cron: string, random: number, day?: string): string {
     const values = day === undefined ? [] : [{ name: 'DAY', value: day }];

@@ -2065,6 +2065,17 @@ spec:
                               attempt lasts.
                             type: string
                             maxLength: 16
+                          before:
+                            description: >-
+                              The jobs before a parent that waits. If it is deleted, it has failed once they
+                              have ended.
+                            type: array
+                            maxItems: 64
+                            items:
+                              description: Name of an AdhocJob.
+                              type: string
+                              maxLength: 40
+                            x-kubernetes-list-type: atomic
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
@@ -2089,11 +2100,11 @@ spec:
                       description: The finishedAt of the attempt before.
                       type: string
                       maxLength: 64
-                    stop:
-                      description: The value of the annotation mezzo.dev/stop at that time, which has no further effect.
-                      type: string
-                      maxLength: 256
                   x-kubernetes-preserve-unknown-fields: true
+                handledStop:
+                  description: The last value of the annotation mezzo.dev/stop that has no further effect.
+                  type: string
+                  maxLength: 256
                 followedBy:
                   description: >-
                     For a run of a CronJob: the CronJobs that have created their run after it, and create no

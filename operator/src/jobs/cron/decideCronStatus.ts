@@ -1,6 +1,6 @@
 import { isSkipped, isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
-import { isStopRequested } from '../../../../common/model/dependencies/stop.ts';
+import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -239,7 +239,7 @@ function verdictOf(run: RunView, nowMs: number): Verdict | undefined {
   if (isSkipped(run.object)) return { ...verdict, kind: 'skipped' };
   if (status?.result === 'Failed') {
     const hasTried = run.hasStarted && end?.reason !== NEVER_STARTED;
-    return { ...verdict, kind: hasTried || isStopRequested(run.object) ? 'failed' : 'cannotStart' };
+    return { ...verdict, kind: hasTried || end?.reason === STOPPED ? 'failed' : 'cannotStart' };
   }
   if (run.hasStarted || run.state === 'ended') return { ...verdict, kind: 'fine' };
   if (end === undefined || end.reason === WAITING) return undefined;

@@ -1,11 +1,17 @@
 import { isStoppingTasks } from '../../../../common/model/dependencies/linkedJob.ts';
 import { requestedRepair } from '../../../../common/model/dependencies/repair.ts';
-import { isStopRequested } from '../../../../common/model/dependencies/stop.ts';
+import { isStopRequested, stopValueOf } from '../../../../common/model/dependencies/stop.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from '../adhoc/decideAdhocJob.ts';
 import type { JobPlan } from '../shared/types.ts';
 import { decideGatedPlan } from './decideGatedPlan.ts';
-import { CHECK_MS, decideRepair, decideRepeat, withAwaitedCleanUp } from './decideRepair.ts';
+import {
+  CHECK_MS,
+  cancelRetry,
+  decideRepair,
+  decideRepeat,
+  withAwaitedCleanUp,
+} from './decideRepair.ts';
 import { isOutdated } from './rules/cleanUp.ts';
 import type { Neighbours } from './rules/neighbours.ts';
 import { followedBy, isStillNeeded } from './rules/retention.ts';
@@ -24,14 +30,26 @@ export function decideLinkedAdhocJob(
   const facts = withOutdated(withAwaitedCleanUp(stored, undefined), isOutdated(job, jobs));
   const { result, after } = facts.status;
   if (!facts.stopping && result !== undefined) {
-    if (after?.runsAgain === true) return decideRepeat(facts, job);
+    if (after?.runsAgain === true) return decideRepeat(facts);
     const repair = requestedRepair(job);
+    if (repair === 'retry' && isStopRequested(job)) {
+      const status = cancelRetry(facts);
+      return decideLinkedAdhocJob({ ...facts, status }, { ...job, status }, jobs);
+    }
     if (repair !== undefined) return decideRepair(facts, { job, jobs }, repair);
   }
   const plan = decideGatedPlan(facts, { job, jobs }, () =>
     withComingTasks(decideAdhocJob(facts, isStopRequested(job)), facts),
   );
-  return withRetention(plan, facts, { job, jobs });
+  return withRetention(withHandledStop(plan, job), facts, { job, jobs });
+}
+
+/** Records the stop with the result, so that only a later stop affects a retry. */
+function withHandledStop(plan: Plan, job: AdhocJobObject): Plan {
+  const handledStop = stopValueOf(job);
+  return handledStop === undefined || plan.status.result === undefined
+    ? plan
+    : { ...plan, status: { ...plan.status, handledStop } };
 }
 
 /** Records that a clean-up has to run again, because its step may be deleted before it can. */

@@ -1,7 +1,6 @@
 import { mainCondition } from '../../../../common/model/dependencies/linkedJob.ts';
 import type { Repair } from '../../../../common/model/dependencies/repair.ts';
-import { stopValueOf } from '../../../../common/model/dependencies/stop.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
+import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob } from '../adhoc/decideAdhocJob.ts';
 import type { JobPlan } from '../shared/types.ts';
@@ -27,17 +26,28 @@ export function decideRepair(
   if (repair === 'succeed') return markSucceeded(facts);
   return (
     withoutOldPods(facts) ??
-    reopen(facts, job, 'the instances that have not finished run again on request')
+    reopen(facts, 'the instances that have not finished run again on request')
   );
 }
 
+/** Ends a retry before it begins. Its request names `finishedAt`, so a later time voids it. */
+export function cancelRetry({ status, nowMs }: AdhocJobFacts): AdhocJobFacts['status'] {
+  const { after, finishedAt = '' } = status;
+  const at = isoTime(Math.max(nowMs, parseTime(finishedAt) + 1000));
+  return {
+    ...status,
+    finishedAt: at,
+    ...(after?.state === 'Skipped' && { after: { ...after, since: at } }),
+  };
+}
+
 /** Lets a clean-up that has ended wait for its parents again. All its instances will run. */
-export function decideRepeat(facts: AdhocJobFacts, job: AdhocJobObject): Plan {
+export function decideRepeat(facts: AdhocJobFacts): Plan {
   const { finished: _finished, after, ...kept } = facts.status;
   const status = { ...kept, ...(after && { after: { ...after, state: 'Waiting' as const } }) };
   return (
     withoutOldPods(facts) ??
-    reopen({ ...facts, status }, job, 'the job runs again, because a job before it has run again')
+    reopen({ ...facts, status }, 'the job runs again, because a job before it has run again')
   );
 }
 
@@ -85,7 +95,7 @@ function markSucceeded(facts: AdhocJobFacts): Plan {
 }
 
 /** Forgets the result, the failed instances and the run time. Finished instances stay finished. */
-function reopen(facts: AdhocJobFacts, job: AdhocJobObject, message: string): Plan {
+function reopen(facts: AdhocJobFacts, message: string): Plan {
   const {
     result: _result,
     failed: _failed,
@@ -96,7 +106,6 @@ function reopen(facts: AdhocJobFacts, job: AdhocJobObject, message: string): Pla
     ...kept
   } = facts.status;
   const { after, retry } = kept;
-  const stop = stopValueOf(job);
   const at = isoTime(facts.nowMs);
   return statusOnlyPlan(
     facts,
@@ -106,7 +115,6 @@ function reopen(facts: AdhocJobFacts, job: AdhocJobObject, message: string): Pla
         count: (retry?.count ?? 0) + 1,
         at,
         of: finishedAt,
-        ...(stop === undefined ? {} : { stop }),
       },
       ...(after && {
         after: {

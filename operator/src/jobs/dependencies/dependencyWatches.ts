@@ -13,6 +13,7 @@ import { type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import { OPEN } from './rules/attempts.ts';
 import { recordsParents } from './rules/cycle.ts';
 import { parentRuns } from './rules/retention.ts';
 
@@ -27,21 +28,27 @@ function cronKeys(job: Job): string[] {
   return cron === undefined ? [] : [`${job.metadata.namespace}/${cron}`];
 }
 
-/** Indexes jobs by `namespace/name` of each parent, and runs also by their CronJob. */
-export const JOB_CACHE = { indexers: { after: parentKeys, cron: cronKeys } };
+const earlierKeys = ({ metadata, status }: Job): string[] =>
+  (status?.after?.parents ?? [])
+    .flatMap(({ attempt, before = [] }) => (attempt === OPEN ? before : []))
+    .map((name) => `${metadata.namespace}/${name}`);
+
+/** Indexes jobs by each parent and each job before a deleted parent, and runs also by their CronJob. */
+export const JOB_CACHE = { indexers: { after: parentKeys, earlier: earlierKeys, cron: cronKeys } };
 
 /** Enqueues the waiting jobs, skipped jobs and clean-ups among `children` when a parent changes. */
 export function watchParents(world: World, children: CacheReader<JobObject>): Watch[] {
   const caches: readonly CacheReader<Job>[] = [world.serviceJobs, world.adhocJobs, world.cronJobs];
   const affected = (parents: readonly string[]): readonly string[] => {
-    const waiting = parents.flatMap((key) => children.byIndex('after', key)).filter(recordsParents);
-    // A clean-up also waits for the jobs before a skipped step.
+    // A job may also wait for the jobs before a step that has not run.
     const steps = new Set(parents);
     for (const key of steps)
       for (const job of world.adhocJobs.byIndex('after', key))
         if (isPassedOver(job)) steps.add(keyOf(job));
-    const cleanUps = [...steps].flatMap((key) => children.byIndex('after', key)).filter(isCleanUp);
-    return [...waiting, ...cleanUps].map(keyOf);
+    return [...steps]
+      .flatMap((key) => children.byIndex('after', key).concat(children.byIndex('earlier', key)))
+      .filter((job) => isCleanUp(job) || recordsParents(job))
+      .map(keyOf);
   };
   return [
     ...caches.map((cache) =>

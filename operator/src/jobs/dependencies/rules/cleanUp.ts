@@ -80,7 +80,7 @@ export function runningCleanUp(job: AdhocJobObject, jobs: Neighbours): string | 
   return undefined;
 }
 
-/** Returns the name of a job for which a clean-up has to wait although its step is over. */
+/** Returns the name of a job for which a child has to wait although this step is over. */
 export function unfinishedWork(ended: AdhocJobObject, jobs: Neighbours): string | undefined {
   const steps = new Set([ended]);
   for (const step of steps) {
@@ -96,10 +96,10 @@ export function unfinishedWork(ended: AdhocJobObject, jobs: Neighbours): string 
 
 /** True until the skipped job has recorded the end of this parent, or has given up on it. */
 function isUnfinished(skipped: AdhocJobObject, entry: Dependency, jobs: Neighbours): boolean {
-  const { state, attempt } = recordOf(skipped, entry.job) ?? {};
+  const { state, attempt, before } = recordOf(skipped, entry.job) ?? {};
   if (entry.until === 'Ready' || state === 'TimedOut') return false;
   const parent = adhocParent(entry, jobs);
-  if (parent === undefined) return attempt === OPEN;
+  if (parent === undefined) return attempt === OPEN || before !== undefined;
   if (isOver(parent, jobs))
     return state !== parent.status?.result || attempt !== attemptOf(parent, jobs);
   const { result, retry } = parent.status ?? {};

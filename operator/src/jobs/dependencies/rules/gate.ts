@@ -87,10 +87,11 @@ export function decideGate(job: JobObject, jobs: Neighbours): Gate {
     after: {
       ...decided,
       since,
-      parents: parents.map(({ job: name, state, attempt }) => ({
+      parents: parents.map(({ job: name, state, attempt, before }) => ({
         job: name,
         state,
         ...(attempt && { attempt }),
+        ...(before && { before }),
       })),
     },
     wakeAtMs: decided.state === 'Waiting' && nextMs < Infinity ? nextMs : undefined,
@@ -119,7 +120,11 @@ function skippedByCron({ job: { kind, metadata, status = {} } }: GateFacts): Ver
 function stopped({ job }: GateFacts): Verdict | undefined {
   const isStopped = isStopRequested(job) || mainCondition(job)?.reason === STOPPED;
   return job.kind === 'AdhocJob' && isStopped
-    ? { ...skipped(`${job.metadata.name} was stopped on request`), reason: STOPPED }
+    ? {
+        ...skipped(`${job.metadata.name} was stopped on request`),
+        reason: STOPPED,
+        message: 'stopped on request before it started',
+      }
     : undefined;
 }
 

@@ -1,6 +1,7 @@
 import { type Dependency, isSkipped } from '../../../../../common/model/dependencies/linkedJob.ts';
+import { cronInRunName, roundOf } from '../../../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { isOver } from './attempts.ts';
+import { isOver, isParentRun } from './attempts.ts';
 import type { Neighbours } from './neighbours.ts';
 
 type LastRun = NonNullable<NonNullable<CronJobObject['status']>['lastRun']>;
@@ -36,3 +37,29 @@ export function runStandingFor({ job, until }: Dependency, jobs: Neighbours): La
   if (hasFailed && until !== 'Ended') return newest;
   return newestRun(runs.filter((run) => !isOver(run, jobs))) ?? newest;
 }
+
+/**
+ * Returns a parent's newest run for a time, scheduled or manual. A deleted run counts as long as a
+ * run of a follower has its result.
+ */
+export function newestRunFor(parent: string, atMs: number, jobs: Neighbours): LastRun | undefined {
+  const runsFor = (cron: string): readonly AdhocJobObject[] =>
+    jobs.runsOf(cron).filter((run) => roundOf(run).atMs === atMs);
+  const deleted = jobs
+    .followersOf(parent)
+    .flatMap(({ metadata }) => runsFor(metadata.name))
+    .flatMap((child) => deletedParents(child, jobs))
+    .filter(({ name }) => cronInRunName(name) === parent)
+    .toSorted((left, right) => (rank(left) < rank(right) ? -1 : 1));
+  return newestRun(runsFor(parent), deleted.at(-1));
+}
+
+/** The creation times are lost: a scheduled run counts as the oldest, a manual one as old as the child. */
+const deletedParents = (child: AdhocJobObject, jobs: Neighbours): readonly LastRun[] =>
+  (child.status?.after?.parents ?? [])
+    .filter(({ job }) => jobs.run(job) === undefined && isParentRun(child, job, jobs))
+    .map(({ job, state }) => ({
+      name: job,
+      createdAt: /-\d{8}$/.test(job) ? '' : (child.metadata.creationTimestamp ?? ''),
+      result: state === 'Succeeded' ? state : 'Failed',
+    }));

@@ -1,6 +1,7 @@
 import {
   candidatesFor,
   type Dependency,
+  isPassedOver,
   isSkipped,
   isStoppingTasks,
   isSuspension,
@@ -13,6 +14,7 @@ import type { AdhocJobObject, JobObject } from '../../../../../common/schema/mez
 import {
   adhocParent,
   attemptOf,
+  isInEndedCycle,
   isOver,
   isParentRun,
   OPEN,
@@ -21,6 +23,7 @@ import {
   SKIP_CAUSE,
 } from './attempts.ts';
 import { unfinishedWork } from './cleanUp.ts';
+import { earlierSteps, isUnderWay } from './earlierSteps.ts';
 import type { Neighbours } from './neighbours.ts';
 
 type ParentState = ParentRecord['state'];
@@ -32,6 +35,8 @@ export interface ParentView {
   readonly text: string;
   /** For an AdhocJob that no longer waits for its own parents: see `attemptOf`. */
   readonly attempt?: string | undefined;
+  /** For an AdhocJob that waits, or was deleted while it waited: see `earlierSteps`. */
+  readonly before?: string[] | undefined;
   /** The reason of the job's condition, if the entry or the parent needs a correction. */
   readonly fault?: 'ParentNotFound' | 'InvalidParent';
 }
@@ -50,13 +55,14 @@ export const recordedState = (job: JobObject, parent: string): ParentState | und
 export function viewParent(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
   const name = entry.job;
   const [parent, other] = candidatesFor(entry, jobs.find);
-  if (parent === undefined) return viewMissing(child, entry, jobs);
+  if (parent === undefined) return viewCutOff(child, name, jobs) ?? viewMissing(child, entry, jobs);
   const until = untilFor(entry, parent.kind);
   const invalid = whyInvalid(parent, other, until);
   if (invalid !== undefined)
     return { state: 'Waiting', text: `${name}, ${invalid}`, fault: 'InvalidParent' };
   const adhoc = adhocParent(entry, jobs);
-  if (adhoc !== undefined) return viewAdhocJob(adhoc, until, jobs);
+  if (adhoc !== undefined)
+    return { ...viewAdhocJob(adhoc, until, jobs), before: earlierSteps(child, adhoc, jobs) };
   if (parent.kind !== 'CronJob') return viewJob(parent, until);
   const runs = jobs.runsOf(name).filter((run) => !isStoppingTasks(run));
   const results = new Set([
@@ -77,17 +83,32 @@ const stopping = (name: string): ParentView => ({
   attempt: OPEN,
 });
 
+const deleted = (name: string): ParentView => ({
+  state: 'Failed',
+  text: `${name} was deleted`,
+  attempt: DELETED,
+});
+
+/** An AdhocJob that was deleted while it waited has failed, once the jobs before it have ended. */
+function viewCutOff(child: JobObject, name: string, jobs: Neighbours): ParentView | undefined {
+  const before = recordOf(child, name)?.before;
+  if (before === undefined) return undefined;
+  const awaited = [name, ...before].find((step) => isUnderWay(step, jobs));
+  return awaited === undefined
+    ? deleted(name)
+    : { state: 'Waiting', text: `${awaited} to end (${name} was deleted)`, attempt: OPEN, before };
+}
+
 /** An AdhocJob that was deleted during an attempt has failed, once its tasks have stopped. */
 function viewMissing(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
   const { job: name, kind } = entry;
   const { state, attempt } = recordOf(child, name) ?? {};
   const isBatch = child.kind === 'AdhocJob' && (kind ?? 'AdhocJob') === 'AdhocJob';
-  const deleted = { state: 'Failed', text: `${name} was deleted`, attempt: DELETED } as const;
   if (isBatch && jobs.hasLiveTasks(name)) return stopping(name);
-  if (attempt === DELETED) return deleted;
+  if (attempt === DELETED) return deleted(name);
   if (state === 'Succeeded' || state === 'Failed')
     return { state, text: causeOfDeleted(child, name), attempt };
-  if (isBatch && (attempt === OPEN || wasCreatedAfter(child, name, jobs))) return deleted;
+  if (isBatch && (attempt === OPEN || wasCreatedAfter(child, name, jobs))) return deleted(name);
   const text = `${kind === undefined ? '' : `${kind} `}${name}, which does not exist`;
   return { state: 'Waiting', text, fault: 'ParentNotFound' };
 }
@@ -104,7 +125,10 @@ function viewAdhocJob(parent: AdhocJobObject, until: Until, jobs: Neighbours): P
   }
   // A skip waits too, or a clean-up further down would run beside these tasks.
   if (!isOver(parent, jobs)) return stopping(metadata.name);
-  const unfinished = until === 'Ended' ? unfinishedWork(parent, jobs) : undefined;
+  // A mark as succeeded replaces one step, and not the jobs before it.
+  const isMarked =
+    status.result === 'Succeeded' && isPassedOver(parent) && !isInEndedCycle(parent, jobs);
+  const unfinished = until === 'Ended' || isMarked ? unfinishedWork(parent, jobs) : undefined;
   return unfinished === undefined
     ? { ...viewJob(parent, until), attempt: attemptOf(parent, jobs) }
     : { state: 'Waiting', text: `${unfinished} to end`, attempt: OPEN };

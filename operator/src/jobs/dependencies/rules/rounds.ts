@@ -4,7 +4,7 @@ import { lazy } from '../../../../../common/model/memo.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { NO_SCHEDULE } from '../../cron/decideScheduleMemory.ts';
-import { runStandingFor } from './lastRun.ts';
+import { newestRunFor, runStandingFor } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
 import { owedRounds, owedRun } from './owedRuns.ts';
 
@@ -58,9 +58,12 @@ export function openRounds(follower: CronJobObject, jobs: Neighbours): readonly 
     const search = { round, jobs, known: new Map<string, Presence>() };
     if (presenceOf(follower.metadata.name, search) !== 'coming') return [];
     const all = parentsIn(follower, search);
-    const others = all.flatMap(({ entry, presence }) =>
-      presence === 'unrelated' ? (views.get(entry)?.() ?? []) : [],
-    );
+    const isTimed = round.kind === 'manual' && round.isTimed;
+    const others = all
+      .filter(({ presence }) => presence === 'unrelated')
+      .flatMap(({ entry }) =>
+        isTimed ? viewOther(entry, jobs, round.atMs) : (views.get(entry)?.() ?? []),
+      );
     const awaited = others
       .filter((other) => other.kind === 'awaited')
       .map(({ entry }): RoundParent => ({ entry, presence: 'coming', run: undefined }));
@@ -88,15 +91,21 @@ function knownRounds(follower: CronJobObject, jobs: Neighbours): readonly Round[
 export const isOpenRound = (follower: CronJobObject, round: Round, jobs: Neighbours): boolean =>
   presenceOf(follower.metadata.name, { round, jobs, known: new Map() }) === 'coming';
 
-function viewOther(entry: Dependency, jobs: Neighbours): OtherParent {
+/** With `atMs`, only the parent's runs for that time count. */
+function viewOther(entry: Dependency, jobs: Neighbours, atMs?: number): OtherParent {
+  const subject = atMs === undefined ? entry.job : `${entry.job} for ${isoTime(atMs)}`;
   const unmet = (cause: string): OtherParent =>
     entry.until === 'Ended' ? { kind: 'met' } : { kind: 'unmet', cause };
-  const last = runStandingFor(entry, jobs);
+  const last =
+    atMs === undefined ? runStandingFor(entry, jobs) : newestRunFor(entry.job, atMs, jobs);
   if (last === undefined) {
     const cron = jobs.cron(entry.job);
     const isComing =
-      cron !== undefined && knownRounds(cron, jobs).some((round) => isOpenRound(cron, round, jobs));
-    return isComing ? { kind: 'awaited', entry } : unmet(`no run of ${entry.job} is known`);
+      cron !== undefined &&
+      knownRounds(cron, jobs).some(
+        (round) => (atMs === undefined || round.atMs === atMs) && isOpenRound(cron, round, jobs),
+      );
+    return isComing ? { kind: 'awaited', entry } : unmet(`no run of ${subject} is known`);
   }
   const hasLiveTasks = jobs.hasLiveTasks(last.name);
   // A successful run is not named, because its history limit may delete it at any moment.
@@ -104,7 +113,7 @@ function viewOther(entry: Dependency, jobs: Neighbours): OtherParent {
   if (jobs.run(last.name) !== undefined) return { kind: 'named', entry, run: last.name };
   return hasLiveTasks
     ? { kind: 'awaited', entry }
-    : unmet(`${last.name}, the last run of ${entry.job}, did not succeed`);
+    : unmet(`${last.name}, the last run of ${subject}, did not succeed`);
 }
 
 /** True if the run has recorded that this follower created its run of the same round. */
