@@ -1,7 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { hasWorked, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
+import { hasWorked, isIdleGang, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
 import type { Trial } from './rules/jobUpdate.ts';
 import { hasLostAgent } from './rules/lostAgents.ts';
 import { hasExited, hasFailedBefore } from './rules/readiness.ts';
@@ -14,7 +14,8 @@ import { agentsStatus } from './updateStatus.ts';
 export function trialOf(facts: ServiceJobFacts): Trial | undefined {
   const { former, templateHash, tasks, isAgentDown } = facts;
   if (former === undefined || isRollback(facts) || !hasWorked(facts, former.hash)) return undefined;
-  if (hasWorked(facts, templateHash)) return undefined;
+  // The members of a gang start together: `restoresGang` chooses their template.
+  if (hasWorked(facts, templateHash) || isIdleGang(facts)) return undefined;
   const { lostAgents = [], acceptedAgents = 0 } = agentsStatus(facts, ownUpdate(facts));
   const newest = lazy(() => newestTasks(tasks));
   const byInstance = (holds: (task: TaskView) => boolean) => (instance: number) => {
