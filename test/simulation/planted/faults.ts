@@ -404,7 +404,7 @@ export const FAULTS: readonly Fault[] = [
     name: 'unprovenTemplateSpreads',
     bug: 'lost and added instances get an unproven template beyond the batch',
     file: 'jobs/service/rules/jobUpdate.ts',
-    text: '!waiting.has(instance)',
+    text: '!batch.excluded.has(instance)',
     replacement: 'true',
     scenario: 'owner',
   },

@@ -170,7 +170,7 @@ type InstanceProgress =
  * 7. An instance in `tolerated` delays no other, and the update ends without it.
  * 8. The update also ends without instances that find no room, once all others have arrived.
  * 9. During a trial, lost and added instances move to the target template only within the batch:
- *    see `withinBatch`.
+ *    see `trialBatch`.
  * Does not: create or replace Pods (see `decideSlots`), or check whether the new template fails
  * (see `decideUpdateVerdict`).
  * Source: Aurora `InstanceUpdater`; Kubernetes Deployment, `cleanupUnhealthyReplicas`.
@@ -208,7 +208,8 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     (input.limit ?? input.wanted.length) - done - inProgress.length - having('Waiting').length,
     0,
   );
-  const mayMove = isUnproven ? () => false : withinBatch(input, having);
+  const batch = trialBatch(input, having);
+  const mayMove = (instance: number): boolean => !isUnproven && !batch.excluded.has(instance);
   const free = stoppable(
     input,
     having('Broken').filter(mayMove).slice(0, open),
@@ -225,6 +226,7 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
   const room = Math.max(
     Math.min(
       input.batchSize - inProgress.length - free.length,
+      batch.places - free.length - catchUp.length,
       input.disruptionsAllowed ?? input.batchSize,
       open - free.length - catchUp.length,
     ),
@@ -246,23 +248,24 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
 }
 
 /**
- * Returns a test for the broken and missing instances that may move to the target template now.
+ * Returns the free places in the batch of a trial, and the broken or missing instances that get none.
  * Until an instance has passed its watch, those that the former template could serve need a free
  * place in the batch. All need one while the target template is suspected of killing agents.
  */
-function withinBatch(
+function trialBatch(
   { trial, batchSize, isShortOfRoom }: UpdateInput,
   having: (...kinds: readonly InstanceProgress[]) => readonly number[],
-): (instance: number) => boolean {
-  if (trial === undefined || (!trial.isSuspect && having('Arrived').length > 0)) return () => true;
+): { readonly places: number; readonly excluded: ReadonlySet<number> } {
+  if (trial === undefined || (!trial.isSuspect && having('Arrived').length > 0))
+    return { places: Number.POSITIVE_INFINITY, excluded: new Set() };
   const starting = isShortOfRoom === true ? [] : having('Waiting');
   const taken = having('Replaced', 'Arriving').length + starting.length;
   // Instances that are broken or missing when the update begins may be its very reason.
   const needsPlace = (instance: number): boolean =>
     trial.isSuspect || trial.hasLostAgent(instance) || (taken > 0 && !trial.hasCrashed(instance));
   const queue = having('Broken', 'Behind').filter(needsPlace);
-  const waiting = new Set(queue.slice(Math.max(batchSize - taken, 0)));
-  return (instance) => !waiting.has(instance);
+  const places = Math.max(batchSize - taken, 0);
+  return { places, excluded: new Set(queue.slice(places)) };
 }
 
 /**
