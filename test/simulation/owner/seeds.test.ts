@@ -7,11 +7,12 @@ const SEEDS = 150;
  * instances fail after an abort; the good template returns while an extra
  * instance stands in; the only instance is lost while an update is held; a secret changes during a
  * rollback; a leader dies before it has stopped an extra instance, and a node dies too; an update
- * follows a rollback at once; a changed secret retries a failed template.
+ * follows a rollback at once; a changed secret retries a failed template; a leader dies before it
+ * has stored a deadline.
  */
 const RARE = [
   215, 239, 365, 418, 3125, 4532, 16553, 19777, 73_000_658, 73_000_970, 73_001_449, 76_000_352,
-  77_000_915, 77_001_224, 77_001_936,
+  77_000_915, 77_001_224, 77_001_936, 78_000_648,
 ];
 
 // `npm run sim -- --scenario owner --seed S` prints the story of a seed that fails.

@@ -2,6 +2,7 @@ import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/i
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { TASK_CONTAINER } from '../../tasks/containerFacts.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
+import { wasReady } from '../../tasks/podTimes.ts';
 import { isOfTemplate } from '../../tasks/rules/podFailure.ts';
 import { diedUnhealthy, endedLikeUnhealthy } from '../../tasks/taskHealth.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -46,7 +47,7 @@ export function startedBy(
  */
 export function decideUnproven(
   facts: ServiceJobFacts,
-  { unproven, failed = '' }: UpdateStatus,
+  { unproven, startedAt, failed = '' }: UpdateStatus,
   tasks: readonly TaskView[],
 ): UpdateStatus['unproven'] {
   const judged = decodeIndexRanges(isReturning(facts) ? '' : failed);
@@ -57,9 +58,20 @@ export function decideUnproven(
   const left = onTrial.filter((instance) => before.has(instance));
   if (unproven !== undefined && left.length > 0)
     return { instances: encodeIndexRanges(left), since: unproven.since };
-  return onTrial.length === 0
-    ? undefined
-    : { instances: encodeIndexRanges(onTrial), since: isoTime(facts.nowMs) };
+  if (onTrial.length === 0) return undefined;
+  const sinceMs = Math.max(inheritedStartMs(facts, tasks) ?? facts.nowMs, parseTime(startedAt));
+  return { instances: encodeIndexRanges(onTrial), since: isoTime(Math.min(sinceMs, facts.nowMs)) };
+}
+
+/**
+ * Returns when the newest task was created, if it is not ready and the leader has just changed. The
+ * former leader may have ended before it stored that task's deadline.
+ */
+function inheritedStartMs(facts: ServiceJobFacts, tasks: readonly TaskView[]): number | undefined {
+  if (facts.nowMs > (facts.previousLeaderWritesUntilMs ?? 0)) return undefined;
+  const [newest] = tasks.toSorted((left, right) => right.createdAtMs - left.createdAtMs);
+  const isStarting = newest && newest.readySinceMs === undefined && !wasReady(newest.pod);
+  return isStarting ? newest.createdAtMs : undefined;
 }
 
 /** A task that was stopped or lost is off trial, because its successor may wait long for room. */
