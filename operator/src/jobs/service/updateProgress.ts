@@ -83,15 +83,13 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     mayRecover: (instance) =>
       !isRollback(facts) && hasWorked(facts, liveOf.get(instance)?.templateHash ?? ''),
     replaceable: ({ inTurn, count, stopped, areBroken = false }) => {
-      if (hasFailed) return [];
+      if (hasFailed || (!areBroken && hasStandIns(facts, job))) return [];
       const spare = areBroken ? count : spareWithState(facts.spec, working.length);
       held = spare > 0 ? undefined : WAITS_FOR_OTHERS;
       if (spare <= 0) return [];
       const leaving = liveAmong(stopped);
       const owed = stopped.length - leaving.length;
-      const candidates = withoutStandIns(facts, job, liveAmong(inTurn));
-      if (candidates.length === 0) return [];
-      const wish = { candidates, count: Math.min(count, spare), leaving, owed };
+      const wish = { candidates: liveAmong(inTurn), count: Math.min(count, spare), leaving, owed };
       const found = facts.replaceable(wish);
       endsSurge = found.tasks.length === 0 && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
@@ -116,18 +114,18 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   };
 }
 
-/** Leaves out the old instances that stay only until the own instances have passed their watch. */
-function withoutStandIns(
-  facts: ServiceJobFacts,
-  { own, live }: JobInstances,
-  tasks: readonly TaskView[],
-): readonly TaskView[] {
-  const others = tasks.filter(
-    (task) => own.has(task.instance) || !isWorking(task) || !hasWorked(facts, task.templateHash),
-  );
-  if (others.length === tasks.length) return tasks;
-  const onTrial = new Set(instancesOnTrial(facts));
-  return live.some(({ instance }) => own.has(instance) && onTrial.has(instance)) ? others : tasks;
+/**
+ * True while old instances stay after a scale-down, until the own ones have passed their watch.
+ * They are no spare availability, for which the update could stop further instances.
+ */
+function hasStandIns(facts: ServiceJobFacts, { own, live, pending }: JobInstances): boolean {
+  const old = live.filter((task) => isWorking(task) && task.templateHash !== facts.templateHash);
+  const standsIn = (task: TaskView): boolean =>
+    !own.has(task.instance) && hasWorked(facts, task.templateHash);
+  if (!old.some(standsIn) || hasWaitedLong(facts, pending)) return false;
+  // An instance that was chosen, but not yet stopped, must not wait for itself.
+  const unstopped = new Set(old.map(({ instance }) => instance));
+  return instancesOnTrial(facts).some((instance) => own.has(instance) && !unstopped.has(instance));
 }
 
 /**
