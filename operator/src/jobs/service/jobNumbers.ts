@@ -2,6 +2,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import { hasWorked, isStopped, ownUpdate } from './currentUpdate.ts';
+import { maxExtraInstances } from './extraInstances.ts';
 import { decideInstanceNumbers, type NumberedPod } from './rules/instanceNumbers.ts';
 import { givenUp } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
@@ -55,9 +56,12 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
   const usable = [...own].filter((instance) => !stuck.has(instance));
   const surge = surgeOf(facts, own);
   const standIns = countStandIns(facts, own, new Set(onTrial));
-  const tried = [...neededByStep(facts, verified), ...onTrial]
-    .filter((instance) => !own.has(instance))
-    .slice(0, surge);
+  const isExtra = (instance: number): boolean => !own.has(instance);
+  // A scale-down may lower the surge. To stop an extra instance would free a place in the batch.
+  const tried = [
+    ...neededByStep(facts, verified).filter(isExtra).slice(0, surge),
+    ...onTrial.filter(isExtra),
+  ].slice(0, surge === 0 ? 0 : maxExtraInstances(facts));
   const count = Math.max(
     Math.max(surge, forDrain) + desired - usable.length,
     standIns.working,
