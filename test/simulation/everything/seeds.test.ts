@@ -40,7 +40,7 @@ describe(`${SEEDS.length} stories with everything at once`, () => {
   beforeAll(async () => {
     for (const seed of SEEDS)
       results.push(await SCENARIOS.everything.run({ seed: String(seed), keepsHistory: true }));
-  }, 600_000);
+  });
 
   test('pass all checks', () => {
     const failures = results.flatMap(({ seed, violations }) =>

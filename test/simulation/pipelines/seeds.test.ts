@@ -20,4 +20,4 @@ test('20 stories of pipelines pass all checks, and include each kind of event', 
     stories.push(history.join('\n'));
   }
   expect(EFFECTS.filter((effect) => !stories.some((story) => effect.test(story)))).toEqual([]);
-}, 600_000);
+});
