@@ -1,9 +1,19 @@
-import { clusterDir } from '../../local-cluster/support/paths.ts';
+import { ADOPTION_COURSES, ADOPTION_NOTES } from './adoptionNotes.ts';
+import {
+  BUILD,
+  CLUSTER,
+  DETACHED,
+  IMAGE,
+  INSTALL,
+  KUBECONFIG,
+  NAMED,
+  OUR_KUBECONFIG,
+  onNodes,
+  PUSH,
+} from './commonNotes.ts';
 import type { Course, Notes } from './guideSteps.ts';
+import { JOB_COURSES, JOB_NOTES } from './jobNotes.ts';
 import { RUNBOOKS } from './runbookNotes.ts';
-
-/** Name of the local cluster on which the guides are tested. */
-export const CLUSTER = 'guides';
 
 export const COURSES: readonly Course[] = [
   { reads: [['README.md', 'Install it on your cluster']] },
@@ -17,52 +27,15 @@ export const COURSES: readonly Course[] = [
     ],
   },
   { only: 'cluster', reads: [['docs/guide/install.md']] },
-  { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
-  { only: 'mezzo', reads: [['docs/guide/processes.md'], ['docs/guide/dependencies.md']] },
+  ...ADOPTION_COURSES,
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
-  { only: 'mezzo', reads: [['docs/guide/stages.md']] },
-  {
-    only: 'mezzo',
-    reads: [
-      ['docs/guide/jobs.md', 'Tiers and preemption'],
-      ['docs/guide/pending.md'],
-      ['docs/guide/jobs.md', 'Clean up'],
-      ['docs/guide/updates.md'],
-      ['docs/guide/jobs.md'],
-      ['docs/guide/from-a-deployment.md'],
-      ['docs/guide/gitops.md'],
-    ],
-  },
+  ...JOB_COURSES,
 ];
-
-const KUBECONFIG = '~/.cache/mezzo/clusters/mezzo/kubeconfig';
-const OUR_KUBECONFIG = `${clusterDir(CLUSTER)}/kubeconfig`;
-const DETACHED = `--detach --name ${CLUSTER}`;
-
-const NAMED = { why: 'the page names the command, and asks nobody to type it' };
-const WAITS = { why: 'the next command is repeated until it shows what it should' };
-
-/** The nodes have no registry, so they load the image from a file that all clusters share. */
-const IMAGE = 'registry.example.com/mezzo';
-const FILE = '"$TMPDIR/mezzo.tar"';
-const onNodes = (command: string): string =>
-  `ls "$(dirname "$KUBECONFIG")"/mezzo-node-*/containerd.sock | xargs -I{} ctr -a {} -n k8s.io images ${command}`;
-const BUILD = {
-  why: 'there may be no Docker',
-  instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:0.1.0`,
-};
-const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) };
-/**
- * The local cluster's storage class does not provision volumes, so request 1 GiB, the size of the
- * existing volumes.
- */
-const INSTALL = { first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml" };
-/** The local nodes share a machine, so each kubelet has a cgroup root that ends with its name. */
-const CGROUP_ROOT = `kubectl get --raw /api/v1/nodes/mezzo-node-1/proxy/configz |
-  sed -E 's|.*"cgroupRoot":"([^"]*)/.*|agent: {cgroupRoot: "\\1/$(MEZZO_NODE_NAME)"}|' >> mezzo.yaml`;
 
 export const NOTES: { readonly [page: string]: Notes } = {
   ...RUNBOOKS,
+  ...ADOPTION_NOTES,
+  ...JOB_NOTES,
   'README.md': {
     values: {
       '--detach': DETACHED,
@@ -77,16 +50,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'helm install…': INSTALL,
     },
   },
-  'docs/guide/any-pod.md': {
-    commands: {
-      'docker build…': BUILD,
-      'docker push…': PUSH,
-      'helm install…': { first: `${INSTALL.first} && ${CGROUP_ROOT}` },
-    },
-  },
   'docs/guide/dividing.md': {},
-  'docs/guide/processes.md': {},
-  'docs/guide/stages.md': {},
   'docs/guide/install.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {
@@ -141,45 +105,6 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'helm uninstall': NAMED,
       'kubectl apply --server-side -f crds/': { why: 'the CRDs are there, and Helm manages them' },
       'kubectl describe mmw NAME': { first: 'mezzo agent drain mezzo-node-2' },
-    },
-  },
-  'docs/guide/jobs.md': {
-    values: { '--detach': DETACHED, [KUBECONFIG]: OUR_KUBECONFIG },
-    commands: {
-      'npm run package…': { why: 'mezzo is on the PATH' },
-      'sleep 20': WAITS,
-      'sleep 90': WAITS,
-    },
-  },
-  'docs/guide/dependencies.md': {
-    commands: { 'mezzo job retry NAME': NAMED, 'mezzo job stop NAME': NAMED },
-  },
-  'docs/guide/pending.md': {
-    values: { NAME: 'greedy', NODE: 'mezzo-node-1' },
-    commands: {
-      'mezzo what-if -f job.yaml': {
-        first: 'kubectl apply view-last-applied sj/greedy > job.yaml',
-      },
-      'kubectl taint node NODE gpu-': {
-        first: 'kubectl taint node mezzo-node-1 gpu=yes:NoSchedule',
-      },
-    },
-  },
-  'docs/guide/updates.md': {},
-  'docs/guide/gitops.md': {
-    commands: {
-      'kubectl -n argocd patch…': {
-        first: 'kubectl create namespace argocd && kubectl -n argocd create configmap argocd-cm',
-      },
-    },
-  },
-  'docs/guide/from-a-deployment.md': {
-    commands: {
-      // Wait until the Service of job `web` from jobs.md is gone. Otherwise the pending deletion
-      // would remove the new Service.
-      'kubectl apply -f examples/jobs/from-deployment/before.yaml': {
-        first: 'kubectl wait --for=delete service/web --timeout=5m',
-      },
     },
   },
 };

@@ -1,0 +1,34 @@
+// Notes that several pages of the manual need.
+
+import { clusterDir } from '../../local-cluster/support/paths.ts';
+
+/** Name of the local cluster on which the guides are tested. */
+export const CLUSTER = 'guides';
+
+export const KUBECONFIG = '~/.cache/mezzo/clusters/mezzo/kubeconfig';
+export const OUR_KUBECONFIG = `${clusterDir(CLUSTER)}/kubeconfig`;
+export const DETACHED = `--detach --name ${CLUSTER}`;
+
+export const NAMED = { why: 'the page names the command, and asks nobody to type it' };
+export const WAITS = { why: 'the next command is repeated until it shows what it should' };
+
+/** The nodes have no registry, so they load the image from a file that all clusters share. */
+export const IMAGE = 'registry.example.com/mezzo';
+const FILE = '"$TMPDIR/mezzo.tar"';
+export const onNodes = (command: string): string =>
+  `ls "$(dirname "$KUBECONFIG")"/mezzo-node-*/containerd.sock | xargs -I{} ctr -a {} -n k8s.io images ${command}`;
+export const BUILD = {
+  why: 'there may be no Docker',
+  instead: `test -e ${FILE} || npm run images -- ${FILE} ${IMAGE}:0.1.0`,
+};
+export const PUSH = { why: 'there is no registry', instead: onNodes(`import ${FILE}`) };
+/**
+ * The local cluster's storage class does not provision volumes, so request 1 GiB, the size of the
+ * existing volumes.
+ */
+export const INSTALL = {
+  first: "echo 'journal: {store: {enabled: true, size: 1Gi}}' >> mezzo.yaml",
+};
+/** The local nodes share a machine, so each kubelet has a cgroup root that ends with its name. */
+export const CGROUP_ROOT = `kubectl get --raw /api/v1/nodes/mezzo-node-1/proxy/configz |
+  sed -E 's|.*"cgroupRoot":"([^"]*)/.*|agent: {cgroupRoot: "\\1/$(MEZZO_NODE_NAME)"}|' >> mezzo.yaml`;
