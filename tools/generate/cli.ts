@@ -1,6 +1,7 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { GENERATED_FOLDERS, type GeneratedFile, generatedFiles } from './files.ts';
+import { type GeneratedFile, generatedFiles } from './files.ts';
+import { leftovers } from './leftovers.ts';
 
 /**
  * `npm run generate` writes the files generated from the schemas. `npm run generate -- --check`
@@ -20,15 +21,7 @@ function committedText(path: string): string | undefined {
 
 function staleFiles(files: readonly GeneratedFile[]): string[] {
   const changed = files.filter((file) => committedText(file.path) !== file.text);
-  return [...changed.map((file) => file.path), ...leftovers(files)].toSorted();
-}
-
-/** Returns the leftover files in the generated folders, which the generator no longer produces. */
-function leftovers(files: readonly GeneratedFile[]): string[] {
-  const wanted = new Set([...files.map((file) => file.path), ...GENERATED_FOLDERS]);
-  return GENERATED_FOLDERS.flatMap((folder) =>
-    readdirSync(join(ROOT, folder)).map((name) => `${folder}/${name}`),
-  ).filter((path) => !wanted.has(path));
+  return [...changed.map((file) => file.path), ...leftovers(ROOT, files)].toSorted();
 }
 
 function write(files: readonly GeneratedFile[]): void {
@@ -36,7 +29,7 @@ function write(files: readonly GeneratedFile[]): void {
     mkdirSync(dirname(join(ROOT, file.path)), { recursive: true });
     writeFileSync(join(ROOT, file.path), file.text);
   }
-  for (const path of leftovers(files)) rmSync(join(ROOT, path));
+  for (const path of leftovers(ROOT, files)) rmSync(join(ROOT, path));
 }
 
 function main(args: readonly string[]): number {

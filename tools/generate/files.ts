@@ -24,7 +24,6 @@ export const GENERATED_FOLDERS = [
   'charts/mezzo/files/generated',
   'cli/releases',
   'crds',
-  'docs/reference',
   'gitops/argocd',
   'gitops/kustomize',
   'gitops/kustomize/schema',

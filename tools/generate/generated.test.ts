@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
@@ -6,7 +6,8 @@ import { kube } from '../../common/schema/crd/kubeMeta.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import { applyDefaults } from './applyDefaults.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
-import { GENERATED_FOLDERS, generatedFiles } from './files.ts';
+import { generatedFiles } from './files.ts';
+import { leftovers } from './leftovers.ts';
 import { structuralFaults } from './structuralRules.ts';
 import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
@@ -20,16 +21,9 @@ describe('generated files', () => {
     },
   );
 
-  test('the generated folders contain only generated files', () => {
-    const committed = GENERATED_FOLDERS.flatMap((folder) =>
-      readdirSync(join(ROOT, folder)).map((name) => `${folder}/${name}`),
-    );
-    const folders = new Set<string>(GENERATED_FOLDERS);
-    expect(committed.filter((path) => !folders.has(path)).toSorted()).toEqual(
-      generatedFiles()
-        .map((file) => file.path)
-        .toSorted(),
-    );
+  test('the generator owns its own files, and no hand-written page beside them', () => {
+    const paths = generatedFiles().map(({ path }) => path);
+    expect(leftovers(ROOT, []).toSorted()).toEqual(paths.toSorted());
   });
 
   test('a field shared by several kinds is described on only one page', () => {
