@@ -7,10 +7,10 @@ import {
   RESOURCE_QUOTAS,
 } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, FRAMEWORKS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { podRequests } from '../../common/schema/podRequests.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
 import { ownerKeyOf } from '../../operator/src/scheduler/placeholders/placeholderWriter.ts';
 import { isPlaceholder } from '../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
-import { podRequests } from '../../operator/src/tasks/podRequests.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { Deployment } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';

@@ -4,10 +4,10 @@ import { fits, isEmpty, subtract, sumOf } from '../../../common/model/resources.
 import { tolerates } from '../../../common/model/taints.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent } from '../runtime/cache.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
-import { podRequests } from '../tasks/podRequests.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';

@@ -4,10 +4,10 @@ import { agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { add, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import type { CacheReader } from '../runtime/cache.ts';
 import { agentOfPod, neverRuns } from '../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../tasks/endCause.ts';
-import { podRequests } from '../tasks/podRequests.ts';
 import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
 
 /** The allocated resources of nodes, always computed from live Pods. */

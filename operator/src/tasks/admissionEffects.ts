@@ -3,10 +3,10 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
+import { addedRequests } from '../../../common/schema/podRequests.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { DryRun } from './dryRunPod.ts';
 import type { LaunchFailure } from './launchFailure.ts';
-import { addedRequests } from './podRequests.ts';
 
 /** The changes of admission that decide whether a Pod fits on its agent. */
 export interface AdmissionEffect {

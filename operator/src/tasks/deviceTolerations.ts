@@ -1,6 +1,6 @@
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { requestsAsked } from '../../../common/schema/podRequests.ts';
 import { resourcesToKube } from '../../../common/schema/quantity.ts';
-import { requestsAsked } from './podRequests.ts';
 
 /**
  * True for the name of an extended resource, except Mezzo's own, which stand for CPU and memory.

@@ -7,13 +7,13 @@ import { type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import type { Semaphore } from '../../../common/system/semaphore.ts';
 import { hasAdmissionGate } from './admittedAs.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { nominate, versionOf } from './handOver.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
-import { podRequests } from './podRequests.ts';
 
 interface ReleaseOptions {
   readonly kube: Pick<KubeApi, 'bind' | 'get' | 'patch'>;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { requestsAsked } from './podRequests.ts';
+import { requestsAsked } from '../../../common/schema/podRequests.ts';
 import { withRunnerImage } from './runnerPod.ts';
 import { needsOf, podOfShortTemplate } from './shortTemplate.ts';
 

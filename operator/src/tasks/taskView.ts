@@ -17,11 +17,11 @@ import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.
 import { add, NO_RESOURCES, type Resources, resources } from '../../../common/model/resources.ts';
 import { isTerminal } from '../../../common/model/taskState.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { hasPodEndedFirst } from './endedFirst.ts';
 import { isMarkedAsTask, isOfFramework, jobOfPod, ownerOf } from './jobOfPod.ts';
-import { podRequests } from './podRequests.ts';
 import { readySince, startOf, timeOf } from './podTimes.ts';
 import { exitOf } from './program.ts';
 import { type PodTaskState, taskStateOf } from './rules/podState.ts';

@@ -5,7 +5,7 @@ import { formatRows } from '../../../common/model/processes/runnerLog.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { podRequests } from '../../../operator/src/tasks/podRequests.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import type { HttpFrontOptions } from '../../support/fakeApi/httpFront.ts';
 import type { PodStep } from '../../support/kubelets/kubelets.ts';
 import type { WholeOperator } from '../../support/wholeOperator.ts';

@@ -11,11 +11,11 @@ import type {
   ResourceClaim,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent, CacheReader } from '../../runtime/cache.ts';
 import type { CountedDevices } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { annotatedResources, chargedTaskOf } from '../../tasks/taskView.ts';
 import { advertisedCapacity } from '../agents.ts';
 import { hasEnded } from '../ledger.ts';

@@ -5,8 +5,8 @@ import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
 
 /** The valid settings of a Pod. */

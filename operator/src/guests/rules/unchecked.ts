@@ -3,8 +3,8 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
-import { requestsAsked } from '../../tasks/podRequests.ts';
 import { readSettings } from './settings.ts';
 
 // Which changes of a Pod add to a role's use without having passed the check of its limits. The

@@ -14,13 +14,13 @@ import type {
   ResourceClaimTemplate,
   ResourceSlice,
 } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests, requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { mesosNameOf } from '../../../../common/schema/quantity.ts';
 import { ONE_DEVICE } from '../../capacity/devices/devices.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { findObject } from '../../runtime/findObject.ts';
 import type { World } from '../../runtime/world.ts';
 import { WAITS_FOR_DEVICES } from '../../tasks/agentOfPod.ts';
-import { podRequests, requestsAsked } from '../../tasks/podRequests.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import type { RevisionSpec } from '../shared/revision.ts';

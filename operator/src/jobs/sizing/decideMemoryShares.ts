@@ -1,9 +1,9 @@
 import { amountOf, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { MemoryShares } from '../../../../common/schema/http/agentReport.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 

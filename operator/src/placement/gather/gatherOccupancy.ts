@@ -8,13 +8,13 @@ import {
 } from '../../../../common/model/resources.ts';
 import { isAllocatableTo, isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import type { Allocation, AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import { clusterFigures } from '../clusterFigures.ts';

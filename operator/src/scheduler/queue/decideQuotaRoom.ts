@@ -1,8 +1,8 @@
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Container, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
-import { requestsAsked } from '../../tasks/podRequests.ts';
 
 type Amounts = { readonly [name: string]: string };
 

@@ -3,6 +3,7 @@ import { fits, isEmpty, type Resources } from '../../../../common/model/resource
 import { STAND_IN_FOR, STAND_IN_GATE } from '../../../../common/model/standIn.ts';
 import type { OwnerReference } from '../../../../common/ports/kubeApi.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { advertisedCapacity } from '../../capacity/agents.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
@@ -13,7 +14,6 @@ import {
   RESTRICTED_CONTAINER,
   RESTRICTED_POD,
 } from '../../tasks/buildTaskPod.ts';
-import { podRequests } from '../../tasks/podRequests.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 

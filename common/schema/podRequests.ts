@@ -1,4 +1,4 @@
-import { attached } from '../../../common/model/attached.ts';
+import { attached } from '../model/attached.ts';
 import {
   add,
   amountOf,
@@ -8,9 +8,9 @@ import {
   resources,
   subtract,
   sumOf,
-} from '../../../common/model/resources.ts';
-import type { Container, ContainerStatus, Pod } from '../../../common/schema/kubeObjects.ts';
-import { parseResources, resourcesFromKube } from '../../../common/schema/quantity.ts';
+} from '../model/resources.ts';
+import type { Container, ContainerStatus, Pod } from './kubeObjects.ts';
+import { parseResources, resourcesFromKube } from './quantity.ts';
 
 /**
  * Returns the resources that a Pod needs on its node, as kube-scheduler and the kubelet count them.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Container, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Container, Pod } from './kubeObjects.ts';
 import { podRequests } from './podRequests.ts';
 
 const container = (cpu: string, more: Partial<Container> = {}): Container => ({
