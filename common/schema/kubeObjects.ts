@@ -79,7 +79,7 @@ export interface PodVolume {
   readonly emptyDir?: { readonly sizeLimit?: string; readonly medium?: string | undefined };
   readonly image?: { readonly reference: string; readonly pullPolicy?: string };
   readonly hostPath?: { readonly path: string; readonly type?: string };
-  readonly persistentVolumeClaim?: { readonly claimName: string };
+  readonly persistentVolumeClaim?: { readonly claimName: string; readonly readOnly?: boolean };
   readonly secret?: DataFiles & { readonly secretName: string };
   readonly configMap?: DataFiles & { readonly name: string };
   readonly projected?: {
