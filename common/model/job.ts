@@ -1,5 +1,6 @@
 import type { RolePath } from './ids.ts';
 import type { NodeSelectorTerm, PodPlacement } from './podPlacement.ts';
+import type { Reason } from './reason.ts';
 import type { Resources } from './resources.ts';
 
 /** Kinds of jobs Mezzo's own scheduler runs. */
@@ -110,7 +111,7 @@ export const jobKeyOf = (kind: JobKind, namespace: string, name: string): string
 
 /** Why a job cannot run as written, or why its tasks are refused. */
 export interface JobFault {
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
   /** Time of the next automatic retry. If unset, the job is retried only after it is corrected. */
   readonly retryAtMs?: number;

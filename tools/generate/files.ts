@@ -8,6 +8,7 @@ import { kustomizeComponent } from './gitops/kustomizeComponent.ts';
 import { knownFieldsPolicy } from './knownFieldsPolicy.ts';
 import { wireTableFiles } from './mesos/wireTables.ts';
 import { metricsPage } from './metricsPage.ts';
+import { reasonsPage } from './reasons/reasonsPage.ts';
 import { referenceIndex, referencePageOf, sharedPageOf } from './reference.ts';
 import { releasedFields } from './releasedFields.ts';
 import { SHARED_PAGES } from './sharedFields.ts';
@@ -69,6 +70,7 @@ export function generatedFiles(): readonly GeneratedFile[] {
     })),
     { path: 'docs/reference/mezzo.md', text: commandPage() },
     { path: 'docs/reference/README.md', text: referenceIndex(KIND_TABLE) },
+    { path: 'docs/reference/reasons.md', text: reasonsPage() },
     { path: 'docs/reference/flags.md', text: flagsPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage() },
   ];

@@ -1,3 +1,4 @@
+import type { AgentFault } from '../../../common/model/agentMessages.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import {
   add,
@@ -167,7 +168,7 @@ export function nodeFault(
   node: Node,
   agent: AgentObject | undefined,
   tolerations: readonly Toleration[] = [],
-): string | undefined {
+): AgentFault | undefined {
   if (node.metadata.deletionTimestamp !== undefined) return 'NodeDeleting';
   if (!isNodeReady(node)) return 'NodeNotReady';
   if (agent?.spec?.freeze) return 'AgentFrozen';
@@ -210,7 +211,7 @@ export function liveCapacity(
   return sumOf(nodes.list().filter(isLive).map(nodeCapacity));
 }
 
-function unschedulableReason(input: AgentInput, id: AgentId): string | undefined {
+function unschedulableReason(input: AgentInput, id: AgentId): AgentFault | undefined {
   const fault = nodeFault(input.node, input.agent);
   // Check taints last, because some tasks tolerate taints. No other reason can be tolerated.
   if (fault !== undefined && !isTolerable(fault)) return fault;

@@ -1,8 +1,9 @@
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
+import type { Reason } from '../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { API_VERSION, POD_SETS, type PodSetObject } from '../../../common/schema/mezzoKinds.ts';
-import { withCondition } from '../runtime/rules/conditions.ts';
+import { type ConditionValue, withCondition } from '../runtime/rules/conditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -52,14 +53,14 @@ export function neededUntilMs(status: PodSetStatus): number {
 export function waitingStatus(
   { metadata: { generation = 1 }, status }: PodSetObject,
   waiting:
-    | { readonly reason: string; readonly pending: NonNullable<PodSetStatus['pending']> }
+    | { readonly reason: Reason; readonly pending: NonNullable<PodSetStatus['pending']> }
     | undefined,
   { nowMs, hold }: { readonly nowMs: number; readonly hold: string | undefined },
 ): PodSetStatus {
-  const ready = waiting
-    ? { status: 'False' as const, reason: waiting.reason, message: waiting.pending.summary }
+  const ready: Omit<ConditionValue, 'type'> = waiting
+    ? { status: 'False', reason: waiting.reason, message: waiting.pending.summary }
     : {
-        status: 'True' as const,
+        status: 'True',
         reason: hold ? 'ExpectingMembers' : 'NoPodHeldBack',
         message: hold ?? 'Mezzo holds no Pod back',
       };

@@ -75,7 +75,7 @@ async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Pro
   const event = {
     reason: 'TaskPreempted',
     why: `preempted by kube-scheduler for ${preemptor.key}`,
-  };
+  } as const;
   if (task) await recordLoss(tools, { task, record: { id, by, rule: RULE, at, message }, event });
   const completed: Preemption = {
     id,

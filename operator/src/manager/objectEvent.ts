@@ -1,3 +1,4 @@
+import type { Reason } from '../../../common/model/reason.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { GROUP, VERSION } from '../../../common/schema/mezzoKinds.ts';
@@ -7,7 +8,7 @@ import type { EventInput } from '../runtime/eventSeries.ts';
 export function objectEvent(
   object: KubeObject,
   type: 'Normal' | 'Warning',
-  reason: string,
+  reason: Reason,
   note: string,
 ): EventInput {
   const { name, namespace, uid } = object.metadata;

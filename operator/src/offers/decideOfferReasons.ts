@@ -43,7 +43,7 @@ const OFFERED_TO_OTHERS = 'other frameworks come first by fair share and hold of
 /**
  * Message for each check. `%` is replaced by the number of agents and `#` by the remaining time.
  */
-const CHECK_MESSAGES = {
+export const CHECK_MESSAGES = {
   FrameworkInactive:
     'it gets no offers for another #, because it let several offers expire in a row: answer an offer or call REVIVE to end the back-off',
   RoleSuppressed: 'it suppressed the role: call REVIVE to resume offers',

@@ -37,7 +37,7 @@ const CLOSED = {
 } as const satisfies Record<string, Sentence>;
 
 /** The sentence of each veto code. Users see the codes in the status field `heldBack`. */
-const SENTENCES = {
+export const SENTENCES = {
   ...CLOSED,
   AgentUnschedulable: ['is excluded by %', 'are excluded by %'],
   Constraint: ['breaks the constraint on %', 'break the constraint on %'],

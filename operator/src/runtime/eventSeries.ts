@@ -1,3 +1,4 @@
+import type { Reason } from '../../../common/model/reason.ts';
 import { microTime } from '../../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 
@@ -14,7 +15,7 @@ export interface EventInput {
   readonly related?: EventSubject;
   readonly type: 'Normal' | 'Warning';
   /** CamelCase and specific: `TaskPreempted`, not `Stopped`. */
-  readonly reason: string;
+  readonly reason: Reason;
   /** The action in CamelCase: `Preempt`. */
   readonly action: string;
   /** Truncated to 1,024 bytes, the limit of the API server. */

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../common/model/reason.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 
 /**
@@ -5,5 +6,5 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
  * never blocks.
  */
 export interface Recorder {
-  event(object: KubeObject, type: 'Normal' | 'Warning', reason: string, note: string): void;
+  event(object: KubeObject, type: 'Normal' | 'Warning', reason: Reason, note: string): void;
 }

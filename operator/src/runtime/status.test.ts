@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { relayed } from '../../../common/model/reason.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { ROLES, type RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
@@ -15,7 +16,12 @@ const condition = (type: string, status: 'True' | 'False', at: string): StoredCo
   lastTransitionTime: at,
 });
 const set = (before: readonly StoredCondition[] | undefined, status: 'True' | 'False') =>
-  withCondition(before, { type: 'Ready', status, reason: 'New', message: 'new' }, 2, 'now');
+  withCondition(
+    before,
+    { type: 'Ready', status, reason: relayed('New'), message: 'new' },
+    2,
+    'now',
+  );
 
 describe('setting a condition', () => {
   test('updates lastTransitionTime when the status changes', () => {

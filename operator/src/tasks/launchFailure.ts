@@ -1,4 +1,17 @@
+import type { Reason } from '../../../common/model/reason.ts';
 import type { KubeApiError, KubeErrorCode } from '../../../common/ports/kubeApi.ts';
+
+/** The reason that a workload reports for each failure. */
+export const POD_FAULTS = {
+  Forbidden: 'PodForbidden',
+  Invalid: 'PodInvalid',
+  QuotaExceeded: 'PodQuotaExceeded',
+  AlreadyExists: 'PodAlreadyExists',
+  Unavailable: 'PodUnavailable',
+  // Only launches of external frameworks fail in these two ways.
+  AgentLost: 'PodUnavailable',
+  AgentUnfit: 'PodUnavailable',
+} as const satisfies Record<LaunchFailure['reason'], Reason>;
 
 /** Why the Pod of a launch could not be created. */
 export interface LaunchFailure {

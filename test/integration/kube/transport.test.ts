@@ -9,6 +9,7 @@ import {
   type KubeApiOptions,
 } from '../../../common/kube/createKubeApi.ts';
 import { KubeConfig } from '../../../common/kube/kubeConfig.ts';
+import { relayed } from '../../../common/model/reason.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import {
   type KubeApi,
@@ -349,7 +350,7 @@ describe('events', () => {
     const about = (name: string, namespace?: string) => ({
       regarding: { ref: namespace === undefined ? NAMESPACES : CONFIG_MAPS, name, namespace },
       type: 'Normal' as const,
-      reason: 'OfferAccepted',
+      reason: relayed('OfferAccepted'),
       action: 'Accept',
       note: 'accepted 2 offers',
     });

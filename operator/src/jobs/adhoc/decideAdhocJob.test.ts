@@ -270,7 +270,7 @@ describe('the reason that instances are pending', () => {
     expect(status.pending?.summary).toBe(cause.message);
   });
   test('includes the retry time after a Pod was rejected', () => {
-    const rejection = { reason: 'PodForbidden', message: 'no', retryAtMs: NOW_MS + 4_000 };
+    const rejection = { reason: 'PodForbidden' as const, message: 'no', retryAtMs: NOW_MS + 4_000 };
     const { status, condition } = decideAdhocJob(facts([], { rejection }));
     expect(status.pending?.summary).toBe('no; next try at 2026-01-01T00:30:04Z');
     expect(condition).toEqual({

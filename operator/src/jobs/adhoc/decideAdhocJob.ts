@@ -1,5 +1,6 @@
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { type Reason, relayed } from '../../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -211,7 +212,7 @@ function recordedEnd(facts: AdhocJobFacts): ConditionValue | undefined {
   if (facts.status.result === undefined) return undefined;
   const end = facts.status.conditions?.find((condition) => condition.type === 'Succeeded');
   if (end === undefined || end.status === 'Unknown') return undefined;
-  return { type: end.type, status: end.status, reason: end.reason, message: end.message };
+  return { type: end.type, status: end.status, reason: relayed(end.reason), message: end.message };
 }
 
 /**
@@ -265,7 +266,7 @@ function succeededCondition(
   }
   const fault = faultCondition(type, facts, { figures, waiting: counts.pending });
   if (fault !== undefined) return fault;
-  const unknown = (reason: string, standing: string): ConditionValue => ({
+  const unknown = (reason: Reason, standing: string): ConditionValue => ({
     type,
     status: 'Unknown',
     reason,

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { explainRefusal } from '../../runtime/explainRefusal.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -14,7 +15,7 @@ export const budgetKept = (name: string, minimum: number): ConditionValue => ({
   message: `PodDisruptionBudget ${name} refuses evictions that would leave fewer than ${minimum} ready instance${minimum === 1 ? '' : 's'}`,
 });
 
-const not = (reason: string, message: string): ConditionValue => ({
+const not = (reason: Reason, message: string): ConditionValue => ({
   type: SLA_ENFORCED,
   status: 'False',
   reason,

@@ -19,6 +19,7 @@ import { type Controller, ownKey, type Source, watch } from '../../runtime/contr
 import { missingRight } from '../../runtime/missingRight.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { REFUSALS } from '../../runtime/refusalCodes.ts';
+import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { stallsAtMs, withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
@@ -128,7 +129,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
           reportForbidden(options, facts, error),
         );
       }
-      const fault = { reason: 'InvalidSchedule', message: schedule.refusal };
+      const fault = { reason: 'InvalidSchedule', message: schedule.refusal } as const;
       const status = statusOfFault({ cron, memory, nowMs }, fault);
       await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, status);
       return { kind: 'awaitChange' };
@@ -323,7 +324,7 @@ async function stopForNextRun(
   const state = run.object.status?.conditions?.find(
     (condition) => condition.type === 'Succeeded',
   )?.message;
-  const end =
+  const end: Pick<ConditionValue, 'reason' | 'message'> =
     run.state === 'stuck'
       ? {
           reason: NEVER_STARTED,

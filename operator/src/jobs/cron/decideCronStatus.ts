@@ -2,6 +2,7 @@ import { isSkipped, isSuspension } from '../../../../common/model/dependencies/l
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Closure } from '../../capacity/allowance.ts';
@@ -158,7 +159,7 @@ function statusOf(
 function readyOf(facts: CronFacts, { nextMs }: CronDecision): ConditionValue {
   const type = 'Ready';
   const { cron, fault } = facts;
-  const not = (reason: string, message: string): ConditionValue => ({
+  const not = (reason: Reason, message: string): ConditionValue => ({
     type,
     status: 'False',
     reason,

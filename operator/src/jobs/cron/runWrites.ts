@@ -1,4 +1,5 @@
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { scheduledRunOf } from '../../../../common/schema/cronRun.ts';
@@ -37,7 +38,7 @@ export async function createRun(kube: KubeApi, run: AdhocJobObject): Promise<boo
 export async function stopRun(
   kube: KubeApi,
   { object }: RunView,
-  end: { readonly reason: string; readonly message: string; readonly nowMs: number },
+  end: { readonly reason: Reason; readonly message: string; readonly nowMs: number },
 ): Promise<void> {
   const { pending: _pending, ...status } = object.status ?? {};
   const nowIso = isoTime(end.nowMs);

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { KubeApiError, KubeErrorCode } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { refusalReason } from '../../runtime/explainRefusal.ts';
@@ -43,7 +44,7 @@ export const notUpdated = (action: string, { message }: KubeApiError): Condition
   message: `the Services of the job could not be ${action}: ${refusalReason(message)}; Mezzo tries again`,
 });
 
-const not = (reason: string, message: string): ConditionValue => ({
+const not = (reason: Reason, message: string): ConditionValue => ({
   type: DISCOVERABLE,
   status: 'False',
   reason,

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { howToAllow } from '../../runtime/howToAllow.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -20,7 +21,7 @@ export function configCondition(
   snapshots: readonly ConfigSnapshot[],
   followed: FollowedConfig,
 ): ConditionValue {
-  const condition = (reason: string, message: string): ConditionValue => ({
+  const condition = (reason: Reason, message: string): ConditionValue => ({
     type: CONFIG_FOLLOWED,
     status: reason === 'Forbidden' ? 'False' : 'True',
     reason,

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -43,7 +44,7 @@ interface ReadinessInput {
 
 /** Why a job is not ready. `detail` continues the sentence "2 of 3 instances run". */
 interface NotReady {
-  readonly reason: string;
+  readonly reason: Reason;
   readonly detail: string;
 }
 
@@ -149,7 +150,7 @@ function instancesFailing(facts: ServiceJobFacts, { counts, waiting }: Readiness
  * Reports instances that are missing because they wait to start. An update's extra instance does
  * not count as missing while it is pending.
  */
-function instancesPending(facts: ServiceJobFacts, input: ReadinessInput) {
+function instancesPending(facts: ServiceJobFacts, input: ReadinessInput): NotReady | undefined {
   const { counts, waiting, live, updateHeld } = input;
   if (waiting.slots.length === 0 || counts.running >= counts.desired) return undefined;
   const detail = describeWaiting(facts, waiting) + describeUnready(live, ';');
@@ -162,7 +163,10 @@ function instancesPending(facts: ServiceJobFacts, input: ReadinessInput) {
   return { reason, detail: `${detail}; ${progress}` };
 }
 
-function updating(facts: ServiceJobFacts, { live, updateHeld, cause }: ReadinessInput) {
+function updating(
+  facts: ServiceJobFacts,
+  { live, updateHeld, cause }: ReadinessInput,
+): NotReady | undefined {
   const current = live.filter((task) => task.templateHash === facts.templateHash);
   if (updateHeld === undefined && current.length === live.length) return undefined;
   const updated = current.filter((task) => task.state.state === 'RUNNING').length;
@@ -189,7 +193,10 @@ function instancesUnready(_facts: ServiceJobFacts, { counts, live, vacating }: R
   return { reason: unreadyReason(live, vacating), detail: waits + describeUnready(live) };
 }
 
-function lastWatch(facts: ServiceJobFacts, { isWatched, live }: ReadinessInput) {
+function lastWatch(
+  facts: ServiceJobFacts,
+  { isWatched, live }: ReadinessInput,
+): NotReady | undefined {
   if (!isWatched) return undefined;
   const seconds = watchMsOf(facts) / 1000;
   const isFirst = facts.status.update === undefined && facts.former === undefined;

@@ -279,7 +279,7 @@ describe('instances', () => {
     ]);
   });
   test('an invalid job starts no tasks and keeps its running tasks', () => {
-    const fault = { reason: 'RoleNotFound', message: '' };
+    const fault = { reason: 'RoleNotFound', message: '' } as const;
     const plan = decideServiceJob(facts([running(0)], { fault }));
     expect(plan).toMatchObject({ demand: [], kills: [] });
   });
@@ -548,7 +548,7 @@ describe('(describe) the rollout of a changed template', () => {
     expect(plan.status.update).toBe(finished);
   });
   test('does not proceed while the job is invalid', () => {
-    const fault = { reason: 'RoleNotFound', message: '' };
+    const fault = { reason: 'RoleNotFound', message: '' } as const;
     expect(decideServiceJob(facts([old(0), old(1)], { fault })).kills).toEqual([]);
   });
 });

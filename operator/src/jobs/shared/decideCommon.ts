@@ -1,5 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { withoutHopeless } from '../../placement/refusals.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -250,7 +251,7 @@ export function countStates(
 }
 
 /** The reason of a job whose missing instances all have a Pod. */
-export function unreadyReason(live: readonly TaskView[], vacating = 0): string {
+export function unreadyReason(live: readonly TaskView[], vacating = 0): Reason {
   const { assigned, starting, killing } = countStates(live, vacating);
   return killing > 0 && assigned + starting === 0 ? 'InstancesStopping' : 'InstancesStarting';
 }

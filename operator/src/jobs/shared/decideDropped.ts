@@ -1,3 +1,4 @@
+import { relayed } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -32,8 +33,10 @@ interface JobStatus {
 type Facts = Pick<JobFacts<JobTemplateFields, unknown>, 'spec' | 'generation' | 'nowMs'>;
 
 /** The condition FieldsDropped of a job, if it has one. */
-export const droppedCondition = (status: JobStatus | undefined): ConditionValue | undefined =>
-  status?.conditions?.find(({ type }) => type === FIELDS_DROPPED);
+export function droppedCondition(status: JobStatus | undefined): ConditionValue | undefined {
+  const stored = status?.conditions?.find(({ type }) => type === FIELDS_DROPPED);
+  return stored && { ...stored, reason: relayed(stored.reason) };
+}
 
 /**
  * True if a job needs a dry run although it starts no instance: its podTemplate may have changed,

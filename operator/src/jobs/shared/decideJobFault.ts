@@ -61,7 +61,10 @@ const RESTORE_LABEL = 'velero.io/restore-name';
  * Velero creates an object without its status, and adds that later only on request. A restored
  * AdhocJob may therefore have run already, and a migration must not run twice.
  */
-function restoredWithoutResult({ metadata, status = {} }: JobObject, { jobKey }: TaskGroup) {
+function restoredWithoutResult(
+  { metadata, status = {} }: JobObject,
+  { jobKey }: TaskGroup,
+): JobFault | undefined {
   const { name, namespace, labels } = metadata;
   if (labels?.[RESTORE_LABEL] === undefined || parseJobKey(jobKey).kind !== 'AdhocJob')
     return undefined;
@@ -73,7 +76,7 @@ function restoredWithoutResult({ metadata, status = {} }: JobObject, { jobKey }:
   };
 }
 
-function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable) {
+function roleNotFound(job: JobObject, group: TaskGroup, table: RoleTable): JobFault | undefined {
   const { role } = group;
   if (table.roleOf.has(role) || role === DEFAULT_ROLE) return undefined;
   const isUsable = (other: TaskGroup): boolean =>
@@ -135,7 +138,11 @@ export function limitBelowOneTask(group: TaskGroup, policy: JobPolicy) {
   return first;
 }
 
-function instanceExceedsLimit({ spec }: JobObject, group: TaskGroup, policy: JobPolicy) {
+function instanceExceedsLimit(
+  { spec }: JobObject,
+  group: TaskGroup,
+  policy: JobPolicy,
+): JobFault | undefined {
   const excess = limitBelowOneTask(group, policy);
   if (excess === undefined) return undefined;
   const { path, name, needed, limit } = excess;

@@ -60,7 +60,7 @@ export function createJobController<T extends JobObject, Reads extends Prepared>
         return reportedFault === undefined ? result : REQUEUE_NOW;
       } catch (error) {
         if (!isKubeError(error, 'forbidden')) throw error;
-        const fault = { reason: 'Forbidden', message: refusalReason(error.message) };
+        const fault = { reason: 'Forbidden', message: refusalReason(error.message) } as const;
         forbidden.set(key, { uid, fault });
         // The next pass reports the fault on the job. After that, the queue decides when to retry.
         if (reportedFault === undefined) return REQUEUE_NOW;

@@ -1,6 +1,7 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PriorityClasses } from '../../../../common/model/job.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeApiError } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
@@ -193,11 +194,11 @@ export class PodTrials {
     if (!isCertain) return { kind: 'undecided', isSizeUnknown };
     const reason = isSizeUnknown ? 'PodUnavailable' : 'PodQuotaExceeded';
     const retryAtMs = this.#clock.nowMs() + UNDECIDED_MS;
-    const fault = { reason, message: podRefusal(message), retryAtMs };
+    const fault: JobFault = { reason, message: podRefusal(message), retryAtMs };
     return { kind: 'undecided', isSizeUnknown, fault };
   }
 
-  #refused(reason: string, message: string): Trial {
+  #refused(reason: Reason, message: string): Trial {
     const retryAtMs = this.#clock.nowMs() + REFUSED_MS;
     return { kind: 'refused', fault: { reason, message, retryAtMs } };
   }

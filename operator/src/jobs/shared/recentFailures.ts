@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
@@ -64,7 +65,7 @@ const taskFailureOf = ({ pod, state }: TaskView) =>
 /** Describes the processes that failed in a task that did not fail itself. */
 function processFailureOf({ pod, terminal }: TaskView) {
   const message = terminal ? runnerOutcomeOf(pod)?.problems : undefined;
-  return message ? { reason: 'ProcessFailed', message } : undefined;
+  return message ? { reason: 'ProcessFailed' satisfies Reason, message } : undefined;
 }
 
 /** Returns the last output of the task's program, as stored by the kubelet. */

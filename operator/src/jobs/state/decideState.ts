@@ -1,4 +1,5 @@
 import type { PendingSlot } from '../../../../common/model/job.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isUnbound } from '../../tasks/agentOfPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -23,7 +24,7 @@ export interface JobState {
   /** The key is the instance number. */
   readonly instances: readonly InstanceState[];
   /** Problems to report to the job's owner, most urgent first. */
-  readonly problems: readonly { readonly reason: string; readonly message: string }[];
+  readonly problems: readonly { readonly reason: Reason; readonly message: string }[];
   readonly waiting: Prepared['waiting'];
 }
 
@@ -63,7 +64,7 @@ export function decideState({ job, claims, live, unreachable }: StateInput): Job
       ? state
       : { ...state, busy: `instance ${choosing} chooses among the free volumes first` };
   });
-  const reported = (reason: string, messages: readonly (string | undefined)[]) =>
+  const reported = (reason: Reason, messages: readonly (string | undefined)[]) =>
     messages.flatMap((message) => (message === undefined ? [] : { reason, message }));
   return {
     instances,

@@ -1,3 +1,4 @@
+import { AGENT_FAULTS, type AgentFault } from '../../../../common/model/agentMessages.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import {
   amountOf,
@@ -185,14 +186,15 @@ interface Observed {
 function agentStatus(
   options: AgentControllerOptions,
   { node, agent, figures, sums, revocable }: Observed,
-  silent: string | undefined,
+  silent: SilentReason | undefined,
 ): NonNullable<AgentObject['status']> {
   const id = agentId(node.metadata.name);
   const { agent: known, ledger } = figures;
   const generation = agent.metadata.generation ?? 0;
   const nowMs = options.clock.nowMs();
   const nowIso = isoTime(nowMs);
-  const fault = nodeFault(node, agent) ?? known.unschedulableReason;
+  // The allocator keeps the AgentFault from `capacity/agents.ts` as plain text.
+  const fault = nodeFault(node, agent) ?? (known.unschedulableReason as AgentFault | undefined);
   const ready = readyCondition(fault ?? silent);
   const { tasks, allocated, offered, revocable: borrowed } = sums;
   const lending = lendingCondition({ node, agent, borrowed, nowMs });
@@ -259,29 +261,7 @@ function dedicatedCondition(others: readonly Pod[]): ConditionValue {
   return { type, status: 'False', reason: 'OtherPods', message };
 }
 
-const FAULT_SENTENCES: { readonly [reason: string]: string } = {
-  NodeNotReady:
-    'the node is not ready: its kubelet has stopped reporting or reports a problem; see kubectl describe node',
-  NodeCordoned: 'the node is cordoned; run kubectl uncordon to allow new tasks',
-  NodeTainted:
-    'the node has a NoSchedule or NoExecute taint: only jobs and frameworks that tolerate it may use it (tolerations in spec.podTemplate)',
-  NodeDeleting: 'the node is being deleted',
-  AgentFrozen:
-    'spec.freeze is true: running tasks continue, no new ones start; set it to false to resume offers',
-  InMaintenance:
-    'a MaintenanceWindow blocks new tasks; run kubectl get maintenancewindows to see when it ends',
-  AgentSuspect:
-    'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
-  AwaitingDaemonSets:
-    'the node has just become usable: it is offered in a few seconds, so that the Pods of DaemonSets get their room first',
-  NodeAgentSilent:
-    'the node agent has not reported for 2 minutes, so usage is unknown and no revocable capacity is lent; free capacity is still offered. See the log of its Pod on this node',
-  UsageNotReported:
-    'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. See the log of its Pod on this node',
-  PodLimitReached: 'the node has reached its maximum number of Pods (status.allocatable.pods)',
-};
-
-function readyCondition(fault: string | undefined): ConditionValue {
+function readyCondition(fault: AgentFault | undefined): ConditionValue {
   if (fault === undefined) {
     return {
       type: 'Ready',
@@ -294,7 +274,7 @@ function readyCondition(fault: string | undefined): ConditionValue {
     type: 'Ready',
     status: 'False',
     reason: fault,
-    message: FAULT_SENTENCES[fault] ?? fault,
+    message: AGENT_FAULTS[fault],
   };
 }
 

@@ -1,3 +1,4 @@
+import { LENDING_FAULTS } from '../../../../common/model/agentMessages.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { isLendingLimit, type LendingLimit } from '../../../../common/schema/lendingLimit.ts';
@@ -5,39 +6,6 @@ import type { AgentObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isRecent, revocableTarget } from '../../capacity/agents.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-
-/** Messages that explain why no CPU is lent, with the remedy if something is wrong. */
-const LIMIT_MESSAGES = {
-  noData: 'the node agent has just started',
-  staleData:
-    "the node agent cannot measure the Pods of the node; see its log, and agent.cgroupRoot in the chart's values",
-  missedSample: 'the node agent has just missed a measurement',
-  warmingUp: 'the node agent is warming up: it measures usage for a minute before lending CPU',
-  slack:
-    'the Pods need the CPU that they requested; unrequested CPU is already offered to all tiers',
-  machine: 'the node is busy: all its CPU is in use or held back for load spikes',
-  ceiling: 'the node agent is configured to lend no CPU (--max-revocable-percent)',
-  growth: 'CPU has just become idle; some will be lent if it stays idle',
-  pressure: 'the node is under CPU pressure: a Pod is waiting for CPU',
-  actuator: 'the actuator does not allow lending; see its log',
-  noActuator: "the actuator is not reporting; check the actuator container in the node agent's Pod",
-  noCgroups:
-    "the actuator cannot find the revocable Pods; set agent.cgroupRoot in the chart's values to the cgroupRoot of the kubelet",
-  notBestEffort:
-    'a webhook has added requests to a revocable Pod, so it competes with non-revocable Pods; exclude Pods with the label mezzo.dev/tier=revocable from the webhook',
-  noSignal:
-    'the kernel does not report CPU pressure (PSI), so the actuator cannot protect non-revocable Pods; boot the kernel with psi=1',
-  noOperator:
-    'the actuator cannot reach the operator to get the list of revocable Pods; see the log of the actuator',
-  secondAgent: 'two actuators run on the node; remove one',
-  cannotLimit:
-    "the actuator is not permitted to write CPU limits; see its log, and agent.actuator.hostCgroups in the chart's values",
-  memoryShort: 'the node is short of memory',
-  ownersNeedCpu: 'owners need their CPU, so the revocable Pods are limited',
-  stopped: 'the actuator is being stopped',
-  limitsLeft:
-    'Pods still have the CPU limits of an actuator that was removed; enable it again, or run it once with --lift-limits',
-} as const satisfies Record<LendingLimit, string>;
 
 export interface LendingFacts {
   readonly node: Node;
@@ -58,38 +26,18 @@ export function lendingCondition(facts: LendingFacts): ConditionValue {
     const message = `${cpuMillis}m of idle CPU${memory} may be lent${inUse}`;
     return { type: 'Lending', status: 'True', reason: 'IdleCpu', message };
   }
-  const { reason, message } = refusalOf(facts);
-  return { type: 'Lending', status: 'False', reason, message: `${message}${inUse}` };
+  const reason = refusalOf(facts);
+  return { type: 'Lending', status: 'False', reason, message: `${LENDING_FAULTS[reason]}${inUse}` };
 }
 
-function refusalOf({ agent: { spec, status }, nowMs }: LendingFacts): {
-  readonly reason: string;
-  readonly message: string;
-} {
+function refusalOf({ agent: { spec, status }, nowMs }: LendingFacts): keyof typeof LENDING_FAULTS {
   if (spec?.overcommit?.enabled === false || spec?.overcommit?.maxRevocableCpuPercent === 0)
-    return { reason: 'Disabled', message: 'lending is disabled by spec.overcommit' };
+    return 'Disabled';
   const observedMs = timeOf(status?.revocable?.observedAt);
-  if (observedMs === undefined)
-    return {
-      reason: 'NoNodeAgent',
-      message:
-        "no node agent has reported from the node; check its Pod on that node, and agent.enabled in the chart's values",
-    };
-  if (!isRecent(observedMs, nowMs))
-    return observedMs > nowMs
-      ? {
-          reason: 'ClockAhead',
-          message: 'the clock of the node is more than 2 minutes ahead; synchronize it',
-        }
-      : {
-          reason: 'NoRecentReport',
-          message: 'the node agent has not reported for 2 minutes; see the log of its Pod',
-        };
+  if (observedMs === undefined) return 'NoNodeAgent';
+  if (!isRecent(observedMs, nowMs)) return observedMs > nowMs ? 'ClockAhead' : 'NoRecentReport';
   const limit = status?.revocable?.limitedBy ?? '';
   return isLendingLimit(limit)
-    ? {
-        reason: `${limit.charAt(0).toUpperCase()}${limit.slice(1)}`,
-        message: LIMIT_MESSAGES[limit],
-      }
-    : { reason: 'NothingIdle', message: 'the node agent reports no CPU to lend; see its log' };
+    ? (`${limit.charAt(0).toUpperCase()}${limit.slice(1)}` as Capitalize<LendingLimit>)
+    : 'NothingIdle';
 }

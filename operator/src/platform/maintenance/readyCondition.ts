@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import type { MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { describeWaiting, formatNames, type WaitingJob } from './waitingJobs.ts';
@@ -24,7 +25,7 @@ export function readyCondition(
   { spec }: MaintenanceWindowObject,
   { phase, agents, unknown, waitsFor, blocked, others }: WindowProgress,
 ): ConditionValue {
-  const ready = (status: 'True' | 'False', reason: string, message: string): ConditionValue => ({
+  const ready = (status: 'True' | 'False', reason: Reason, message: string): ConditionValue => ({
     type: 'Ready',
     status,
     reason,

@@ -132,7 +132,7 @@ function borrowerCauses(
   borrowers: readonly string[],
 ): readonly Cause[] {
   const byLevel = Map.groupBy(borrowers.toSorted(), (role) => commonAncestor(path, role));
-  return Array.from(byLevel, ([parent, roles]) => {
+  return Array.from(byLevel, ([parent, roles]): Cause => {
     const sharing = sharingAt(book.roles, parent);
     const holders = `preemptible tasks of ${nameRoles(roles)} hold the room`;
     return sharing.reclaim === 'Never'

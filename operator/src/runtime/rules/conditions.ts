@@ -1,14 +1,17 @@
 import { isProgressCondition } from '../../../../common/model/progress.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 
 /** A condition as Kubernetes objects carry it. */
 export interface ConditionValue {
   readonly type: string;
   readonly status: 'True' | 'False' | 'Unknown';
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
 }
 
-export interface StoredCondition extends ConditionValue {
+export interface StoredCondition extends Omit<ConditionValue, 'reason'> {
+  /** Another release may have written it. */
+  readonly reason: string;
   readonly observedGeneration?: number | undefined;
   readonly lastTransitionTime: string;
 }
@@ -34,6 +37,6 @@ export function withCondition(
 }
 
 /** Reconciling and Stalled come last, so that they do not change which condition is the first. */
-const byType = (left: ConditionValue, right: ConditionValue): number =>
+const byType = (left: StoredCondition, right: StoredCondition): number =>
   Number(isProgressCondition(left)) - Number(isProgressCondition(right)) ||
   (left.type < right.type ? -1 : 1);

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { relayed } from '../../../../common/model/reason.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { type StoredCondition, withCondition } from './conditions.ts';
 import { stallsAtMs, withMainCondition } from './progressConditions.ts';
@@ -12,7 +13,8 @@ function after(kind: ReportingKind, steps: readonly Step[]): readonly StoredCond
     const type = kind === 'AdhocJob' ? 'Succeeded' : 'Ready';
     const status = reason === 'Fine' ? 'True' : 'False';
     const observation = { kind, generation: generation ?? 1, nowIso: isoTime(seconds * 1000) };
-    return withMainCondition(conditions, { type, status, reason, message: 'why' }, observation);
+    const main = { type, status, reason: relayed(reason), message: 'why' } as const;
+    return withMainCondition(conditions, main, observation);
   }, []);
 }
 
@@ -96,7 +98,12 @@ test('only a fault within its grace period has a time at which it stalls', () =>
 });
 
 test('Stalled stays last when another condition is set later', () => {
-  const dropped = { type: 'FieldsDropped', status: 'True', reason: 'Any', message: '' } as const;
+  const dropped = {
+    type: 'FieldsDropped',
+    status: 'True',
+    reason: 'FieldsDropped',
+    message: '',
+  } as const;
   const conditions = withCondition(after('AdhocJob', [['RanTooLong', 0]]), dropped, 1, isoTime(0));
   expect(typesOf(conditions)).toBe('FieldsDropped Succeeded Stalled');
 });

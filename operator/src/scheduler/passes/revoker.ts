@@ -201,7 +201,7 @@ export class Revoker {
       at: isoTime(nowMs),
       message: why,
     };
-    const event = { reason: 'TaskRevoked', why };
+    const event = { reason: 'TaskRevoked', why } as const;
     const { terminationGracePeriodSeconds: own = MEMORY_GRACE_SECONDS } = task.pod.spec;
     const outcome = await killTask(kube, task, {
       intent: 'preempt',

@@ -22,7 +22,9 @@
  * controller creates six placeholders. The autoscaler adds nodes for them, the scheduler launches
  * six tasks on those nodes, and the six placeholders are deleted.
  */
+
 import type { FrameworkId } from '../../../../common/model/ids.ts';
+import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
@@ -251,7 +253,7 @@ export class PlaceholderController implements Controller {
     await tryEach(missing, publish, CONCURRENT_WRITES);
   }
 
-  #event(key: string, type: 'Normal' | 'Warning', reason: string, note: string): void {
+  #event(key: string, type: 'Normal' | 'Warning', reason: Reason, note: string): void {
     const { workloads, recorder } = this.#options;
     const object = workloads.get(key)?.object;
     if (object !== undefined) recorder.event(object, type, reason, note);

@@ -7,7 +7,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
 import { dryRunPod } from '../../tasks/dryRunPod.ts';
-import type { LaunchFailure } from '../../tasks/launchFailure.ts';
+import { type LaunchFailure, POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { releaseRefusal } from '../../tasks/releaseGuest.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
@@ -92,7 +92,7 @@ export class AdmissionCheck {
     }
     const count = (last?.count ?? 0) + 1;
     const fault = {
-      reason: `Pod${limit.failure.reason}`,
+      reason: POD_FAULTS[limit.failure.reason],
       message: podRefusal(limit.failure.message, demand.task.group.tier),
       retryAtMs: clock.nowMs() + backOffMs(RETRY, count),
       templateHash,

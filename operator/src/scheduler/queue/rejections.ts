@@ -1,6 +1,6 @@
 import { backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault } from '../../../../common/model/job.ts';
-import type { LaunchFailure } from '../../tasks/launchFailure.ts';
+import { type LaunchFailure, POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { taskKey } from '../taskKey.ts';
 import type { Demand } from '../workload.ts';
@@ -58,7 +58,10 @@ export class Rejections {
     const probeMs = failure.reason === 'Unavailable' ? UNAVAILABLE_MAX_MS : PROBE_MAX_MS;
     const longestMs = isProbe ? probeMs : REJECTION_MAX_MS;
     const untilMs = nowMs + backOffMs({ firstMs: REJECTION_BASE_MS, longestMs }, count);
-    const fault = { reason: `Pod${failure.reason}`, message: podRefusal(failure.message, tier) };
+    const fault = {
+      reason: POD_FAULTS[failure.reason],
+      message: podRefusal(failure.message, tier),
+    };
     this.#byTask.set(task, { key, templateHash, count, untilMs, ...fault });
     return fault;
   }

@@ -102,7 +102,8 @@ export async function saveChanges(
     } else if (phase === 'Completed' || phase === 'Abandoned') {
       metrics.preemption(phase);
       const type = phase === 'Completed' ? 'Normal' : 'Warning';
-      recorder.event(workload.object, type, `Preemption${phase}`, message);
+      const reason = phase === 'Completed' ? 'PreemptionCompleted' : 'PreemptionAbandoned';
+      recorder.event(workload.object, type, reason, message);
     }
   }
 }

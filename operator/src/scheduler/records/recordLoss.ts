@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../common/model/reason.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -10,7 +11,7 @@ export interface Loss {
   /**
    * The event to emit. It goes to the victim's workload, or to the Pod if the victim is a guest.
    */
-  readonly event: { readonly reason: string; readonly why: string };
+  readonly event: { readonly reason: Reason; readonly why: string };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { Outcome } from '../../../../common/model/processes/runnerLog.ts';
+import { type Reason, relayed } from '../../../../common/model/reason.ts';
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { ContainerState, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isUnbound, neverRuns } from '../agentOfPod.ts';
@@ -37,7 +38,7 @@ export type Intent = keyof typeof INTENT_STATES;
 export interface PodTaskState {
   readonly state: TaskState;
   /** CamelCase reason. */
-  readonly reason: string;
+  readonly reason: Reason;
   /** One sentence. */
   readonly message: string;
 }
@@ -83,7 +84,7 @@ export function taskStateOf(pod: Pod): PodTaskState {
   if (phase === 'Unknown' || reason === 'NodeLost')
     return {
       state: 'PARTITIONED',
-      reason: reason ?? 'NodeUnreachable',
+      reason: relayed(reason) ?? 'NodeUnreachable',
       message: message ?? 'its node does not answer',
     };
   const leaving = intendedStateOf(pod);
@@ -99,7 +100,7 @@ function unreadyStateOf(pod: Pod): PodTaskState {
   if (reason === CRASH_LOOP)
     return {
       state: 'STARTING',
-      reason,
+      reason: relayed(reason),
       message: message ?? 'it exited and is restarted after a back-off',
     };
   const exit = isWindingDown(pod) ? exitOf(pod) : undefined;
@@ -118,12 +119,12 @@ function unreadyStateOf(pod: Pod): PodTaskState {
   if (allStatusesOf(pod).some(({ state }) => state?.running || state?.terminated))
     return {
       state: 'STARTING',
-      reason: reason ?? 'Starting',
+      reason: relayed(reason) ?? 'Starting',
       message: message ?? whyUnready(pod) ?? 'started, not ready yet',
     };
   return {
     state: 'ASSIGNED',
-    reason: reason ?? 'Assigned',
+    reason: relayed(reason) ?? 'Assigned',
     message:
       message ??
       (CREATING.has(reason ?? '') ? CREATING_MESSAGE : 'placed on the node, not started yet'),
@@ -134,7 +135,7 @@ function unreadyStateOf(pod: Pod): PodTaskState {
 function waitingOf(pod: Pod): PodReason {
   const waiting = allStatusesOf(pod).find(({ state }) => state?.waiting)?.state?.waiting;
   if (waiting === undefined)
-    return isUnbound(pod) ? { reason: 'NotBound', message: whyUnbound(pod) } : {};
+    return isUnbound(pod) ? { reason: 'NotBound' satisfies Reason, message: whyUnbound(pod) } : {};
   const { reason, message } = waiting;
   if (reason === 'PodInitializing') return { reason, message: whyUnready(pod) ?? message };
   if (reason === CRASH_LOOP) return { reason, message: lastCrashOf(pod)?.message ?? message };
@@ -155,7 +156,7 @@ function intendedStateOf({ metadata }: Pod): TaskState | undefined {
 export const UNEXPLAINED = 'Killed';
 
 /** The reason code for a deletion, from the intent annotation. */
-const LEAVING_REASONS: Readonly<Partial<Record<TaskState, string>>> = {
+const LEAVING_REASONS: Readonly<Partial<Record<TaskState, Reason>>> = {
   PREEMPTING: 'Preempted',
   RESTARTING: 'Restarted',
   DRAINING: 'Drained',
@@ -165,22 +166,22 @@ const LEAVING_REASONS: Readonly<Partial<Record<TaskState, string>>> = {
  * Returns why a task is being stopped. A reason that Mezzo recorded takes precedence over a
  * disruption that Kubernetes recorded.
  */
-const stopReason = (pod: Pod): string =>
-  pod.metadata.annotations?.[ANNOTATION.killReason] ??
+const stopReason = (pod: Pod): Reason =>
+  relayed(pod.metadata.annotations?.[ANNOTATION.killReason]) ??
   LEAVING_REASONS[intendedStateOf(pod) ?? 'KILLING'] ??
-  disruptionOf(pod)?.killReason ??
+  relayed(disruptionOf(pod)?.killReason) ??
   UNEXPLAINED;
 
 type Ending = (pod: Pod) => PodTaskState;
 
-const ending = (state: TaskState, reason: string, pod: Pod): PodTaskState => ({
+const ending = (state: TaskState, reason: Reason, pod: Pod): PodTaskState => ({
   state,
   reason,
   message: podReasonOf(pod).message?.replace(/[.\s]+$/, '') ?? exitMessage(pod),
 });
 
 const killed: Ending = (pod) => ending('KILLED', stopReason(pod), pod);
-const lost: Ending = (pod) => ending('LOST', podReasonOf(pod).reason ?? 'NodeLost', pod);
+const lost: Ending = (pod) => ending('LOST', relayed(podReasonOf(pod).reason) ?? 'NodeLost', pod);
 
 /** A lost container is a failure only if the Pod also reports a reason of its own. */
 const vanished: Ending = (pod) =>
@@ -200,7 +201,7 @@ const failed: Ending = (pod) =>
         message:
           'its health check failed while its borrowed CPU was throttled in favour of the Pods that own that CPU',
       }
-    : ending('FAILED', pod.status?.reason ?? exitOf(pod)?.reason ?? 'Error', pod);
+    : ending('FAILED', relayed(pod.status?.reason ?? exitOf(pod)?.reason) ?? 'Error', pod);
 
 /** containerd reports this if its caller, the kubelet, ends while a container is being started. */
 const INTERRUPTED_START = /: context canceled(: unknown)?$/;

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../../../common/model/reason.ts';
 import {
   MAX_PARAMETERS,
   requiredParameters,
@@ -18,7 +19,7 @@ const MAX_NAMED = 3;
 export function parameterFault(
   spec: Spec,
   parents: readonly (Spec | undefined)[],
-): { readonly reason: string; readonly message: string } | undefined {
+): { readonly reason: Reason; readonly message: string } | undefined {
   const invalid = invalidDeclaration(spec);
   if (invalid !== undefined) return { reason: 'InvalidParameter', message: invalid };
   // A missing parent is reported as such, and may bring the parameter when it is applied.

@@ -1,4 +1,5 @@
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
+import type { Reason } from '../../../../../common/model/reason.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../../runtime/rules/conditions.ts';
@@ -13,7 +14,7 @@ export type Trigger = Omit<ConditionValue, 'type'>;
 /** The search for a common time gives up after this many steps, which is over a year of days. */
 const MAX_STEPS = 400;
 
-const fault = (reason: string, message: string): Trigger => ({ status: 'False', reason, message });
+const fault = (reason: Reason, message: string): Trigger => ({ status: 'False', reason, message });
 
 /** Returns the Ready condition of a follower. */
 export function followerCondition(

@@ -5,6 +5,7 @@ import {
   mainCondition,
 } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { isStopRequested, STOPPED } from '../../../../../common/model/dependencies/stop.ts';
+import type { Reason } from '../../../../../common/model/reason.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import type { JobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { type AfterStatus, SKIP_CAUSE } from './attempts.ts';
@@ -19,7 +20,7 @@ const MAX_NAMED = 5;
 
 interface Verdict {
   readonly state: AfterStatus['state'];
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
   readonly cause?: string;
 }
@@ -104,7 +105,7 @@ function skipped(text: string): Verdict {
   return { state: 'Skipped', reason, message: `skipped because ${cause}`, cause };
 }
 
-const waiting = (reason: string, message: string): Verdict => ({
+const waiting = (reason: Reason, message: string): Verdict => ({
   state: 'Waiting',
   reason,
   message,

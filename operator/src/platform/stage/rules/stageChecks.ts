@@ -1,4 +1,5 @@
 import { STALLED } from '../../../../../common/model/progress.ts';
+import type { Reason } from '../../../../../common/model/reason.ts';
 import { PARAMETERS_NAME } from '../../../../../common/model/stages/names.ts';
 import { referencesIn } from '../../../../../common/model/stages/references.ts';
 import type { ServiceJobObject } from '../../../../../common/schema/mezzoKinds.ts';
@@ -7,7 +8,7 @@ import { isAlias, isOwnedBy, nameOf, type StageFacts } from './facts.ts';
 import { expiryMs, MAX_BASES, mergedParameters } from './lineage.ts';
 
 export interface StageFault {
-  readonly reason: string;
+  readonly reason: Reason;
   readonly message: string;
 }
 
@@ -45,7 +46,7 @@ export const stageFault = firstOf(
   jobsNotReady,
 );
 
-function namespaceNotUsable({ stage, namespace }: StageFacts) {
+function namespaceNotUsable({ stage, namespace }: StageFacts): StageFault | undefined {
   const name = nameOf(stage);
   const creates = stage.spec.owner !== undefined;
   if (namespace === undefined)
@@ -69,10 +70,10 @@ function namespaceNotUsable({ stage, namespace }: StageFacts) {
   };
 }
 
-function brokenChain({ stage, bases, broken }: StageFacts) {
+function brokenChain({ stage, bases, broken }: StageFacts): StageFault | undefined {
   if (broken === undefined) return undefined;
   const chain = [...[stage, ...bases].map(nameOf), broken.name].join(' → ');
-  return {
+  const faults = {
     missing: {
       reason: 'BaseNotFound',
       message: `the base ${broken.name} does not exist; create that Stage, or correct spec.base of ${nameOf(bases.at(-1) ?? stage)}`,
@@ -85,11 +86,12 @@ function brokenChain({ stage, bases, broken }: StageFacts) {
       reason: 'TooManyBases',
       message: `a stage may have at most ${MAX_BASES} bases: ${chain}; choose a later one as spec.base`,
     },
-  }[broken.kind];
+  } as const;
+  return faults[broken.kind];
 }
 
 /** The namespace of such a base may belong to a user who never shared it. */
-function baseNotProvisioned({ bases }: StageFacts) {
+function baseNotProvisioned({ bases }: StageFacts): StageFault | undefined {
   const base = bases.find(({ status }) => status?.provisioned !== true);
   return (
     base && {
@@ -99,7 +101,7 @@ function baseNotProvisioned({ bases }: StageFacts) {
   );
 }
 
-function tooManyServices({ stage, baseServices: { length } }: StageFacts) {
+function tooManyServices({ stage, baseServices: { length } }: StageFacts): StageFault | undefined {
   if (length <= MAX_ALIASES) return undefined;
   return {
     reason: 'TooManyServices',
@@ -107,7 +109,7 @@ function tooManyServices({ stage, baseServices: { length } }: StageFacts) {
   };
 }
 
-function baseExpired({ bases, nowMs }: StageFacts) {
+function baseExpired({ bases, nowMs }: StageFacts): StageFault | undefined {
   const base = bases.find((candidate) => expiryMs(candidate) <= nowMs);
   return (
     base && {
@@ -117,7 +119,7 @@ function baseExpired({ bases, nowMs }: StageFacts) {
   );
 }
 
-function roleNotUsable({ stage, roles }: StageFacts) {
+function roleNotUsable({ stage, roles }: StageFacts): StageFault | undefined {
   const { role } = stage.spec;
   if (role === undefined) return undefined;
   if (role !== '*' && !roles.has(role))
@@ -136,7 +138,7 @@ function roleNotUsable({ stage, roles }: StageFacts) {
 }
 
 /** The owner could run jobs in every role that lists the namespace, but was checked only for one. */
-function nameReserved({ stage, roles }: StageFacts) {
+function nameReserved({ stage, roles }: StageFacts): StageFault | undefined {
   const name = nameOf(stage);
   const isReserved = [...roles.values()].some(
     ({ spec }) => spec.path !== stage.spec.role && spec.namespaces?.includes(name),
@@ -148,7 +150,13 @@ function nameReserved({ stage, roles }: StageFacts) {
   };
 }
 
-function missingParameter({ stage, bases, serviceJobs, adhocJobs, cronJobs }: StageFacts) {
+function missingParameter({
+  stage,
+  bases,
+  serviceJobs,
+  adhocJobs,
+  cronJobs,
+}: StageFacts): StageFault | undefined {
   const parameters = mergedParameters(stage, bases);
   const unfinished = adhocJobs.filter(({ status }) => status?.result === undefined);
   const runs = cronJobs.map(({ metadata, spec }) => ({ metadata, spec: spec.jobTemplate.spec }));
@@ -168,7 +176,7 @@ function missingParameter({ stage, bases, serviceJobs, adhocJobs, cronJobs }: St
   };
 }
 
-function overrideMissing({ stage, services, serviceJobs }: StageFacts) {
+function overrideMissing({ stage, services, serviceJobs }: StageFacts): StageFault | undefined {
   const own = new Set(
     [...services.filter((service) => !isAlias(service)), ...serviceJobs].map(nameOf),
   );
@@ -195,7 +203,7 @@ export const isStalled = ({ metadata, status }: ServiceJobObject): boolean =>
   status?.conditions?.some(({ type }) => type === STALLED) === true;
 
 /** Gives only reasons: a job's message may quote its log, which the readers of stages may not see. */
-function jobsNotReady({ stage, serviceJobs }: StageFacts) {
+function jobsNotReady({ stage, serviceJobs }: StageFacts): StageFault | undefined {
   const unready = serviceJobs
     .filter((job) => whyNotServing(job) !== undefined)
     .toSorted((left, right) => (nameOf(left) < nameOf(right) ? -1 : 1));

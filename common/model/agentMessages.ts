@@ -1,0 +1,64 @@
+/** Messages that explain why an Agent is not Ready, by reason. */
+export const AGENT_FAULTS = {
+  NodeNotReady:
+    'the node is not ready: its kubelet has stopped reporting or reports a problem; see kubectl describe node',
+  NodeCordoned: 'the node is cordoned; run kubectl uncordon to allow new tasks',
+  NodeTainted:
+    'the node has a NoSchedule or NoExecute taint: only jobs and frameworks that tolerate it may use it (tolerations in spec.podTemplate)',
+  NodeDeleting: 'the node is being deleted',
+  AgentFrozen:
+    'spec.freeze is true: running tasks continue, no new ones start; set it to false to resume offers',
+  InMaintenance:
+    'a MaintenanceWindow blocks new tasks; run kubectl get maintenancewindows to see when it ends',
+  AgentSuspect:
+    'the node agent has stopped reporting, so the node may be down: running tasks are left alone, and no new tasks start until the node agent reports again or the node has stayed ready for 2 minutes',
+  AwaitingDaemonSets:
+    'the node has just become usable: it is offered in a few seconds, so that the Pods of DaemonSets get their room first',
+  NodeAgentSilent:
+    'the node agent has not reported for 2 minutes, so usage is unknown and no revocable capacity is lent; free capacity is still offered. See the log of its Pod on this node',
+  UsageNotReported:
+    'the node agent runs, but its usage reports have not arrived for 2 minutes, so usage is unknown; free capacity is still offered. See the log of its Pod on this node',
+  PodLimitReached: 'the node has reached its maximum number of Pods (status.allocatable.pods)',
+} as const;
+
+export type AgentFault = keyof typeof AGENT_FAULTS;
+
+/** Messages that explain why no CPU is lent, with the remedy if something is wrong. */
+export const LENDING_FAULTS = {
+  Disabled: 'lending is disabled by spec.overcommit',
+  NoNodeAgent:
+    "no node agent has reported from the node; check its Pod on that node, and agent.enabled in the chart's values",
+  ClockAhead: 'the clock of the node is more than 2 minutes ahead; synchronize it',
+  NoRecentReport: 'the node agent has not reported for 2 minutes; see the log of its Pod',
+  NothingIdle: 'the node agent reports no CPU to lend; see its log',
+  // The node agent reports the others, each as a `LendingLimit`.
+  NoData: 'the node agent has just started',
+  StaleData:
+    "the node agent cannot measure the Pods of the node; see its log, and agent.cgroupRoot in the chart's values",
+  MissedSample: 'the node agent has just missed a measurement',
+  WarmingUp: 'the node agent is warming up: it measures usage for a minute before lending CPU',
+  Slack:
+    'the Pods need the CPU that they requested; unrequested CPU is already offered to all tiers',
+  Machine: 'the node is busy: all its CPU is in use or held back for load spikes',
+  Ceiling: 'the node agent is configured to lend no CPU (--max-revocable-percent)',
+  Growth: 'CPU has just become idle; some will be lent if it stays idle',
+  Pressure: 'the node is under CPU pressure: a Pod is waiting for CPU',
+  Actuator: 'the actuator does not allow lending; see its log',
+  NoActuator: "the actuator is not reporting; check the actuator container in the node agent's Pod",
+  NoCgroups:
+    "the actuator cannot find the revocable Pods; set agent.cgroupRoot in the chart's values to the cgroupRoot of the kubelet",
+  NotBestEffort:
+    'a webhook has added requests to a revocable Pod, so it competes with non-revocable Pods; exclude Pods with the label mezzo.dev/tier=revocable from the webhook',
+  NoSignal:
+    'the kernel does not report CPU pressure (PSI), so the actuator cannot protect non-revocable Pods; boot the kernel with psi=1',
+  NoOperator:
+    'the actuator cannot reach the operator to get the list of revocable Pods; see the log of the actuator',
+  SecondAgent: 'two actuators run on the node; remove one',
+  CannotLimit:
+    "the actuator is not permitted to write CPU limits; see its log, and agent.actuator.hostCgroups in the chart's values",
+  MemoryShort: 'the node is short of memory',
+  OwnersNeedCpu: 'owners need their CPU, so the revocable Pods are limited',
+  Stopped: 'the actuator is being stopped',
+  LimitsLeft:
+    'Pods still have the CPU limits of an actuator that was removed; enable it again, or run it once with --lift-limits',
+} as const;

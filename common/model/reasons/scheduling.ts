@@ -1,0 +1,84 @@
+/** The reasons of events about jobs, guests and the room that is made for them. */
+export const SCHEDULING_REASONS = [
+  {
+    title: 'Events of jobs',
+    where:
+      'A ServiceJob or AdhocJob also reports changes of `Ready` or `Succeeded` as events, with the same reason.',
+    reasons: {
+      Scaled: 'The desired number of instances changed.',
+      TaskKilled: 'Mezzo stopped a task. The message says why.',
+      EvictionBlocked:
+        'A task keeps running because its eviction was refused. Check its PodDisruptionBudgets.',
+      DefaultRoleClosed:
+        'The namespace was given roles, so the job cannot grow in `*`. Move it to one of them.',
+      RunStarted: 'The CronJob started a run.',
+      RunSkipped: 'The CronJob recorded a run as skipped. The message says why.',
+      RunStopped: 'The CronJob stopped a run because the next was due.',
+      CronSkippedCollision:
+        'A run did not start because an earlier one is active (`collisionPolicy: CancelNew`).',
+      CronMissed:
+        'Scheduled starts were missed and will not run late. See `spec.startingDeadlineSeconds` and `spec.catchUp`.',
+      NoticesDropped:
+        'Notices for a receiver were dropped, also of a Role. See `status.receivers`.',
+      Unreadable:
+        'On any kind: this version of Mezzo cannot read the object and leaves it alone. Upgrade Mezzo, or correct the named field.',
+    },
+  },
+  {
+    title: 'Making room',
+    where: 'Events on the work that needs room, or loses it.',
+    reasons: {
+      PreemptionStarted: 'Tasks are being evicted for this work.',
+      PreemptionCompleted: 'The instance got its room.',
+      PreemptionAbandoned: 'The preemption was given up. The message says why.',
+      VictimStuck:
+        'Only in `status.preemptions`: it was given up because a victim does not terminate. Examine that Pod and its node.',
+      PreemptionBlocked:
+        'The victims cannot be evicted, for example because of a PodDisruptionBudget.',
+      TaskPreempted: 'A task was evicted for other work. See `status.preempted`.',
+      TaskRevoked: 'A revocable task was evicted because its node needs the CPU or memory.',
+      RevocationBlocked:
+        'Also on the Agent: a revocable task cannot be evicted. Remove the obstacle that the message names.',
+      GatheringRoom: 'Room for a large task or a gang is held as other tasks end.',
+      GatheringMoved: 'That room stopped growing and was released. Other agents are tried.',
+      NodesRequested: 'Placeholder Pods ask the node autoscaler for room.',
+      NodesOverdue:
+        "No task has started since then, so other work may ask first. The command in the message shows the autoscaler's answer.",
+      PlaceholderFailed:
+        'A placeholder Pod cannot be written, so it requests no node. Show the message to an administrator.',
+    },
+  },
+  {
+    title: 'Pods of other controllers',
+    where: 'Events on the Pod. The reason why Pods wait is also in `Ready` of their PodSet.',
+    reasons: {
+      Pending: 'The Pod waits at the gate. The message says for what.',
+      InvalidSetting: "Correct Mezzo's labels or annotations on the Pod and its template.",
+      RevocableHasRequests:
+        'A revocable Pod has requests or limits of CPU or memory. Set them to 0, or use another tier.',
+      NotBound: 'The Pod has passed the gate, but has no node. The message says why.',
+      RoomLost: "The Pod's room was lost before it was bound. It waits for other room.",
+      KubeSchedulerPreempted:
+        'kube-scheduler preempted another Pod for this one. A PriorityClass with `preemptionPolicy: Never` prevents that.',
+      GateRemoved:
+        'The watchdog, `ungate` or another client removed the gate, so the Pod no longer waits for its share or limit.',
+      OverLimit:
+        'The Pod passed a limit by avoiding the gate or by a resize, and is evicted if possible. Ask for less, or raise the Quota.',
+      Replaced: 'The Pod is evicted because the rollout of its Deployment needs the room.',
+      RolloutBlocked:
+        'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',
+      GangIncomplete:
+        'The gang has too few members. The message says whether they are evicted to wait again.',
+      GangHoldExpired:
+        "Expected members were not created in time, so their room is released. Expect fewer, or raise the gang's timeout.",
+      DeadlineExtended: 'On the Job: Mezzo adds the waiting time to its `activeDeadlineSeconds`.',
+      JobDeadline:
+        "Waiting counts against the Job's deadline. Move `activeDeadlineSeconds` into its Pod template.",
+      PodSetRefused:
+        "Mezzo cannot store the PodSet, which gangs and preemption need. Upgrade the CRDs and the operator's ClusterRole.",
+      NoPodHeldBack: 'Only on the PodSet: Mezzo holds no Pod back.',
+      ExpectingMembers:
+        'Only on the PodSet: room is held for members of a gang that do not exist yet.',
+    },
+  },
+] as const;
