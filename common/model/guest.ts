@@ -9,6 +9,8 @@ export const ADMISSION_GATE = 'mezzo.dev/admission';
 export const NAMESPACE_ROLE = 'mezzo.dev/role';
 /** The label that makes the new Pods of a namespace wait for Mezzo, if its value is `true`. */
 export const NAMESPACE_ADMIT = 'mezzo.dev/admit';
+/** The label that keeps Mezzo from evicting a namespace's databases, if its value is `true`. */
+export const NAMESPACE_PROTECT_STATEFUL = 'mezzo.dev/protect-stateful';
 
 /** The settings of a guest. Each may be a label or an annotation of the Pod; the label wins. */
 export const GUEST_SETTING = {
@@ -83,6 +85,8 @@ export interface Guest {
   /** True if this process saw another client remove its gate. Limits do not apply to its start. */
   readonly isUngated?: true | undefined;
   readonly isEvictable: boolean;
+  /** True if it would be evictable without `NAMESPACE_PROTECT_STATEFUL`. */
+  readonly isProtected?: true | undefined;
   /** True if it was deleted while its node is not ready, so that nothing will report its end. */
   readonly isLost: boolean;
   readonly gang?: GuestGang | undefined;

@@ -1,3 +1,4 @@
+import { GUEST_SETTING } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
 
@@ -53,4 +54,15 @@ export function stateSignOf(pod: Pod): string | undefined {
     if (reason !== undefined) return reason;
   }
   return undefined;
+}
+
+/**
+ * True if `NAMESPACE_PROTECT_STATEFUL` covers the Pod. Its author opts out by naming a tier below
+ * production.
+ */
+export function isProtectedStateful(pod: Pod, namespaceHasLabel: boolean): boolean {
+  if (!namespaceHasLabel) return false;
+  const { labels, annotations } = pod.metadata;
+  const tier = (labels?.[GUEST_SETTING.tier] ?? annotations?.[GUEST_SETTING.tier])?.trim();
+  return tier !== 'preemptible' && tier !== 'revocable' && stateSignOf(pod) !== undefined;
 }

@@ -86,6 +86,12 @@ test.each<[string, string, object, readonly string[]]>([
   ['a gated Pod', 'd61e1363', GATED, ['StaysGated']],
   ['a Pod with another gate', 'd61e1363', object('Pod', { schedulingGates: [{ name: 'a' }] }), []],
   ['an admitted namespace', 'd61e1363', ADMITTED, ['NotAdmitted']],
+  [
+    'protected databases',
+    '8c42a8d9',
+    { ...ADMITTED, metadata: { name: 'shop', labels: { 'mezzo.dev/protect-stateful': 'true' } } },
+    ['NotProtected'],
+  ],
 ])('judges %s for a rollback to %s', async (_what, release, stored, harms) => {
   expect(harmsOf(await readRelease(release), [stored])).toEqual(harms);
 });

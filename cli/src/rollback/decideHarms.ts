@@ -1,4 +1,8 @@
-import { ADMISSION_GATE, NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
+import {
+  ADMISSION_GATE,
+  NAMESPACE_ADMIT,
+  NAMESPACE_PROTECT_STATEFUL,
+} from '../../../common/model/guest.ts';
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../objects.ts';
 import { compareFields, type Mismatch } from './compareFields.ts';
@@ -69,6 +73,10 @@ export const REASONS = {
     effect: 'the release lacks this kind: the object stays, but nothing acts on it any more',
     remedy: 'delete the object, or upgrade again soon',
   },
+  NotProtected: {
+    effect: `the release ignores the label ${NAMESPACE_PROTECT_STATEFUL}, so it may evict this namespace's databases`,
+    remedy: `label their Pods and templates mezzo.dev/tier=production; then kubectl label namespace NAME ${NAMESPACE_PROTECT_STATEFUL}-`,
+  },
   NotAdmitted: {
     effect: "the release has no gate, so this namespace's Pods start without regard to quotas",
     remedy: `kubectl label namespace NAME ${NAMESPACE_ADMIT}-`,
@@ -111,7 +119,10 @@ function findingsOf(object: ClusterObject, facts: RollbackFacts): readonly Findi
   const { release, crds, revisions = [] } = facts;
   const crd = crds.find(({ spec }) => spec.names.kind === object.kind);
   // The gate came with PodSets, which the operator derives from Pods.
-  if (crd === undefined) return release.kinds['PodSet'] === undefined ? gateFindings(object) : [];
+  if (crd === undefined)
+    return release.kinds['PodSet'] === undefined
+      ? gateFindings(object)
+      : protectionFindings(object, release);
   const isFinished = object.kind === 'AdhocJob' && object.status?.result !== undefined;
   if (object.kind === 'PodSet' || isFinished) return [];
   const released = release.kinds[object.kind];
@@ -147,6 +158,17 @@ function gateFindings({ kind, metadata, spec }: ClusterObject): readonly Finding
   const isGated = spec?.schedulingGates?.some(({ name }) => name === ADMISSION_GATE) === true;
   return isGated ? [['StaysGated']] : [];
 }
+
+/** The label came with the first release that keeps later settings. */
+const protectionFindings = (
+  { kind, metadata }: ClusterObject,
+  release: ReleasedFields,
+): readonly Finding[] =>
+  kind === 'Namespace' &&
+  metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true' &&
+  !release.keepsLaterSettings
+    ? [['NotProtected']]
+    : [];
 
 const isDeletedByHelm = ({ metadata: { annotations = {} } }: InstalledCrd): boolean =>
   annotations['meta.helm.sh/release-name'] !== undefined &&

@@ -5,7 +5,9 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
+import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { closesDefaultRole, givenRoles } from '../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -23,6 +25,8 @@ export interface GuestFacts {
   readonly namespaceRole: string | undefined;
   /** True if new Pods of the namespace are gated. */
   readonly admits: boolean;
+  /** True if the namespace has the label that protects its databases. */
+  readonly protectsStateful?: boolean;
   readonly roles: () => RoleTable['roleOf'];
   /** The Pod that owns this Pod. */
   readonly parent: Pod | undefined;
@@ -73,8 +77,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
     ...ungatedMark(pod, facts),
-    isEvictable:
-      isManaged && !fault && mayEvict(pod, tier, facts) && hasNode(pod) && !isSystemPod(pod),
+    ...(isManaged && !fault ? evictability(pod, tier, facts) : { isEvictable: false }),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     gang: joinsGang ? settings.gang : undefined,
     fault,
@@ -83,6 +86,19 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
 
 const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
+
+function evictability(
+  pod: Pod,
+  tier: Guest['tier'],
+  facts: GuestFacts,
+): Pick<Guest, 'isEvictable' | 'isProtected'> {
+  if (!mayEvict(pod, tier, facts) || !hasNode(pod) || isSystemPod(pod))
+    return { isEvictable: false };
+  // Lent CPU must come back, also if the Pod has dropped the label of its tier since its release.
+  return tier !== 'revocable' && isProtectedStateful(pod, facts.protectsStateful === true)
+    ? { isEvictable: false, isProtected: true }
+    : { isEvictable: true };
+}
 
 function mayEvict(pod: Pod, tier: Guest['tier'], { hasOwnNode }: GuestFacts): boolean {
   if (controllerOf(pod) === undefined) return tier !== 'production';
@@ -126,11 +142,20 @@ function decideTerms(
   const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
   const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
-  const tier = settings.tier ?? (controllerOf(pod) === undefined ? 'production' : 'preemptible');
+  const tier = settings.tier ?? defaultTier(pod, roles.get(role), facts);
   const fault = roleFault ?? decideGuestFault({ pod, settings, role: roles.get(role), tier });
   if (fault !== undefined && !facts.isGated)
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };
+}
+
+/** A protected Pod stays preemptible in name if its role would refuse it as production. */
+function defaultTier(pod: Pod, role: RoleObject | undefined, facts: GuestFacts): Guest['tier'] {
+  if (controllerOf(pod) === undefined) return 'production';
+  const isAllowed = role?.spec.tiers?.includes('production') ?? true;
+  return isAllowed && isProtectedStateful(pod, facts.protectsStateful === true)
+    ? 'production'
+    : 'preemptible';
 }
 
 /** A parent may still run in `*` after that role has closed. Its new Pods then take a given role. */

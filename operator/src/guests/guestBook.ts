@@ -3,6 +3,7 @@ import {
   GUEST_SETTING,
   type Guest,
   NAMESPACE_ADMIT,
+  NAMESPACE_PROTECT_STATEFUL,
   NO_AGENT,
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
@@ -62,6 +63,7 @@ export const GUEST_INDEXERS = {
 const settingsOf = (namespace: KubeObject | undefined) => ({
   namespaceRole: namedRoleOf(namespace),
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
+  protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
 });
 
 export const isInAdmittedNamespace = (
@@ -108,6 +110,7 @@ function withProtection(world: Sources, pod: Pod): Pod {
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
   if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
+  if (guest?.isProtected) return 'its namespace';
   if (agentOfPod(pod) === NO_AGENT) return 'the lack of a node';
   return protectingBudget(world, metadata.namespace ?? '', metadata.labels);
 }

@@ -15,5 +15,6 @@ export const isAdmittedGuest = ({ guest }: Pod): boolean =>
   guest !== undefined &&
   (guest.isWaiting ||
     guest.isEvictable ||
+    guest.isProtected === true ||
     guest.tier !== 'production' ||
     guest.releasedAtMs !== undefined);

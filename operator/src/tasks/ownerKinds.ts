@@ -130,6 +130,6 @@ export const ownerKindOf = (owner: GuestOwner | undefined): OwnerKind =>
 
 /** True if a guest's room is held for a successor. The room of an evicted Pod is meant for others. */
 export const leavesRoom = (pod: Pod): boolean =>
-  pod.guest?.isEvictable === true &&
+  (pod.guest?.isEvictable === true || pod.guest?.isProtected === true) &&
   disruptionTargetOf(pod) === undefined &&
   ownerKindOf(pod.guest.owner).succession?.leavesRoom(pod) === true;

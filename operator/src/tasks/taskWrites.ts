@@ -173,7 +173,7 @@ async function evictGuest(
 }
 
 const NOT_EVICTABLE =
-  'Mezzo evicts no Pod that is only counted, has no node yet, or is production without a controller';
+  'Mezzo evicts no Pod that is only counted, has no node yet, is protected as stateful, or is production without a controller';
 
 /** Tries a preemption in a dry run. Returns the answer of the API server if it is a refusal. */
 export async function evictionRefusal(

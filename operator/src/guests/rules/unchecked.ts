@@ -16,6 +16,7 @@ export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean 
   // Mezzo itself resizes an executor, by the offers that its framework has accepted.
   if (guest === undefined) return metadata.annotations?.[ANNOTATION.executorInfo] === undefined;
   if (isInfrastructure(pod) || metadata.annotations?.[ABOVE_LIMIT] === 'true') return false;
+  if (guest.isProtected) return false;
   return isAdmittedNamespace || guest.releasedAtMs !== undefined;
 }
 

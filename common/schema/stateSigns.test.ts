@@ -1,0 +1,37 @@
+import { expect, test } from '@jest/globals';
+import type { PodVolume } from './kubeObjects.ts';
+import { stateSignOf } from './stateSigns.ts';
+
+interface Given {
+  readonly image?: string;
+  readonly kind?: string;
+  readonly apiVersion?: string;
+  readonly volumes?: readonly PodVolume[];
+}
+
+const claim = (readOnly: boolean) => [
+  { name: 'v', persistentVolumeClaim: { claimName: 'data', readOnly } },
+];
+
+test.each<[Given, string | undefined]>([
+  [{}, undefined],
+  [{ kind: 'StatefulSet' }, 'belongs to a StatefulSet'],
+  [{ kind: 'Cluster', apiVersion: 'postgresql.cnpg.io/v1' }, 'is managed by postgresql.cnpg.io'],
+  [{ image: 'redis' }, 'runs the image redis'],
+  [
+    { image: 'example.com:5000/db/postgres:16@sha256:ab' },
+    'runs the image example.com:5000/db/postgres',
+  ],
+  [{ image: 'example.com/mssql/server:2022' }, 'runs the image example.com/mssql/server'],
+  [{ image: 'bitnami/redis-exporter:1' }, undefined],
+  [{ image: 'prometheus/node-exporter' }, undefined],
+  [{ image: 'shop:postgres' }, undefined],
+  [{ volumes: claim(false) }, 'mounts the claim data'],
+  [{ volumes: claim(true) }, undefined],
+  [{ kind: 'Job', image: 'postgres', volumes: claim(false) }, undefined],
+])('the sign of state in %j is: %s', (given, sign) => {
+  const { image = 'web:1', kind = 'ReplicaSet', apiVersion = 'apps/v1', volumes = [] } = given;
+  const ownerReferences = [{ apiVersion, kind, name: 'a', uid: 'a', controller: true }];
+  const spec = { containers: [{ name: 'a', image }], volumes };
+  expect(stateSignOf({ metadata: { name: 'a', ownerReferences }, spec })).toBe(sign);
+});
