@@ -10,6 +10,7 @@ import { LOCAL_CLUSTER_COMMANDS } from './localCluster.ts';
 import { ROLE_COMMANDS } from './roleCommands.ts';
 import { CHECK_ROLLBACK_COMMAND } from './rollback/checkRollbackCommand.ts';
 import { STAGE_COMMANDS } from './stage/stageCommands.ts';
+import { SURVEY_COMMAND } from './survey/surveyCommand.ts';
 import { TASK_COMMANDS } from './task/taskCommands.ts';
 import { TOP_COMMAND } from './top/topCommand.ts';
 import { USAGE_COMMAND } from './usage/usageCommand.ts';
@@ -38,6 +39,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   ...WHAT_IF_COMMANDS,
   ...CRON_COMMANDS,
   ...STAGE_COMMANDS,
+  SURVEY_COMMAND,
   ...ROLE_COMMANDS,
   USAGE_COMMAND,
   ...AGENT_COMMANDS,

@@ -164,3 +164,6 @@ export const AGENT_GATE = 'mezzo.dev/agent';
  * Holds a task's Pod until its end has been recorded and, for external frameworks, acknowledged.
  */
 export const TASK_FINALIZER = 'mezzo.dev/task';
+
+/** All placeholders of one workload or framework have the same value of this label. */
+export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';

@@ -31,13 +31,15 @@ interface Page<T> {
 const PAGE_SIZE = 2_000;
 const PARALLEL_NAMESPACES = 8;
 
-function pathOf({ group, version, plural }: Kind, scope: ListScope, token: string): string {
+const rootOf = ({ group, version }: Kind): string =>
+  group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+
+function pathOf(kind: Kind, scope: ListScope, token: string): string {
   const { namespace, ...selectors } = scope;
-  const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
   const within = namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
   const query = new URLSearchParams({ limit: String(PAGE_SIZE), ...selectors });
   if (token !== '') query.set('continue', token);
-  return `${root}${within}/${plural}?${query.toString()}`;
+  return `${rootOf(kind)}${within}/${kind.plural}?${query.toString()}`;
 }
 
 /** Lists objects across a cluster. It only reads, and holds one page of whole objects per list. */
@@ -56,7 +58,14 @@ export class Inventory {
   async list<T, R>(kind: Kind, reduce: Reduce<T, R>, scope: ListScope = {}): Promise<Listed<R>> {
     const whole = await this.#listAgainIfExpired(kind, reduce, scope);
     const { unread } = whole;
-    if (unread?.reason !== 'Forbidden' || !kind.namespaced || scope.namespace) return whole;
+    if (unread?.reason !== 'Forbidden') return whole;
+    // The API server checks permissions before it looks for the API. Every user may ask for that.
+    const absence = await this.#get(rootOf(kind)).then(
+      () => undefined,
+      (error: unknown) => unreadOf(unread.what, error),
+    );
+    if (absence?.reason === 'NoSuchApi') return { items: [], unread: absence };
+    if (!kind.namespaced || scope.namespace) return whole;
     this.#namespaces ??= this.#namespacesToTry();
     const queue = (await this.#namespaces).values();
     const read = new Map<string, readonly R[]>();
@@ -70,6 +79,10 @@ export class Inventory {
     const readIn = [...read.keys()].toSorted();
     if (readIn.length === 0) return whole;
     return { items: readIn.flatMap((name) => read.get(name) ?? []), unread: { ...unread, readIn } };
+  }
+
+  #get(path: string): Promise<string> {
+    return kubectl(this.#cluster.argsOf('get', `--raw=${path}`));
   }
 
   async #namespacesToTry(): Promise<readonly string[]> {
@@ -90,8 +103,7 @@ export class Inventory {
     let token = '';
     try {
       do {
-        const args = this.#cluster.argsOf('get', `--raw=${pathOf(kind, scope, token)}`);
-        const page = JSON.parse(await kubectl(args)) as Page<T>;
+        const page = JSON.parse(await this.#get(pathOf(kind, scope, token))) as Page<T>;
         for (const object of page.items ?? []) {
           const record = reduce(object);
           if (record !== undefined) items.push(record);

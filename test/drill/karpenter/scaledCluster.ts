@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { PLACEHOLDER_LABEL } from '../../../common/model/labels.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { adminAccess, apiCall } from '../../../local-cluster/apiProbe.ts';
 import { waitFor } from '../../../local-cluster/support/waitFor.ts';
 import type { TestCluster } from '../../../local-cluster/testCluster.ts';
-import { PLACEHOLDER_LABEL } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
 
 const WAIT = { timeoutMs: 240_000, pollMs: 1_000 };
 

@@ -1,7 +1,7 @@
 import { shortHash } from '../../../../../common/model/hash.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
-import { LABEL } from '../../../../../common/model/labels.ts';
+import { LABEL, PLACEHOLDER_LABEL } from '../../../../../common/model/labels.ts';
 import type { LabelSelector, PodTerm } from '../../../../../common/model/podPlacement.ts';
 import { add } from '../../../../../common/model/resources.ts';
 import { ANY_DEVICE } from '../../../../../common/model/taints.ts';
@@ -24,8 +24,6 @@ import { HOSTNAME_LABEL, labelFor, newNodeTerms } from './nodeTerms.ts';
  * requires this name.
  */
 const NO_SCHEDULER = 'mezzo-placeholder';
-/** All placeholders of one workload or framework have the same value of this label. */
-export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';
 /** The annotation that holds the key of a placeholder's workload or framework. */
 export const PLACEHOLDER_FOR = 'mezzo.dev/placeholder-for';
 /**

@@ -1,0 +1,65 @@
+import { dump } from 'js-yaml';
+import { NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
+import { listOf } from '../command.ts';
+import { describeUnread } from '../inventory/unread.ts';
+import { wrap } from '../terminal.ts';
+import type { Plan, PlannedTeam } from './decidePlan.ts';
+import { grouped } from './teams.ts';
+
+const WIDTH = 110;
+
+/** Names of images and owners are users' text, and a line break in one would end the comment. */
+const comment = (text: string): readonly string[] =>
+  wrap(text.replace(/[^ -~]/g, '?'), WIDTH).map((line) => `# ${line}`);
+
+/**
+ * The labels are commands, not objects. Applying a partial Namespace would strip what an earlier
+ * apply has set, and `kubectl delete -f` would delete the namespace with all that is in it.
+ * One write sets both labels, so no database is evictable in between.
+ */
+function commandsOf({ teams }: Plan): { readonly admit: string; readonly undo: string } {
+  const label = `kubectl label namespace ${teams.flatMap(({ namespaces }) => namespaces).join(' ')}`;
+  return {
+    admit: `${label} ${NAMESPACE_PROTECT_STATEFUL}=true ${NAMESPACE_ADMIT}=true`,
+    undo: `${label} ${NAMESPACE_ADMIT}-`,
+  };
+}
+
+export const describeLeftOut = ({ leftOut }: Plan): readonly string[] =>
+  [...grouped(leftOut, ({ why }) => why)].map(
+    ([why, entries]) =>
+      `Left out (${why}): ${entries.map(({ namespace }) => namespace).join(', ')}`,
+  );
+
+const documentsOf = ({ objects, notes }: PlannedTeam): readonly string[] =>
+  objects.flatMap((object, index) => [
+    '---',
+    ...(index === 0 ? notes.flatMap(comment) : []),
+    dump(object, { flowLevel: 2, lineWidth: -1, noRefs: true }).trimEnd(),
+  ]);
+
+export function formatPlan(plan: Plan): string {
+  const { admit, undo } = commandsOf(plan);
+  return [
+    '# Review this file, and `kubectl apply` it once Mezzo is installed. That changes no Pod.',
+    '# Then turn sharing on. From then on Mezzo may evict Pods, other than the protected ones:',
+    `#   ${admit}`,
+    '# To undo, run this, and then `kubectl delete` this file:',
+    `#   ${undo}`,
+    '# Pods that were created meanwhile stay evictable until Mezzo is uninstalled.',
+    ...[
+      ...(plan.hasMezzo
+        ? [
+            `Run \`mezzo doctor\` first: an operator older than this command ignores ${NAMESPACE_PROTECT_STATEFUL}.`,
+          ]
+        : []),
+      ...plan.unread.map((unread) => `The survey ${describeUnread(unread)}.`),
+      ...describeLeftOut(plan),
+    ].flatMap(comment),
+    ...plan.teams.flatMap(documentsOf),
+  ].join('\n');
+}
+
+/** Returns the objects as a List, for programs. */
+export const planData = ({ teams }: Plan): object =>
+  listOf(teams.flatMap(({ objects }) => objects));

@@ -1,0 +1,86 @@
+import type { ClusterFacts, NamespaceRecord, SurveyedPod } from './facts.ts';
+
+export interface Member extends NamespaceRecord {
+  readonly pods: readonly SurveyedPod[];
+}
+
+/** The namespaces that have one value of the label `groupBy`, or else a single namespace. */
+export interface Team {
+  readonly name: string;
+  readonly isLabelled: boolean;
+  readonly members: readonly Member[];
+}
+
+/** The namespaces of Kubernetes, of its distributions and of widespread add-ons. */
+const SYSTEM_NAMES: readonly RegExp[] = [
+  /^(kube|openshift|gke|gmp|cattle|calico|tigera|istio|linkerd|knative|cilium)(-|$)/,
+  /-(system|operator)$/,
+  /^(argocd|cert-manager|external-dns|external-secrets|ingress-nginx|karpenter|keda|kyverno)$/,
+  /^(local-path-storage|logging|monitoring|openebs|rook-ceph|traefik|velero)$/,
+];
+
+/** The user's label outranks a guess from the name. Mezzo never gates `kube-*` or its own namespace. */
+function isSystem({ name, pods }: Member, isLabelled: boolean): boolean {
+  if (name.startsWith('kube-') || pods.some((pod) => pod.isMezzo)) return true;
+  if (isLabelled) return false;
+  return (
+    SYSTEM_NAMES.some((names) => names.test(name)) ||
+    (pods.length > 0 && pods.every((pod) => pod.isSystem))
+  );
+}
+
+/** Like `Map.groupBy`, which the oldest supported Node lacks. */
+export function grouped<T>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key) ?? [];
+    group.push(item);
+    groups.set(key, group);
+  }
+  return groups;
+}
+
+function membersOf({ namespaces, pods, only }: ClusterFacts): readonly Member[] {
+  const podsIn = grouped(pods.items, ({ namespace }) => namespace);
+  const records = new Map(namespaces.items.map((record) => [record.name, record]));
+  const names = only === undefined ? [...new Set([...records.keys(), ...podsIn.keys()])] : [only];
+  return names
+    .toSorted()
+    .map((name) => ({ name, labels: {}, ...records.get(name), pods: podsIn.get(name) ?? [] }));
+}
+
+/** Returns the value of the label `groupBy`; empty if the namespace has none. */
+export const teamLabelOf = ({ labels }: NamespaceRecord, groupBy = ''): string =>
+  Object.hasOwn(labels, groupBy) ? (labels[groupBy] ?? '') : '';
+
+/** Divides the namespaces into teams, the labelled ones first, and those of the system. */
+export function decideTeams(facts: ClusterFacts): {
+  readonly teams: readonly Team[];
+  readonly system: readonly Member[];
+} {
+  const labelOf = (member: Member): string => teamLabelOf(member, facts.groupBy);
+  const all = membersOf(facts);
+  const system = new Set(all.filter((member) => isSystem(member, labelOf(member) !== '')));
+  const byLabel = grouped(
+    all.filter((member) => !system.has(member)),
+    labelOf,
+  );
+  const teams = [
+    ...[...byLabel].flatMap(([name, members]) =>
+      name === '' ? [] : { name, isLabelled: true, members },
+    ),
+    ...(byLabel.get('') ?? []).map((member) => ({
+      name: member.name,
+      isLabelled: false,
+      members: [member],
+    })),
+  ];
+  return { teams, system: [...system] };
+}
+
+export const podsOf = (members: readonly Member[]): readonly SurveyedPod[] =>
+  members.flatMap(({ pods }) => pods);
