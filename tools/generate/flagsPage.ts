@@ -7,6 +7,7 @@ import { SERVE_COMMAND } from '../../operator/src/commands/journal/serve.ts';
 import { UNGATE_COMMAND } from '../../operator/src/commands/ungate/command.ts';
 import { UNINSTALL_COMMAND } from '../../operator/src/commands/uninstall/command.ts';
 import { OPERATOR_COMMAND } from '../../operator/src/flags.ts';
+import { usualFirst } from './usualFirst.ts';
 
 const COMMANDS: readonly Command[] = [
   OPERATOR_COMMAND,
@@ -25,7 +26,24 @@ const INTRODUCTION = `# Flags of the programs
 
 The chart sets these flags from its values. A flag takes precedence over its environment variable.
 Every program prints its flags with \`--help\`, and exits with code 2 if one is invalid.
+To set a flag for which the chart has no value, use \`extraArgs\`:
+
+\`\`\`yaml
+operator:
+  extraArgs: [--lost-after-seconds, "120"]
+\`\`\`
 `;
+
+const OPERATOR_FLAGS = usualFirst(flagsOf(OPERATOR_COMMAND), [
+  'log-level',
+  'reclaim',
+  'reclaim-after-seconds',
+  'reclaim-min-run-seconds',
+  'lost-after-seconds',
+  'retention-seconds',
+  'offer-timeout-seconds',
+  'journal-days',
+]);
 
 const code = (text: string | undefined): string => (text === undefined ? '' : `\`${text}\``);
 
@@ -40,6 +58,13 @@ function row([name, flag]: readonly [string, Flag]): string {
   return `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
 }
 
+const tableOf = (flags: readonly (readonly [string, Flag])[]): string =>
+  [
+    '| flag | meaning | values | default | variable |',
+    '|---|---|---|---|---|',
+    ...flags.map(row),
+  ].join('\n');
+
 const section = (command: Command): string => `## ${command.name}
 
 \`\`\`text
@@ -48,12 +73,15 @@ ${command.synopsis.map((call) => `${command.name} ${call}`).join('\n')}
 
 ${command.description}
 
-| flag | meaning | values | default | variable |
-|---|---|---|---|---|
-${flagsOf(command).map(row).join('\n')}
+${tableOf(command === OPERATOR_COMMAND ? OPERATOR_FLAGS.others : flagsOf(command))}
 `;
 
 /**
  * Generates the reference page for the flags of all programs in the image, from their flag tables.
  */
-export const flagsPage = (): string => [INTRODUCTION, ...COMMANDS.map(section)].join('\n');
+export const flagsPage = (): string =>
+  [
+    INTRODUCTION,
+    `## Usual flags of the operator\n\n${tableOf(OPERATOR_FLAGS.usual)}\n`,
+    ...COMMANDS.map(section),
+  ].join('\n');

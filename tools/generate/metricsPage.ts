@@ -1,5 +1,24 @@
 import { AGENT_METRICS } from '../../agent-daemonset/src/telemetry/metricTable.ts';
 import { type MetricEntry, OPERATOR_METRICS } from '../../common/ports/metricTable.ts';
+import { codeBlock } from './markdown.ts';
+import { usualFirst } from './usualFirst.ts';
+
+const EXAMPLE = `
+# Waiting tasks by role, as the leader reports them
+sum by (role) (mezzo_pending_tasks and on (instance) (mezzo_leader == 1))`;
+
+const { usual, others } = usualFirst(Object.entries<MetricEntry>(OPERATOR_METRICS), [
+  'mezzo_leader',
+  'mezzo_pending_tasks',
+  'mezzo_pending_oldest_seconds',
+  'mezzo_task_running_seconds',
+  'mezzo_preemptions_total',
+  'mezzo_role_allocated_cpu_cores',
+  'mezzo_role_used_cpu_cores',
+  'mezzo_role_entitlement_cpu_cores',
+  'mezzo_role_limit_cpu_cores',
+  'mezzo_failing_objects',
+]);
 
 /**
  * Generates the metrics reference page from the same tables that the processes use to register
@@ -13,6 +32,10 @@ export function metricsPage(): string {
     '',
     'Metrics use base units: seconds, bytes, cores. Objects that are not measured or no longer exist have no series.',
     '',
+    ...codeBlock('promql', EXAMPLE),
+    '## Usual metrics of the operator',
+    '',
+    ...tableOf(usual),
     '## Operator',
     '',
     'Every replica serves them on `/metrics` of its metrics port. Use the values of the leader:',
@@ -23,22 +46,22 @@ export function metricsPage(): string {
     '',
     'The `used` metrics cover only the tasks that a node agent measures. Subtract `unmeasured` from `allocated` before you compare it with `used`.',
     '',
-    ...tableOf(OPERATOR_METRICS),
+    ...tableOf(others),
     '## Node agent',
     '',
     'Each node agent serves the metrics of its node; the PodMonitor of the chart adds the label `node`.',
     '',
-    ...tableOf(AGENT_METRICS),
+    ...tableOf(Object.entries(AGENT_METRICS)),
   ]
     .join('\n')
     .trimEnd()
     .concat('\n');
 }
 
-const tableOf = (metrics: { readonly [name: string]: MetricEntry }): readonly string[] => [
+const tableOf = (metrics: readonly (readonly [string, MetricEntry])[]): readonly string[] => [
   '| name | type | labels | meaning |',
   '|---|---|---|---|',
-  ...Object.entries(metrics).map(
+  ...metrics.map(
     ([name, { type, labels = [], help }]) =>
       `| \`${name}\` | ${type} | ${labels.map((label) => `\`${label}\``).join(', ')} | ${help} |`,
   ),

@@ -5,6 +5,7 @@ import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts
 /** A field that several kinds share. */
 interface SharedField {
   readonly name: string;
+  readonly isStatus: boolean;
   readonly schema: StructuralSchema;
 }
 
@@ -29,6 +30,7 @@ function fieldAt(kind: StructuralSchema, path: string): StructuralSchema {
 const shared = (...paths: readonly string[]): readonly SharedField[] =>
   paths.map((path) => ({
     name: path.slice(path.indexOf('.') + 1),
+    isStatus: path.startsWith('status.'),
     schema: fieldAt(SERVICE_JOB, path),
   }));
 
@@ -55,6 +57,9 @@ export const SHARED_PAGES: readonly SharedPage[] = [
       'status.recentFailures',
       'status.preemptions',
       'status.preempted',
+      'status.gathering',
+      'status.gang',
+      'status.allowance',
       'status.sizing',
       'status.receivers',
       'status.notices',
@@ -64,10 +69,11 @@ export const SHARED_PAGES: readonly SharedPage[] = [
 
 /**
  * Returns a key that is the same in every kind that shares the field. The key excludes the field's
- * own rules, because an AdhocJob has more rules than a CronJob's job template.
+ * description, which each kind shows, and its own rules, because an AdhocJob has more rules than a
+ * CronJob's job template.
  */
 function shapeOf(schema: StructuralSchema): string {
-  const { 'x-kubernetes-validations': _rules, ...shape } = schema;
+  const { 'x-kubernetes-validations': _rules, description: _text, ...shape } = schema;
   return JSON.stringify(shape);
 }
 
@@ -79,7 +85,7 @@ for (const { file, fields } of SHARED_PAGES) {
 }
 LINKS.set(
   shapeOf(fieldAt(structuralSchemaOf(AdhocJob), 'spec')),
-  'See the [spec of an AdhocJob](adhocjob.md#spec); here all of it may be changed.',
+  'See the [spec of an AdhocJob](adhocjob.md#usual-fields); here all of it may be changed.',
 );
 
 /**

@@ -184,8 +184,9 @@ export const JOB_REASONS = [
       Following:
         "In `ConfigFollowed`, a change of the template's ConfigMaps or Secrets will replace the instances.",
       ConfigChanged:
-        'In `ConfigFollowed`, one has changed, and instances that started earlier are replaced.',
-      Forbidden: 'In `ConfigFollowed`, Mezzo may not read one. The message says how to allow it.',
+        'In `ConfigFollowed`, a ConfigMap or Secret has changed, and instances that started earlier are replaced.',
+      Forbidden:
+        'In `ConfigFollowed`, Mezzo may not read a ConfigMap or Secret. The message says how to allow it.',
       Fits: 'In `Oversized`, the requests are not much higher than needed.',
       CpuUnused:
         'In `Oversized`, instances request far more CPU than they use. See `status.sizing.suggested`.',

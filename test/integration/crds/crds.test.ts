@@ -5,12 +5,12 @@ import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts'
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
-import { collectionPath, type Example, judge, loadExamples } from './examples.ts';
+import { collectionPath, type Example, judge, loadExamples, referenceExamples } from './examples.ts';
 
 /** Tests the committed CRDs with a real API server and kubectl. */
 
 const KINDS: readonly KindEntry[] = KIND_TABLE;
-const EXAMPLES = loadExamples();
+const EXAMPLES = [...loadExamples(), ...referenceExamples()];
 const entryOf = (kind: string): KindEntry => {
   const entry = KINDS.find(({ ref }) => ref.kind === kind);
   if (!entry) throw new Error(`no kind ${kind}`);

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { loadAll } from 'js-yaml';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { KIND_TABLE } from '../../../common/schema/kindTable.ts';
+import { MANIFESTS } from '../../../tools/generate/outlines.ts';
 import type { RawApi, Reply } from './rawApi.ts';
 
 /** One file of `examples/<kind>/<accepted|rejected>/`. */
@@ -32,6 +33,22 @@ export function loadExamples(): readonly Example[] {
     }),
   );
 }
+
+/** The manifests with which the reference pages begin. */
+export const referenceExamples = (): Example[] =>
+  [...MANIFESTS].flatMap(([page, text]) => {
+    const objects = loadAll(text) as KubeObject[];
+    const example = {
+      verdict: 'accepted',
+      name: `reference/${page}`,
+      objects,
+      expected: [],
+    } as const;
+    return KIND_TABLE.filter(({ ref }) => ref.kind === objects[0]?.kind).map(({ ref }) => ({
+      ...example,
+      ref,
+    }));
+  });
 
 function loadExample(ref: ResourceRef, verdict: Example['verdict'], name: string): Example {
   const text = readFileSync(join(FOLDER, name), 'utf8');
