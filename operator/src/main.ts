@@ -10,6 +10,7 @@ import { type CancelTimer, type Clock, repeat } from '../../common/ports/clock.t
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Logger } from '../../common/ports/logger.ts';
+import type { SelfChecks } from '../../common/schema/http/operatorHealth.ts';
 import { runCommand } from '../../common/system/commandLine.ts';
 import { disablePretenuring } from '../../common/system/disablePretenuring.ts';
 import { createHttpWebhook } from '../../common/system/httpWebhook.ts';
@@ -115,9 +116,9 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     config,
   });
   const { journal } = kept ?? {};
-  const access = authorizer;
-  const servers = await listen(flags, { operator, metrics, kube, access, clock, log, journal });
-  const selfChecks = await startSelfChecks(flags, { operator, metrics, kube, clock, log });
+  const parts = { operator, metrics, kube, clock, log, selfChecks: { certificates: {} } };
+  const servers = await listen(flags, { ...parts, access: authorizer, journal });
+  const selfChecks = await startSelfChecks(flags, parts);
   log.info('operator started', {
     server: kube.server,
     httpPort: servers[0]?.port,
@@ -260,11 +261,12 @@ interface ServerDependencies {
   readonly clock: Clock;
   readonly log: Logger;
   readonly journal: Journal | undefined;
+  readonly selfChecks: SelfChecks;
 }
 
 async function listen(
   flags: Flags,
-  { operator, metrics, kube, access, clock, log, journal }: ServerDependencies,
+  { operator, metrics, kube, access, clock, log, journal, selfChecks }: ServerDependencies,
 ): Promise<Awaited<ReturnType<typeof startServer>>[]> {
   const optionsFor = (anonymousPrincipal: string | undefined) =>
     appOptions(operator, {
@@ -273,6 +275,7 @@ async function listen(
       metrics,
       access,
       journal,
+      selfChecks,
       authenticator: authenticatorOf(flags, { kube, clock, log }, anonymousPrincipal),
       metricsAccess: flags.protectMetrics ? access : undefined,
       version: programVersion(),
@@ -316,18 +319,31 @@ async function listen(
 /** Watches the expiry of the certificates and, on the leader, tests the gate. */
 async function startSelfChecks(
   flags: Flags,
-  { operator, metrics, kube, clock, log }: Omit<ServerDependencies, 'access' | 'journal'>,
+  {
+    operator,
+    metrics,
+    kube,
+    clock,
+    log,
+    selfChecks,
+  }: Omit<ServerDependencies, 'access' | 'journal'>,
 ): Promise<readonly CancelTimer[]> {
   const stops: CancelTimer[] = [];
   for (const [server, dir] of Object.entries({ api: flags.tlsDir, webhook: flags.webhookTlsDir })) {
-    const onExpiry = (expiryMs: number) => metrics.certificateExpiry(server, expiryMs);
+    const onExpiry = (expiryMs: number) => {
+      selfChecks.certificates[server] = expiryMs;
+      metrics.certificateExpiry(server, expiryMs);
+    };
     if (dir !== undefined) stops.push(await watchExpiry({ dir, clock, log, onExpiry }));
   }
   if (!flags.probeGate) return stops;
   const probe = new GateProbe({
     kube,
     log,
-    onResult: (result) => metrics.gateProbe(result),
+    onResult: (result) => {
+      selfChecks.gate = result;
+      metrics.gateProbe(result);
+    },
     namespace: flags.namespace,
     image: flags.defaultTaskImage,
   });

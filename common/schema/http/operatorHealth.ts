@@ -24,4 +24,14 @@ export interface OperatorHealth {
   readonly quarantineSeconds: number;
   /** How long entries have waited for the journal. Absent if there is no journal. */
   readonly journalBehindSeconds?: number | undefined;
+  /** Absent in earlier releases. */
+  readonly selfChecks?: SelfChecks | undefined;
+}
+
+/** The latest results of the tests that an operator runs on itself. */
+export interface SelfChecks {
+  /** The last dry run of a Pod in an admitted namespace. Absent if there was none. */
+  gate?: 'gated' | 'failed' | 'inconclusive';
+  /** When the certificate of each server (`api`, `webhook`) expires. */
+  readonly certificates: { [server: string]: number };
 }

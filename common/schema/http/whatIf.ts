@@ -48,3 +48,25 @@ export interface ReclaimPreview {
   /** True if the search ended at its limit, so that more tasks may be stopped. */
   readonly truncated: boolean;
 }
+
+export const WHAT_IF_ADMIT_PATH = `${WHAT_IF_PATH}/admit`;
+
+/** A namespace that is supposed to have the label `mezzo.dev/admit=true`. */
+export const ImaginedAdmission = z.strictObject({ namespace: Name });
+
+/** A live Pod of another controller, once its namespace is admitted. */
+export interface PreviewedPod {
+  readonly name: string;
+  readonly role: string;
+  /** True if it runs below the tier production, and may be evicted for other work. */
+  readonly isPreemptible: boolean;
+  /** Why its settings are refused, so that its replacement would stay gated. */
+  readonly refusal?: string | undefined;
+  /** The PodDisruptionBudget or Job that limits or prevents its eviction. */
+  readonly obstacle?: string | undefined;
+}
+
+/** Its victims are stopped in the namespace or for it, by any rule of preemption. */
+export interface AdmissionPreview extends ReclaimPreview {
+  readonly pods: readonly PreviewedPod[];
+}

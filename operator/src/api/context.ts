@@ -5,7 +5,12 @@ import type { Journal } from '../../../common/ports/journal.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { AgentReport, AgentReportAnswer } from '../../../common/schema/http/agentReport.ts';
 import type { LendingAnswer, LendingReport } from '../../../common/schema/http/lendingReport.ts';
-import type { ImaginedPolicy, ReclaimPreview } from '../../../common/schema/http/whatIf.ts';
+import type { SelfChecks } from '../../../common/schema/http/operatorHealth.ts';
+import type {
+  AdmissionPreview,
+  ImaginedPolicy,
+  ReclaimPreview,
+} from '../../../common/schema/http/whatIf.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
@@ -95,6 +100,9 @@ export interface AppOptions {
   readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
+  /** Returns undefined while the waiting tasks are unknown. */
+  readonly whatIfAdmit?: (namespace: string) => Promise<AdmissionPreview> | undefined;
+  readonly selfChecks?: SelfChecks | undefined;
   /** Absent if usage data is not available. */
   readonly usage?: Pick<UsageBoard, 'usedBy'>;
   /** Absent if there is no feed for the console. */

@@ -2,12 +2,13 @@ import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import type { SelfChecks } from '../../../common/schema/http/operatorHealth.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 
 /** `inconclusive`: the Pod was refused for a reason other than the gate, such as a ResourceQuota. */
-export type GateProbeResult = 'gated' | 'failed' | 'inconclusive';
+export type GateProbeResult = NonNullable<SelfChecks['gate']>;
 
 export interface GateProbeOptions {
   readonly kube: KubeApi;

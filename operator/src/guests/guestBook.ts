@@ -26,7 +26,7 @@ import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { hasOtherScheduler } from '../tasks/unschedulable.ts';
-import { decideGuest } from './decideGuest.ts';
+import { decideGuest, type GuestFacts } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
 import { settingOf } from './rules/settings.ts';
@@ -82,17 +82,30 @@ export function withGuest(world: Sources, pod: Pod, former?: Pod): Pod {
   );
 }
 
-function withTerms(world: Sources, pod: Pod, former: Pod | undefined): Pod {
+/** Returns a cached Pod as it would be if its namespace were admitted. */
+export function asIfAdmitted(world: Sources, pod: Pod): Pod {
+  if (isCreatedByMezzo(pod)) return pod;
+  const parent = parentOf(world, pod);
+  const supposed = { admits: true, parent: parent && asIfAdmitted(world, parent) };
+  return withProtection(world, withTerms(world, pod, pod, supposed));
+}
+
+function withTerms(
+  world: Sources,
+  pod: Pod,
+  former: Pod | undefined,
+  supposed?: Pick<GuestFacts, 'admits' | 'parent'>,
+): Pod {
   const { namespace = '' } = pod.metadata;
-  const parent = parentNameOf(pod);
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
   const guest = decideGuest(pod, {
     ...settingsOf(world.namespaces.get({ name: namespace })),
     roles: () => gatherRoles(world),
-    parent: parent === undefined ? undefined : rootPod(world, { namespace, name: parent }),
+    parent: parentOf(world, pod),
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
     hadGate: former !== undefined && (hasAdmissionGate(former) || former.guest?.isUngated === true),
+    ...supposed,
   });
   if (equalJson(guest, pod.guest)) return pod;
   if (guest === undefined) return { ...pod, guest };
@@ -130,8 +143,9 @@ const isCreatedOnNode = ({ spec, status }: Pod): boolean =>
   Boolean(spec.nodeName) && (status?.conditions ?? []).length === 0;
 
 /** A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. */
-function rootPod({ pods }: Sources, key: { namespace: string; name: string }): Pod | undefined {
-  const pod = pods.get(key);
+function parentOf({ pods }: Sources, child: Pod): Pod | undefined {
+  const [name, namespace = ''] = [parentNameOf(child), child.metadata.namespace];
+  const pod = name === undefined ? undefined : pods.get({ namespace, name });
   return pod !== undefined && parentNameOf(pod) === undefined ? pod : undefined;
 }
 

@@ -9,7 +9,7 @@ import type { Operator } from './operator.ts';
 export interface HttpOptions
   extends Pick<
       AppOptions,
-      'clock' | 'log' | 'authenticator' | 'metricsAccess' | 'journal' | 'limits'
+      'clock' | 'log' | 'authenticator' | 'metricsAccess' | 'journal' | 'limits' | 'selfChecks'
     >,
     Pick<OperatorApiOptions, 'access' | 'impersonate' | 'flags' | 'logLevel'> {
   readonly version: string;
@@ -41,6 +41,8 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     feed,
     whatIf,
     whatIfReclaim: operator.whatIfReclaim,
+    whatIfAdmit: operator.whatIfAdmit,
+    selfChecks: http.selfChecks,
     advertisedAddress: joinHostPort(advertised.ip, advertised.port),
     leadership: () => leadershipOf(operator),
     probes: { live: () => probe(operator.liveness()), ready: () => probe(operator.readiness()) },

@@ -4,12 +4,14 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
+import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
+import { previewAdmission } from '../guests/previewAdmission.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -107,6 +109,7 @@ export interface ControllerSet {
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
   whatIf(imagined: ImaginedJob): Promise<WhatIf>;
+  whatIfAdmit(namespace: string): Promise<AdmissionPreview>;
   readonly feed: Feed;
   viewInput(): ViewInput;
   readonly launcher: LaunchQueue;
@@ -184,6 +187,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, shares, usage, sizing, clock, log, config, epoch }),
+    whatIfAdmit: (namespace) => previewAdmission({ world, kube, clock, preemption }, namespace),
     whatIf: (imagined) =>
       whatIf(
         { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },

@@ -8,7 +8,11 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
-import type { ImaginedPolicy, ReclaimPreview } from '../../../common/schema/http/whatIf.ts';
+import type {
+  AdmissionPreview,
+  ImaginedPolicy,
+  ReclaimPreview,
+} from '../../../common/schema/http/whatIf.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
 import {
@@ -79,6 +83,7 @@ export interface Operator {
   readonly whatIf: ControllerSet['whatIf'];
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly whatIfReclaim: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
+  readonly whatIfAdmit: (namespace: string) => Promise<AdmissionPreview> | undefined;
   readonly views: Views;
   /** The data feed that the console reads. */
   readonly feed: ControllerSet['feed'];
@@ -146,6 +151,8 @@ class OperatorProcess implements Operator {
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;
+  readonly whatIfAdmit: Operator['whatIfAdmit'] = (namespace) =>
+    this.#knowsWaiting() ? this.#controllers.whatIfAdmit(namespace) : undefined;
   readonly views: Views;
   readonly feed: Operator['feed'];
   readonly kube: KubeApi;

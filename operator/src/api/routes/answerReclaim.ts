@@ -2,7 +2,12 @@ import type { Response } from 'express';
 import { guardOfJobs } from '../../../../common/access/entryKind.ts';
 import { markPartial } from '../../../../common/http/markPartial.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
-import { ImaginedPolicy, type ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
+import {
+  ImaginedAdmission,
+  ImaginedPolicy,
+  type ReclaimPreview,
+} from '../../../../common/schema/http/whatIf.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RouteContext } from '../context.ts';
@@ -30,14 +35,35 @@ export async function answerReclaim(
     sendError(response, 400, `No Role has the path ${role}; kubectl get mrole lists the paths`);
     return;
   }
-  const preview = await context.whatIfReclaim?.(policy.data);
-  if (preview === undefined)
-    sendError(response, 503, 'The leader has not read all jobs yet; retry later');
-  else await sendVisible(context, caller, preview);
+  await sendVisible(context, caller, await context.whatIfReclaim?.(policy.data));
+}
+
+/** Answers what the admission of a namespace would do, to a caller that may list its Pods. */
+export async function answerAdmission(
+  context: RouteContext,
+  caller: RouteCaller,
+  body: unknown,
+): Promise<void> {
+  const question = ImaginedAdmission.safeParse(body);
+  if (!question.success) {
+    sendError(caller.response, 400, faultOf(question.error, 'question'));
+    return;
+  }
+  const { namespace } = question.data;
+  const pods = { ref: PODS, namespace };
+  const visibility = await reviewVisibility(context, caller, [pods]);
+  if (visibility === undefined) return;
+  if (visibility.sees(pods))
+    await sendVisible(context, caller, await context.whatIfAdmit?.(namespace));
+  else sendError(caller.response, 403, `You may not list pods in namespace ${namespace}`);
 }
 
 /** Names only the tasks and jobs that the caller may list, and counts the other tasks. */
-async function sendVisible(context: RouteContext, caller: RouteCaller, preview: ReclaimPreview) {
+async function sendVisible(context: RouteContext, caller: RouteCaller, preview?: ReclaimPreview) {
+  if (preview === undefined) {
+    sendError(caller.response, 503, 'The leader has not read all jobs yet; retry later');
+    return;
+  }
   const { views } = context;
   const frameworks = views.frameworkAccesses();
   const rows = preview.victims.map((victim) => ({

@@ -5,7 +5,7 @@ import { methodNotAllowed } from '../errors.ts';
 import { answeredElsewhere, createGuard } from './guard.ts';
 
 /**
- * Serves the leader's health to the console. Unlike `/metrics`, this route does not visit every job
+ * Serves the leader's health to the console and the command. Unlike `/metrics`, this route does not visit every job
  * and agent.
  */
 export function healthRoutes(context: RouteContext): Router {
@@ -33,5 +33,6 @@ function healthOf(context: RouteContext): OperatorHealth {
     unreadable: Object.fromEntries(unreadable),
     quarantineSeconds,
     journalBehindSeconds,
+    selfChecks: context.selfChecks,
   };
 }

@@ -6,6 +6,7 @@ import {
   IMAGINED_KINDS,
   ImaginedHead,
   RESTRICTED,
+  WHAT_IF_ADMIT_PATH,
   WHAT_IF_PATH,
   WHAT_IF_RECLAIM_PATH,
 } from '../../../../common/schema/http/whatIf.ts';
@@ -18,7 +19,7 @@ import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
 import { type Caller, reviewVisibility, seenRows } from '../feed/seenRows.ts';
-import { answerReclaim } from './answerReclaim.ts';
+import { answerAdmission, answerReclaim } from './answerReclaim.ts';
 import { answeredElsewhere, createGuard, tooManyRequests } from './guard.ts';
 
 /** The maximum size of an object in etcd. */
@@ -31,10 +32,11 @@ const ANSWERS_PER_SECOND = 2;
 const BURST = 5;
 const FEWEST_PERMISSIONS = { mayReadClaims: false, hidesOtherNamespaces: true };
 const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb: 'get' };
+const PREVIEWS = { [WHAT_IF_RECLAIM_PATH]: answerReclaim, [WHAT_IF_ADMIT_PATH]: answerAdmission };
 
 /**
- * Predicts the result of applying a job, or of turning reclaim on. To ask about a job, the caller
- * must be allowed to list jobs in its namespace.
+ * Predicts the result of applying a job, turning reclaim on, or admitting a namespace. To ask about
+ * a job, the caller must be allowed to list jobs in its namespace.
  */
 export function whatIfRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
@@ -49,14 +51,16 @@ export function whatIfRoutes(context: RouteContext): Router {
     sendError(response, 503, 'The leader has not finished recovery');
     return undefined;
   };
-  router.post(WHAT_IF_RECLAIM_PATH, async (request, response) => {
-    const principal = await admit(request, response);
-    const json = principal && (await readJson(request, response));
-    if (principal === undefined || json === undefined) return;
-    if (limit.take('')) await answerReclaim(context, { principal, response }, json.value);
-    else tooManyRequests(response);
-  });
-  router.all(WHAT_IF_RECLAIM_PATH, methodNotAllowed('POST'));
+  for (const [path, answer] of Object.entries(PREVIEWS)) {
+    router.post(path, async (request, response) => {
+      const principal = await admit(request, response);
+      const json = principal && (await readJson(request, response));
+      if (principal === undefined || json === undefined) return;
+      if (limit.take('')) await answer(context, { principal, response }, json.value);
+      else tooManyRequests(response);
+    });
+    router.all(path, methodNotAllowed('POST'));
+  }
   router.post(WHAT_IF_PATH, async (request, response) => {
     const principal = await admit(request, response);
     if (principal === undefined) return;

@@ -27,12 +27,13 @@ import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
-import { previewReclaim } from './previewReclaim.ts';
+import { previewReclaim, previewSupposed } from './previewReclaim.ts';
 import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
 import { type ProposedVictims, proposeVictims, type VictimQuestion } from './proposeVictims.ts';
 import { ReclaimPace } from './reclaimPace.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
 import { Shares } from './shares.ts';
+import type { SupposedTasks } from './supposeTasks.ts';
 import { taskShareOf } from './taskShare.ts';
 
 export interface PreemptionOptions
@@ -62,6 +63,7 @@ export interface PreemptionController extends Controller {
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBook;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
+  previewSupposed(tasks: SupposedTasks): Promise<ReclaimPreview>;
   /**
    * Returns the plans that a pass would make for the group's tasks, and changes nothing. It ignores
    * waiting times and minimum run times.
@@ -127,6 +129,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     whyNot: (key) => passes.whyNot(key),
     shares: () => tools.shares.now(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
+    previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),
     reconcile: (key) => drive(tools, key, inherited()),
     propose: (group, besides, tasks = 1) => proposeRoom(tools, group, { besides, tasks }),
     proposeVictims: (question) => proposeVictims(tools, question),

@@ -1,4 +1,4 @@
-import type { PendingTask } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { commonAncestor } from '../../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
 import type {
@@ -23,6 +23,7 @@ import { inOneGroup } from './gangs.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
+import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
 
 /**
  * Returns the tasks that would be reclaimed if a role, or the top level of the role tree, had the
@@ -39,20 +40,48 @@ export function* previewReclaim(
 ): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
+  const isByPolicy: PlanFilter = ({ rule, victims }, group) =>
+    (rule === 'ReclaimGuarantee' || rule === 'ReclaimFairShare') &&
+    victims.some(
+      ({ role }) => role !== group.role && commonAncestor(role, group.role) === policy.role,
+    );
+  return (yield* searchVictims(tools, state, isByPolicy)) ?? atOnce(previewReclaim(tools, policy));
+}
+
+/** Like `previewReclaim`, but for other tasks under the present policies, and for every rule. */
+export function* previewSupposed(
+  real: PlanTools,
+  supposed: SupposedTasks,
+): Generator<void, ReclaimPreview> {
+  const tools = supposeTasks(real, supposed);
+  yield* tools.shares.catchUp();
+  const refused = tools.refusedEvictions.current();
+  const answers = new Map([...refused.answers, ...supposed.refusals]);
+  const state = gatherPreemption(tools, { ...refused, answers });
+  // Nothing else writes to the index of these tools, so the search runs to its end.
+  return (yield* searchVictims(tools, state, () => true)) as ReclaimPreview;
+}
+
+type PlanFilter = (plan: PreemptionPlan, group: TaskGroup) => boolean;
+
+/** Returns undefined if the running tasks have changed during a yield. */
+function* searchVictims(
+  tools: PlanTools,
+  state: GatheredState,
+  isListed: PlanFilter,
+): Generator<void, ReclaimPreview | undefined> {
   const { changes } = tools.index;
   const isSpent = (): boolean => state.forecast.visits >= MAX_GROUP_VISITS;
   const found = new Map<string, ReclaimVictim>();
   for (const tasks of waitingGroups(tools, state)) {
     if (isSpent()) break;
     yield;
-    if (tools.index.changes !== changes) return atOnce(previewReclaim(tools, policy));
+    if (tools.index.changes !== changes) return undefined;
     const { group } = tasks[0] as PendingTask;
-    for (const { rule, victims } of plansFor(tools, state, tasks)) {
-      if (rule !== 'ReclaimGuarantee' && rule !== 'ReclaimFairShare') continue;
-      const isAtLevel = victims.some(
-        ({ role }) => role !== group.role && commonAncestor(role, group.role) === policy.role,
-      );
-      for (const { key, role, agent } of isAtLevel ? victims : [])
+    for (const plan of plansFor(tools, state, tasks)) {
+      const { rule, victims } = plan;
+      if (rule === undefined || !isListed(plan, group)) continue;
+      for (const { key, role, agent } of victims)
         found.set(key, { pod: key, role, agent, rule, forJob: group.jobKey });
     }
   }

@@ -80,6 +80,11 @@ export class Shares {
     options.allocation.followAgents((agent) => this.#outdated.add(agent));
   }
 
+  /** Returns new shares with the same settings, for the cluster of a what-if question. */
+  over(cluster: Pick<Options, 'allocation' | 'index' | 'waiting'>): Shares {
+    return new Shares({ ...this.#options, ...cluster });
+  }
+
   /**
    * Returns a `ShareBook` that may be a few seconds old. All callers share the same object, so they
    * must not change it.

@@ -1,0 +1,127 @@
+import type { PendingTask } from '../../../common/model/job.ts';
+import { parseJobKey, parseKey } from '../../../common/model/keys.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import type { AdmissionPreview, PreviewedPod } from '../../../common/schema/http/whatIf.ts';
+import { liveTaskOf } from '../capacity/ledger.ts';
+import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
+import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
+import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
+import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import { Budgets } from '../placement/preemption/budgets.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { World } from '../runtime/world.ts';
+import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
+import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
+import { decideDemand } from './decideDemand.ts';
+import { decideTickets } from './decideTickets.ts';
+import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
+import { type GuestPod, membersAmong } from './rules/members.ts';
+import { needsOf } from './rules/needs.ts';
+import { ownerKeyOfPod } from './shownJob.ts';
+
+interface Sources {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly preemption: Pick<PreemptionController, 'previewSupposed'>;
+}
+
+const CONCURRENT_READS = 8;
+
+/**
+ * Predicts what the label `mezzo.dev/admit=true` on a namespace would do: the terms of its Pods, and
+ * the tasks that would be stopped in it or for it. Changes nothing.
+ */
+export async function previewAdmission(
+  sources: Sources,
+  namespace: string,
+): Promise<AdmissionPreview> {
+  const { world, preemption } = sources;
+  const real = world.pods.byIndex('dependsOn', `Namespace/${namespace}`);
+  const { staying, gated } = membersAmong(real.map((pod) => asIfAdmitted(world, pod)));
+  const queued = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
+  const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
+  const refusals = await gatherJobRefusals(sources, staying);
+  const waiting = await gatherDemand(sources, namespace, added);
+  const running = staying.flatMap((pod) => liveTaskOf(pod) ?? []);
+  const { victims, truncated } = await preemption.previewSupposed({ running, waiting, refusals });
+  const budgets = new Budgets(world.budgets.list(), new Map());
+  const ofSet = new Map(added.map((pod) => [podSetKeysOf(pod)[0], pod]));
+  return {
+    pods: [...staying, ...gated].map((pod) => describePod(pod, budgets, refusals)),
+    victims: victims.flatMap(({ forJob = '', ...victim }) => {
+      const sides = [parseKey(victim.pod), parseJobKey(forJob)];
+      if (!sides.some((side) => side.namespace === namespace)) return [];
+      const taker = ofSet.get(forJob) ?? world.pods.byIndex('podSet', forJob)[0];
+      return { ...victim, forJob: (taker && ownerKeyOfPod(taker)) ?? forJob };
+    }),
+    truncated,
+  };
+}
+
+function describePod(
+  pod: GuestPod,
+  budgets: Budgets,
+  refusals: ReadonlyMap<string, string>,
+): PreviewedPod {
+  const { name, uid = '' } = pod.metadata;
+  const { role, tier, isEvictable, fault } = pod.guest;
+  const limit = isEvictable && pod.protectedBy !== undefined ? budgets.limitOf(pod) : undefined;
+  return {
+    name,
+    role,
+    isPreemptible: isEvictable && tier !== 'production' && !refusals.has(uid),
+    refusal: fault?.message,
+    obstacle: refusals.get(uid) ?? (limit && `evictions are limited ${limit.cause}`),
+  };
+}
+
+/** Returns why an eviction would fail a Pod's Job, by the uid of the Pod. */
+async function gatherJobRefusals({ kube }: Sources, pods: readonly GuestPod[]) {
+  const refusals = new Map<string, string>();
+  const evictable = pods.filter(({ guest }) => guest.isEvictable);
+  const read = async (siblings: readonly GuestPod[]): Promise<void> => {
+    const harm = whyJobWouldFail(await readJobOf(kube, siblings[0] as GuestPod));
+    if (harm !== undefined) for (const pod of siblings) refusals.set(pod.metadata.uid ?? '', harm);
+  };
+  const byController = Map.groupBy(evictable, (pod) => controllerOf(pod)?.uid);
+  await tryEach([...byController.values()], read, CONCURRENT_READS);
+  return refusals;
+}
+
+/** Returns the tasks of pending Pods. They have no gate, so they are in no gang. */
+async function gatherDemand(
+  sources: Sources,
+  namespace: string,
+  pods: readonly GuestPod[],
+): Promise<readonly PendingTask[]> {
+  const claims = new Map<string, ClaimsVerdict | undefined>();
+  const read = async ([shape, { spec }]: readonly [string, GuestPod]): Promise<void> => {
+    const template = { podTemplate: { spec } } as unknown as RevisionSpec;
+    claims.set(shape, await gatherClaims({ ...sources, isGuest: true }, namespace, template));
+  };
+  await tryEach(new Map(pods.map((pod) => [needsOf(pod).shape, pod])), read, CONCURRENT_READS);
+  const facts = {
+    claims,
+    policy: gatherJobPolicy(sources.world),
+    nowMs: sources.clock.nowMs(),
+    ...WITHOUT_HISTORY,
+  };
+  return [...Map.groupBy(pods, ({ guest }) => guest.set).values()].flatMap((ofSet) => {
+    const tickets = decideTickets({ ...facts, members: membersAmong(ofSet) });
+    return decideDemand({ ...facts, ...tickets }).pending.map(({ task }) => task);
+  });
+}
+
+/** The facts of a PodSet for which no room or place is held. */
+const WITHOUT_HISTORY = {
+  former: new Map<string, never>(),
+  promised: new Map<number, never>(),
+  releasing: new Set<never>(),
+  vacancies: [],
+  vacated: [],
+  gang: undefined,
+  succession: { unneeded: [], ofRollout: [], own: [] },
+};

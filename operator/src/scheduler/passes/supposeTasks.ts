@@ -1,0 +1,80 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { sumOf } from '../../../../common/model/resources.ts';
+import { type GatheredSnapshot, taskAllocation } from '../../capacity/snapshot.ts';
+import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
+import { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { PlanTools } from './applyPlans.ts';
+
+/** How the cluster of a what-if question differs from the real one. */
+export interface SupposedTasks {
+  /** Running Pods on other terms. No role may have paid for some of them so far. */
+  readonly running: readonly TaskView[];
+  /** Further tasks that wait. */
+  readonly waiting: readonly PendingTask[];
+  /** Why Pods would not be evicted, by their uid. */
+  readonly refusals: ReadonlyMap<string, string>;
+}
+
+/**
+ * Returns tools that see the supposed tasks. They have their own index and caches, so the real
+ * passes are not affected. The index is empty until `shares` has caught up.
+ */
+export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanTools {
+  const { scheduler } = tools;
+  const allWaiting = [...scheduler.waiting(), ...supposed.waiting];
+  const waiting = () => allWaiting;
+  const allocation = withRunning(tools.allocation, supposed.running);
+  const index = new TaskIndex();
+  return {
+    ...tools,
+    allocation,
+    index,
+    possibleAgents: new PossibleAgents(),
+    shares: tools.shares.over({ allocation, index, waiting }),
+    scheduler: {
+      waiting,
+      plannedSuccessors: scheduler.plannedSuccessors,
+      nudge: scheduler.nudge.bind(scheduler),
+      admittedCount: scheduler.admittedCount.bind(scheduler),
+      rejectionOf: scheduler.rejectionOf.bind(scheduler),
+    },
+  };
+}
+
+type Allocation = PlanTools['allocation'];
+
+function withRunning(real: Allocation, running: readonly TaskView[]): Allocation {
+  const { snapshot, ledger } = real.snapshot();
+  const changed = Map.groupBy(running, ({ agent }) => agent);
+  const tasksOn = new Map<AgentId, readonly TaskView[]>();
+  const agents = snapshot.agents.map((agent) => {
+    const [before, supposed = []] = [real.tasksOn(agent.id), changed.get(agent.id)];
+    tasksOn.set(agent.id, [...without(before, supposed), ...supposed]);
+    // The requests of a Pod that no role pays for are missing from the total of its agent.
+    const added = without(supposed, before).map(({ resources }) => resources);
+    return added.length === 0 ? agent : { ...agent, total: sumOf([agent.total, ...added]) };
+  });
+  const tasks = [...tasksOn.values()].flat();
+  const allocations = tasks.map(taskAllocation);
+  const gathered: GatheredSnapshot = {
+    snapshot: { agents, roles: snapshot.roles, allocations, frameworks: [], filters: [] },
+    ledger: { ...ledger, tasks },
+  };
+  return {
+    snapshot: () => gathered,
+    tasksOn: (agent) => tasksOn.get(agent) ?? [],
+    followAgents(onChange) {
+      for (const { id } of agents) onChange(id);
+    },
+    offers: real.offers.bind(real),
+    cluster: real.cluster.bind(real),
+    unspent: real.unspent.bind(real),
+    shareTree: real.shareTree.bind(real),
+    lastFigures: real.lastFigures.bind(real),
+  };
+}
+
+const without = (tasks: readonly TaskView[], others: readonly TaskView[]) =>
+  tasks.filter(({ key }) => !others.some((other) => other.key === key));
