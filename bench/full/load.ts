@@ -5,6 +5,7 @@ import {
   type Pause,
   pauseAfter,
 } from '../../agent-daemonset/src/report/reportPause.ts';
+import { roleLabel } from '../../common/model/rolePaths.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
 import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
@@ -12,7 +13,6 @@ import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { WHAT_IF_PATH } from '../../common/schema/http/whatIf.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, API_VERSION, QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { roleLabel } from '../../operator/src/tasks/buildTaskPod.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { agentName, jobSpec, make } from '../allocator/fullCluster.ts';
 import { CallPool, postText, type Target } from '../api/rawHttp.ts';

@@ -6,6 +6,7 @@ import {
 } from '../../common/model/guest.ts';
 import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
+import { roleLabel } from '../../common/model/rolePaths.ts';
 import { NAMESPACES, NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
@@ -20,11 +21,7 @@ import { setNameOf } from '../../operator/src/guests/decideGuest.ts';
 import { jobOwner } from '../../operator/src/jobs/shared/jobOwner.ts';
 import { templateHashOf } from '../../operator/src/jobs/shared/revision.ts';
 import { frameworkObjectName } from '../../operator/src/mesos/frameworks/names.ts';
-import {
-  buildTaskPod,
-  type JobTaskInput,
-  roleLabel,
-} from '../../operator/src/tasks/buildTaskPod.ts';
+import { buildTaskPod, type JobTaskInput } from '../../operator/src/tasks/buildTaskPod.ts';
 import { launchTemplateOf } from '../../operator/src/tasks/podTemplateOf.ts';
 import { frozenCopy } from '../../test/support/fakeApi/json.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';

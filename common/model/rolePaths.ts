@@ -34,3 +34,17 @@ export function comparePaths(left: string, right: string): number {
 /** Returns the lowest role that contains both roles, or undefined if only the top level does. */
 export const commonAncestor = (left: string, right: string): string | undefined =>
   pathAndAncestors(left).find((path) => isWithin(right, path));
+
+/**
+ * Converts a role path to a label value: `eng/web` → `eng.web`, `*` → `default`. A label value must
+ * begin and end with a letter or digit.
+ */
+export function roleLabel(role: string): string {
+  return role === '*'
+    ? 'default'
+    : role
+        .replaceAll('/', '.')
+        .replace(/^[^A-Za-z0-9]+/, '')
+        .slice(0, 63)
+        .replace(/[^A-Za-z0-9]+$/, '');
+}

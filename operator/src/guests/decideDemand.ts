@@ -1,12 +1,12 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { fits, max } from '../../../common/model/resources.ts';
+import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
-import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
 import { fitsIn, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';

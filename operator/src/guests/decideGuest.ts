@@ -3,17 +3,17 @@ import { shortHash, stableJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
+import { givenRoles } from '../../../common/schema/givenRoles.ts';
 import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
+import { defaultTier, evictability, hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
-import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
-import { closesDefaultRole, givenRoles } from '../capacity/namespaceRoles.ts';
+import { closesDefaultRole } from '../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
-import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
+import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
@@ -77,7 +77,9 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
     ...ungatedMark(pod, facts),
-    ...(isManaged && !fault ? evictability(pod, tier, facts) : { isEvictable: false }),
+    ...(isManaged && !fault && hasNode(pod)
+      ? evictability(pod, tier, facts)
+      : { isEvictable: false }),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
     gang: joinsGang ? settings.gang : undefined,
     fault,
@@ -86,25 +88,6 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
 
 const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
-
-function evictability(
-  pod: Pod,
-  tier: Guest['tier'],
-  facts: GuestFacts,
-): Pick<Guest, 'isEvictable' | 'isProtected'> {
-  if (!mayEvict(pod, tier, facts) || !hasNode(pod) || isSystemPod(pod))
-    return { isEvictable: false };
-  // Lent CPU must come back, also if the Pod has dropped the label of its tier since its release.
-  return tier !== 'revocable' && isProtectedStateful(pod, facts.protectsStateful === true)
-    ? { isEvictable: false, isProtected: true }
-    : { isEvictable: true };
-}
-
-function mayEvict(pod: Pod, tier: Guest['tier'], { hasOwnNode }: GuestFacts): boolean {
-  if (controllerOf(pod) === undefined) return tier !== 'production';
-  // Mezzo could not keep the replacement of such a Pod out of the freed room.
-  return !(hasOwnNode || hasOtherScheduler(pod)) || tier === 'revocable';
-}
 
 /** True for a Pod without a gate for which neither Mezzo nor kube-scheduler has room. */
 const lacksRoom = (pod: Pod, isReleased: boolean): boolean =>
@@ -147,15 +130,6 @@ function decideTerms(
   if (fault !== undefined && !facts.isGated)
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };
-}
-
-/** A protected Pod stays preemptible in name if its role would refuse it as production. */
-function defaultTier(pod: Pod, role: RoleObject | undefined, facts: GuestFacts): Guest['tier'] {
-  if (controllerOf(pod) === undefined) return 'production';
-  const isAllowed = role?.spec.tiers?.includes('production') ?? true;
-  return isAllowed && isProtectedStateful(pod, facts.protectsStateful === true)
-    ? 'production'
-    : 'preemptible';
 }
 
 /** A parent may still run in `*` after that role has closed. Its new Pods then take a given role. */

@@ -1,12 +1,12 @@
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import { hasOtherScheduler } from '../tasks/unschedulable.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 

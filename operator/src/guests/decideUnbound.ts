@@ -1,9 +1,10 @@
 import { NO_AGENT } from '../../../common/model/guest.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
-import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
+import { isUnschedulable } from '../tasks/unschedulable.ts';
 import type { GuestPod } from './rules/members.ts';
 import { isIrreplaceable, isSchedulersVictim } from './rules/nominations.ts';
 

@@ -3,6 +3,7 @@ import { roundedPosition } from '../../../common/model/queuePosition.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { Recorder } from '../runtime/recorder.ts';
@@ -11,7 +12,7 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
-import { hasOtherScheduler, isUnschedulable } from '../tasks/unschedulable.ts';
+import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
 import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';

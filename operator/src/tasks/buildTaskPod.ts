@@ -2,6 +2,7 @@ import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { AGENT_GATE, ANNOTATION, LABEL, TASK_FINALIZER } from '../../../common/model/labels.ts';
 import { amountOf, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { OwnerReference } from '../../../common/ports/kubeApi.ts';
 import { instanceClaimName } from '../../../common/schema/instanceClaims.ts';
 import type {
@@ -232,20 +233,6 @@ export function groupLabels({
     [LABEL.jobUid]: jobUid,
     [LABEL.tier]: tier,
   };
-}
-
-/**
- * Converts a role path to a label value: `eng/web` → `eng.web`, `*` → `default`. A label value must
- * begin and end with a letter or digit.
- */
-export function roleLabel(role: string): string {
-  return role === '*'
-    ? 'default'
-    : role
-        .replaceAll('/', '.')
-        .replace(/^[^A-Za-z0-9]+/, '')
-        .slice(0, 63)
-        .replace(/[^A-Za-z0-9]+$/, '');
 }
 
 /** Records the resources that the task holds although its Pod does not request them. */

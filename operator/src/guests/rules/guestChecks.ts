@@ -2,11 +2,12 @@ import { GUEST_SETTING, type Guest, NAMESPACE_ROLE } from '../../../../common/mo
 import { type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { Tier } from '../../../../common/model/job.ts';
 import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { findRole, givenRoles } from '../../../../common/schema/givenRoles.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { describeClosed } from '../../capacity/allowance.ts';
-import { closesDefaultRole, findRole, givenRoles } from '../../capacity/namespaceRoles.ts';
+import { closesDefaultRole } from '../../capacity/namespaceRoles.ts';
 import { namespaceFault, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { isBestEffort } from '../../scheduler/queue/decideQuotaRoom.ts';

@@ -10,6 +10,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
@@ -17,7 +18,7 @@ import type { AdmittedAs } from '../../tasks/admittedAs.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
-import { readSettings, settingOf } from './settings.ts';
+import { readSettings } from './settings.ts';
 
 /** What a gated guest needs of an agent, apart from its claims and its gang. */
 interface Needs {

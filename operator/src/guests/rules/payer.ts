@@ -1,5 +1,5 @@
 import { type RolePath } from '../../../../common/model/ids.ts';
-import { givenRoles } from '../../capacity/namespaceRoles.ts';
+import { givenRoles } from '../../../../common/schema/givenRoles.ts';
 import { namespaceFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 

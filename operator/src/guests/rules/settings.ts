@@ -4,6 +4,7 @@ import { resembles } from '../../../../common/model/nearestNames.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
+import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
@@ -50,9 +51,6 @@ const REQUESTS: Format<Resources> = {
 };
 
 const MAX_QUOTED = 80;
-
-export const settingOf = ({ metadata }: Pod, key: string): string | undefined =>
-  (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
 
 const KEYS: readonly string[] = Object.values(GUEST_SETTING);
 

@@ -1,12 +1,12 @@
 import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
 import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
+import { roleLabel } from '../../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { TaskAmounts } from '../../../../../common/schema/mesos/resource.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { API_VERSION } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import { roleLabel } from '../../../tasks/buildTaskPod.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { PodContext } from './podContext.ts';

@@ -1,0 +1,59 @@
+import { NAMESPACE_ROLE } from '../model/guest.ts';
+import { type RolePath, rolePath } from '../model/ids.ts';
+import { memoize } from '../model/memo.ts';
+import { roleLabel } from '../model/rolePaths.ts';
+import { allowsNamespace } from '../model/stages/names.ts';
+import type { KubeObject } from '../ports/kubeApi.ts';
+import type { RoleObject } from './mezzoKinds.ts';
+
+/** The Role objects in effect, by path. */
+type Roles = ReadonlyMap<RolePath, RoleObject>;
+
+/** Returns the role that a Namespace names, as it is written there. */
+export function namedRoleOf(
+  namespace: Pick<KubeObject, 'metadata'> | undefined,
+): string | undefined {
+  const { labels, annotations } = namespace?.metadata ?? {};
+  return (annotations?.[NAMESPACE_ROLE] ?? labels?.[NAMESPACE_ROLE])?.trim() || undefined;
+}
+
+/** Finds a role by its path, or by its form in a label. */
+export const findRole = (roles: Roles, name: string): RolePath | undefined =>
+  roles.has(rolePath(name)) ? rolePath(name) : pathsByLabel(roles).get(name);
+
+const pathsByLabel = memoize(
+  (roles: Roles) => new Map([...roles.keys()].map((path) => [roleLabel(path), path])),
+);
+
+/** The roles that list their namespaces, sorted by path, and the answers for each namespace. */
+const listingsOf = memoize((roles: Roles) => ({
+  restricted: [...roles]
+    .flatMap(([path, { spec }]) => (spec.namespaces?.length ? { path, of: spec.namespaces } : []))
+    .toSorted((left, right) => (left.path < right.path ? -1 : 1)),
+  byNamespace: new Map<string, readonly RolePath[]>(),
+}));
+
+function rolesListing(roles: Roles, namespace: string): readonly RolePath[] {
+  const { restricted, byNamespace } = listingsOf(roles);
+  const paths =
+    byNamespace.get(namespace) ??
+    restricted.filter(({ of }) => allowsNamespace(of, namespace)).map(({ path }) => path);
+  byNamespace.set(namespace, paths);
+  return paths;
+}
+
+/**
+ * Returns the roles that the platform team has given to a namespace: first the role that the
+ * Namespace names, then those that list it in `spec.namespaces`, sorted by path.
+ */
+export function givenRoles(
+  roles: Roles,
+  namespace: string,
+  namedRole: string | undefined,
+): readonly RolePath[] {
+  const listing = rolesListing(roles, namespace);
+  const named = namedRole === '*' ? rolePath('*') : findRole(roles, namedRole ?? '');
+  if (named === undefined || !allowsNamespace(roles.get(named)?.spec.namespaces ?? [], namespace))
+    return listing;
+  return [named, ...listing.filter((path) => path !== named)];
+}

@@ -1,0 +1,61 @@
+import { type Guest, isSystemPod } from '../model/guest.ts';
+import { controllerOf } from './guestOwner.ts';
+import type { Pod } from './kubeObjects.ts';
+import type { RoleObject } from './mezzoKinds.ts';
+import { isProtectedStateful } from './stateSigns.ts';
+
+// The tier of a guest, and whether it may be evicted. The operator and `mezzo doctor` share the rules.
+
+interface TierFacts {
+  /** True if the namespace has the label that protects its databases. */
+  readonly protectsStateful?: boolean;
+  /** True if the Pod is known to have been created with its node. */
+  readonly hasOwnNode?: boolean;
+}
+
+/** Reads a setting of a guest from its labels, or else from its annotations. */
+export const settingOf = ({ metadata }: Pod, key: string): string | undefined =>
+  (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
+
+/** The names under which kube-scheduler runs. GKE gives the second to Pods that name none. */
+const KUBE_SCHEDULER: ReadonlySet<string | undefined> = new Set([
+  undefined,
+  'default-scheduler',
+  'gke.io/optimize-utilization-scheduler',
+]);
+
+/** True if the Pod names a scheduler that may ignore Mezzo's nomination, or may not exist. */
+export const hasOtherScheduler = ({ spec }: Pod): boolean =>
+  !KUBE_SCHEDULER.has(spec.schedulerName);
+
+/** A protected Pod stays preemptible in name if its role would refuse it as production. */
+export function defaultTier(
+  pod: Pod,
+  role: RoleObject | undefined,
+  facts: TierFacts,
+): Guest['tier'] {
+  if (controllerOf(pod) === undefined) return 'production';
+  const isAllowed = role?.spec.tiers?.includes('production') ?? true;
+  return isAllowed && isProtectedStateful(pod, facts.protectsStateful === true)
+    ? 'production'
+    : 'preemptible';
+}
+
+/** Assumes: Mezzo admits the guest, accepts its settings, and the guest has a node. */
+export function evictability(
+  pod: Pod,
+  tier: Guest['tier'],
+  facts: TierFacts,
+): Pick<Guest, 'isEvictable' | 'isProtected'> {
+  if (!mayEvict(pod, tier, facts) || isSystemPod(pod)) return { isEvictable: false };
+  // Lent CPU must come back, also if the Pod has dropped the label of its tier since its release.
+  return tier !== 'revocable' && isProtectedStateful(pod, facts.protectsStateful === true)
+    ? { isEvictable: false, isProtected: true }
+    : { isEvictable: true };
+}
+
+function mayEvict(pod: Pod, tier: Guest['tier'], { hasOwnNode }: TierFacts): boolean {
+  if (controllerOf(pod) === undefined) return tier !== 'production';
+  // Mezzo could not keep the replacement of such a Pod out of the freed room.
+  return !(hasOwnNode || hasOtherScheduler(pod)) || tier === 'revocable';
+}
