@@ -2,6 +2,7 @@ import { AGENT_COMMANDS } from './agentCommands.ts';
 import type { CommandEntry } from './command.ts';
 import { completionCommand } from './completion/completionCommand.ts';
 import { CRON_COMMANDS } from './cronCommands.ts';
+import { DOCTOR_COMMAND } from './doctor/doctorCommand.ts';
 import { FRAMEWORK_COMMANDS } from './frameworkCommands.ts';
 import { IMPORT_COMMANDS } from './import/importCommands.ts';
 import { JOB_COMMANDS } from './job/jobCommands.ts';
@@ -46,6 +47,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   ...FRAMEWORK_COMMANDS,
   ...JOURNAL_COMMANDS,
   ...IMPORT_COMMANDS,
+  DOCTOR_COMMAND,
   CHECK_ROLLBACK_COMMAND,
   ...LOCAL_CLUSTER_COMMANDS,
   completionCommand(() => COMMANDS, GROUPS),

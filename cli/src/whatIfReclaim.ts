@@ -14,7 +14,7 @@ export const RECLAIM_OPTIONS: readonly OptionEntry[] = [
   ],
 ];
 
-const COLUMNS: readonly Column<ReclaimVictim>[] = [
+export const VICTIM_COLUMNS: readonly Column<ReclaimVictim>[] = [
   ['TASK', ({ pod }) => pod],
   ['ROLE', ({ role }) => role],
   ['AGENT', ({ agent }) => agent],
@@ -31,7 +31,7 @@ export function describePreview(policy: string, preview: ReclaimPreview): string
   ];
   if (truncated) lines.push('the search ended at its limit, so more tasks may be stopped');
   if (hiddenVictims > 0) lines.push(`this service account may not list ${hiddenVictims} of them`);
-  if (victims.length > 0) lines.push('', formatTable(COLUMNS, victims));
+  if (victims.length > 0) lines.push('', formatTable(VICTIM_COLUMNS, victims));
   return lines.join('\n');
 }
 

@@ -19,3 +19,6 @@ export const UNLIMITED_PRODUCTION = 'UnlimitedProduction';
 
 export const isShareWarning = ({ type }: { readonly type: string }): boolean =>
   type === GUARANTEE_OCCUPIED || type === UNLIMITED_PRODUCTION;
+
+/** The words by which `mezzo doctor` recognises, in the reason of waiting work, that reclaim is off. */
+export const NOT_TAKEN_BACK = 'is not taken back unless';

@@ -1,4 +1,5 @@
 import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
 import type { ShareBook } from './shareBook.ts';
 import { type Level, Taker } from './taker.ts';
 import type { TaskClass } from './taskClasses.ts';
@@ -70,7 +71,7 @@ export function howToTurnOn({
     parent === undefined
       ? "the operator's --reclaim (chart value operator.sharing.reclaim)"
       : `spec.sharing.reclaim of the Role with path ${parent}`;
-  return `which is not taken back unless ${setting} is ${isGuaranteed ? 'Guarantee or ' : ''}FairShare`;
+  return `which ${NOT_TAKEN_BACK} ${setting} is ${isGuaranteed ? 'Guarantee or ' : ''}FairShare`;
 }
 
 export const whenItComes = ({ sharing: { afterMs, minRunMs } }: Pick<Level, 'sharing'>): string =>

@@ -118,6 +118,7 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
       { path: '/api/journal?kind=cron&limit=1', ...FILTERED },
     ],
     'POST /api/what-if/reclaim': [{ body: { reclaim: 'FairShare' } }],
+    'POST /api/what-if/admit': [{ body: { namespace: 'payroll' }, status: 403 }],
     'POST /api/what-if': [
       { body: whatIf({ role: 'sales', tier: 'production' }), ...FILTERED },
       // A service account may ask about its own namespace without any permission.

@@ -44,6 +44,8 @@ beforeEach(async () => {
     journal: { read: () => Promise.resolve({ entries: [entry, gap] }) },
     whatIf: () => Promise.resolve({ running: 0, wanted: 0, asked: 0, starts: [] }),
     whatIfReclaim: () => Promise.resolve({ victims: [{ ...victim, forJob }], truncated: false }),
+    whatIfAdmit: () =>
+      Promise.resolve({ pods: [], victims: [{ ...victim, forJob }], truncated: false }),
     operatorApi: { ...operatorApi, access },
   });
 });
@@ -101,5 +103,23 @@ test.each([
     const headers = { authorization: `Bearer ${user}` };
     const response = await api.post({ reclaim: 'FairShare' }, headers, '/api/what-if/reclaim');
     expect(await response.json()).toEqual({ ...seen, truncated: false });
+  },
+);
+
+test.each([
+  ['apps', 200, '"partial":true'],
+  ['payroll', 403, 'You may not list pods in namespace payroll'],
+  ['', 400, 'question.namespace'],
+])(
+  'a preview of the admission of "%s" answers the viewer with %d',
+  async (namespace, status, text) => {
+    const response = await api.post(
+      { namespace },
+      { authorization: 'Bearer viewer' },
+      '/api/what-if/admit',
+    );
+    const body = await response.text();
+    expect([response.status, body]).toEqual([status, expect.stringContaining(text)]);
+    expect(body).not.toContain('salaries');
   },
 );

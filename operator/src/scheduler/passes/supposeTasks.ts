@@ -67,6 +67,7 @@ function withRunning(real: Allocation, running: readonly TaskView[]): Allocation
     tasksOn: (agent) => tasksOn.get(agent) ?? [],
     followAgents(onChange) {
       for (const { id } of agents) onChange(id);
+      return () => undefined;
     },
     offers: real.offers.bind(real),
     cluster: real.cluster.bind(real),

@@ -1,0 +1,341 @@
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import {
+  type Case,
+  type Check,
+  check,
+  groupBy,
+  inRelease,
+  shellWord,
+  upgradeCommand,
+} from '../check.ts';
+import type { Basics, Facts, ResourceQuota } from '../facts.ts';
+import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
+import { createPodsIn, limitedTenants, operatorMay, type Tenant, tenantsOf } from '../tenants.ts';
+
+const WRITE = ['create', 'update', 'patch'];
+const SYSTEM_CLASSES = ['system-cluster-critical', 'system-node-critical'];
+/** The policies on which the guarantees of SECURITY.md rest, without the release's prefix. */
+const ESSENTIAL_POLICIES = [
+  'admission',
+  'bindings',
+  'evictions',
+  'exemptions',
+  'guests',
+  'jobs',
+  'task-metadata',
+  'task-pods',
+];
+
+type UserFacts = Basics & Pick<Facts, 'grants' | 'namespaces' | 'roles'>;
+
+/** Returns a case for each user whose grant allows one of the requests. */
+function usersWhoMay(
+  facts: UserFacts,
+  requests: (grant: Grant) => readonly Request[],
+): readonly Case[] {
+  const withRole = tenantsOf(facts).flatMap(({ name, given }) => (given.length > 0 ? name : []));
+  return grantsOfUsers(facts.grants, new Set(withRole))
+    .filter((grant) => requests(grant).some((request) => allows(grant, request)))
+    .map(({ subject, binding, namespace }) => ({
+      where: subjectTitle(subject),
+      detail: namespace
+        ? `by the RoleBinding ${namespace}/${binding}`
+        : `by the ClusterRoleBinding ${binding}`,
+    }));
+}
+
+const UNBIND =
+  "Remove them from the binding. If they are administrators, bind them to the release's ClusterRole whose name ends in `-platform-editor`.";
+
+/** False for an operator outside the cluster, which has no Deployment. */
+const lacksFlag = (parts: Facts['parts'], flag: string): boolean =>
+  parts.some(({ component, flags }) => component === 'operator' && !flags.includes(flag));
+
+type QuotaSpec = NonNullable<ResourceQuota['spec']>;
+
+/** Returns the names of the admitted namespaces whose ResourceQuotas fail a test. */
+function unguarded(
+  tenants: readonly Tenant[],
+  quotas: Facts['resourceQuotas'],
+  isGuarded: (specs: readonly QuotaSpec[]) => boolean,
+): readonly string[] {
+  const byNamespace = groupBy(quotas, ({ metadata }) => metadata.namespace ?? '');
+  return tenants
+    .filter(
+      ({ name, isAdmitted }) =>
+        isAdmitted && !isGuarded(byNamespace.get(name)?.map(({ spec = {} }) => spec) ?? []),
+    )
+    .map(({ name }) => name);
+}
+
+const forbidsDaemonSets = ({ hard }: QuotaSpec): boolean => hard?.['count/daemonsets.apps'] === '0';
+
+const hasCeiling = ({ hard = {}, scopes, scopeSelector }: QuotaSpec): boolean =>
+  !scopes &&
+  !scopeSelector &&
+  Object.keys(hard).some((name) => /^(cpu|memory)$|^(requests|limits)\.(?!storage$)/.test(name));
+
+const forbidsClass = ({ hard, scopes, scopeSelector }: QuotaSpec, name: string): boolean =>
+  (hard?.['pods'] ?? hard?.['count/pods']) === '0' &&
+  !scopes &&
+  (scopeSelector?.matchExpressions ?? []).every(
+    ({ scopeName, operator, values = [] }) =>
+      scopeName === 'PriorityClass' &&
+      values.includes(name) === (operator === 'In' || operator === 'DoesNotExist'),
+  );
+
+const NO_SYSTEM_CLASSES = JSON.stringify({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name: 'no-system-priority' },
+  spec: {
+    hard: { pods: '0' },
+    scopeSelector: {
+      matchExpressions: [{ scopeName: 'PriorityClass', operator: 'In', values: SYSTEM_CLASSES }],
+    },
+  },
+});
+
+/** The table in SECURITY.md names these checks. */
+export const SECURITY_CHECKS: readonly Check[] = [
+  check({
+    name: 'PolicyMissing',
+    severity: 'serious',
+    problem:
+      "Admission policies of the chart, or their bindings, are missing. They keep users from forging tasks and admissions, and confine the operator's account.",
+    remedy: 'Upgrade the release, with `admissionPolicy.enabled=true`.',
+    needs: ['policies'],
+    find: ({ policies, release }) =>
+      [
+        ...ESSENTIAL_POLICIES.filter(
+          (suffix) =>
+            !policies.some(
+              ({ name }) => name.endsWith(`-${suffix}`) && !name.endsWith('-system-evictions'),
+            ),
+        ),
+        ...policies.flatMap(({ name, isComplete }) => (isComplete ? [] : name)),
+      ].map((where) => ({ where, command: upgradeCommand(release) })),
+  }),
+  check({
+    name: 'PoliciesLapsed',
+    severity: 'serious',
+    problem:
+      "The operator's account may not update its Lease, so the gate and the policies for ordinary Pods have lapsed.",
+    remedy:
+      "Upgrade the release, which restores the operator's RoleBinding. If its namespace is gone, install it again under the same name.",
+    needs: ['grants'],
+    find(facts) {
+      const { release } = facts;
+      const renew = {
+        verbs: ['update'],
+        group: 'coordination.k8s.io',
+        resource: 'leases',
+        namespace: release.namespace,
+      };
+      return inRelease(release, !operatorMay(facts)(renew), upgradeCommand(release));
+    },
+  }),
+  check({
+    name: 'OperatorNamespaceWritable',
+    severity: 'warning',
+    problem:
+      "Users may write Pods or RoleBindings in Mezzo's namespace. That lets them act as the operator, or turn its policies off.",
+    remedy: UNBIND,
+    needs: ['grants', 'namespaces', 'roles'],
+    find(facts) {
+      const { namespace } = facts.release;
+      const requests = [
+        { verbs: WRITE, group: '', resource: 'pods', namespace },
+        { verbs: WRITE, group: 'batch', resource: 'jobs', namespace },
+        ...['deployments', 'daemonsets', 'statefulsets'].map((resource) => ({
+          verbs: WRITE,
+          group: 'apps',
+          resource,
+          namespace,
+        })),
+        {
+          verbs: [...WRITE, 'delete'],
+          group: 'rbac.authorization.k8s.io',
+          resource: 'rolebindings',
+          namespace,
+        },
+      ];
+      return usersWhoMay(facts, () => requests);
+    },
+  }),
+  check({
+    name: 'NamespacesWritable',
+    severity: 'warning',
+    problem: 'Users may change a Namespace, and so choose its role and whether its Pods are gated.',
+    remedy: UNBIND,
+    needs: ['grants', 'namespaces', 'roles'],
+    // A RoleBinding can give this permission for its own Namespace.
+    find: (facts) =>
+      usersWhoMay(facts, ({ namespace }) => [
+        { verbs: ['update', 'patch'], group: '', resource: 'namespaces', namespace },
+      ]),
+  }),
+  check({
+    name: 'ForeignLease',
+    severity: 'warning',
+    problem:
+      "A Lease `mezzo-operator` is renewed outside Mezzo's namespace. The watchdog takes it for a leader's, and would not release Pods in an outage.",
+    remedy: 'Stop the program that renews it.',
+    needs: ['leaders'],
+    find: ({ leaders, release }) =>
+      leaders
+        .filter((namespace) => namespace !== release.namespace)
+        .map((where) => ({ where, command: `kubectl get lease mezzo-operator -n ${where}` })),
+  }),
+  check({
+    name: 'NoTls',
+    severity: 'advice',
+    problem: 'Tokens cross the cluster network unencrypted.',
+    remedy: 'Set `tls.enabled`, with `tls.secretName` or `tls.certManager`.',
+    needs: ['parts', 'work'],
+    find({ parts, work, release }) {
+      const hasCallers =
+        parts.some(({ component }) => ['agent', 'console', 'journal'].includes(component)) ||
+        work.some(({ kind }) => kind === 'Framework');
+      return inRelease(release, hasCallers && lacksFlag(parts, '--tls-dir'));
+    },
+  }),
+  check({
+    name: 'OpenMetrics',
+    severity: 'advice',
+    problem: 'Metrics show all jobs to callers without credentials.',
+    remedy:
+      'Set `networkPolicy.enabled` with `apiClients` and `scrapers`, or add `--protect-metrics` to `operator.extraArgs`.',
+    needs: ['parts', 'areCallersNamed'],
+    find: ({ parts, areCallersNamed, release }) =>
+      inRelease(release, !areCallersNamed && lacksFlag(parts, '--protect-metrics')),
+  }),
+  check({
+    name: 'AllNamespaces',
+    severity: 'advice',
+    problem: 'The operator may create Pods in namespaces that have no role.',
+    remedy: 'List the namespaces that use Mezzo in `operator.watchNamespaces`.',
+    needs: ['parts', 'grants', 'namespaces', 'roles'],
+    find: (facts) =>
+      facts.parts.length > 0 && operatorMay(facts)(createPodsIn())
+        ? tenantsOf(facts).flatMap(({ name, given }) => (given.length === 0 ? { where: name } : []))
+        : [],
+  }),
+  check({
+    name: 'NotAdmitted',
+    severity: 'advice',
+    problem: 'Namespaces have a role, but no share or limit holds back their Pods.',
+    remedy:
+      'Run `mezzo doctor --admit NAMESPACE`, and then label the namespace `mezzo.dev/admit=true`.',
+    needs: ['namespaces', 'roles', 'quotas', 'pods'],
+    find(facts) {
+      const withGuests = new Set(
+        facts.pods.flatMap(({ namespace, isTask, isSystem }) =>
+          isTask || isSystem ? [] : namespace,
+        ),
+      );
+      const limited = new Set(limitedTenants(facts).map(({ name }) => name));
+      // A namespace that names a role without a limit is counted on purpose.
+      return tenantsOf(facts)
+        .filter(
+          ({ name, given, isAdmitted }) => !isAdmitted && given.length > 0 && withGuests.has(name),
+        )
+        .filter(({ name, named }) => named === undefined || limited.has(name))
+        .map(({ name }) => ({ where: name, command: `mezzo doctor --admit ${name}` }));
+    },
+  }),
+  check({
+    name: 'DaemonSetsAllowed',
+    severity: 'advice',
+    problem: "A DaemonSet can exceed its role's limit.",
+    remedy: 'Give the namespace a ResourceQuota with `count/daemonsets.apps: 0`.',
+    needs: ['namespaces', 'roles', 'quotas', 'resourceQuotas'],
+    find: (facts) =>
+      unguarded(limitedTenants(facts), facts.resourceQuotas, (specs) =>
+        specs.some(forbidsDaemonSets),
+      ).map((where) => ({
+        where,
+        command: `kubectl create quota no-daemonsets -n ${where} --hard=count/daemonsets.apps=0`,
+      })),
+  }),
+  check({
+    name: 'NoCeiling',
+    severity: 'advice',
+    problem: "A PodDisruptionBudget can keep Pods above their role's limit.",
+    remedy:
+      'Give the namespace a ResourceQuota for its requests. Set it above the limit, because waiting Pods count in it.',
+    needs: ['namespaces', 'roles', 'quotas', 'resourceQuotas'],
+    find: (facts) =>
+      unguarded(limitedTenants(facts), facts.resourceQuotas, (specs) => specs.some(hasCeiling)).map(
+        (where) => ({ where }),
+      ),
+  }),
+  check({
+    name: 'SystemPriority',
+    severity: 'advice',
+    problem: 'A Pod with a `system-*` priority class can preempt other teams.',
+    remedy: 'Give the namespace a ResourceQuota of 0 Pods for these classes.',
+    needs: ['namespaces', 'roles', 'resourceQuotas'],
+    find: (facts) =>
+      unguarded(tenantsOf(facts), facts.resourceQuotas, (specs) =>
+        SYSTEM_CLASSES.every((name) => specs.some((spec) => forbidsClass(spec, name))),
+      ).map((where) => ({
+        where,
+        command: `echo ${shellWord(NO_SYSTEM_CLASSES)} | kubectl apply -n ${where} -f -`,
+      })),
+  }),
+  check({
+    name: 'GateFailsOpen',
+    severity: 'advice',
+    problem: 'While the operator is away, Pods start regardless of limits.',
+    remedy: 'Set `guests.releaseAfterSeconds: never` if limits matter more than availability.',
+    needs: ['parts', 'namespaces', 'roles', 'quotas'],
+    find: (facts) =>
+      facts.parts.some(({ component }) => component === 'watchdog')
+        ? limitedTenants(facts).flatMap(({ name, isAdmitted }) =>
+            isAdmitted ? { where: name } : [],
+          )
+        : [],
+  }),
+  check({
+    name: 'StageNamespaces',
+    severity: 'advice',
+    problem:
+      'Users can create stages, whose namespaces get no NetworkPolicy or ResourceQuota from Mezzo.',
+    remedy: 'Set `stages.createNamespaces: false` to allow stages only in existing namespaces.',
+    needs: ['grants', 'namespaces', 'roles'],
+    find: (facts) =>
+      operatorMay(facts)({ verbs: ['create'], group: '', resource: 'namespaces' })
+        ? usersWhoMay(facts, () => [{ verbs: ['create'], group: 'mezzo.dev', resource: 'stages' }])
+        : [],
+  }),
+  check({
+    name: 'OpenRole',
+    severity: 'advice',
+    problem: 'Roles can be used from every namespace.',
+    remedy:
+      "Set `spec.namespaces` and `spec.tiers`. In a role that only groups others, list just Mezzo's namespace.",
+    needs: ['roles'],
+    find: ({ roles }) =>
+      roles.flatMap(({ spec }) =>
+        spec.namespaces === undefined && spec.path !== '*' ? { where: spec.path } : [],
+      ),
+  }),
+  check({
+    name: 'ProductionUnbounded',
+    severity: 'advice',
+    problem:
+      'Roles forbid the tier production, but frameworks and Pods that avoid the gate can still count as production.',
+    remedy: "Give the role's Quota a limit of 0 for that tier in `spec.tierLimits`.",
+    needs: ['roles', 'quotas'],
+    find({ roles, quotas }) {
+      const bounds = quotas.filter(({ spec }) =>
+        spec.tierLimits?.some(({ tier }) => tier === 'production'),
+      );
+      return roles
+        .filter(({ spec }) => spec.tiers?.includes('production') === false)
+        .filter(({ spec }) => !bounds.some((quota) => isWithin(spec.path, quota.spec.role)))
+        .map(({ spec }) => ({ where: spec.path }));
+    },
+  }),
+];

@@ -1,0 +1,68 @@
+import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { resembles } from '../../../common/model/nearestNames.ts';
+import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
+import type { Answer, Call, CommandEntry } from '../command.ts';
+import { OPERATOR_NAMESPACE, OPERATOR_OPTIONS } from '../operator/askOperator.ts';
+import { decideAdmission } from './decideAdmission.ts';
+import { decideReport } from './decideReport.ts';
+import { describeAdmission } from './describeAdmission.ts';
+import { describeReport } from './describeReport.ts';
+import type { Metadata, Snapshot } from './facts.ts';
+import { askLeader, gatherSnapshot } from './gather/gatherSnapshot.ts';
+import { isSystemNamespace } from './tenants.ts';
+
+async function examine(call: Call): Promise<Answer> {
+  const report = decideReport(await gatherSnapshot(call));
+  return { text: describeReport(report, call.style), data: report, failed: !report.ok };
+}
+
+function findNamespace(
+  { facts: { namespaces, release }, unread }: Snapshot,
+  name: string,
+): Metadata {
+  if (namespaces === undefined) throw new Error(unread.namespaces);
+  if (isSystemNamespace(name, release))
+    throw new Error(
+      `namespace ${name} cannot be admitted: Mezzo gates no Pods in its own namespace or in kube-*`,
+    );
+  const found = namespaces.find((metadata) => metadata.name === name);
+  if (found !== undefined) return found;
+  const meant = namespaces.find((metadata) => resembles(name, metadata.name));
+  throw new Error(
+    `there is no namespace ${name}; ${meant ? `did you mean ${meant.name}?` : '`kubectl get namespaces` lists them'}`,
+  );
+}
+
+async function previewAdmission(call: Call, name: string): Promise<Answer> {
+  const snapshot = await gatherSnapshot(call, name);
+  const namespace = findNamespace(snapshot, name);
+  const { facts, unread } = snapshot;
+  const fail = (why: unknown): never => {
+    throw new Error(`cannot predict the admission of ${name}: ${errorMessage(why)}`);
+  };
+  if (unread.pods !== undefined) fail(unread.pods);
+  if (facts.leaders !== undefined && unread.statuses !== undefined)
+    fail(`${unread.statuses}; run \`mezzo doctor\``);
+  const preview = await askLeader<AdmissionPreview>(call, facts.release, '/api/what-if/admit', {
+    namespace: name,
+  }).catch(fail);
+  const admission = decideAdmission(snapshot, namespace, preview);
+  return { text: describeAdmission(admission, call.style), data: admission, failed: !admission.ok };
+}
+
+export const DOCTOR_COMMAND: CommandEntry = {
+  usage: 'doctor',
+  does: 'checks the installation, its security, and the roles and quotas; prints what needs attention, with remedies; exits with 1 on a serious finding',
+  options: [
+    [
+      '--admit <namespace>',
+      'instead: show what the label mezzo.dev/admit=true would do to this namespace',
+    ],
+    [OPERATOR_NAMESPACE[0], 'namespace where Mezzo is installed; by default it is found'],
+    ...OPERATOR_OPTIONS.filter((option) => option !== OPERATOR_NAMESPACE),
+  ],
+  run(call) {
+    const { admit } = call.options;
+    return admit === undefined ? examine(call) : previewAdmission(call, String(admit));
+  },
+};

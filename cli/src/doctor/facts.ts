@@ -1,0 +1,119 @@
+import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
+import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import type { PodRecord } from '../inventory/podRecord.ts';
+import type { Condition, KubeObject } from '../objects.ts';
+import type { Grant } from './rbac.ts';
+
+export type Metadata = KubeObject['metadata'];
+
+/** A release of the chart. Its name and account are unknown if the chart's objects are missing. */
+export interface Release {
+  readonly namespace: string;
+  readonly name?: string | undefined;
+  /** The operator's service account. */
+  readonly account?: string | undefined;
+}
+
+/** A Deployment, DaemonSet or StatefulSet of the release. */
+export interface Part {
+  /** `operator`, `watchdog`, `agent`, `journal` or `console`. */
+  readonly component: string;
+  /** Such as `deployment/mezzo-operator`. */
+  readonly reference: string;
+  readonly wanted: number;
+  readonly ready: number;
+  /** The names of the flags of its first container. */
+  readonly flags: readonly string[];
+}
+
+/** A job, a PodSet or a framework. */
+export interface Work {
+  /** The name that users know, such as `Deployment shop/web`. */
+  readonly title: string;
+  readonly kind: string;
+  readonly namespace: string;
+  readonly roles: readonly string[];
+  readonly tier?: string | undefined;
+  readonly conditions: readonly Condition[];
+  readonly pending?: { readonly since?: string; readonly summary: string } | undefined;
+}
+
+/** A live Pod. */
+export interface PodFact
+  extends Pick<PodRecord, 'namespace' | 'name' | 'node' | 'isSystem' | 'stateSign'> {
+  /** Its owner, in the form of `Work.title`. */
+  readonly title: string;
+  /** True if a job or framework of Mezzo owns it. */
+  readonly isTask: boolean;
+  readonly hasController: boolean;
+  readonly isGated: boolean;
+  /** True if its author has chosen a tier below production. */
+  readonly namesLowerTier: boolean;
+  /** True for a guest that may be evicted for other roles. */
+  readonly isPreemptible: boolean;
+}
+
+export interface ResourceQuota {
+  readonly metadata: Metadata;
+  readonly spec?: {
+    readonly hard?: { readonly [resource: string]: string };
+    readonly scopes?: readonly string[];
+    readonly scopeSelector?: {
+      readonly matchExpressions?: readonly {
+        readonly scopeName: string;
+        readonly operator: string;
+        readonly values?: readonly string[];
+      }[];
+    };
+  };
+}
+
+/** An admission policy of the release. It has no effect without its binding. */
+export interface Policy {
+  readonly name: string;
+  readonly isComplete: boolean;
+}
+
+/** The facts that every check gets. */
+export interface Basics {
+  readonly nowMs: number;
+  readonly commandVersion: string;
+  readonly release: Release;
+}
+
+/** The facts that may be unavailable. */
+export interface Facts {
+  readonly releases: readonly Release[];
+  /** The namespaces in which a Lease `mezzo-operator` is being renewed. */
+  readonly leaders: readonly string[];
+  /** Available only while an operator leads, and so keeps the statuses current. */
+  readonly statuses: 'current';
+  readonly health: OperatorHealth;
+  /** The CRDs that this command knows. `lacks` has the paths of missing fields. */
+  readonly crds: readonly {
+    readonly name: string;
+    readonly isInstalled: boolean;
+    readonly lacks: readonly string[];
+  }[];
+  readonly parts: readonly Part[];
+  /** The policies and webhooks that set the gate. A webhook has the expiry of its `caBundle`. */
+  readonly gates: readonly (Policy & { readonly expiresMs?: number | undefined })[];
+  readonly policies: readonly Policy[];
+  /** True if a NetworkPolicy names the callers of both ports that serve metrics. */
+  readonly areCallersNamed: boolean;
+  readonly grants: readonly Grant[];
+  readonly namespaces: readonly Metadata[];
+  readonly resourceQuotas: readonly ResourceQuota[];
+  readonly pods: readonly PodFact[];
+  readonly roles: readonly RoleObject[];
+  readonly quotas: readonly QuotaObject[];
+  readonly work: readonly Work[];
+  /** The agents that are not ready. */
+  readonly agents: readonly { readonly name: string; readonly ready: Condition }[];
+}
+
+/** Each fact is either in `facts`, or `unread` says why it is not. */
+export interface Snapshot {
+  readonly facts: Basics & Partial<Facts>;
+  readonly unread: { readonly [name in keyof Facts]?: string };
+}

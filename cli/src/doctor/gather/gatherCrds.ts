@@ -1,0 +1,51 @@
+import { readdir, readFile } from 'node:fs/promises';
+import { load } from 'js-yaml';
+import type { Cluster } from '../../cluster.ts';
+import type { KubeObject } from '../../objects.ts';
+import { packageFile } from '../../packageFile.ts';
+import type { Facts } from '../facts.ts';
+
+interface Schema {
+  readonly properties?: { readonly [name: string]: Schema };
+  readonly items?: Schema;
+}
+
+interface Crd extends KubeObject {
+  readonly spec: {
+    readonly versions: readonly { readonly schema?: { readonly openAPIV3Schema?: Schema } }[];
+  };
+}
+
+const schemaOf = ({ spec }: Crd): Schema => spec.versions[0]?.schema?.openAPIV3Schema ?? {};
+
+function missingFields(known: Schema, installed: Schema): readonly string[] {
+  if (known.items !== undefined) return missingFields(known.items, installed.items ?? {});
+  return Object.entries(known.properties ?? {}).flatMap(([name, field]) => {
+    const found = installed.properties?.[name];
+    return found === undefined
+      ? name
+      : missingFields(field, found).map((path) => `${name}.${path}`);
+  });
+}
+
+/** Compares the cluster's CRDs with those of this package. CRDs applied by hand have no version label. */
+export async function gatherCrds(cluster: Cluster): Promise<Facts['crds']> {
+  const files = (await readdir(packageFile('crds'))).filter((file) => file.endsWith('.yaml'));
+  const known = await Promise.all(
+    files.map(async (file) => load(await readFile(packageFile(`crds/${file}`), 'utf8')) as Crd),
+  );
+  const installed = await cluster.find<Crd>(
+    ...known.map(({ metadata }) => `customresourcedefinitions/${metadata.name}`),
+  );
+  return known.map((crd) => {
+    const { name } = crd.metadata;
+    const found = installed.find(
+      ({ metadata }) => metadata.name === name && !metadata.deletionTimestamp,
+    );
+    return {
+      name,
+      isInstalled: found !== undefined,
+      lacks: found ? missingFields(schemaOf(crd), schemaOf(found)) : [],
+    };
+  });
+}

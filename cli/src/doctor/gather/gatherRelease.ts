@@ -1,0 +1,168 @@
+import { X509Certificate } from 'node:crypto';
+import { LEASES } from '../../../../common/schema/kubeKinds.ts';
+import type { KubeObject } from '../../objects.ts';
+import type { Facts, Part, Policy, Release } from '../facts.ts';
+import { kindOf, type List } from './lister.ts';
+
+const COMPONENT = 'app.kubernetes.io/component';
+const INSTANCE = 'app.kubernetes.io/instance';
+const ADMISSION = 'admissionregistration.k8s.io';
+/** How far this machine's clock may be ahead of the operator's. */
+const CLOCK_SKEW_MS = 30_000;
+
+/** `commonLabels` can replace the first label, and the alias of a subchart the second. */
+const isOfChart = ({ metadata: { labels = {} } }: KubeObject): boolean =>
+  labels['app.kubernetes.io/part-of'] === 'mezzo' ||
+  labels['helm.sh/chart']?.startsWith('mezzo-') === true;
+
+const ownedBy =
+  ({ name }: Release) =>
+  <T extends KubeObject>(object: T): T | undefined =>
+    isOfChart(object) && (name === undefined || object.metadata.labels?.[INSTANCE] === name)
+      ? object
+      : undefined;
+
+interface FlowSchema extends KubeObject {
+  readonly spec: {
+    readonly rules?: readonly {
+      readonly subjects: readonly {
+        readonly serviceAccount?: { readonly name: string; readonly namespace: string };
+      }[];
+    }[];
+  };
+}
+
+/** Every release has one FlowSchema. It outlives the release's namespace, and tenants cannot forge it. */
+export const gatherReleases = (list: List): Promise<readonly Release[]> =>
+  list(kindOf('flowcontrol.apiserver.k8s.io', 'flowschemas'), {}, (schema: FlowSchema) => {
+    const account = isOfChart(schema)
+      ? schema.spec.rules?.[0]?.subjects[0]?.serviceAccount
+      : undefined;
+    return (
+      account && {
+        namespace: account.namespace,
+        name: schema.metadata.labels?.[INSTANCE],
+        account: account.name,
+      }
+    );
+  });
+
+interface Lease extends KubeObject {
+  readonly spec?: {
+    readonly holderIdentity?: string;
+    readonly renewTime?: string;
+    readonly leaseDurationSeconds?: number;
+  };
+}
+
+export const gatherLeaders = (list: List, nowMs: number): Promise<readonly string[]> =>
+  list(
+    LEASES,
+    { fieldSelector: 'metadata.name=mezzo-operator' },
+    ({ metadata, spec = {} }: Lease) => {
+      const endMs = Date.parse(spec.renewTime ?? '') + (spec.leaseDurationSeconds ?? 0) * 1000;
+      return spec.holderIdentity && nowMs < endMs + CLOCK_SKEW_MS ? metadata.namespace : undefined;
+    },
+  );
+
+interface Controller extends KubeObject {
+  readonly spec: {
+    readonly replicas?: number;
+    readonly template: {
+      readonly spec: { readonly containers: readonly { readonly args?: readonly string[] }[] };
+    };
+  };
+  readonly status?: {
+    readonly readyReplicas?: number;
+    readonly numberReady?: number;
+    readonly desiredNumberScheduled?: number;
+  };
+}
+
+export async function gatherParts(list: List, release: Release): Promise<readonly Part[]> {
+  const read = async (kind: string): Promise<readonly Part[]> => {
+    const found = await list<Controller>(
+      kindOf('apps', `${kind}s`),
+      { namespace: release.namespace },
+      ownedBy(release),
+    );
+    return found.map(({ metadata, spec, status = {} }) => ({
+      component: metadata.labels?.[COMPONENT] ?? '',
+      reference: `${kind}/${metadata.name}`,
+      wanted: spec.replicas ?? status.desiredNumberScheduled ?? 0,
+      ready: status.readyReplicas ?? status.numberReady ?? 0,
+      flags: (spec.template.spec.containers[0]?.args ?? []).flatMap(
+        (arg) => /^--[\w-]+/.exec(arg)?.[0] ?? [],
+      ),
+    }));
+  };
+  return (await Promise.all(['deployment', 'daemonset', 'statefulset'].map(read))).flat();
+}
+
+/** The chart gives a binding the name of its policy. */
+export async function gatherPolicies(
+  list: List,
+  release: Release,
+  { type = 'validating', version = 'v1' } = {},
+): Promise<readonly Policy[]> {
+  const read = (plural: string) =>
+    list(
+      kindOf(ADMISSION, `${type}admission${plural}`, version),
+      {},
+      (object: KubeObject) => ownedBy(release)(object)?.metadata.name,
+    );
+  const lists = await Promise.all(['policies', 'policybindings'].map(read));
+  return Array.from(new Set(lists.flat()), (name) => ({
+    name,
+    isComplete: lists.every((names) => names.includes(name)),
+  }));
+}
+
+interface Webhooks extends KubeObject {
+  readonly webhooks?: readonly { readonly clientConfig: { readonly caBundle?: string } }[];
+}
+
+export async function gatherGates(list: List, release: Release): Promise<Facts['gates']> {
+  const [configurations, ...policies] = await Promise.all([
+    list<Webhooks>(kindOf(ADMISSION, 'mutatingwebhookconfigurations'), {}, ownedBy(release)),
+    ...['v1', 'v1beta1'].map((version) =>
+      gatherPolicies(list, release, { type: 'mutating', version }),
+    ),
+  ]);
+  const webhooks = configurations.map(({ metadata: { name }, webhooks: [webhook] = [] }) => {
+    const expiresMs = expiryOf(webhook?.clientConfig.caBundle);
+    return { name, isComplete: expiresMs !== undefined, expiresMs };
+  });
+  return [...webhooks, ...policies.flat()].filter(({ name }) => name.endsWith('-gate'));
+}
+
+/** Returns when the last certificate of a bundle expires; undefined if it has no readable one. */
+function expiryOf(caBundle = ''): number | undefined {
+  const blocks =
+    atob(caBundle).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const times = blocks.flatMap((pem) => {
+    try {
+      return Date.parse(new X509Certificate(pem).validTo);
+    } catch {
+      return [];
+    }
+  });
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+interface NetworkPolicy extends KubeObject {
+  readonly spec: { readonly ingress?: readonly { readonly from?: readonly object[] }[] };
+}
+
+/** The peer that the chart writes if `networkPolicy.apiClients` or `scrapers` is empty. */
+const EVERY_POD = JSON.stringify({ namespaceSelector: {} });
+
+export async function gatherCallersNamed(list: List, release: Release): Promise<boolean> {
+  const policies = await list<NetworkPolicy>(
+    kindOf('networking.k8s.io', 'networkpolicies'),
+    { namespace: release.namespace, labelSelector: `${COMPONENT}=operator` },
+    ownedBy(release),
+  );
+  const peers = policies.flatMap(({ spec }) => spec.ingress ?? []).flatMap(({ from = [] }) => from);
+  return policies.length > 0 && !peers.some((peer) => JSON.stringify(peer) === EVERY_POD);
+}

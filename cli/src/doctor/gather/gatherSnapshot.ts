@@ -1,0 +1,162 @@
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import type { GuestOwner } from '../../../../common/model/guest.ts';
+import { HEALTH_PATH, type OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
+import { NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  AGENTS,
+  CRON_JOBS,
+  FRAMEWORKS,
+  POD_SETS,
+  QUOTAS,
+  ROLES,
+  SERVICE_JOBS,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { programVersion } from '../../../../common/system/programVersion.ts';
+import type { Call } from '../../command.ts';
+import { Inventory } from '../../inventory/inventory.ts';
+import { LIVE_PODS } from '../../inventory/podRecord.ts';
+import type { AgentObject, KubeObject } from '../../objects.ts';
+import { homeOf, OLD_OPERATOR, withOperator } from '../../operator/askOperator.ts';
+import type { Facts, Release, Snapshot, Work } from '../facts.ts';
+import { podFactOf, titleOf } from '../podFact.ts';
+import { homesOf } from '../tenants.ts';
+import { gatherCrds } from './gatherCrds.ts';
+import { gatherGrants } from './gatherGrants.ts';
+import {
+  gatherCallersNamed,
+  gatherGates,
+  gatherLeaders,
+  gatherParts,
+  gatherPolicies,
+  gatherReleases,
+} from './gatherRelease.ts';
+import { kindOf, type List, listerOf } from './lister.ts';
+
+type Reads = { readonly [name in keyof Facts]: Promise<Facts[name]> };
+
+const orNone = <T>(read: Promise<readonly T[]>): Promise<readonly T[]> => read.catch(() => []);
+
+/** Sends one request to the leader of a release. */
+export const askLeader = <T>(
+  { cluster, options }: Call,
+  { namespace }: Release,
+  path: string,
+  body?: object,
+): Promise<T> =>
+  withOperator(
+    { cluster, options: { ...options, operatorNamespace: namespace } },
+    { work: (ask) => ask<T>(path, body), absent: OLD_OPERATOR },
+  );
+
+/**
+ * Reads all that the checks need, and changes nothing. With `podsOf`, it reads only the Pods of that
+ * namespace. Errors: only if no API server answers, or the login fails.
+ */
+export async function gatherSnapshot(call: Call, podsOf?: string): Promise<Snapshot> {
+  const inventory = new Inventory(call.cluster);
+  // Fails once if there is no cluster, and logs in once before the concurrent reads.
+  await inventory.list(NAMESPACES, () => undefined, { fieldSelector: 'metadata.name=default' });
+  const [list, nowMs] = [listerOf(inventory), call.now.getTime()];
+  const [releases, leaders] = [gatherReleases(list), gatherLeaders(list, nowMs)];
+  const release = await chooseRelease(
+    call,
+    ...(await Promise.all([orNone(releases), orNone(leaders)])),
+  );
+  const statuses = leaders.then((namespaces) => {
+    if (namespaces.includes(release.namespace)) return 'current' as const;
+    throw new Error(`no operator leads in namespace ${release.namespace}`);
+  });
+  const reads: Reads = {
+    releases,
+    leaders,
+    statuses,
+    health: statuses.then(() => askLeader<OperatorHealth>(call, release, HEALTH_PATH)),
+    crds: gatherCrds(call.cluster),
+    parts: gatherParts(list, release),
+    gates: gatherGates(list, release),
+    policies: gatherPolicies(list, release),
+    areCallersNamed: gatherCallersNamed(list, release),
+    ...readSetUp(list, release, podsOf),
+  };
+  const facts = { nowMs, release, commandVersion: programVersion() };
+  const unread = {};
+  await Promise.all(
+    Object.entries<Promise<unknown>>(reads).map(([name, read]) =>
+      read.then(
+        (value) => Object.assign(facts, { [name]: value }),
+        (error: unknown) =>
+          Object.assign(unread, { [name]: errorMessage(error).replaceAll('\n', '; ') }),
+      ),
+    ),
+  );
+  return { facts, unread };
+}
+
+/** Prefers the release that the user names, and then the one that leads. */
+async function chooseRelease(
+  call: Call,
+  releases: readonly Release[],
+  leaders: readonly string[],
+): Promise<Release> {
+  const named = call.options['operatorNamespace'];
+  const candidates = releases.filter(({ namespace }) => named === undefined || namespace === named);
+  const found = candidates.find(({ namespace }) => leaders.includes(namespace)) ?? candidates[0];
+  return found ?? { namespace: await homeOf(call).namespace() };
+}
+
+function readSetUp(list: List, release: Release, podsOf: string | undefined) {
+  const namespaces = list(NAMESPACES, {}, ({ metadata }: KubeObject) =>
+    metadata.deletionTimestamp ? undefined : metadata,
+  );
+  const roles = list<Facts['roles'][number]>(ROLES);
+  const pods = namespaces.then(async (all) => {
+    const homes = homesOf({ release, namespaces: all, roles: await orNone(roles) });
+    const scope = { ...LIVE_PODS, ...(podsOf !== undefined && { namespace: podsOf }) };
+    return list(PODS, scope, (pod: Pod) => podFactOf(pod, homes.get(pod.metadata.namespace)));
+  });
+  return {
+    namespaces,
+    pods,
+    grants: gatherGrants(list),
+    resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
+    roles,
+    quotas: list<Facts['quotas'][number]>(QUOTAS),
+    work: Promise.all(WORK_KINDS.map((kind) => list(kind, {}, workOf))).then((lists) =>
+      lists.flat(),
+    ),
+    agents: list(AGENTS, {}, ({ metadata: { name }, status }: AgentObject) => {
+      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      return ready?.status === 'False' ? { name, ready } : undefined;
+    }),
+  };
+}
+
+const WORK_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, FRAMEWORKS];
+
+interface WorkObject extends KubeObject {
+  readonly spec?: {
+    readonly owner?: GuestOwner;
+    readonly role?: string;
+    readonly roles?: readonly string[];
+    readonly tier?: string;
+    readonly jobTemplate?: { readonly spec?: { readonly role?: string } };
+  };
+  readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>>;
+}
+
+const workOf = ({
+  kind,
+  metadata: { name, namespace = '' },
+  spec = {},
+  status,
+}: WorkObject): Work => ({
+  title: titleOf(namespace, (kind === 'PodSet' && spec.owner) || { kind, name }),
+  kind,
+  namespace,
+  roles: spec.roles ?? [spec.role ?? spec.jobTemplate?.spec?.role ?? '*'],
+  tier: spec.tier,
+  conditions: status?.conditions ?? [],
+  pending: status?.pending,
+});

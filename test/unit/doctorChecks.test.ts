@@ -1,0 +1,202 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { CHECKS, decideReport } from '../../cli/src/doctor/decideReport.ts';
+import { describeReport } from '../../cli/src/doctor/describeReport.ts';
+import type { Facts } from '../../cli/src/doctor/facts.ts';
+import type { Grant } from '../../cli/src/doctor/rbac.ts';
+import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
+import {
+  grant,
+  HEALTHY,
+  NOW_MS,
+  OPERATOR,
+  part,
+  pod,
+  quota,
+  role,
+  SHOP,
+  work,
+} from '../support/doctorFacts.ts';
+
+const reportOn = (change: Partial<Facts>) =>
+  decideReport({ facts: { ...HEALTHY, ...change }, unread: {} });
+const health = (change: Partial<Facts['health']>) => ({ health: { ...HEALTHY.health, ...change } });
+const granting = (...grants: readonly Grant[]) => ({ grants: [...HEALTHY.grants, ...grants] });
+const lab = (metadata: object) => ({ namespaces: [SHOP, { name: 'lab', ...metadata }] });
+const condition = (text: string, message = '') => {
+  const [type = '', status = '', reason = ''] = text.split(' ');
+  return [{ type, status, reason, message }];
+};
+const waiting = (minutes: number, summary = 'no room') => ({
+  pending: { since: new Date(NOW_MS - minutes * 60_000).toISOString(), summary },
+});
+const withoutQuota = (index: number) => ({
+  resourceQuotas: HEALTHY.resourceQuotas.toSpliced(index, 1),
+});
+const agents = (reason: string) => ({
+  agents: condition(`Ready False ${reason}`).map((ready) => ({ name: 'node-1', ready })),
+});
+const ANN = { kind: 'User', name: 'ann' };
+const OLD_CRDS = { crds: [{ name: 'roles', isInstalled: true, lacks: ['spec.sharing'] }] };
+
+const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
+  ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
+  ['NoLeader', { leaders: [] }],
+  ['NoLeader StrandedPods', { leaders: [], pods: [pod({ isGated: true })] }],
+  ['SecondRelease', { releases: [HEALTHY.release, { namespace: 'old', name: 'blue' }] }],
+  ['CrdMissing', { crds: [{ name: 'roles', isInstalled: false, lacks: [] }] }],
+  ['CrdOutdated', OLD_CRDS],
+  ['VersionsDiffer', { ...OLD_CRDS, ...health({ version: '0.9.0' }) }],
+  ['VersionsDiffer', health({ selfChecks: undefined })],
+  ['PartNotReady', { parts: [part('operator', { wanted: 2 })] }],
+  ['GateMissing', { gates: [{ name: 'blue-gate', isComplete: false }] }],
+  ['GateFails', health({ selfChecks: { gate: 'failed', certificates: {} } })],
+  ['GateUntested', health({ selfChecks: { gate: 'inconclusive', certificates: {} } })],
+  ['CertificateExpired', { gates: [{ name: 'blue-gate', isComplete: true, expiresMs: NOW_MS }] }],
+  ['CertificateExpires', health({ selfChecks: { certificates: { api: NOW_MS + 1 } } })],
+  ['NodeAgentSilent', agents('UsageNotReported')],
+  ['JournalBehind', health({ journalBehindSeconds: 301 })],
+  ['WatchStale', health({ watches: { pods: 121 } })],
+  ['UnreadableObjects', health({ unreadable: { Role: 1 } })],
+  ['EvictableDatabase', { pods: [pod({ stateSign: 'runs redis' })] }],
+  ['UnknownRole', lab({ annotations: { 'mezzo.dev/role': 'shpo' } })],
+  ['UnknownRole', lab({ labels: { 'mezzo.dev/role': 'shop' } })],
+  ['MisspeltSetting', lab({ labels: { 'mezzo.io/admit': 'true' } })],
+  ['MisspeltSetting', lab({ labels: { 'mezzo.dev/admit': 'yes' } })],
+  ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/protect-stateful': 'true' } })],
+  ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/roles': 'shop' } })],
+  ['OutOfReach', { work: [work({ kind: 'ServiceJob', namespace: 'other' })] }],
+  ['NamespaceWithoutRole', { pods: [pod({ namespace: 'default' })] }],
+  ['UnknownNamespace', { roles: [role({ namespaces: ['shop', 'shpo'] })] }],
+  ['NotInEffect', { roles: [role({}, condition('Ready False Duplicate'))] }],
+  [
+    'GuaranteeTooLarge',
+    { quotas: [quota({}, condition('OverCommitted True', 'guarantees add up'))] },
+  ],
+  ['GuaranteeOccupied', { quotas: [quota({}, condition('GuaranteeOccupied True ReclaimOff'))] }],
+  ['AboveLimit', { quotas: [quota({}, condition('OverCommitted True', 'above the limit'))] }],
+  ['UnlimitedProduction', { roles: [role({}, condition('UnlimitedProduction True'))] }],
+  [
+    'WorkRefused',
+    {
+      pods: [],
+      work: [work({ ...waiting(60), conditions: condition('Ready False RoleNotFound') })],
+    },
+  ],
+  [
+    'ReclaimOff',
+    { work: [work(waiting(1, howToTurnOn({ parent: undefined, isGuaranteed: false })))] },
+  ],
+  ['WorkStarves', { pods: [pod({ node: undefined })], work: [work(waiting(30))] }],
+  ['WorkStarves', { work: [work({ ...waiting(30), tier: 'production' })] }],
+  ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],
+  ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
+  ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
+  [
+    'OperatorNamespaceWritable',
+    granting(grant({ kind: 'Group', name: 'system:authenticated' }, '* deployments apps')),
+  ],
+  ['NamespacesWritable', granting(grant({ ...OPERATOR, namespace: 'shop' }, '* * *', 'shop'))],
+  ['ForeignLease', { leaders: ['home', 'shop'] }],
+  ['NoTls', { parts: [part('operator'), part('agent')] }],
+  ['OpenMetrics', { parts: [part('operator', { flags: [] })] }],
+  ['AllNamespaces', granting(grant(OPERATOR, 'create pods'))],
+  ['NotAdmitted', { namespaces: [{ name: 'shop' }] }],
+  ['DaemonSetsAllowed', withoutQuota(0)],
+  ['NoCeiling', withoutQuota(1)],
+  ['SystemPriority', withoutQuota(2)],
+  ['GateFailsOpen', { parts: [part('watchdog')] }],
+  [
+    'StageNamespaces',
+    granting(grant(OPERATOR, 'create namespaces'), grant(ANN, 'create stages mezzo.dev')),
+  ],
+  ['OpenRole', { roles: [role({ namespaces: undefined })], pods: [], work: [work()] }],
+  ['ProductionUnbounded', { roles: [role({ tiers: ['preemptible'] })] }],
+];
+
+test.each(MISTAKES)('finds only %s (row %#)', (checks, change) => {
+  expect(
+    reportOn(change)
+      .findings.map(({ check }) => check)
+      .join(' '),
+  ).toBe(checks);
+});
+
+test('every check has a row above, and SECURITY.md names each check of security', () => {
+  const names = Object.values(CHECKS)
+    .flat()
+    .map(({ name }) => name);
+  expect(new Set(MISTAKES.flatMap(([checks]) => checks.split(' ')))).toEqual(new Set(names));
+  const page = readFileSync('SECURITY.md', 'utf8');
+  expect(CHECKS.Security.filter(({ name }) => !page.includes(`\`${name}\``))).toEqual([]);
+});
+
+test.each<[string, Partial<Facts>]>([
+  ['a cluster without node agents and journal', {}],
+  ['an operator outside the cluster', { parts: [], ...granting(grant(OPERATOR, 'create pods')) }],
+  ['a node that is down', agents('NodeNotReady')],
+  [
+    'a cache that asks to be preemptible',
+    { pods: [pod({ stateSign: 'runs redis', namesLowerTier: true })] },
+  ],
+  ['Pods outside watchNamespaces', { pods: [pod({ namespace: 'other' })] }],
+  ['a namespace that names *', lab({ annotations: { 'mezzo.dev/role': '*' } })],
+  ['admission that is turned off', lab({ labels: { 'mezzo.dev/admit': 'false' } })],
+  ['replicas that wait beyond the share', { work: [work(waiting(600))] }],
+  ['a short wait', { pods: [], work: [work(waiting(29))] }],
+  [
+    'a guarantee that is coming back',
+    { quotas: [quota({}, condition('GuaranteeOccupied True Lent'))] },
+  ],
+  [
+    'a role that groups others',
+    { roles: [role({ namespaces: ['home'] }), role({ path: 'shop/web' })] },
+  ],
+  ['a role for stages', { roles: [role(), role({ path: 'dev', namespaces: ['stage-*'] })] }],
+  ['an administrator', granting(grant(ANN, '* * *'))],
+  ['a controller', granting(grant({ ...OPERATOR, namespace: 'other' }, 'patch namespaces'))],
+  [
+    'metrics behind a NetworkPolicy',
+    { parts: [part('operator', { flags: [] })], areCallersNamed: true },
+  ],
+  [
+    'ways around limits where there are none',
+    { quotas: [], parts: [part('watchdog')], ...withoutQuota(0) },
+  ],
+  [
+    'a limited tier',
+    {
+      roles: [role({ tiers: ['preemptible'] })],
+      quotas: [quota({ tierLimits: [{ tier: 'production' }] })],
+    },
+  ],
+])('says nothing about %s', (_what, change) => {
+  expect(describeReport(reportOn(change))).toBe('Nothing needs attention.');
+});
+
+test.each([
+  ['pods', false],
+  ['agents', true],
+] as const)('names the checks that lack the %s, and ok is %s', (name, ok) => {
+  const report = decideReport({
+    facts: { ...HEALTHY, [name]: undefined },
+    unread: { [name]: 'forbidden' },
+  });
+  expect(report.ok).toBe(ok);
+  expect(describeReport(report)).toMatch(/^not checked \(\w.*\): forbidden$/);
+});
+
+test("folds 500 namespaces into one finding, and keeps a user's text on its line", () => {
+  const annotations = { 'mezzo.dev/role': 'x\n    $ reboot' };
+  const report = reportOn({
+    namespaces: [
+      SHOP,
+      ...Array.from({ length: 500 }, (_, at) => ({ name: `n${at}`, annotations })),
+    ],
+  });
+  expect(report.findings.map(({ cases }) => cases.length)).toEqual([500]);
+  expect(describeReport(report)).toContain(
+    '  - n2: no Role has the path x $ reboot\n  - and 497 more\n',
+  );
+  expect(describeReport(report, { isWide: true })).toContain('n499');
+});
