@@ -10,6 +10,7 @@ import {
   UsageError,
 } from './command.ts';
 import { COMMANDS, GROUPS } from './commands.ts';
+import { byReader, readerOf, SUMMARIES } from './readers.ts';
 import type { TableStyle } from './table.ts';
 
 type Format = 'json' | 'yaml' | undefined;
@@ -26,8 +27,13 @@ export function createProgram(onAnswer: OnAnswer): Command {
     .configureHelp({ showGlobalOptions: true })
     .exitOverride();
   for (const [flags, does] of [OUTPUT, ...KUBECTL_OPTIONS]) mezzo.option(flags, does);
-  for (const entry of COMMANDS) addCommand(mezzo, entry, onAnswer);
-  return mezzo;
+  for (const entry of COMMANDS.toSorted(byReader))
+    addCommand(mezzo.commandsGroup(`${readerOf(entry)}:`), entry, onAnswer);
+  for (const command of mezzo.commands) command.summary(SUMMARIES[command.name()] ?? '');
+  // Commands have copied the earlier help settings, so only the overview omits arguments.
+  return mezzo
+    .helpCommand('help [command]', 'shows the arguments and options of a command')
+    .configureHelp({ subcommandTerm: (command) => command.name() });
 }
 
 function addCommand(mezzo: Command, entry: CommandEntry, onAnswer: OnAnswer): void {

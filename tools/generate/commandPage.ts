@@ -2,6 +2,8 @@ import { KUBECTL_OPTIONS } from '../../cli/src/cluster.ts';
 import { type CommandEntry, OUTPUT } from '../../cli/src/command.ts';
 import { COMMANDS } from '../../cli/src/commands.ts';
 import { LIST_OPTIONS } from '../../cli/src/listing.ts';
+import { byReader, READERS, readerOf, SUMMARIES } from '../../cli/src/readers.ts';
+import { cell } from './markdown.ts';
 
 const INTRODUCTION = `# The command \`mezzo\`
 
@@ -67,8 +69,6 @@ mezzo import marathon apps.json --role shop > jobs.yaml && kubectl apply -f jobs
 [What each field becomes](../guide/migrate.md).
 `;
 
-const cell = (text: string): string => text.replaceAll('|', '\\|');
-
 const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): string => {
   const words = isDefault ? usage.replace(/ (\w+)$/, ' [$1]') : usage;
   const isList = LIST_OPTIONS.every((option) => options.includes(option));
@@ -79,13 +79,25 @@ const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): st
   return `| \`${cell(words)}\` | ${cell(does + more)} |`;
 };
 
+const section = ([heading, words]: readonly [string, readonly string[]]): string[] => [
+  `## ${heading}`,
+  '',
+  ...words.map((word) => `- \`${word}\`: ${SUMMARIES[word]}`),
+  '',
+  '| `mezzo …` | does |',
+  '|---|---|',
+  ...COMMANDS.filter((entry) => readerOf(entry) === heading)
+    .toSorted(byReader)
+    .map(row),
+  '',
+];
+
 /** Generates the reference page of the `mezzo` command from its table of commands. */
 export const commandPage = (): string =>
   [
     INTRODUCTION,
-    '| `mezzo …` | does |',
-    '|---|---|',
-    ...COMMANDS.map(row),
+    ...Object.entries(READERS).flatMap(section),
+    '## Common options',
     '',
     'Every command but `up`, `status`, `down` and `journal copy` takes:',
     '',
