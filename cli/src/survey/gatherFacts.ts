@@ -1,7 +1,8 @@
-import { GUEST_SETTING, NAMESPACE_ROLE } from '../../../common/model/guest.ts';
+import { GUEST_SETTING } from '../../../common/model/guest.ts';
 import { PLACEHOLDER_LABEL } from '../../../common/model/labels.ts';
 import { sumOf } from '../../../common/model/resources.ts';
 import { isStandIn } from '../../../common/model/standIn.ts';
+import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { NAMESPACES, NODES, PODS, RESOURCE_QUOTAS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import {
@@ -71,7 +72,7 @@ function surveyedPod(pod: Pod): SurveyedPod | undefined {
 const namespaceRecord = ({ metadata }: AnyObject): NamespaceRecord => ({
   name: metadata.name,
   labels: metadata.labels ?? {},
-  role: metadata.annotations?.[NAMESPACE_ROLE] ?? metadata.labels?.[NAMESPACE_ROLE],
+  role: namedRoleOf({ metadata }),
   isDeleted: metadata.deletionTimestamp !== undefined,
 });
 

@@ -70,3 +70,16 @@ test('a protected database takes no more than the share of its role from others'
   await world.pass(60);
   expect([second.running.length, rival.running.length]).toEqual([0, 1]);
 });
+
+test('a protected database that grows past a limit is not evicted', async () => {
+  const { world, app, db } = await fullCluster({ starts: 'counted' });
+  app.scale(0);
+  const before = uidsOf(db);
+  world.quota('web', { limits: { cpus: 3 }, force: true });
+  await world.pass(10);
+  const pod = db.running[0] as Pod;
+  const containers = [{ ...pod.spec.containers[0], resources: { requests: { cpu: '2' } } }];
+  world.api.patch(PODS, keyOf(pod), 'merge', { spec: { containers } }, { subresource: 'resize' });
+  await world.pass(60);
+  expect(uidsOf(db)).toEqual(before);
+});
