@@ -5,7 +5,7 @@ const SEEDS = 150;
 /**
  * Seeds of rare situations: a job is scaled down in the middle of a batch, or beside a dead node;
  * instances fail after an abort; the good template returns while an extra
- * instance stands in; the only instance is lost while an update is held; a secret changes during a
+ * instance is a substitute; the only instance is lost while an update is held; a secret changes during a
  * rollback; a leader dies before it has stopped an extra instance, and a node dies too; an update
  * follows a rollback at once; a changed secret retries a failed template; a leader dies before it
  * has stored a deadline.

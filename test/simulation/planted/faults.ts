@@ -393,7 +393,7 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'owner',
   },
   {
-    name: 'scalingEndsTheTrial',
+    name: 'scalingEndsTheProbation',
     bug: 'scaling down stops the instance on whose deadline an update waits',
     file: 'jobs/service/rules/instanceNumbers.ts',
     text: 'new Set(input.needed)',

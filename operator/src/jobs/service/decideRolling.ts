@@ -80,12 +80,12 @@ function roll(facts: ServiceJobFacts, job: JobInstances): RollingPlan {
   const isUnderWay = own !== undefined && own.finishedAt === undefined;
   // The job had a different template before, even if no remaining task uses that template.
   const isNew = own === undefined && facts.former !== undefined && instances.length > 0;
-  // An extra instance of a superseded update stays until the instance that it stands in for is ready.
-  const hasStandIn =
+  // An extra instance of a superseded update stays until the instance that it substitutes for is ready.
+  const hasSubstitute =
     former?.numbers !== undefined &&
     former.finishedAt === undefined &&
     instances.length > job.own.size;
-  const isUpdate = outdated || isUnderWay || isNew || behind.size > 0 || hasStandIn;
+  const isUpdate = outdated || isUnderWay || isNew || behind.size > 0 || hasSubstitute;
   if (!isUpdate && isKnownGood(facts)) return idle(ended(facts, former));
 
   const progress = updateProgressOf(facts, job);

@@ -8,12 +8,12 @@ import { givenUp } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
 import { surgeOf } from './updateInstances.ts';
+import { instancesOnProbation } from './updateProbation.ts';
 import { stepLimit } from './updateSteps.ts';
-import { instancesOnTrial } from './updateTrial.ts';
 
 /**
  * Decides a job's instance numbers. During an update the job keeps its own numbers, and extra
- * instances get other numbers. An extra instance stays until the instance that it stands in for is
+ * instances get other numbers. An extra instance stays until the instance that it substitutes for is
  * ready. `forDrain` is the number of extra instances that a drain needs.
  */
 export function decideJobNumbers(facts: ServiceJobFacts, forDrain: number): JobNumbers {
@@ -49,28 +49,30 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
     numbered(task, !verified.has(task) && isDoubtful(facts, task)),
   );
   const known = kept ?? before;
-  const onTrial = instancesOnTrial(facts);
+  const onProbation = instancesOnProbation(facts);
   const own =
-    known.size === desired ? known : afterScaling(facts, { known, live, onTrial, verified });
+    known.size === desired ? known : afterScaling(facts, { known, live, onProbation, verified });
   const stuck = givenUp(facts);
   const usable = [...own].filter((instance) => !stuck.has(instance));
   const surge = surgeOf(facts, own);
-  const standIns = countStandIns(facts, own, new Set(onTrial));
+  const substitutes = countSubstitutes(facts, own, new Set(onProbation));
   const isExtra = (instance: number): boolean => !own.has(instance);
   // A scale-down may lower the surge. To stop an extra instance would free a place in the batch.
   const tried = [
     ...neededByStep(facts, verified).filter(isExtra).slice(0, surge),
-    ...onTrial.filter(isExtra),
+    ...onProbation.filter(isExtra),
   ].slice(0, surge === 0 ? 0 : maxExtraInstances(facts));
   const count = Math.max(
     Math.max(surge, forDrain) + desired - usable.length,
-    standIns.working,
-    standIns.proven + tried.length,
+    substitutes.working,
+    substitutes.proven + tried.length,
   );
   const working = new Set(input.live.filter(isWorking).map(({ instance }) => instance));
   const extras = decideInstanceNumbers({
     count,
-    needed: tried.filter((instance, at) => working.has(instance) || at < count - standIns.working),
+    needed: tried.filter(
+      (instance, at) => working.has(instance) || at < count - substitutes.working,
+    ),
     before,
     givenUp: new Set([...own, ...stuck]),
     live,
@@ -79,23 +81,23 @@ function duringUpdate(facts: ServiceJobFacts, input: UpdateNumbers): JobNumbers 
 }
 
 /** The numbers of working instances that must stay beside the job's own. */
-interface StandIns {
+interface Substitutes {
   /** One instance stays for each own instance that does not work. */
   readonly working: number;
-  /** An instance of a revision that has worked also stays for one that is still on trial. */
+  /** An instance of a revision that has worked also stays for one that is still on probation. */
   readonly proven: number;
 }
 
-function countStandIns(
+function countSubstitutes(
   facts: ServiceJobFacts,
   own: ReadonlySet<number>,
-  onTrial: ReadonlySet<number>,
-): StandIns {
+  onProbation: ReadonlySet<number>,
+): Substitutes {
   const { inside = [], outside = [] } = Object.groupBy(facts.tasks.filter(isWorking), (task) =>
     own.has(task.instance) ? 'inside' : 'outside',
   );
   const missing = own.size - inside.length;
-  const watched = inside.filter(({ instance }) => onTrial.has(instance)).length;
+  const watched = inside.filter(({ instance }) => onProbation.has(instance)).length;
   const proven = outside.filter(
     ({ templateHash }) => templateHash !== facts.templateHash && hasWorked(facts, templateHash),
   );
@@ -109,24 +111,24 @@ interface Scaling {
   /** The job's own numbers before it was scaled. */
   readonly known: ReadonlySet<number>;
   readonly live: readonly NumberedPod[];
-  readonly onTrial: readonly number[];
+  readonly onProbation: readonly number[];
   readonly verified: ReadonlySet<TaskView>;
 }
 
 /**
- * Returns the own numbers of a job that is scaled during an update. They keep the batch on trial,
+ * Returns the own numbers of a job that is scaled during an update. They keep the batch on probation,
  * unless enough instances have passed their watch.
  */
 function afterScaling(
   facts: ServiceJobFacts,
-  { known, live, onTrial, verified }: Scaling,
+  { known, live, onProbation, verified }: Scaling,
 ): ReadonlySet<number> {
   const { instances: count = 1, update } = facts.spec;
   // Until the template has passed a watch, an extra instance is no part of the job's capacity.
-  const extra = verified.size > 0 ? [] : onTrial.filter((instance) => !known.has(instance));
+  const extra = verified.size > 0 ? [] : onProbation.filter((instance) => !known.has(instance));
   const staysExtra = new Set(extra.slice(0, surgeOf(facts, known)));
   const maxKept = Math.min(update?.batchSize ?? 1, (stepLimit(facts) ?? count) - verified.size);
-  const batch = onTrial
+  const batch = onProbation
     .filter((instance) => !staysExtra.has(instance))
     .slice(0, Math.max(maxKept, 0));
   const needed = [

@@ -32,11 +32,11 @@ export function judgeUpdate(facts: ServiceJobFacts, own: UpdateStatus | undefine
   const isBack = isReturning(facts);
   const tasks = startedBy(facts, own, newestTasks(facts.tasks).values());
   const unproven = decideUnproven(facts, own, tasks);
-  const onTrial = decodeIndexRanges(unproven?.instances ?? '');
+  const onProbation = decodeIndexRanges(unproven?.instances ?? '');
   const sinceMs = unproven && parseTime(unproven.since);
   const verdict = decideUpdateVerdict({
     attempts: tasks.map((task) =>
-      attemptOf(facts, task, onTrial.has(task.instance) ? sinceMs : undefined),
+      attemptOf(facts, task, onProbation.has(task.instance) ? sinceMs : undefined),
     ),
     failedBefore: isBack ? new Set() : decodeIndexRanges(failedBefore),
     maxPerInstanceFailures: update.maxPerInstanceFailures ?? 0,

@@ -41,7 +41,7 @@ export function startedBy(
 }
 
 /**
- * Returns the instances that have been on trial the longest. Their deadline is stored, so that
+ * Returns the instances that have been on probation the longest. Their deadline is stored, so that
  * neither a new Pod nor a new leader renews it. Instances that started later follow once these are
  * done, which keeps the status small.
  */
@@ -51,16 +51,19 @@ export function decideUnproven(
   tasks: readonly TaskView[],
 ): UpdateStatus['unproven'] {
   const judged = decodeIndexRanges(isReturning(facts) ? '' : failed);
-  const onTrial = tasks
-    .filter((task) => isOnTrial(facts, task) && !judged.has(task.instance))
+  const onProbation = tasks
+    .filter((task) => isOnProbation(facts, task) && !judged.has(task.instance))
     .map(({ instance }) => instance);
   const before = decodeIndexRanges(unproven?.instances ?? '');
-  const left = onTrial.filter((instance) => before.has(instance));
+  const left = onProbation.filter((instance) => before.has(instance));
   if (unproven !== undefined && left.length > 0)
     return { instances: encodeIndexRanges(left), since: unproven.since };
-  if (onTrial.length === 0) return undefined;
+  if (onProbation.length === 0) return undefined;
   const sinceMs = Math.max(inheritedStartMs(facts, tasks) ?? facts.nowMs, parseTime(startedAt));
-  return { instances: encodeIndexRanges(onTrial), since: isoTime(Math.min(sinceMs, facts.nowMs)) };
+  return {
+    instances: encodeIndexRanges(onProbation),
+    since: isoTime(Math.min(sinceMs, facts.nowMs)),
+  };
 }
 
 /**
@@ -74,28 +77,30 @@ function inheritedStartMs(facts: ServiceJobFacts, tasks: readonly TaskView[]): n
   return isStarting ? newest.createdAtMs : undefined;
 }
 
-/** A task that was stopped or lost is off trial, because its successor may wait long for room. */
-const isOnTrial = (facts: ServiceJobFacts, task: TaskView): boolean =>
+/** A task that was stopped or lost is off probation, because its successor may wait long for room. */
+const isOnProbation = (facts: ServiceJobFacts, task: TaskView): boolean =>
   !task.deleting &&
   (task.terminal
     ? hasExited(task) || isOfTemplate(task.pod.status?.reason)
     : !awaitsKubelet(task) && !facts.readinessOf(task).hasPassed);
 
 /**
- * Describes a task for `decideUpdateVerdict`. `onTrialSinceMs` is set if its instance is among the
+ * Describes a task for `decideUpdateVerdict`. `onProbationSinceMs` is set if its instance is among the
  * unproven ones.
  */
 export function attemptOf(
   facts: ServiceJobFacts,
   task: TaskView,
-  onTrialSinceMs: number | undefined,
+  onProbationSinceMs: number | undefined,
 ): Attempt {
   const { sinceMs, lapses } = facts.readinessOf(task);
   const exit = lastExitOf(task);
   const failures = task.flaps + Math.max(exit?.count ?? 0, lapses, 1) - 1;
   const hasExitedEarly = exit !== undefined && exit.ranMs < shortestRunMs(facts, exit, failures);
   const isStarting = !task.terminal && !task.deleting && !awaitsKubelet(task);
-  const unreadySinceMs = isStarting ? Math.min(onTrialSinceMs ?? sinceMs, sinceMs) : onTrialSinceMs;
+  const unreadySinceMs = isStarting
+    ? Math.min(onProbationSinceMs ?? sinceMs, sinceMs)
+    : onProbationSinceMs;
   return {
     instance: task.instance,
     failures,

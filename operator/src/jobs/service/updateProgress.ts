@@ -16,8 +16,8 @@ import {
   type SuccessorRoom,
 } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
+import { instancesOnProbation, probationOf } from './updateProbation.ts';
 import { isAtStepEnd, stepLimit } from './updateSteps.ts';
-import { instancesOnTrial, trialOf } from './updateTrial.ts';
 
 export interface JobInstances extends JobNumbers {
   readonly live: readonly TaskView[];
@@ -78,12 +78,12 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     ),
     behind,
     isTargetBlocked: facts.isTargetBlocked,
-    trial: trialOf(facts),
+    probation: probationOf(facts),
     tolerated,
     mayRecover: (instance) =>
       !isRollback(facts) && hasWorked(facts, liveOf.get(instance)?.templateHash ?? ''),
     replaceable: ({ inTurn, count, stopped, areBroken = false }) => {
-      if (hasFailed || (!areBroken && hasStandIns(facts, job))) return [];
+      if (hasFailed || (!areBroken && hasSubstitutes(facts, job))) return [];
       const spare = areBroken ? count : spareWithState(facts.spec, working.length);
       held = spare > 0 ? undefined : WAITS_FOR_OTHERS;
       if (spare <= 0) return [];
@@ -118,14 +118,16 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
  * True while old instances stay after a scale-down, until the own ones have passed their watch.
  * They are no spare availability, for which the update could stop further instances.
  */
-function hasStandIns(facts: ServiceJobFacts, { own, live, pending }: JobInstances): boolean {
+function hasSubstitutes(facts: ServiceJobFacts, { own, live, pending }: JobInstances): boolean {
   const old = live.filter((task) => isWorking(task) && task.templateHash !== facts.templateHash);
-  const standsIn = (task: TaskView): boolean =>
+  const isSubstitute = (task: TaskView): boolean =>
     !own.has(task.instance) && hasWorked(facts, task.templateHash);
-  if (!old.some(standsIn) || hasWaitedLong(facts, pending)) return false;
+  if (!old.some(isSubstitute) || hasWaitedLong(facts, pending)) return false;
   // An instance that was chosen, but not yet stopped, must not wait for itself.
   const unstopped = new Set(old.map(({ instance }) => instance));
-  return instancesOnTrial(facts).some((instance) => own.has(instance) && !unstopped.has(instance));
+  return instancesOnProbation(facts).some(
+    (instance) => own.has(instance) && !unstopped.has(instance),
+  );
 }
 
 /**

@@ -61,7 +61,7 @@ const REFUSED_MS = 15_000;
 const UNDECIDED_MS = 30_000;
 /** Delays between dry runs while a webhook or a service account is missing: under 60 in an hour. */
 const UNAVAILABLE = { firstMs: 1_000, longestMs: 68_000 };
-/** How long an admitted Pod stands in for dry runs that get no answer. */
+/** How long an admitted Pod is reused for dry runs that get no answer. */
 const LAST_ADMITTED_MS = 24 * 60 * 60_000;
 /** How long a job waits for a dry run if an earlier one was admitted. */
 const MAX_RENEWAL_WAIT_MS = 1_000;

@@ -15,7 +15,7 @@ export interface UpdateInstance {
 }
 
 /** The evidence for and against a template that is tried for the first time. */
-export interface Trial {
+export interface Probation {
   /** True if an agent has died under the target template, and no person has accepted that. */
   readonly isSuspect: boolean;
   /** True if the instance does not work because its agent has died. */
@@ -66,7 +66,7 @@ export interface UpdateInput {
   /** True if a broken instance may recover, so that it is stopped only if its successor fits. */
   readonly mayRecover?: (instance: number) => boolean;
   /** Set if the former template has worked, and the target template never has. */
-  readonly trial?: Trial | undefined;
+  readonly probation?: Probation | undefined;
   /** True while no Pod of the target template can be created. */
   readonly isTargetBlocked?: boolean | undefined;
   /**
@@ -169,8 +169,8 @@ type InstanceProgress =
  * 6. At most `limit` instances move to the target template, regardless of their state.
  * 7. An instance in `tolerated` delays no other, and the update ends without it.
  * 8. The update also ends without instances that find no room, once all others have arrived.
- * 9. During a trial, lost and added instances move to the target template only within the batch:
- *    see `trialBatch`.
+ * 9. During a probation, lost and added instances move to the target template only within the batch:
+ *    see `probationBatch`.
  * Does not: create or replace Pods (see `decideSlots`), or check whether the new template fails
  * (see `decideUpdateVerdict`).
  * Source: Aurora `InstanceUpdater`; Kubernetes Deployment, `cleanupUnhealthyReplicas`.
@@ -208,7 +208,7 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     (input.limit ?? input.wanted.length) - done - inProgress.length - having('Waiting').length,
     0,
   );
-  const batch = trialBatch(input, having);
+  const batch = probationBatch(input, having);
   const mayMove = (instance: number): boolean => !isUnproven && !batch.excluded.has(instance);
   const free = stoppable(
     input,
@@ -248,21 +248,23 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
 }
 
 /**
- * Returns the free places in the batch of a trial, and the broken or missing instances that get none.
+ * Returns the free places in the batch of a probation, and the broken or missing instances that get none.
  * Until an instance has passed its watch, those that the former template could serve need a free
  * place in the batch. All need one while the target template is suspected of killing agents.
  */
-function trialBatch(
-  { trial, batchSize, isShortOfRoom }: UpdateInput,
+function probationBatch(
+  { probation, batchSize, isShortOfRoom }: UpdateInput,
   having: (...kinds: readonly InstanceProgress[]) => readonly number[],
 ): { readonly places: number; readonly excluded: ReadonlySet<number> } {
-  if (trial === undefined || (!trial.isSuspect && having('Arrived').length > 0))
+  if (probation === undefined || (!probation.isSuspect && having('Arrived').length > 0))
     return { places: Number.POSITIVE_INFINITY, excluded: new Set() };
   const starting = isShortOfRoom === true ? [] : having('Waiting');
   const taken = having('Replaced', 'Arriving').length + starting.length;
   // Instances that are broken or missing when the update begins may be its very reason.
   const needsPlace = (instance: number): boolean =>
-    trial.isSuspect || trial.hasLostAgent(instance) || (taken > 0 && !trial.hasCrashed(instance));
+    probation.isSuspect ||
+    probation.hasLostAgent(instance) ||
+    (taken > 0 && !probation.hasCrashed(instance));
   const queue = having('Broken', 'Behind').filter(needsPlace);
   const places = Math.max(batchSize - taken, 0);
   return { places, excluded: new Set(queue.slice(places)) };

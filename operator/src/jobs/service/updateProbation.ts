@@ -2,7 +2,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { hasWorked, isIdleGang, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
-import type { Trial } from './rules/jobUpdate.ts';
+import type { Probation } from './rules/jobUpdate.ts';
 import { hasLostAgent } from './rules/lostAgents.ts';
 import { hasExited, hasFailedBefore } from './rules/readiness.ts';
 import type { ServiceJobFacts } from './types.ts';
@@ -10,8 +10,8 @@ import { startedBy } from './updateAttempts.ts';
 import { newestTasks } from './updateInstances.ts';
 import { agentsStatus } from './updateStatus.ts';
 
-/** Returns the trial of the target template; undefined unless the former one is the safer one. */
-export function trialOf(facts: ServiceJobFacts): Trial | undefined {
+/** Returns the probation of the target template; undefined unless the former one is the safer one. */
+export function probationOf(facts: ServiceJobFacts): Probation | undefined {
   const { former, templateHash, tasks, isAgentDown } = facts;
   if (former === undefined || isRollback(facts) || !hasWorked(facts, former.hash)) return undefined;
   // The members of a gang start together: `restoresGang` chooses their template.
@@ -33,7 +33,7 @@ export function trialOf(facts: ServiceJobFacts): Trial | undefined {
  * Returns the instances on whose outcome a running update waits, the earliest first. Scaling keeps
  * them. Otherwise the update would stop other instances in their place, with a new deadline.
  */
-export function instancesOnTrial(facts: ServiceJobFacts): readonly number[] {
+export function instancesOnProbation(facts: ServiceJobFacts): readonly number[] {
   const update = ownUpdate(facts);
   if (update?.state !== 'ROLLING_FORWARD' || isStopped(facts)) return [];
   const failed = decodeIndexRanges(update.failed ?? '');
