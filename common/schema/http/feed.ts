@@ -44,6 +44,8 @@ interface RoleRow extends FeedSums, VersionedRow {
   readonly bounds?: RoleBounds | undefined;
   /** The message of the Quota's condition OverCommitted, while that is True. */
   readonly overCommitted?: string | undefined;
+  /** The first receiver in `spec.notify` that cannot be notified, and why. */
+  readonly receiverFault?: string | undefined;
   readonly shares?: SharesCell | undefined;
   /** The entitlement and what is held beyond it. Absent until the leader knows the demand. */
   readonly entitlement?: Resources | undefined;
@@ -95,6 +97,12 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly next?: number | undefined;
   /** What starts the runs of a CronJob. */
   readonly trigger?: Trigger | undefined;
+  /** The first receiver in `spec.notify` that cannot be notified, and why. */
+  readonly receiverFault?: string | undefined;
+  /** The newest run of a CronJob, also after its deletion. */
+  readonly lastRun?: { readonly name: string; readonly result?: JobRow['result'] } | undefined;
+  /** When a run of a CronJob last succeeded. */
+  readonly lastSuccess?: number | undefined;
   /** Set for a run: the key of its CronJob, its creation time, and its round. */
   readonly run?:
     | { readonly of: string; readonly created: number; readonly round: Round }
@@ -218,6 +226,7 @@ export const FEED_COLUMNS = {
     'borrowed',
     'bounds',
     'overCommitted',
+    'receiverFault',
   ],
   jobs: [
     'job',
@@ -243,6 +252,9 @@ export const FEED_COLUMNS = {
     'parentStates',
     'labels',
     'gang',
+    'receiverFault',
+    'lastRun',
+    'lastSuccess',
   ],
   agents: [
     'agent',

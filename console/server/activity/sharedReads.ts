@@ -14,7 +14,7 @@ const MAX_WAIT_MS = 1_000;
  */
 const MAX_MS = 120_000;
 
-/** Shares one journal read among callers that use the same key at about the same time. */
+/** Shares one slow read, such as that of the journal, among callers that use the same key at about the same time. */
 export class SharedReads<Value> {
   readonly #clock: Clock;
   readonly #reads: ExpiringCache<Promise<Value>>;

@@ -11,6 +11,8 @@ import { decideHealthProblems } from '../overview/decideHealthProblems.ts';
 import { decideProblems } from '../overview/decideProblems.ts';
 import { decideCapacity, decideShares } from '../overview/decideSums.ts';
 import { isRoutine } from '../overview/isRoutine.ts';
+import { readStalledStages } from '../overview/readStalledStages.ts';
+import type { StalledStage } from '../overview/unattendedProblems.ts';
 import type { Session } from '../session/sessions.ts';
 import type { Visibility } from '../visibility/visibility.ts';
 import type { ApiContext, Handler } from './context.ts';
@@ -26,9 +28,10 @@ const ENTRIES = '200';
 
 /** The data of the overview page. */
 export function overviewHandler(context: ApiContext): Handler {
-  const { visibilities, clock, feed, health } = context;
+  const { visibilities, clock, feed, health, cluster } = context;
   const shared = new ExpiringCache<Omit<Overview, 'events'>>(clock, MAX_SHARED);
   const reads = new SharedReads<Overview['events']>(clock, MAX_SHARED_READS);
+  const stageReads = new SharedReads<readonly StalledStage[]>(clock, MAX_SHARED_READS);
   const eventsFor = async (
     session: Session,
     { isWhole }: Visibility,
@@ -41,13 +44,16 @@ export function overviewHandler(context: ApiContext): Handler {
   };
   return async ({ session, request, response }) => {
     const visibility = await visibilities.of(session);
-    const [events, operator] = await Promise.all([
+    const [events, operator, stages = []] = await Promise.all([
       eventsFor(session, visibility),
       feed.state.operator === 'live' ? health() : undefined,
+      stageReads.readSoon(session.id, () => readStalledStages(cluster, session.identity)),
     ]);
-    const known = shared.get(visibility.key);
-    const overview = known ?? overviewOf(context, visibility, operator);
-    if (known === undefined) shared.set(visibility.key, overview, SHARED_MS);
+    // Users who see the same rows may differ in their right to list stages.
+    const key = JSON.stringify([visibility.key, stages]);
+    const known = shared.get(key);
+    const overview = known ?? overviewOf(context, visibility, { operator, stalledStages: stages });
+    if (known === undefined) shared.set(key, overview, SHARED_MS);
     await sendJson(request, response, { ...overview, events } satisfies Overview);
   };
 }
@@ -70,10 +76,15 @@ async function eventsOf(
   return journal?.entries.slice(0, MAX_EVENTS) ?? null;
 }
 
+interface OverviewReads {
+  readonly operator: OperatorHealth | undefined;
+  readonly stalledStages: readonly StalledStage[];
+}
+
 function overviewOf(
   { feed, clock, history }: ApiContext,
   visibility: Visibility,
-  operator: OperatorHealth | undefined,
+  { operator, stalledStages }: OverviewReads,
 ): Omit<Overview, 'events'> {
   const { tables, state } = feed;
   const jobs = seenOf(tables, 'jobs', visibility);
@@ -83,7 +94,7 @@ function overviewOf(
   const nowMs = clock.nowMs();
   const problems = [
     ...(operator === undefined ? [] : decideHealthProblems(operator, nowMs)),
-    ...decideProblems({ state, jobs, roles, agents, frameworks, nowMs }),
+    ...decideProblems({ state, jobs, roles, agents, frameworks, stalledStages, nowMs }),
   ];
   const lastHour =
     visibility.missing.agents === undefined ? history.read('cluster', '1h', nowMs) : undefined;

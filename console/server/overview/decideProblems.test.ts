@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { roundOf } from '../../../common/model/dependencies/round.ts';
 import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { decideProblems, type ProblemFacts } from './decideProblems.ts';
 
@@ -54,6 +55,7 @@ const problems = (facts: Partial<ProblemFacts>) =>
     roles: [],
     agents: [],
     frameworks: [],
+    stalledStages: [],
     nowMs: NOW,
     ...facts,
   });
@@ -231,4 +233,28 @@ test('sorts the most severe problems first', () => {
     agents: [agent('node-1', 'NodeNotReady')],
   }).map(({ title }) => title);
   expect(titles).toEqual(['Update failed', 'Agent silent', 'Waits', 'Throttled']);
+});
+
+test.each<[string, object, object, boolean]>([
+  ['is the newest', {}, {}, true],
+  ['is followed by an active run', { lastRun: { name: 'report-2' } }, {}, true],
+  ['began before an earlier run succeeded', { lastSuccess: NOW }, {}, true],
+  ['is followed by a success', { lastRun: { name: 'report-2', result: 'Succeeded' } }, {}, false],
+  [
+    'is older than a deleted success',
+    { lastRun: { name: 'report-3' }, lastSuccess: NOW },
+    {},
+    false,
+  ],
+  ['was skipped', {}, { after: 'Skipped' }, false],
+  ['belongs to a suspended CronJob', { paused: true }, {}, false],
+])('a failed run that %s', (_what, ofCron, ofRun, isShown) => {
+  const of = 'CronJob/shop/report';
+  const run = { of, created: NOW - MINUTE, round: roundOf({ metadata: { name: 'report-1' } }) };
+  const jobs = [
+    job('', { job: of, lastRun: { name: 'report-1', result: 'Failed' }, ...ofCron }),
+    job('', { job: 'AdhocJob/shop/report-1', result: 'Failed', why: 'exit code 3', run, ...ofRun }),
+  ];
+  const problem = ['Run failed', 'shop/report', 'run report-1: exit code 3', `jobs/${of}`];
+  expect(shown({ jobs })).toEqual(isShown ? [problem] : []);
 });

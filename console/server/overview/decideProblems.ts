@@ -4,12 +4,19 @@ import type { FeedRows } from '../../../common/schema/http/feed.ts';
 import { reachedLimit } from '../../reachedLimit.ts';
 import { excessOn } from '../../resources.ts';
 import { byRole } from '../../roleShares.ts';
-import type { Link, OperatorState, Problem } from '../../wire.ts';
+import type { OperatorState, Problem } from '../../wire.ts';
 import { amountText, orderedResources, resourceName } from '../../words/amounts.ts';
 import { jobName } from '../../words/jobKey.ts';
 import { countText } from '../../words/numbers.ts';
 import { isRefused } from '../../words/states.ts';
 import { silentText } from './silentText.ts';
+import {
+  failedRuns,
+  failingReceivers,
+  linkTo,
+  type StalledStage,
+  stalledStages,
+} from './unattendedProblems.ts';
 
 /** The rows visible to one user. */
 export interface ProblemFacts {
@@ -18,6 +25,7 @@ export interface ProblemFacts {
   readonly roles: readonly FeedRows['roles'][];
   readonly agents: readonly FeedRows['agents'][];
   readonly frameworks: readonly FeedRows['frameworks'][];
+  readonly stalledStages: readonly StalledStage[];
   readonly nowMs: number;
 }
 
@@ -256,11 +264,14 @@ const RULES: readonly Rule[] = [
   silentAgents,
   overAllocatedAgents,
   overCommittedQuotas,
+  failedRuns,
+  failingReceivers,
   awaitedApprovals,
   fullRoles,
   waitingJobs,
   throttledJobs,
   disconnectedFrameworks,
+  stalledStages,
 ];
 
 /** An owner with Pods in several roles has one summary, which may be about another of its roles. */
@@ -270,7 +281,6 @@ function blockingLimit({ role, why }: FeedRows['jobs']) {
 }
 
 const nameOf = ({ job }: FeedRows['jobs']): string => jobName(job);
-const linkTo = ({ job }: FeedRows['jobs']): Link => ({ text: 'Job', path: `jobs/${job}` });
 const instancesThatWait = ({ counts }: FeedRows['jobs']): number => counts?.['pending'] ?? 0;
 const sinceOf = (jobs: readonly FeedRows['jobs'][]): number | null =>
   jobs.reduce<number | null>(

@@ -6,7 +6,7 @@ import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKin
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
+import { MAX_MESSAGE_LENGTH, receiverFaultCell } from './decideRows.ts';
 
 /** The figures by which the scheduler checks quotas and reclaims. */
 export interface SchedulerFigures {
@@ -41,6 +41,7 @@ export function decideRoleRow(role: string, facts: RoleFacts, sums: FeedSums): F
     overCommitted: quota?.status?.conditions
       ?.find(({ type, status }) => type === 'OverCommitted' && status === 'True')
       ?.message.slice(0, MAX_MESSAGE_LENGTH),
+    receiverFault: receiverFaultCell(object?.status?.receivers),
     reserved: parseResources(object?.status?.reserved),
     shares: sharesCell(sums.allocated, entitlement, total),
     entitlement,

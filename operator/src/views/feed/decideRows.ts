@@ -120,6 +120,7 @@ export const serviceJobRow = (
   update: status?.update?.state,
   approval: status?.update?.approval,
   stalled: stalledCell(status),
+  receiverFault: receiverFaultCell(status?.receivers),
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
@@ -163,6 +164,13 @@ function stalledCell(
   );
 }
 
+export function receiverFaultCell(
+  receivers: NonNullable<CronJobObject['status']>['receivers'],
+): string | undefined {
+  const failing = receivers?.find(({ problem }) => problem !== undefined);
+  return failing && `receiver ${failing.name}: ${failing.problem}`.slice(0, MAX_MESSAGE_LENGTH);
+}
+
 export const adhocJobRow = (
   { metadata, spec, status }: AdhocJobObject,
   sums: FeedSums,
@@ -172,6 +180,7 @@ export const adhocJobRow = (
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
   why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
   result: status?.result,
+  receiverFault: receiverFaultCell(status?.receivers),
   run: runCell(metadata),
   stalled: status?.after?.state === 'Waiting' ? stalledCell(status) : undefined,
   ...graphCells({ metadata, spec, status }, status?.result === 'Failed'),
@@ -192,6 +201,9 @@ export const cronJobRow = (
   counts: { running: status?.activeCount, missed: status?.missed },
   paused: spec.suspend === true,
   next: timeOf(status?.nextScheduleTime),
+  receiverFault: receiverFaultCell(status?.receivers),
+  lastRun: status?.lastRun && { name: status.lastRun.name, result: status.lastRun.result },
+  lastSuccess: timeOf(status?.lastSuccessfulTime),
   trigger: triggerField(spec),
   ...graphCells(
     { metadata, spec, status },

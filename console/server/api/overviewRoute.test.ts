@@ -1,0 +1,62 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
+import {
+  API_VERSION,
+  CRON_JOBS,
+  ROLES,
+  SERVICE_JOBS,
+  STAGES,
+} from '../../../common/schema/mezzoKinds.ts';
+import { until } from '../../../test/support/apiHarness.ts';
+import { ConsoleHarness, type Person } from '../../../test/support/consoleHarness.ts';
+import type { Overview } from '../../wire.ts';
+
+let all: ConsoleHarness;
+
+beforeAll(async () => {
+  all = await ConsoleHarness.start({ may: (user) => user !== 'ana' });
+});
+afterAll(() => all.stop());
+
+function create(ref: ResourceRef, name: string, parts: { spec: object; status?: object }): void {
+  const { spec, status = {} } = parts;
+  const metadata = ref === STAGES ? { name } : { name, namespace: 'apps' };
+  const object = { apiVersion: API_VERSION, kind: ref.kind, metadata, spec };
+  all.operator.api.create(ref, object);
+  all.operator.api.patch(ref, metadata, 'merge', { status }, { subresource: 'status' });
+}
+
+async function problemsOf(person: Person): Promise<readonly string[]> {
+  const { problems } = await person.get<Overview>('overview');
+  return problems.map(({ title, link }) => `${title}: ${link.path}`);
+}
+
+test('failed runs, failing receivers and stalled stages reach those who may see them', async () => {
+  const notify = [{ name: 'chat', url: 'https://not-allowed.test' }];
+  const spec = { role: 'eng', template: { image: 'app:1', resources: { cpus: '1' } } };
+  all.operator.make(ROLES, 'eng', { path: 'eng', notify });
+  create(SERVICE_JOBS, 'web', { spec: { ...spec, instances: 0, notify } });
+  const at = '2020-01-01T00:00:00Z';
+  const cycle = { reason: 'BaseCycle', message: '', lastTransitionTime: at, observedGeneration: 1 };
+  const conditions = [
+    { ...cycle, type: 'Ready', status: 'False' },
+    { ...cycle, type: 'Reconciling', status: 'True' },
+  ];
+  for (const [name, base] of Object.entries({ 'stage-a': 'stage-b', 'stage-b': 'stage-a' }))
+    create(STAGES, name, { spec: { base, owner: 'ben', role: 'eng' }, status: { conditions } });
+  create(CRON_JOBS, 'report', {
+    spec: { schedule: '0 0 29 2 *', jobTemplate: { spec } },
+    status: { lastRunTime: at, lastRun: { name: 'report-1', createdAt: at, result: 'Failed' } },
+  });
+  const admin = await all.login({ token: 'admin' });
+  const ana = await all.login({ token: 'ana' });
+  const expected = [
+    'Run failed: jobs/CronJob/apps/report',
+    'Receiver failing: roles/eng',
+    'Receiver failing: jobs/ServiceJob/apps/web',
+    'Stage stalled: stages',
+  ];
+  for (const problem of expected)
+    await until(problem, async () => (await problemsOf(admin)).includes(problem), 30_000);
+  expect((await problemsOf(ana)).filter((problem) => expected.includes(problem))).toEqual([]);
+});
