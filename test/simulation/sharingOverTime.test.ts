@@ -92,6 +92,17 @@ describe('reclaim', () => {
     expect(statusOf(trial, 'b')).toMatchObject({ update: { state: 'ROLLED_FORWARD' } });
   });
 
+  test('a held update does not mention a reclaim that cannot make room', async () => {
+    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, minRunMs: 600_000 } });
+    await trial.play([...nodes(2), ...ROLES, role('c'), job('b', 1, { spec: on('node-1') })]);
+    await trial.play([job('c', 6, { ...PRODUCTION, spec: on('node-1') })]);
+    await trial.play([job('a', 9)]);
+    await trial.play([resize('b', { cpus: '3' })], 20);
+    const conditions = JSON.stringify(statusOf(trial, 'b').conditions);
+    expect(conditions).toContain('UpdateHeld');
+    expect(conditions).not.toContain('reclaimed');
+  });
+
   test('an idle pool with a taint does not count in the shares', async () => {
     const trial = new Trial(AT_ONCE);
     await trial.play([

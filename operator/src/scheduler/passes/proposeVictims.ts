@@ -36,6 +36,12 @@ export interface ProposedVictims {
   readonly whyNotMore: string | undefined;
 }
 
+/** A search that found no room for `successor` in place of the tasks in `ending`. */
+interface Failure extends Decision {
+  readonly successor: TaskGroup;
+  readonly ending: readonly TaskView[];
+}
+
 /** The search ends once it has failed to find room for this many successors. */
 const MAX_FAILURES = 64;
 
@@ -62,7 +68,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
   const { usable, kept } = splitGatherers(tools, state, group);
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const victims: TaskView[] = [];
-  const failures: Decision[] = [];
+  const failures: Failure[] = [];
   let fairShareVictims = tools.pace.left(forecast.index.size);
   let replaced = 0;
   for (const old of candidates) {
@@ -87,7 +93,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
       .find(Boolean);
     if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
-      failures.push(decision);
+      failures.push({ ...decision, successor, ending });
       for (const task of ending) expectVacancy(state, task, -1);
       continue;
     }
@@ -95,7 +101,7 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
     victims.push(...plan.victims);
     if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
   }
-  return { victims, whyNotMore: whyNotMore(failures) };
+  return { victims, whyNotMore: state.gathered.beside(kept, () => whyNotMore(state, failures)) };
 }
 
 /** A task that is not ready at this age is not expected to become ready soon. */
@@ -147,9 +153,22 @@ function enterPlanned(state: GatheredState, { group, room, victims }: PlannedSuc
     state.forecast.place({ ...group, resources, revocable }, agent, { isWhole: false });
 }
 
-function whyNotMore(failures: readonly Decision[]): string | undefined {
+function whyNotMore(state: GatheredState, failures: readonly Failure[]): string | undefined {
   const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');
   const changesAtMs = Math.min(...failures.map((decision) => decision.changesAtMs));
   if (blocked !== undefined || !Number.isFinite(changesAtMs)) return blocked?.noPlan?.why;
+  if (!wouldFitLater(state, failures)) return undefined;
   return `further tasks of other roles cannot be reclaimed before ${isoTime(changesAtMs)}`;
+}
+
+/** Repeats the searches without the delays of reclaim. The forecast is of no use afterwards. */
+function wouldFitLater(state: GatheredState, failures: readonly Failure[]): boolean {
+  const maxVisits = state.forecast.visits + MAX_GROUP_VISITS;
+  for (const { successor, ending } of failures) {
+    if (state.forecast.visits >= maxVisits) break;
+    for (const task of ending) expectVacancy(state, task, 1);
+    if (decidePreemption(state, successor, { tasks: 1 }).plans.length > 0) return true;
+    for (const task of ending) expectVacancy(state, task, -1);
+  }
+  return false;
 }
