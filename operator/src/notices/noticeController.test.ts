@@ -486,3 +486,14 @@ test('alerts are repeated together every minute until they end, without writes',
   expect(scene.requests.map(({ body }) => body)).toEqual(Array(15).fill(scene.requests[0]?.body));
   expect(JSON.stringify(scene.all.world.adhocJobs.list())).not.toContain('RunFailed');
 });
+
+test('a failure during a long outage of the operator is sent again if the first request fails', async () => {
+  const scene = new Scene([receiver('up')]);
+  scene.answer = () => ({ status: scene.requests.length === 1 ? 503 : 204 });
+  const finishedAt = scene.now;
+  await scene.clock.advance(2 * 3_600_000);
+  const end = { type: 'Succeeded', status: 'False', reason: 'InstancesFailed', message: 'failed' };
+  scene.fail('late', {}, { finishedAt, conditions: [{ ...end, lastTransitionTime: scene.now }] });
+  await scene.clock.advance(60_000);
+  expect(scene.heard()).toMatchObject([{ event: 'RunFailed' }, { event: 'RunFailed' }]);
+});

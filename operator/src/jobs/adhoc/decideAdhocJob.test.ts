@@ -432,6 +432,29 @@ describe('waiting time and spec.maxRunSeconds', () => {
     expect(status).toMatchObject({ waitedSeconds: 180, waitingSince: secondsAgo(290) });
     expect(decide(tasks, status).status).toEqual(status);
   });
+  test.each([
+    [0, 450, 'Succeeded', /finished$/],
+    [0, 400, 'Succeeded', /finished, 40 s beyond spec.maxRunSeconds \(60\), before Mezzo could/],
+    [2, 400, 'Failed', /within spec.maxRunSeconds/],
+  ])(
+    'a job that exited with %d during an outage, %d s ago, ended then',
+    (code, ago, result, text) => {
+      const task = {
+        status: ended(code, secondsAgo(ago), secondsAgo(500)),
+        metadata: created(500),
+      };
+      const { status, condition } = decide([task], began);
+      expect(status).toMatchObject({ result, finishedAt: secondsAgo(ago) });
+      expect(condition.message).toMatch(text);
+      const ttl = { ttlSecondsAfterFinished: 30 };
+      expect(expiryOf(facts([], { change: ttl, status }))).toBe(NOW_MS + 30_000);
+    },
+  );
+  test('a retry ends later than the attempt before it, whose end names the request', () => {
+    const task = { status: ended(0, secondsAgo(500), secondsAgo(500)), metadata: created(500) };
+    const retry = { count: 1, at: secondsAgo(500), of: secondsAgo(500) };
+    expect(decide([task], { ...began, retry }).status.finishedAt).toBe(secondsAgo(499));
+  });
   test.each([67, -67])('the wait begins on time if the clock of the node is %d s off', (offset) => {
     const status = ended(2, secondsAgo(480 - offset), secondsAgo(500 - offset));
     const plan = decide([{ status, metadata: created(500) }], began);

@@ -1,6 +1,7 @@
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Reason, relayed } from '../../../../common/model/reason.ts';
+import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -14,7 +15,12 @@ import {
   findProblemTask,
   unreadyReason,
 } from '../shared/decideCommon.ts';
-import { deadlineOf, decideRunTime } from '../shared/decideRunTime.ts';
+import {
+  deadlineOf,
+  decideFinishedAt,
+  decideRunTime,
+  overrunRemark,
+} from '../shared/decideRunTime.ts';
 import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
 import type { JobFacts, JobPlan } from '../shared/types.ts';
@@ -104,10 +110,8 @@ const whyGangFailed = ({ gang, instances = 1 }: Spec, failed: number): string | 
  */
 export function expiryOf(facts: JobFacts<Spec, Status>): number | undefined {
   const ttl = facts.spec.ttlSecondsAfterFinished;
-  const finishedAt = facts.status.finishedAt;
-  return ttl === undefined || finishedAt === undefined
-    ? undefined
-    : parseTime(finishedAt) + ttl * 1000;
+  const since = resultRecordedAt(facts.status);
+  return ttl === undefined || since === undefined ? undefined : parseTime(since) + ttl * 1000;
 }
 
 interface Counts {
@@ -151,7 +155,12 @@ function statusOf(
     ...(waitingSince === undefined || made.result !== undefined ? {} : { waitingSince }),
     ...(made.result === undefined
       ? {}
-      : { result: made.result, finishedAt: kept.finishedAt ?? nowIso }),
+      : {
+          result: made.result,
+          finishedAt:
+            kept.finishedAt ??
+            (made.condition.reason === STOPPED ? nowIso : decideFinishedAt(facts)),
+        }),
     ...(made.counts.pending === 0 || facts.stopping
       ? {}
       : { pending: pendingStatus(facts, made.waiting) }),
@@ -252,7 +261,12 @@ function succeededCondition(
   const type = 'Succeeded';
   const figures = `${counts.finished} of ${counts.desired} instances finished`;
   if (result === 'Succeeded')
-    return { type, status: 'True', reason: 'AllInstancesFinished', message: figures };
+    return {
+      type,
+      status: 'True',
+      reason: 'AllInstancesFinished',
+      message: `${figures}${overrunRemark(facts)}`,
+    };
   if (isStopped)
     return { type, status: 'False', reason: STOPPED, message: `${STOP_TEXT}; ${figures}` };
   const last = findProblemTask(facts.tasks);

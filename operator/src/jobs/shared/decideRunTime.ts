@@ -1,3 +1,4 @@
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -54,6 +55,37 @@ export function deadlineOf(facts: RunTimeFacts): number | undefined {
   const deadlineMs = parseTime(startedAt) + (waitedSeconds + maxRunSeconds) * 1000;
   const hasTimeLeft = waitingSince !== undefined && parseTime(waitingSince) < deadlineMs;
   return hasTimeLeft ? undefined : deadlineMs;
+}
+
+/**
+ * Returns the end of a job that gets its result now: the last exit of its tasks, if they have all
+ * ended by themselves. As in `firstStart`, only a slow clock is corrected.
+ */
+export function decideFinishedAt(facts: RunTimeFacts): string {
+  const { status, tasks, nowMs } = facts;
+  const recorded = [status.finished, status.failed].map((ranges) =>
+    decodeIndexRanges(ranges ?? ''),
+  );
+  const exits = tasks
+    .filter(({ instance }) => !recorded.some((instances) => instances.has(instance)))
+    .map((task) => {
+      const exitMs = task.terminal ? timeOf(exitOf(task.pod)?.finishedAt) : undefined;
+      return exitMs === undefined ? nowMs : exitMs - Math.min(0, clockOffsetMs(task));
+    });
+  if (exits.length === 0) return isoTime(nowMs);
+  // A request for a retry names the end of an attempt, so two attempts must not share one.
+  const retriedMs = (timeOf(status.retry?.at) ?? 0) + 1000;
+  const startedMs = timeOf(decideRunTime(facts).startedAt) ?? 0;
+  return isoTime(Math.min(nowMs, Math.max(retriedMs, startedMs, ...exits)));
+}
+
+/** A job that finished late still succeeds, because a failure would only repeat its work. */
+export function overrunRemark(facts: RunTimeFacts): string {
+  const endMs = timeOf(decideRunTime(facts).waitingSince) ?? facts.nowMs;
+  const seconds = Math.floor((endMs - (deadlineOf(facts) ?? endMs)) / 1000);
+  return seconds > 0
+    ? `, ${seconds} s beyond spec.maxRunSeconds (${facts.spec.maxRunSeconds}), before Mezzo could stop the job`
+    : '';
 }
 
 /** A kubelet normally accepts a Pod within this time, the rounding of both times included. */

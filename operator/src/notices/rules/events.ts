@@ -1,4 +1,5 @@
 import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts';
+import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
 import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
@@ -37,11 +38,12 @@ const failedRun: EventRule = ({ subject: { status = {} }, receivers }, handled) 
     after?.state === 'Skipped' && after.parents.some(({ state }) => state === 'Failed');
   if (result !== 'Failed' || isConsequence || isSuspension(after?.cause) || at === undefined)
     return {};
-  const audience = presentAt(receivers, at);
+  const recordedAt = resultRecordedAt(status) ?? at;
+  const audience = presentAt(receivers, recordedAt);
   if (at === handled.failedAt || audience.length === 0) return {};
   const message = conditions?.find(({ type }) => type === 'Succeeded')?.message ?? 'the job failed';
   return {
-    events: [{ event: 'RunFailed', occurrence: at, at, message, audience }],
+    events: [{ event: 'RunFailed', occurrence: at, at: recordedAt, message, audience }],
     marks: { failedAt: at },
   };
 };
