@@ -101,22 +101,33 @@ async function release(processes: (typeof SERVE)[], afterMs: number): Promise<Sh
 }
 
 test.each([
-  ['a daemon', [CRASHING], 150],
-  ['a retried program', [{ ...CRASHING, daemon: false }], 150],
+  ['a daemon', [CRASHING]],
+  ['a retried program', [{ ...CRASHING, daemon: false }]],
   [
     'a daemon after a slow step',
     [
       { name: 'fetch', command: ['40'] },
       { ...CRASHING, after: ['fetch'] },
     ],
-    150,
   ],
-  ['a daemon beside a working daemon', [CRASHING, { ...SERVE, name: 'side', daemon: true }], 150],
-  ['a daemon beside a working process', [CRASHING, { ...SERVE, name: 'proxy' }], 700],
-])('a release is rolled back if %s always fails', async (_name, processes, seconds) => {
-  const shop = await release(processes, seconds * 1000);
+  ['a daemon beside a working daemon', [CRASHING, { ...SERVE, name: 'side', daemon: true }]],
+  ['a daemon beside a working process', [CRASHING, { ...SERVE, name: 'proxy' }]],
+])('a release is rolled back if %s always fails', async (_name, processes) => {
+  const shop = await release(processes, 150_000);
   expect(shop.images).toEqual(['good:1', 'good:1']);
   expect(JSON.stringify(shop.job.status?.conditions)).toMatch(/RolledBack.*process serve/);
+});
+
+test('a release whose daemon may have waited for another process is told how to order them', async () => {
+  const shop = await release([CRASHING, { name: 'fetch', command: ['300'] }], 150_000);
+  expect(shop.job.status?.update?.message).toContain('if it must wait for fetch, add that to');
+});
+
+test('without a revision to return to, a failing daemon may wait for another process', async () => {
+  const processes = [CRASHING, { name: 'fetch', command: ['300'] }];
+  const shop = new Shop({ instances: 1, template: { ...BASE, processes } });
+  await shop.clock.advance(150_000);
+  expect([shop.live.length, shop.job.status?.recentFailures]).toEqual([1, undefined]);
 });
 
 test('a release goes out if its daemon succeeds and runs again', async () => {

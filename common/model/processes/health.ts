@@ -14,11 +14,14 @@ const CRASH_WITHIN_MS = 300_000;
 const CHORE_PAUSE_MS = 60_000;
 const GIVE_UP = { runs: 3, afterMs: 60_000 };
 
+const hasFollower = ({ processes }: Plan, name: string): boolean =>
+  processes.some((spec) => isOrdinary(spec) && spec.after.includes(name));
+
 /** Returns the names of the processes that can keep a living task from being ready. */
-export const judgedNames = ({ processes }: Plan): readonly string[] =>
-  processes
+export const judgedNames = (plan: Plan): readonly string[] =>
+  plan.processes
     .filter((spec) => isOrdinary(spec) && (spec.daemon || spec.maxFailures !== 1))
-    .filter(({ name }) => !processes.some((spec) => isOrdinary(spec) && spec.after.includes(name)))
+    .filter(({ name }) => !hasFollower(plan, name))
     .map(({ name }) => name);
 
 /** The program of a service is its daemons, or the only process that remains. */
@@ -59,8 +62,11 @@ function failsAtEveryStart(progress: Progress, preparedMs: number): boolean {
  * Returns the processes to give up, so that the job sees the failure and retries the whole task.
  * The program may be waiting for a process that is no daemon, so its time counts from the end of
  * the last one. Processes outside the program are given up only if all would fail forever.
+ *
+ * A process without followers may be a slow step, or may never end. On probation it is not waited
+ * for, because a wrong guess costs only the update. Otherwise it would keep the service down.
  */
-export function decideGivenUp(group: readonly Progress[]): readonly Progress[] {
+export function decideGivenUp(group: readonly Progress[], plan: Plan): readonly Progress[] {
   const remaining = remainingIn(group);
   const program = programIn(remaining);
   const preparedMs = Math.max(
@@ -73,6 +79,8 @@ export function decideGivenUp(group: readonly Progress[]): readonly Progress[] {
     .filter((progress) => program.includes(progress) || progress.spec.maxFailures === 0)
     .filter((progress) => failsAtEveryStart(progress, preparedMs));
   if (failing.length === remaining.length) return failing;
-  const isPreparing = remaining.some(({ spec }) => !spec.daemon);
+  const isPreparing = remaining.some(
+    ({ spec }) => !spec.daemon && (!plan.isOnProbation || hasFollower(plan, spec.name)),
+  );
   return isPreparing ? [] : failing.filter((progress) => program.includes(progress));
 }

@@ -30,6 +30,8 @@ export interface Plan {
   readonly workingDir?: string | undefined;
   /** Set for a service without a health check; see `health.ts`. */
   readonly judgesHealth?: boolean;
+  /** Set with `judgesHealth` while an update tries the template in place of one that has worked. */
+  readonly isOnProbation?: boolean;
 }
 
 /** True for a process that decides the task's result. */

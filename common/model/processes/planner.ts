@@ -127,7 +127,7 @@ function advanceActive(state: RunnerState, nowMs: number): Step {
   const result = decideResult(group, maxFailures);
   if (result !== undefined) return beginCleaning({ ...state, result }, nowMs);
   if (!judgesHealth) return startDue(state, group, nowMs);
-  const givenUp = decideGivenUp(group);
+  const givenUp = decideGivenUp(group, state.plan);
   if (givenUp.length > 0) {
     const processes = state.processes.map((progress) => ({
       ...progress,

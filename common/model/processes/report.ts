@@ -64,6 +64,9 @@ export function outcomeOf(state: RunnerState): Outcome {
     ({ spec, runs }) =>
       spec.final && !spec.ephemeral && !causes.has(spec.name) && runs.at(-1)?.state !== 'Succeeded',
   );
+  const unawaited =
+    processes.some(({ isGivenUp }) => isGivenUp) &&
+    names(({ spec, runs }) => isOrdinary(spec) && !spec.daemon && runs.at(-1)?.state === 'Killed');
   const running = names(isRunning);
   const isEnded = phase.kind === 'ended' && result !== undefined;
   const shortfall = isEnded
@@ -72,6 +75,7 @@ export function outcomeOf(state: RunnerState): Outcome {
   const facts = [
     isEnded ? '' : `the whole container was killed${running && ` while ${running} ran`}`,
     listed(failedProcesses(state).map(describeFailure), '; '),
+    unawaited && `if it must wait for ${unawaited}, add that to its field after`,
     skipped && `${skipped} did not start`,
     unfinished && `final processes ${shortfall}: ${unfinished}`,
   ];

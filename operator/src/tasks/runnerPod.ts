@@ -113,7 +113,7 @@ function installerOf(task: Container): Container {
 }
 
 /** Lets the runner judge the health of a service that has no health check. */
-function withJudgedHealth(pod: Pod): Pod {
+function withJudgedHealth(pod: Pod, isOnProbation: boolean): Pod {
   const { metadata, spec } = pod;
   const [task] = spec.containers;
   if (task === undefined || metadata.labels?.[LABEL.jobKind] !== 'ServiceJob') return pod;
@@ -122,7 +122,11 @@ function withJudgedHealth(pod: Pod): Pod {
   const written = env.findLast(({ name }) => name === PLAN_VARIABLE);
   if (written?.value === undefined || hasHealthCheck) return pod;
   // The escapes of `literal` are inside JSON strings, so they survive.
-  const plan: Plan = { ...(JSON.parse(written.value) as Plan), judgesHealth: true };
+  const plan: Plan = {
+    ...(JSON.parse(written.value) as Plan),
+    judgesHealth: true,
+    ...(isOnProbation && { isOnProbation }),
+  };
   const names = judgedNames(plan);
   if (names.length === 0) return pod;
   const judged = {
@@ -142,7 +146,11 @@ export const lacksRunnerImage = ({ spec }: Pod): boolean =>
   spec.initContainers?.[0]?.name === RUNNER_NAME && spec.initContainers[0].image === '';
 
 /** Completes a Pod from `withRunner`. Returns any other Pod unchanged. */
-export function withRunnerImage(pod: Pod, source: RunnerSource | undefined): Pod {
+export function withRunnerImage(
+  pod: Pod,
+  source: RunnerSource | undefined,
+  { isOnProbation = false } = {},
+): Pod {
   if (source === undefined || !lacksRunnerImage(pod)) return pod;
   const { image, pullSecrets, volume } = source;
   const { initContainers = [], imagePullSecrets = [] } = pod.spec;
@@ -153,10 +161,8 @@ export function withRunnerImage(pod: Pod, source: RunnerSource | undefined): Pod
     initContainers: initContainers.map(({ env: _env, ...installer }) => ({ ...installer, image })),
     ...(secrets.size === 0 ? {} : { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
   };
-  return withJudgedHealth({
-    ...pod,
-    spec: volume === 'image' ? withImageVolume(spec, image) : spec,
-  });
+  const completed = { ...pod, spec: volume === 'image' ? withImageVolume(spec, image) : spec };
+  return withJudgedHealth(completed, isOnProbation);
 }
 
 function withImageVolume(spec: Pod['spec'], reference: string): Pod['spec'] {

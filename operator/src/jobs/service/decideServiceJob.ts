@@ -23,6 +23,7 @@ import { givenUp, nextGivenUpMs } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts, ServiceJobPlan } from './types.ts';
 import { behindOf } from './updateInstances.ts';
 import { configCause, updateProblem, whyHeld } from './updateMessages.ts';
+import { withProbation } from './updateProbation.ts';
 import { stepLimit } from './updateSteps.ts';
 
 /** The next steps for one ServiceJob. */
@@ -105,7 +106,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
     spared: common.spared,
     releases: common.releases,
-    demand: startable(forRolling, common.demand, { numbers, rolling }),
+    demand: startable(forRolling, withProbation(forRolling, common.demand), { numbers, rolling }),
     successors: rolling.successors,
     condition,
     isQueued: isQueued(facts, waiting),

@@ -1,6 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { DemandSlot } from '../shared/types.ts';
 import { hasWorked, isIdleGang, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
 import type { Probation } from './rules/jobUpdate.ts';
 import { hasLostAgent } from './rules/lostAgents.ts';
@@ -47,4 +48,14 @@ export function instancesOnProbation(facts: ServiceJobFacts): readonly number[] 
     .toSorted(
       (left, right) => Number(earliest.has(right)) - Number(earliest.has(left)) || left - right,
     );
+}
+
+/** Marks the instances that start on probation, so that their runner reports a crash loop early. */
+export function withProbation(
+  facts: ServiceJobFacts,
+  demand: readonly DemandSlot[],
+): readonly DemandSlot[] {
+  const { failedAt, finishedAt } = ownUpdate(facts) ?? {};
+  if ((failedAt ?? finishedAt) !== undefined || probationOf(facts) === undefined) return demand;
+  return demand.map((slot) => (slot.former ? slot : { ...slot, isOnProbation: true }));
 }

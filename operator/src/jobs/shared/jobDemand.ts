@@ -50,6 +50,7 @@ export function demandOf<T extends JobObject>(
     task: slot.task,
     notBeforeMs: slot.notBeforeMs,
     templateHash,
+    isOnProbation: slot.isOnProbation,
     podInput: () => ({
       task: slot.task,
       namespace: facts.namespace,

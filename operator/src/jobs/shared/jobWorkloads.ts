@@ -27,6 +27,7 @@ import { deadlineOf } from './decideRunTime.ts';
 
 /** A pending instance of a job. */
 export interface JobDemand extends Demand {
+  readonly isOnProbation?: boolean | undefined;
   /** Evaluated only for an instance that was placed. */
   readonly podInput: () => Parameters<typeof buildTaskPod>[0];
 }
@@ -137,8 +138,11 @@ export class JobWorkloads implements WorkloadSource {
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
-      buildPod: ({ podInput, task }) =>
-        withScaleDownHints(withRunnerImage(buildTaskPod(podInput()), runner), task.group),
+      buildPod: ({ podInput, task, isOnProbation = false }) =>
+        withScaleDownHints(
+          withRunnerImage(buildTaskPod(podInput()), runner, { isOnProbation }),
+          task.group,
+        ),
       requestReport: () => enqueue(key),
       needs: (instance) => needsInstance(job, instance),
       records: {

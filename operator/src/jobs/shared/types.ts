@@ -65,6 +65,8 @@ export interface DemandSlot {
   readonly former?: JobTemplate;
   /** True if kube-scheduler must bind a claim of this instance together with the Pod. */
   readonly isBoundLater?: boolean;
+  /** True if an update tries the task's template in place of one that has worked. */
+  readonly isOnProbation?: boolean;
   readonly flaps: number;
   readonly failures: number;
   /** The task is THROTTLED until this time. */
