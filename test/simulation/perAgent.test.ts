@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { MAINTENANCE_WINDOWS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
@@ -157,4 +157,84 @@ test('perAgent together with strictNumbers is refused and stops nothing', async 
   shop.change({ perAgent: true });
   await shop.until('refused', () => shop.report.startsWith('PerAgentConflict'));
   expect(shop.ready()).toHaveLength(4);
+});
+
+describe('an update that gives up agents', () => {
+  const onePer = (attribute: string) => [{ attribute, operator: 'MaxPerValue' as const, limit: 1 }];
+  const approvalAt = (instances: number | string) => ({ steps: [{ instances, approval: true }] });
+
+  /** Runs the job on two racks, with the agents 1 and 2, and 3 and 4. */
+  async function inRacks(spec: object = {}): Promise<Shop> {
+    const shop = new Shop({ perAgent: true, ...spec });
+    for (const name of ['node-3', 'node-4']) shop.all.node(name, SIZE);
+    for (const [at, rack] of ['a', 'a', 'b', 'b'].entries())
+      patchNode(shop, `node-${at + 1}`, { metadata: { labels: { rack } } });
+    await shop.untilRolledOut('good:1');
+    return shop;
+  }
+
+  type Constraints = ReturnType<typeof only | typeof onePer>;
+
+  test.each<[string, string, Constraints, number | string, number, number]>([
+    ['a new image', 'good:2', only('node-2'), 1, 4, 1],
+    ['the same image', 'good:1', only('node-2'), 1, 4, 1],
+    ['a step above the number of its agents', 'good:2', only('node-2'), 3, 4, 1],
+    ['a step of all instances', 'good:2', only('node-2'), '100%', 4, 1],
+    ['a new limit', 'good:1', onePer('rack'), 1, 4, 2],
+    // The successor fits only in a rack that both old instances have left.
+    ['a new limit and image', 'good:2', onePer('rack'), 1, 3, 2],
+  ])('waits for approval, with %s', async (_what, ...[image, constraints, step, before, after]) => {
+    const shop = await inRacks();
+    shop.change({ image, constraints, update: approvalAt(step) });
+    await shop.until('paused', () => shop.job.status?.update?.approval === '2/1');
+    shop.replaceOperator('two');
+    await shop.clock.advance(60_000);
+    expect(shop.ready()).toHaveLength(before);
+    expect(shop.fewestReady).toBeGreaterThanOrEqual(before - 1);
+    shop.change({ update: { approved: '2/1' } });
+    await shop.until('finished', shop.state('ROLLED_FORWARD'));
+    await shop.clock.advance(20_000);
+    expect(shop.images).toEqual(Array.from({ length: after }, () => image));
+  });
+
+  test.each([{ paused: true }, { abort: 2 }, { pulseSeconds: 2 }])(
+    'keeps them with %j',
+    async (update) => {
+      const shop = await inRacks();
+      shop.change({ image: 'good:2', constraints: only('node-2') });
+      await shop.until('started', () => shop.images.includes('good:2'));
+      shop.change({ update });
+      await shop.clock.advance(1_000);
+      shop.replaceOperator('two');
+      await shop.clock.advance(60_000);
+      expect(agentsOf(shop)).toBe('1 2 3 4');
+    },
+  );
+
+  test('keeps them if another update supersedes it', async () => {
+    const shop = await inRacks();
+    shop.change({ image: 'good:2', constraints: only('node-2'), update: approvalAt(1) });
+    await shop.until('paused', () => shop.job.status?.update?.approval === '2/1');
+    shop.change({ image: 'good:3' });
+    await shop.until('paused again', () => shop.job.status?.update?.approval === '3/1');
+    await shop.clock.advance(20_000);
+    expect(agentsOf(shop)).toBe('1 2 3 4');
+  });
+
+  test.each([{}, approvalAt(2)])('starts on a new agent first, with %j', async (update) => {
+    const shop = await inRacks({ constraints: only('node-1') });
+    const constraints = only('node-2');
+    shop.change({ image: 'good:2', constraints, update: { ...update, batchSize: 2 } });
+    await shop.clock.advance(8_000);
+    expect([agentsOf(shop), shop.fewestReady]).toEqual(['1 2', 1]);
+  });
+
+  test('changes nothing if it limits a label that no agent has', async () => {
+    const shop = await inRacks({ constraints: onePer('rack') });
+    const before = uidsOf(shop);
+    shop.change({ constraints: onePer('rak') });
+    await shop.clock.advance(60_000);
+    expect([shop.job.status?.counts?.desired, uidsOf(shop)]).toEqual([2, before]);
+    expect(shop.report).toMatch(/^UpdateHeld.*rak/);
+  });
 });

@@ -36,3 +36,29 @@ function isMet(
       return value !== undefined && sameJobPerValue(rule.attribute, value) < (rule.limit ?? 1);
   }
 }
+
+/** Counts the chosen tasks of one job, to decide whether its constraints allow another one. */
+export class ConstraintTally {
+  readonly #limited: ReadonlySet<string>;
+  readonly #counts = new Map<string, number>();
+
+  /** Input: all constraints that `allows` will be asked about. */
+  constructor(constraints: readonly PlacementConstraint[]) {
+    this.#limited = new Set(constraints.map(({ attribute }) => attribute));
+  }
+
+  /** Counts a task on an agent with these attributes. */
+  add(attributes: Attributes): void {
+    for (const name of this.#limited) {
+      const value = attributes[name];
+      if (value !== undefined) this.#counts.set(`${name}=${value}`, this.#countOf(name, value) + 1);
+    }
+  }
+
+  allows(constraints: readonly PlacementConstraint[], attributes: Attributes): boolean {
+    return brokenConstraint(constraints, attributes, this.#countOf) === undefined;
+  }
+
+  readonly #countOf = (name: string, value: string): number =>
+    this.#counts.get(`${name}=${value}`) ?? 0;
+}

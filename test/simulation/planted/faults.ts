@@ -412,7 +412,7 @@ export const FAULTS: readonly Fault[] = [
     name: 'misplacedInstancesStay',
     bug: 'new constraints do not move the instances that break them',
     file: 'jobs/service/decideUnmoved.ts',
-    text: 'brokenConstraint(constraints, attributes, countOf)',
+    text: '!tally.allows(constraints, attributes)',
     replacement: 'false',
     scenario: 'owner',
   },

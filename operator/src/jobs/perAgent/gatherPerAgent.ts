@@ -4,7 +4,7 @@ import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { perAgentConflict } from '../shared/decideJobFault.ts';
 import type { JobFacts } from '../shared/types.ts';
-import { decidePerAgent, type PerAgentInstances } from './decidePerAgent.ts';
+import { decidePerAgent, type PerAgentInstances, type PerAgentUpdate } from './decidePerAgent.ts';
 import { type MatchingAgents, matchAgents } from './matchingAgents.ts';
 
 type Facts = JobFacts<ServiceJobObject['spec'], NonNullable<ServiceJobObject['status']>>;
@@ -18,16 +18,15 @@ export interface PerAgentFacts {
 export function gatherPerAgent(
   facts: Facts,
   matching: MatchingAgents,
-  watchMs: number,
+  update: PerAgentUpdate,
 ): Facts & PerAgentFacts {
   const { spec, group, former } = facts;
   if (spec.perAgent !== true || perAgentConflict(facts) !== undefined) return facts;
   const perAgent = decidePerAgent({
     ...facts,
-    constraints: group.constraints,
-    matches: matching.of(group),
-    formerMatches: former && matching.of(former.group),
-    watchedSinceMs: facts.nowMs - watchMs,
+    target: { constraints: group.constraints, matches: matching.of(group) },
+    former: former && { constraints: former.group.constraints, matches: matching.of(former.group) },
+    update,
   });
   return { ...facts, spec: { ...spec, instances: perAgent.numbers.length }, perAgent };
 }
@@ -38,8 +37,5 @@ export const countPerAgent = (world: World, group: TaskGroup, tasks: readonly Ta
     tasks,
     status: {},
     templateHash: '',
-    constraints: group.constraints,
-    matches: matchAgents(world, group),
-    formerMatches: undefined,
-    watchedSinceMs: 0,
+    target: { constraints: group.constraints, matches: matchAgents(world, group) },
   }).numbers.length;

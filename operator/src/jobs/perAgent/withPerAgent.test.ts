@@ -10,7 +10,10 @@ test('a waiting instance is held back until the instance that an update replaces
     demand: [{ task: { instance: 0 } }],
     kills: [],
   } as unknown as Parameters<typeof withPerAgent>[0];
-  const facts = { perAgent: { numbers: [0, 1], surplus: new Set<number>() }, tasks: [task] };
+  const facts = {
+    perAgent: { numbers: [0, 1], targetAgents: new Set<string>(), surplus: new Set<number>() },
+    tasks: [task],
+  };
   expect(withPerAgent(plan, { ...facts, templateHash: 'newer' }).demand).toEqual([]);
   expect(withPerAgent(plan, { ...facts, templateHash: task.templateHash }).demand).toHaveLength(1);
 });

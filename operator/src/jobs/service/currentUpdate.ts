@@ -1,30 +1,30 @@
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isPausedForAgents } from './rules/lostAgents.ts';
 import { isUpdateTo } from './rules/requests.ts';
-import type { ServiceJobFacts, SharedFacts, UpdateStatus } from './types.ts';
+import type { SharedFacts, UpdateFacts, UpdateStatus } from './types.ts';
 
 /**
  * Hash of the template that the spec requests. While a failed update rolls back, instances start
  * from a different template.
  */
-export const askedHashOf = ({ templates, templateHash }: ServiceJobFacts): string =>
+export const askedHashOf = ({ templates, templateHash }: UpdateFacts): string =>
   templates?.asked.hash ?? templateHash;
 
 /**
  * Returns the status of the update to the requested template, or undefined if that update has not
  * begun.
  */
-export function ownUpdate(facts: ServiceJobFacts): UpdateStatus | undefined {
+export function ownUpdate(facts: UpdateFacts): UpdateStatus | undefined {
   const { update } = facts.status;
   return isUpdateTo(update, askedHashOf(facts)) ? update : undefined;
 }
 
 /** True if the update to the requested template has failed and is being rolled back. */
-export const isReturning = (facts: ServiceJobFacts): boolean =>
+export const isReturning = (facts: UpdateFacts): boolean =>
   askedHashOf(facts) !== facts.templateHash;
 
 /** Whether spec.update.revision names an earlier revision, or another template than the spec's. */
-export function isPinned({ spec, templates }: ServiceJobFacts): boolean {
+export function isPinned({ spec, templates }: UpdateFacts): boolean {
   const { revision } = spec.update ?? {};
   return (
     revision !== undefined &&
@@ -38,26 +38,32 @@ export function isPinned({ spec, templates }: ServiceJobFacts): boolean {
  * Whether the job is rolling back, either automatically or because spec.update.revision requests
  * it.
  */
-export const isRollback = (facts: ServiceJobFacts): boolean =>
-  isReturning(facts) || isPinned(facts);
+export const isRollback = (facts: UpdateFacts): boolean => isReturning(facts) || isPinned(facts);
 
 /**
  * Whether the update is paused or aborted. Always false for a rollback, which cannot be stopped.
  */
-export const isStopped = (facts: ServiceJobFacts): boolean =>
+export const isStopped = (facts: UpdateFacts): boolean =>
   !isRollback(facts) &&
   (facts.spec.update?.paused === true || isAborted(facts) || isStoppedByAgents(facts));
 
+/** Whether the update may change instances: it is not refused, stopped or failed. */
+export const mayAdvance = (facts: UpdateFacts): boolean =>
+  !facts.stopping &&
+  (facts.fault ?? facts.refusal) === undefined &&
+  !isStopped(facts) &&
+  ownUpdate(facts)?.state !== 'FAILED';
+
 /** Whether the update waits for a person because agents died where its instances started. */
-export const isStoppedByAgents = (facts: ServiceJobFacts): boolean =>
+export const isStoppedByAgents = (facts: UpdateFacts): boolean =>
   !isRollback(facts) && isPausedForAgents(ownUpdate(facts), facts.spec.update?.approved);
 
 /** Whether spec.update.abort names the requested revision. */
-export const isAborted = ({ spec, templates }: ServiceJobFacts): boolean =>
+export const isAborted = ({ spec, templates }: UpdateFacts): boolean =>
   spec.update?.abort !== undefined && templates?.asked.revision === spec.update.abort;
 
 /** Whether the revision with this hash is the good one, or once was. */
-export const hasWorked = ({ status }: ServiceJobFacts, hash: string): boolean =>
+export const hasWorked = ({ status }: UpdateFacts, hash: string): boolean =>
   status.revisions?.some(
     (entry) => (entry.worked ?? entry.good) === true && isSameRevision(entry.hash, hash),
   ) === true;
@@ -66,7 +72,7 @@ export const hasWorked = ({ status }: ServiceJobFacts, hash: string): boolean =>
 export const isIdleGang = ({ group, tasks }: Pick<SharedFacts, 'group' | 'tasks'>): boolean =>
   group.gang !== undefined && tasks.every((task) => task.terminal);
 
-export const watchMsOf = ({ spec }: Pick<ServiceJobFacts, 'spec'>): number =>
+export const watchMsOf = ({ spec }: Pick<UpdateFacts, 'spec'>): number =>
   (spec.update?.watchSeconds ?? 10) * 1000;
 
 /** Whether an update or a rollback is running or paused. */

@@ -2,7 +2,7 @@ import { isSameButConfig, revisionHashOf } from '../../../../common/model/templa
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { isAborted, isStopped } from './currentUpdate.ts';
 import { patchLine } from './patchLine.ts';
-import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+import type { ServiceJobFacts, UpdateFacts, UpdateStatus } from './types.ts';
 
 export type PausedUpdate = Pick<UpdateStatus, 'state' | 'message' | 'asks' | 'approval'>;
 
@@ -92,7 +92,7 @@ export function missedPulse(
 
 /** When the next pulse is due; undefined if no pulse is required. */
 export function pulseDueMs(
-  { spec }: ServiceJobFacts,
+  { spec }: UpdateFacts,
   pulsedAt: string | undefined,
 ): number | undefined {
   const { pulseSeconds } = spec.update ?? {};

@@ -5,7 +5,7 @@ import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { askedHashOf } from './currentUpdate.ts';
 import { isUpdateTo } from './rules/requests.ts';
-import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+import type { ServiceJobFacts, UpdateFacts, UpdateStatus } from './types.ts';
 import { deadlineMsOf } from './updateAttempts.ts';
 import { withEvents } from './updateEvents.ts';
 
@@ -16,9 +16,8 @@ import { withEvents } from './updateEvents.ts';
  * - a rollback or an update to that revision is under way;
  * - an earlier update has left broken instances.
  */
-export function factsForRolling(facts: ServiceJobFacts): ServiceJobFacts {
-  const { refusal, ...rest } = facts;
-  const { templates, templateHash: hash, tasks, status } = facts;
+export function factsForRolling<Facts extends UpdateFacts>(facts: Facts): Facts {
+  const { refusal, templates, templateHash: hash, tasks, status } = facts;
   if (refusal === undefined || templates === undefined) return facts;
   const { update } = status;
   const isUnderWay =
@@ -33,10 +32,10 @@ export function factsForRolling(facts: ServiceJobFacts): ServiceJobFacts {
   if (!isUnderWay && !isDue) return facts;
   const revision = templates.revisions?.find((entry) => entry.hash === hash)?.revision;
   const asked = { hash, ...(revision === undefined ? {} : { revision }) };
-  return { ...rest, templates: { ...templates, asked } };
+  return { ...facts, refusal: undefined, templates: { ...templates, asked } };
 }
 
-const isLeftBroken = (facts: ServiceJobFacts, task: TaskView): boolean =>
+const isLeftBroken = (facts: UpdateFacts, task: TaskView): boolean =>
   task.templateHash !== askedHashOf(facts) &&
   task.readySinceMs === undefined &&
   (STUCK_REASONS.has(task.state.reason) ||

@@ -24,9 +24,9 @@ import { createJobController } from '../shared/jobController.ts';
 import { jobOfKind } from '../shared/jobWatches.ts';
 import { InstanceClaims } from '../state/instanceClaims.ts';
 import { withState } from '../state/withState.ts';
-import { watchMsOf } from './currentUpdate.ts';
 import { decideServiceJob } from './decideServiceJob.ts';
 import { gatherServiceJob } from './gatherServiceJob.ts';
+import { perAgentUpdate } from './perAgentUpdate.ts';
 import { type PreparationOptions, prepareServiceJobs } from './prepareServiceJobs.ts';
 import { ReadinessWatch } from './readinessWatch.ts';
 import { RepeatedStops } from './repeatedStops.ts';
@@ -68,7 +68,7 @@ export function createServiceJobController(
       return state === undefined ? reads : { ...reads, state, waiting: state.waiting };
     },
     decide: (shared, job, reads) => {
-      const facts = gatherPerAgent(shared, matching, watchMsOf(shared));
+      const facts = gatherPerAgent(shared, matching, perAgentUpdate({ ...reads, ...shared }));
       let room = NO_SUCCESSORS;
       const gated = decideGatedPlan(facts, { job, jobs: gatherNeighbours(world, facts) }, () => {
         const plan = decideServiceJob(gatherServiceJob(context, observers, { facts, job, reads }));

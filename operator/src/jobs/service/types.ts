@@ -38,7 +38,7 @@ export interface ServiceJobReads {
    * Why the requested template cannot start. The update waits, and these facts describe the former
    * template instead.
    */
-  readonly refusal?: JobFault;
+  readonly refusal?: JobFault | undefined;
   /** The condition that describes the job's Services. Unset if it has none. */
   readonly discoverable?: ConditionValue;
   /** The state of the job's PodDisruptionBudget. */
@@ -58,8 +58,11 @@ export type SharedFacts = JobFacts<
   NonNullable<ServiceJobObject['status']>
 >;
 
+/** The inputs that say which update is requested, and how far it has come. */
+export type UpdateFacts = SharedFacts & ServiceJobReads;
+
 /** All inputs to the decision about one ServiceJob. */
-export interface ServiceJobFacts extends SharedFacts, ServiceJobReads, PerAgentFacts {
+export interface ServiceJobFacts extends UpdateFacts, PerAgentFacts {
   /** A claim that tasks on two agents cannot mount together: see `ClaimsVerdict`. */
   readonly exclusiveClaim?: string;
   /** Agents that are being drained: see `drainingAgentsOf`. */

@@ -10,7 +10,7 @@ import { DEFAULT_BACKOFF } from '../shared/rules/flapping.ts';
 import { isReturning, watchMsOf } from './currentUpdate.ts';
 import { awaitsKubelet, hasExited } from './rules/readiness.ts';
 import type { Attempt } from './rules/updateVerdict.ts';
-import type { ServiceJobFacts, UpdateStatus } from './types.ts';
+import type { ServiceJobFacts, UpdateFacts, UpdateStatus } from './types.ts';
 
 /**
  * Tolerated clock skew. An update's start time comes from the operator's clock, a Pod's creation
@@ -19,7 +19,7 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
  */
 const CLOCK_SKEW_MS = 60_000;
 
-export const deadlineMsOf = ({ spec }: ServiceJobFacts): number =>
+export const deadlineMsOf = ({ spec }: UpdateFacts): number =>
   (spec.update?.progressDeadlineSeconds ?? 600) * 1000;
 
 export const isWorking = (task: TaskView): boolean =>

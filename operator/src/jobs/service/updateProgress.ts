@@ -89,7 +89,8 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       if (spare <= 0) return [];
       const leaving = liveAmong(stopped);
       const owed = stopped.length - leaving.length;
-      const wish = { candidates: liveAmong(inTurn), count: Math.min(count, spare), leaving, owed };
+      const candidates = withSuccessors(facts, pending, liveAmong(inTurn));
+      const wish = { candidates, count: Math.min(count, spare), leaving, owed };
       const found = facts.replaceable(wish);
       endsSurge = found.tasks.length === 0 && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
@@ -128,6 +129,20 @@ function hasSubstitutes(facts: ServiceJobFacts, { own, live, pending }: JobInsta
   return instancesOnProbation(facts).some(
     (instance) => own.has(instance) && !unstopped.has(instance),
   );
+}
+
+/**
+ * Leaves out the tasks on agents that a job with `perAgent` gives up, while other instances are
+ * about to start. Those take the free agents on which the successors would seem to fit.
+ */
+function withSuccessors(
+  facts: ServiceJobFacts,
+  pending: readonly PendingSlot[],
+  tasks: readonly TaskView[],
+): readonly TaskView[] {
+  const { perAgent } = facts;
+  if (perAgent === undefined || pending.length === 0 || hasWaitedLong(facts, pending)) return tasks;
+  return tasks.filter(({ agent }) => perAgent.targetAgents.has(agent));
 }
 
 /**

@@ -2,7 +2,7 @@ import { plainHashOf, type Revision } from '../shared/revision.ts';
 import { askedHashOf, hasWorked, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
 import { awaitingApproval, type PausedUpdate, pausedUpdate, updatedText } from './heldUpdate.ts';
 import type { UpdateDecision } from './rules/jobUpdate.ts';
-import type { ServiceJobFacts, Stall } from './types.ts';
+import type { ServiceJobFacts, Stall, UpdateFacts } from './types.ts';
 
 /** The outcome of a step whose instances have all been ready for long enough. */
 export type StepEnd =
@@ -16,7 +16,7 @@ type Step = NonNullable<NonNullable<ServiceJobFacts['spec']['update']>['steps']>
  * The current step of the update. There are no steps in a rollback, or in an update to a template
  * that all instances have run before.
  */
-export function stepOf(facts: ServiceJobFacts): Step | undefined {
+export function stepOf(facts: UpdateFacts): Step | undefined {
   const own = ownUpdate(facts);
   if (isGoingBack(facts) || isRollback(facts) || own?.finishedAt !== undefined) return undefined;
   return facts.spec.update?.steps?.[own?.step ?? 0];
@@ -26,7 +26,7 @@ export function stepOf(facts: ServiceJobFacts): Step | undefined {
  * True if the requested template has worked before, possibly with other config. A restart or a
  * change of config of the good template is a new version.
  */
-function isGoingBack(facts: ServiceJobFacts): boolean {
+function isGoingBack(facts: UpdateFacts): boolean {
   if (hasWorked(facts, askedHashOf(facts))) return true;
   const { good, revisions = [] } = facts.templates ?? {};
   const isAsked = ({ spec }: Revision): boolean =>
@@ -38,8 +38,12 @@ function isGoingBack(facts: ServiceJobFacts): boolean {
 /** Maximum number of instances with the new template in this step; undefined means all. */
 export function stepLimit(facts: ServiceJobFacts): number | undefined {
   const step = stepOf(facts);
-  if (step === undefined) return undefined;
-  const { instances = 1 } = facts.spec;
+  // Agents that the update gives up never get the new template, so no step can wait for them.
+  return step && sizeOfStep(step, facts.perAgent?.targetAgents.size || (facts.spec.instances ?? 1));
+}
+
+/** Returns how many of a job's `instances` have the new template at the end of a step. */
+export function sizeOfStep(step: Step, instances: number): number {
   const asked =
     typeof step.instances === 'number'
       ? step.instances

@@ -73,7 +73,7 @@ export interface Prepared {
     readonly former?: Revision;
   };
   /** Why the requested template cannot start: see `checkTemplates`. */
-  readonly refusal?: JobFault;
+  readonly refusal?: JobFault | undefined;
   /** The claims of the template of new instances. */
   readonly claims?: ClaimsVerdict;
   readonly formerClaims?: ClaimsVerdict;
