@@ -6,6 +6,7 @@ import {
   ROLES,
   SERVICE_JOBS,
   STAGES,
+  type StageObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { ConsoleHarness, type Person } from '../../../test/support/consoleHarness.ts';
@@ -26,6 +27,19 @@ function create(ref: ResourceRef, name: string, parts: { spec: object; status?: 
   all.operator.api.patch(ref, metadata, 'merge', { status }, { subresource: 'status' });
 }
 
+/** Lets the operator find a cycle of bases, and skips the 30 s after which it sets Stalled. */
+async function createStalledCycle(): Promise<void> {
+  const { api } = all.operator;
+  const key = { name: 'stage-a' };
+  for (const [name, base] of Object.entries({ 'stage-a': 'stage-b', 'stage-b': 'stage-a' }))
+    create(STAGES, name, { spec: { base, owner: 'ben', role: 'eng' } });
+  const ready = () =>
+    (api.get(STAGES, key) as StageObject).status?.conditions?.find(({ type }) => type === 'Ready');
+  await until('the cycle', () => ready()?.reason === 'BaseCycle', 60_000);
+  const conditions = [ready(), { ...ready(), type: 'Stalled', status: 'True' }];
+  api.patch(STAGES, key, 'merge', { status: { conditions } }, { subresource: 'status' });
+}
+
 async function problemsOf(person: Person): Promise<readonly string[]> {
   const { problems } = await person.get<Overview>('overview');
   return problems.map(({ title, link }) => `${title}: ${link.path}`);
@@ -37,13 +51,7 @@ test('failed runs, failing receivers and stalled stages reach those who may see 
   all.operator.make(ROLES, 'eng', { path: 'eng', notify });
   create(SERVICE_JOBS, 'web', { spec: { ...spec, instances: 0, notify } });
   const at = '2020-01-01T00:00:00Z';
-  const cycle = { reason: 'BaseCycle', message: '', lastTransitionTime: at, observedGeneration: 1 };
-  const conditions = [
-    { ...cycle, type: 'Ready', status: 'False' },
-    { ...cycle, type: 'Reconciling', status: 'True' },
-  ];
-  for (const [name, base] of Object.entries({ 'stage-a': 'stage-b', 'stage-b': 'stage-a' }))
-    create(STAGES, name, { spec: { base, owner: 'ben', role: 'eng' }, status: { conditions } });
+  await createStalledCycle();
   create(CRON_JOBS, 'report', {
     spec: { schedule: '0 0 29 2 *', jobTemplate: { spec } },
     status: { lastRunTime: at, lastRun: { name: 'report-1', createdAt: at, result: 'Failed' } },
@@ -57,6 +65,6 @@ test('failed runs, failing receivers and stalled stages reach those who may see 
     'Stage stalled: stages',
   ];
   for (const problem of expected)
-    await until(problem, async () => (await problemsOf(admin)).includes(problem), 30_000);
+    await until(problem, async () => (await problemsOf(admin)).includes(problem), 60_000);
   expect((await problemsOf(ana)).filter((problem) => expected.includes(problem))).toEqual([]);
 });
