@@ -56,7 +56,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['CertificateExpires', health({ selfChecks: { certificates: { api: NOW_MS + 1 } } })],
   ['NodeAgentSilent', agents('UsageNotReported')],
   ['JournalBehind', health({ journalBehindSeconds: 301 })],
-  ['WatchStale', health({ watches: { pods: 121 } })],
+  ['WatchStale', health({ watches: { pods: 421 } })],
   ['UnreadableObjects', health({ unreadable: { Role: 1 } })],
   ['EvictableDatabase', { pods: [pod({ stateSign: 'runs redis' })] }],
   ['UnknownRole', lab({ annotations: { 'mezzo.dev/role': 'shpo' } })],
@@ -134,6 +134,7 @@ test('every check has a row above, and SECURITY.md names each check of security'
 test.each<[string, Partial<Facts>]>([
   ['a cluster without node agents and journal', {}],
   ['an operator outside the cluster', { parts: [], ...granting(grant(OPERATOR, 'create pods')) }],
+  ['a quiet watch', health({ watches: { nodes: 150 } })],
   ['a node that is down', agents('NodeNotReady')],
   [
     'a cache that asks to be preemptible',

@@ -2,6 +2,7 @@ import { dump } from 'js-yaml';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
 import { commandPage } from './commandPage.ts';
 import { customResourceDefinitionOf } from './customResourceDefinition.ts';
+import { doctorPage } from './doctorPage.ts';
 import { flagsPage } from './flagsPage.ts';
 import { argoHealthPatch } from './gitops/argoHealth.ts';
 import { kustomizeComponent } from './gitops/kustomizeComponent.ts';
@@ -71,6 +72,7 @@ export function generatedFiles(): readonly GeneratedFile[] {
     { path: 'docs/reference/mezzo.md', text: commandPage() },
     { path: 'docs/reference/README.md', text: referenceIndex(KIND_TABLE) },
     { path: 'docs/reference/reasons.md', text: reasonsPage() },
+    { path: 'docs/reference/doctor.md', text: doctorPage() },
     { path: 'docs/reference/flags.md', text: flagsPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage() },
   ];

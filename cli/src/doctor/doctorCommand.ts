@@ -4,16 +4,26 @@ import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { OPERATOR_NAMESPACE, OPERATOR_OPTIONS } from '../operator/askOperator.ts';
 import { decideAdmission } from './decideAdmission.ts';
-import { decideReport } from './decideReport.ts';
+import { decideReport, type Report } from './decideReport.ts';
 import { describeAdmission } from './describeAdmission.ts';
 import { describeReport } from './describeReport.ts';
 import type { Metadata, Snapshot } from './facts.ts';
 import { askLeader, gatherSnapshot } from './gather/gatherSnapshot.ts';
 import { isSystemNamespace } from './tenants.ts';
 
+/** The printed commands lack the flags by which this call has chosen its cluster. */
+function answerOf({ options }: Call, report: Report, text: string): Answer {
+  const flags = ['context', 'kubeconfig'].flatMap((name) =>
+    options[name] === undefined ? [] : `--${name}`,
+  );
+  const note = `\n\nRun these commands with the same ${flags.join(' and ')} as this one.`;
+  const needsNote = flags.length > 0 && /^ +\$ /m.test(text);
+  return { text: needsNote ? text + note : text, data: report, failed: !report.ok };
+}
+
 async function examine(call: Call): Promise<Answer> {
   const report = decideReport(await gatherSnapshot(call));
-  return { text: describeReport(report, call.style), data: report, failed: !report.ok };
+  return answerOf(call, report, describeReport(report, call.style));
 }
 
 function findNamespace(
@@ -47,7 +57,7 @@ async function previewAdmission(call: Call, name: string): Promise<Answer> {
     namespace: name,
   }).catch(fail);
   const admission = decideAdmission(snapshot, namespace, preview);
-  return { text: describeAdmission(admission, call.style), data: admission, failed: !admission.ok };
+  return answerOf(call, admission, describeAdmission(admission, call.style));
 }
 
 export const DOCTOR_COMMAND: CommandEntry = {

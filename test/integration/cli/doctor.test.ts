@@ -87,10 +87,10 @@ const MISTAKES: readonly { check: string; where: string; plant: string; undo?: s
     undo: 'kubectl delete mrole legacy',
   },
   {
-    check: 'AboveLimit',
-    where: 'Quota team',
-    plant: applyMezzo('Quota', 'team', { role: 'team', limits: { cpus: 1 }, force: true }),
-    undo: applyMezzo('Quota', 'team', { role: 'team', limits: { cpus: 8 } }),
+    check: 'UnknownNamespace',
+    where: 'team-b',
+    plant: applyMezzo('Role', 'team', { path: 'team', namespaces: ['team', 'team-b'] }),
+    undo: 'kubectl create namespace team-b',
   },
   {
     check: 'OperatorNamespaceWritable',
@@ -263,6 +263,7 @@ const untilRunning = (namespace: string, count: number) =>
         await stage.shell(
           'kubectl delete deployments,rolebindings --all -n platform',
           'kubectl delete crd stages.mezzo.dev',
+          `kubectl delete flowschema ${PREFIX}-leader-election`,
         );
         const { unchecked } = await stage.until((report) =>
           expect(checksOf(report)).toEqual([

@@ -15,7 +15,8 @@ import { isAdmitted } from '../tenants.ts';
 // The thresholds are those of the chart's alerts.
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 const JOURNAL_BEHIND_SECONDS = 300;
-const STALE_WATCH_SECONDS = 120;
+/** A quiet kind may get no bookmarks, and is listed again only after 150 s. */
+const STALE_WATCH_SECONDS = 420;
 
 const logsCommand = ({ namespace }: Release, words: string): string =>
   `kubectl logs -n ${namespace} -l app.kubernetes.io/component=operator --tail=-1 | grep -E '${words}'`;
@@ -45,7 +46,7 @@ const RENEW =
 const APPLY_CRDS =
   'Upgrade the release. With `crds.enabled=false`, run `kubectl apply --server-side --force-conflicts -f crds/`.';
 
-/** The checks that still apply when Mezzo is absent. */
+/** If this check has a finding, only `STRANDED_PODS` runs besides it. */
 export const NOT_INSTALLED = check({
   name: 'NotInstalled',
   severity: 'serious',
@@ -116,10 +117,8 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     problem: 'CRDs of Mezzo are missing, or are being deleted.',
     remedy: APPLY_CRDS,
     needs: ['crds'],
-    find: ({ crds, release }) =>
-      crds
-        .filter(({ isInstalled }) => !isInstalled)
-        .map(({ name }) => ({ where: name, command: upgradeCommand(release) })),
+    find: ({ crds }) =>
+      crds.filter(({ isInstalled }) => !isInstalled).map(({ name }) => ({ where: name })),
   }),
   check({
     name: 'CrdOutdated',
@@ -133,7 +132,6 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
         .map(({ name, lacks }) => ({
           where: name,
           detail: `lacks ${fewOf(lacks)}`,
-          command: upgradeCommand(facts.release),
         })),
   }),
   check({

@@ -1,19 +1,11 @@
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import {
-  type Case,
-  type Check,
-  check,
-  groupBy,
-  inRelease,
-  shellWord,
-  upgradeCommand,
-} from '../check.ts';
-import type { Basics, Facts, ResourceQuota } from '../facts.ts';
+import { type Case, type Check, check, inRelease, upgradeCommand } from '../check.ts';
+import type { Basics, Facts } from '../facts.ts';
 import { allows, type Grant, grantsOfUsers, type Request, subjectTitle } from '../rbac.ts';
-import { createPodsIn, limitedTenants, operatorMay, type Tenant, tenantsOf } from '../tenants.ts';
+import { createPodsIn, limitedTenants, operatorMay, tenantsOf } from '../tenants.ts';
+import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
 
 const WRITE = ['create', 'update', 'patch'];
-const SYSTEM_CLASSES = ['system-cluster-critical', 'system-node-critical'];
 /** The policies on which the guarantees of SECURITY.md rest, without the release's prefix. */
 const ESSENTIAL_POLICIES = [
   'admission',
@@ -50,51 +42,6 @@ const UNBIND =
 /** False for an operator outside the cluster, which has no Deployment. */
 const lacksFlag = (parts: Facts['parts'], flag: string): boolean =>
   parts.some(({ component, flags }) => component === 'operator' && !flags.includes(flag));
-
-type QuotaSpec = NonNullable<ResourceQuota['spec']>;
-
-/** Returns the names of the admitted namespaces whose ResourceQuotas fail a test. */
-function unguarded(
-  tenants: readonly Tenant[],
-  quotas: Facts['resourceQuotas'],
-  isGuarded: (specs: readonly QuotaSpec[]) => boolean,
-): readonly string[] {
-  const byNamespace = groupBy(quotas, ({ metadata }) => metadata.namespace ?? '');
-  return tenants
-    .filter(
-      ({ name, isAdmitted }) =>
-        isAdmitted && !isGuarded(byNamespace.get(name)?.map(({ spec = {} }) => spec) ?? []),
-    )
-    .map(({ name }) => name);
-}
-
-const forbidsDaemonSets = ({ hard }: QuotaSpec): boolean => hard?.['count/daemonsets.apps'] === '0';
-
-const hasCeiling = ({ hard = {}, scopes, scopeSelector }: QuotaSpec): boolean =>
-  !scopes &&
-  !scopeSelector &&
-  Object.keys(hard).some((name) => /^(cpu|memory)$|^(requests|limits)\.(?!storage$)/.test(name));
-
-const forbidsClass = ({ hard, scopes, scopeSelector }: QuotaSpec, name: string): boolean =>
-  (hard?.['pods'] ?? hard?.['count/pods']) === '0' &&
-  !scopes &&
-  (scopeSelector?.matchExpressions ?? []).every(
-    ({ scopeName, operator, values = [] }) =>
-      scopeName === 'PriorityClass' &&
-      values.includes(name) === (operator === 'In' || operator === 'DoesNotExist'),
-  );
-
-const NO_SYSTEM_CLASSES = JSON.stringify({
-  apiVersion: 'v1',
-  kind: 'ResourceQuota',
-  metadata: { name: 'no-system-priority' },
-  spec: {
-    hard: { pods: '0' },
-    scopeSelector: {
-      matchExpressions: [{ scopeName: 'PriorityClass', operator: 'In', values: SYSTEM_CLASSES }],
-    },
-  },
-});
 
 /** The table in SECURITY.md names these checks. */
 export const SECURITY_CHECKS: readonly Check[] = [
@@ -244,46 +191,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
         .map(({ name }) => ({ where: name, command: `mezzo doctor --admit ${name}` }));
     },
   }),
-  check({
-    name: 'DaemonSetsAllowed',
-    severity: 'advice',
-    problem: "A DaemonSet can exceed its role's limit.",
-    remedy: 'Give the namespace a ResourceQuota with `count/daemonsets.apps: 0`.',
-    needs: ['namespaces', 'roles', 'quotas', 'resourceQuotas'],
-    find: (facts) =>
-      unguarded(limitedTenants(facts), facts.resourceQuotas, (specs) =>
-        specs.some(forbidsDaemonSets),
-      ).map((where) => ({
-        where,
-        command: `kubectl create quota no-daemonsets -n ${where} --hard=count/daemonsets.apps=0`,
-      })),
-  }),
-  check({
-    name: 'NoCeiling',
-    severity: 'advice',
-    problem: "A PodDisruptionBudget can keep Pods above their role's limit.",
-    remedy:
-      'Give the namespace a ResourceQuota for its requests. Set it above the limit, because waiting Pods count in it.',
-    needs: ['namespaces', 'roles', 'quotas', 'resourceQuotas'],
-    find: (facts) =>
-      unguarded(limitedTenants(facts), facts.resourceQuotas, (specs) => specs.some(hasCeiling)).map(
-        (where) => ({ where }),
-      ),
-  }),
-  check({
-    name: 'SystemPriority',
-    severity: 'advice',
-    problem: 'A Pod with a `system-*` priority class can preempt other teams.',
-    remedy: 'Give the namespace a ResourceQuota of 0 Pods for these classes.',
-    needs: ['namespaces', 'roles', 'resourceQuotas'],
-    find: (facts) =>
-      unguarded(tenantsOf(facts), facts.resourceQuotas, (specs) =>
-        SYSTEM_CLASSES.every((name) => specs.some((spec) => forbidsClass(spec, name))),
-      ).map((where) => ({
-        where,
-        command: `echo ${shellWord(NO_SYSTEM_CLASSES)} | kubectl apply -n ${where} -f -`,
-      })),
-  }),
+  ...RESOURCE_QUOTA_CHECKS,
   check({
     name: 'GateFailsOpen',
     severity: 'advice',

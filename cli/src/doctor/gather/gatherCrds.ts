@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { load } from 'js-yaml';
+import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { Cluster } from '../../cluster.ts';
 import type { KubeObject } from '../../objects.ts';
 import { packageFile } from '../../packageFile.ts';
@@ -34,9 +35,14 @@ export async function gatherCrds(cluster: Cluster): Promise<Facts['crds']> {
   const known = await Promise.all(
     files.map(async (file) => load(await readFile(packageFile(`crds/${file}`), 'utf8')) as Crd),
   );
-  const installed = await cluster.find<Crd>(
-    ...known.map(({ metadata }) => `customresourcedefinitions/${metadata.name}`),
-  );
+  const installed = await cluster
+    .find<Crd>(...known.map(({ metadata }) => `customresourcedefinitions/${metadata.name}`))
+    .catch((error: unknown) => {
+      // kubectl repeats its error for each name.
+      throw new Error(`could not read the CRDs: ${errorMessage(error).split('\n')[0]}`, {
+        cause: error,
+      });
+    });
   return known.map((crd) => {
     const { name } = crd.metadata;
     const found = installed.find(

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { LEASES } from '../../../../common/schema/kubeKinds.ts';
 import type { KubeObject } from '../../objects.ts';
 import type { Facts, Part, Policy, Release } from '../facts.ts';
+import type { Subject } from '../rbac.ts';
 import { kindOf, type List } from './lister.ts';
 
 const COMPONENT = 'app.kubernetes.io/component';
@@ -22,30 +23,40 @@ const ownedBy =
       ? object
       : undefined;
 
-interface FlowSchema extends KubeObject {
-  readonly spec: {
+/** A FlowSchema or a ClusterRoleBinding. */
+interface WithAccount extends KubeObject {
+  readonly subjects?: readonly Subject[];
+  readonly spec?: {
     readonly rules?: readonly {
-      readonly subjects: readonly {
-        readonly serviceAccount?: { readonly name: string; readonly namespace: string };
-      }[];
+      readonly subjects: readonly { readonly serviceAccount?: Subject }[];
     }[];
   };
 }
 
-/** Every release has one FlowSchema. It outlives the release's namespace, and tenants cannot forge it. */
-export const gatherReleases = (list: List): Promise<readonly Release[]> =>
-  list(kindOf('flowcontrol.apiserver.k8s.io', 'flowschemas'), {}, (schema: FlowSchema) => {
-    const account = isOfChart(schema)
-      ? schema.spec.rules?.[0]?.subjects[0]?.serviceAccount
-      : undefined;
-    return (
-      account && {
-        namespace: account.namespace,
-        name: schema.metadata.labels?.[INSTANCE],
-        account: account.name,
-      }
-    );
-  });
+function releaseOf(object: WithAccount): Release | undefined {
+  const { metadata, spec, subjects } = object;
+  const { name: account, namespace } =
+    subjects?.[0] ?? spec?.rules?.[0]?.subjects[0]?.serviceAccount ?? {};
+  return isOfChart(object) && namespace
+    ? { namespace, name: metadata.labels?.[INSTANCE], account }
+    : undefined;
+}
+
+/** Finds releases by objects that outlive their namespace, and that tenants cannot forge. */
+export async function gatherReleases(list: List): Promise<readonly Release[]> {
+  const kinds = [
+    kindOf('rbac.authorization.k8s.io', 'clusterrolebindings'),
+    kindOf('flowcontrol.apiserver.k8s.io', 'flowschemas'),
+  ];
+  const found = await Promise.all(
+    kinds.map((kind) => list(kind, { labelSelector: `${COMPONENT}=operator` }, releaseOf)),
+  );
+  return [
+    ...new Map(
+      found.flat().map((release) => [`${release.namespace}/${release.name}`, release]),
+    ).values(),
+  ];
+}
 
 interface Lease extends KubeObject {
   readonly spec?: {

@@ -19,7 +19,7 @@ import { Inventory } from '../../inventory/inventory.ts';
 import { LIVE_PODS } from '../../inventory/podRecord.ts';
 import type { AgentObject, KubeObject } from '../../objects.ts';
 import { homeOf, OLD_OPERATOR, withOperator } from '../../operator/askOperator.ts';
-import type { Facts, Release, Snapshot, Work } from '../facts.ts';
+import type { Basics, Facts, Release, Snapshot, Work } from '../facts.ts';
 import { podFactOf, titleOf } from '../podFact.ts';
 import { homesOf } from '../tenants.ts';
 import { gatherCrds } from './gatherCrds.ts';
@@ -52,7 +52,7 @@ export const askLeader = <T>(
 
 /**
  * Reads all that the checks need, and changes nothing. With `podsOf`, it reads only the Pods of that
- * namespace. Errors: only if no API server answers, or the login fails.
+ * namespace. Errors: no API server answers, the login fails, or `--operator-namespace` is wrong.
  */
 export async function gatherSnapshot(call: Call, podsOf?: string): Promise<Snapshot> {
   const inventory = new Inventory(call.cluster);
@@ -64,23 +64,33 @@ export async function gatherSnapshot(call: Call, podsOf?: string): Promise<Snaps
     call,
     ...(await Promise.all([orNone(releases), orNone(leaders)])),
   );
-  const statuses = leaders.then((namespaces) => {
+  // Without the releases, the namespace is a guess unless an operator leads there.
+  const located = leaders.then(async (namespaces) => {
+    if (!namespaces.includes(release.namespace)) await releases;
+    return namespaces;
+  });
+  const statuses = located.then((namespaces) => {
     if (namespaces.includes(release.namespace)) return 'current' as const;
     throw new Error(`no operator leads in namespace ${release.namespace}`);
   });
   const reads: Reads = {
     releases,
-    leaders,
+    leaders: located,
     statuses,
     health: statuses.then(() => askLeader<OperatorHealth>(call, release, HEALTH_PATH)),
     crds: gatherCrds(call.cluster),
-    parts: gatherParts(list, release),
+    parts: releases.then(() => gatherParts(list, release)),
     gates: gatherGates(list, release),
     policies: gatherPolicies(list, release),
     areCallersNamed: gatherCallersNamed(list, release),
+    grants: releases.then(() => gatherGrants(list)),
     ...readSetUp(list, release, podsOf),
   };
-  const facts = { nowMs, release, commandVersion: programVersion() };
+  return await awaitReads({ nowMs, release, commandVersion: programVersion() }, reads);
+}
+
+async function awaitReads(basics: Basics, reads: Reads): Promise<Snapshot> {
+  const facts = { ...basics };
   const unread = {};
   await Promise.all(
     Object.entries<Promise<unknown>>(reads).map(([name, read]) =>
@@ -103,6 +113,10 @@ async function chooseRelease(
   const named = call.options['operatorNamespace'];
   const candidates = releases.filter(({ namespace }) => named === undefined || namespace === named);
   const found = candidates.find(({ namespace }) => leaders.includes(namespace)) ?? candidates[0];
+  if (found === undefined && releases[0] !== undefined && !leaders.includes(String(named)))
+    throw new Error(
+      `Mezzo is installed in namespace ${releases[0].namespace}, not in ${String(named)}; leave out --operator-namespace`,
+    );
   return found ?? { namespace: await homeOf(call).namespace() };
 }
 
@@ -119,7 +133,6 @@ function readSetUp(list: List, release: Release, podsOf: string | undefined) {
   return {
     namespaces,
     pods,
-    grants: gatherGrants(list),
     resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
     roles,
     quotas: list<Facts['quotas'][number]>(QUOTAS),

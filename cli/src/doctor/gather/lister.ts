@@ -10,11 +10,7 @@ export type List = <T, R = T>(
 
 export const listerOf =
   (inventory: Inventory): List =>
-  async <T, R>(
-    kind: Kind,
-    scope?: ListScope,
-    reduce = (object: T): R | undefined => object as unknown as R,
-  ) => {
+  async (kind, scope, reduce = (object) => object as never) => {
     // A partial list could hide a finding or make one up, so single namespaces are not tried.
     const { items, unread } = await inventory.list({ ...kind, namespaced: false }, reduce, scope);
     if (unread === undefined || unread.reason === 'NoSuchApi') return items;
