@@ -40,20 +40,5 @@ export const inRelease = (
   command?: string,
 ): readonly Case[] => (isFound ? [{ where: namespace, command }] : []);
 
-/** Stands in for `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly [T, ...T[]]> {
-  const groups = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
 export const countPods = ({ length }: { readonly length: number }): string =>
   `${length} ${length === 1 ? 'Pod' : 'Pods'}`;

@@ -1,4 +1,5 @@
-import { type Case, type Check, groupBy, SEVERITIES, type Severity } from './check.ts';
+import { groupBy } from '../inventory/groupBy.ts';
+import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';
 import { NAMESPACE_CHECKS } from './checks/namespaces.ts';
 import { SECURITY_CHECKS } from './checks/security.ts';

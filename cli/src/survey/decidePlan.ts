@@ -3,10 +3,11 @@ import { objectNameFor } from '../../../common/model/objectName.ts';
 import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
+import { groupBy } from '../inventory/groupBy.ts';
 import { fewOf, type Unread } from '../inventory/unread.ts';
 import { decideLimits } from './decideLimits.ts';
 import { hasMezzo, isReadIn, type PlanFacts, type SurveyedPod } from './facts.ts';
-import { decideTeams, grouped, type Member, podsOf, type Team } from './teams.ts';
+import { decideTeams, type Member, podsOf, type Team } from './teams.ts';
 
 interface PlannedObject {
   readonly apiVersion: string;
@@ -99,8 +100,8 @@ function describeProtection(pods: readonly SurveyedPod[]): readonly string[] {
   const titleOf = ({ owner, namespace, name }: SurveyedPod): string =>
     `${owner.kind} ${namespace}/${owner.kind === 'Pod' ? name : owner.name}`;
   const stateful = pods.filter(({ stateSign, isSystem }) => stateSign !== undefined && !isSystem);
-  const notes = [...grouped(stateful, titleOf)].map(([title, [pod]]) => {
-    if (!pod?.isProtectable) return `NOT protected: ${title}, which names the tier preemptible.`;
+  const notes = [...groupBy(stateful, titleOf)].map(([title, [pod]]) => {
+    if (!pod.isProtectable) return `NOT protected: ${title}, which names the tier preemptible.`;
     return `Protected: ${title}${pod.owner.kind === 'StatefulSet' ? '' : `, which ${pod.stateSign}`}.`;
   });
   const others = pods.filter(

@@ -1,10 +1,10 @@
 import { dump } from 'js-yaml';
 import { NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import { listOf } from '../command.ts';
+import { groupBy } from '../inventory/groupBy.ts';
 import { describeUnread } from '../inventory/unread.ts';
 import { wrap } from '../terminal.ts';
 import type { Plan, PlannedTeam } from './decidePlan.ts';
-import { grouped } from './teams.ts';
 
 const WIDTH = 110;
 
@@ -26,7 +26,7 @@ function commandsOf({ teams }: Plan): { readonly admit: string; readonly undo: s
 }
 
 export const describeLeftOut = ({ leftOut }: Plan): readonly string[] =>
-  [...grouped(leftOut, ({ why }) => why)].map(
+  [...groupBy(leftOut, ({ why }) => why)].map(
     ([why, entries]) =>
       `Left out (${why}): ${entries.map(({ namespace }) => namespace).join(', ')}`,
   );

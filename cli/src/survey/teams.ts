@@ -1,3 +1,4 @@
+import { groupBy } from '../inventory/groupBy.ts';
 import type { ClusterFacts, NamespaceRecord, SurveyedPod } from './facts.ts';
 
 export interface Member extends NamespaceRecord {
@@ -29,23 +30,8 @@ function isSystem({ name, pods }: Member, isLabelled: boolean): boolean {
   );
 }
 
-/** Like `Map.groupBy`, which the oldest supported Node lacks. */
-export function grouped<T>(
-  items: readonly T[],
-  keyOf: (item: T) => string,
-): ReadonlyMap<string, readonly T[]> {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key) ?? [];
-    group.push(item);
-    groups.set(key, group);
-  }
-  return groups;
-}
-
 function membersOf({ namespaces, pods, only }: ClusterFacts): readonly Member[] {
-  const podsIn = grouped(pods.items, ({ namespace }) => namespace);
+  const podsIn = groupBy(pods.items, ({ namespace }) => namespace);
   const records = new Map(namespaces.items.map((record) => [record.name, record]));
   const names = only === undefined ? [...new Set([...records.keys(), ...podsIn.keys()])] : [only];
   return names
@@ -53,9 +39,9 @@ function membersOf({ namespaces, pods, only }: ClusterFacts): readonly Member[] 
     .map((name) => ({ name, labels: {}, ...records.get(name), pods: podsIn.get(name) ?? [] }));
 }
 
-/** Returns the value of the label `groupBy`; empty if the namespace has none. */
-export const teamLabelOf = ({ labels }: NamespaceRecord, groupBy = ''): string =>
-  Object.hasOwn(labels, groupBy) ? (labels[groupBy] ?? '') : '';
+/** Returns the value of a label; empty if the namespace has none. */
+export const teamLabelOf = ({ labels }: NamespaceRecord, key = ''): string =>
+  Object.hasOwn(labels, key) ? (labels[key] ?? '') : '';
 
 /** Divides the namespaces into teams, the labelled ones first, and those of the system. */
 export function decideTeams(facts: ClusterFacts): {
@@ -65,7 +51,7 @@ export function decideTeams(facts: ClusterFacts): {
   const labelOf = (member: Member): string => teamLabelOf(member, facts.groupBy);
   const all = membersOf(facts);
   const system = new Set(all.filter((member) => isSystem(member, labelOf(member) !== '')));
-  const byLabel = grouped(
+  const byLabel = groupBy(
     all.filter((member) => !system.has(member)),
     labelOf,
   );

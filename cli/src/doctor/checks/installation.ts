@@ -1,14 +1,7 @@
+import { groupBy } from '../../inventory/groupBy.ts';
 import { fewOf } from '../../inventory/unread.ts';
 import { spanText } from '../../table.ts';
-import {
-  type Case,
-  type Check,
-  check,
-  countPods,
-  groupBy,
-  inRelease,
-  upgradeCommand,
-} from '../check.ts';
+import { type Case, type Check, check, countPods, inRelease, upgradeCommand } from '../check.ts';
 import type { Basics, Facts, Release } from '../facts.ts';
 import { isAdmitted } from '../tenants.ts';
 

@@ -5,7 +5,8 @@ import {
 } from '../../../../common/model/guest.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { findRole } from '../../../../common/schema/givenRoles.ts';
-import { type Case, type Check, check, countPods, groupBy, shellWord } from '../check.ts';
+import { groupBy } from '../../inventory/groupBy.ts';
+import { type Case, type Check, check, countPods, shellWord } from '../check.ts';
 import type { Facts, Metadata } from '../facts.ts';
 import { PROTECT_DATABASES, protectionOf } from '../podFact.ts';
 import {

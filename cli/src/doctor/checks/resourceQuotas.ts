@@ -1,4 +1,5 @@
-import { type Check, check, groupBy, shellWord } from '../check.ts';
+import { groupBy } from '../../inventory/groupBy.ts';
+import { type Check, check, shellWord } from '../check.ts';
 import type { Facts, ResourceQuota } from '../facts.ts';
 import { limitedTenants, type Tenant, tenantsOf } from '../tenants.ts';
 
