@@ -4,12 +4,14 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { AdmissionPreview, PreviewedPod } from '../../../common/schema/http/whatIf.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
+import { inSlices } from '../runtime/inSlices.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
@@ -25,6 +27,7 @@ interface Sources {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
+  readonly sliceMs?: number | undefined;
   readonly preemption: Pick<PreemptionController, 'previewSupposed'>;
 }
 
@@ -38,9 +41,11 @@ export async function previewAdmission(
   sources: Sources,
   namespace: string,
 ): Promise<AdmissionPreview> {
-  const { world, preemption } = sources;
-  const real = world.pods.byIndex('dependsOn', `Namespace/${namespace}`);
-  const { staying, gated } = membersAmong(real.map((pod) => asIfAdmitted(world, pod)));
+  const { world, preemption, clock, sliceMs = Infinity } = sources;
+  const real = [...world.pods.byIndex('dependsOn', `Namespace/${namespace}`)];
+  const { staying, gated } = membersAmong(
+    await inSlices(admitEach(world, real), { clock, sliceMs }),
+  );
   const queued = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
   const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
   const refusals = await gatherJobRefusals(sources, staying);
@@ -59,6 +64,15 @@ export async function previewAdmission(
     }),
     truncated,
   };
+}
+
+function* admitEach(world: World, pods: readonly Pod[]): Generator<void, readonly Pod[]> {
+  const admitted: Pod[] = [];
+  for (const pod of pods) {
+    admitted.push(asIfAdmitted(world, pod));
+    yield;
+  }
+  return admitted;
 }
 
 function describePod(

@@ -187,7 +187,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ world, allocation, shares, usage, sizing, clock, log, config, epoch }),
-    whatIfAdmit: (namespace) => previewAdmission({ world, kube, clock, preemption }, namespace),
+    whatIfAdmit: (namespace) =>
+      previewAdmission({ world, kube, clock, preemption, sliceMs: config.workSliceMs }, namespace),
     whatIf: (imagined) =>
       whatIf(
         { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },

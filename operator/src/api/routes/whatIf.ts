@@ -29,10 +29,11 @@ const JOB_BYTES = 1.5 * 1024 * 1024;
  * same process that makes offers.
  */
 const ANSWERS_PER_SECOND = 2;
+/** The preview of an admission indexes all tasks again, which takes a second for 50,000. */
+const ADMISSIONS_PER_SECOND = 0.2;
 const BURST = 5;
 const FEWEST_PERMISSIONS = { mayReadClaims: false, hidesOtherNamespaces: true };
 const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb: 'get' };
-const PREVIEWS = { [WHAT_IF_RECLAIM_PATH]: answerReclaim, [WHAT_IF_ADMIT_PATH]: answerAdmission };
 
 /**
  * Predicts the result of applying a job, turning reclaim on, or admitting a namespace. To ask about
@@ -51,12 +52,15 @@ export function whatIfRoutes(context: RouteContext): Router {
     sendError(response, 503, 'The leader has not finished recovery');
     return undefined;
   };
-  for (const [path, answer] of Object.entries(PREVIEWS)) {
+  for (const [path, answer, rate] of [
+    [WHAT_IF_RECLAIM_PATH, answerReclaim, limit],
+    [WHAT_IF_ADMIT_PATH, answerAdmission, limitOf(clock, ADMISSIONS_PER_SECOND, BURST)],
+  ] as const) {
     router.post(path, async (request, response) => {
       const principal = await admit(request, response);
       const json = principal && (await readJson(request, response));
       if (principal === undefined || json === undefined) return;
-      if (limit.take('')) await answer(context, { principal, response }, json.value);
+      if (rate.take('')) await answer(context, { principal, response }, json.value);
       else tooManyRequests(response);
     });
     router.all(path, methodNotAllowed('POST'));
