@@ -3,7 +3,7 @@ import { fewOf } from '../../inventory/unread.ts';
 import { spanText } from '../../table.ts';
 import { type Case, type Check, check, countPods, inRelease, upgradeCommand } from '../check.ts';
 import type { Basics, Facts, Release } from '../facts.ts';
-import { isAdmitted } from '../tenants.ts';
+import { isAdmitted, isSystemNamespace } from '../tenants.ts';
 
 // The thresholds are those of the chart's alerts.
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
@@ -173,7 +173,9 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
       gates.some(({ isComplete }) => isComplete)
         ? []
         : namespaces
-            .filter(isAdmitted)
+            .filter(
+              (metadata) => isAdmitted(metadata) && !isSystemNamespace(metadata.name, release),
+            )
             .map(({ name }) => ({ where: name, command: upgradeCommand(release) })),
   }),
   check({
