@@ -126,6 +126,7 @@ describe('a schedule', () => {
     await expect(reconcile(limited)).rejects.toThrow('forbidden');
     expect(ready()).toMatchObject({
       status: 'False',
+      reason: 'Forbidden',
       message: expect.stringContaining('Mezzo may not create adhocjobs in namespace apps'),
     });
     await reconcile();
@@ -142,6 +143,7 @@ describe('a schedule', () => {
     );
     expect(ready()).toMatchObject({
       status: 'False',
+      reason: 'Refused',
       message: expect.stringContaining('runs need the label team'),
     });
   });

@@ -126,7 +126,7 @@ export function createCronJobController(options: CronJobOptions): Controller {
         const follower = planFollower(cron, runs, gatherNeighbours(world, { namespace, nowMs }));
         const facts = { ...runs, cron, memory, closure, fault, follower, nowMs };
         return await runCron(options, facts, schedule.value).catch((error: unknown) =>
-          reportForbidden(options, facts, error),
+          reportRefusal(options, facts, error),
         );
       }
       const fault = { reason: 'InvalidSchedule', message: schedule.refusal } as const;
@@ -146,14 +146,15 @@ function cronJobOfRun({ metadata: { namespace = '', labels } }: AdhocJobObject):
  * Records a refused write in the CronJob's status. The rest of the status is unchanged,
  * because the decision was not applied.
  */
-async function reportForbidden(
+async function reportRefusal(
   { kube }: CronJobOptions,
   { cron, nowMs }: CronFacts,
   error: unknown,
 ): Promise<never> {
   if (isKubeError(error, ...REFUSALS)) {
     const message = missingRight(error.message);
-    const condition = { type: 'Ready', status: 'False', reason: 'Forbidden', message } as const;
+    const reason = error.code === 'forbidden' ? 'Forbidden' : 'Refused';
+    const condition = { type: 'Ready', status: 'False', reason, message } as const;
     const { generation = 0 } = cron.metadata;
     await writeStatus<CronJobObject>(kube, CRON_JOBS, cron, {
       ...cron.status,

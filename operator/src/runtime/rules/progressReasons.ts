@@ -73,6 +73,7 @@ export const OUTLOOKS = {
     ...JOB_FAULTS,
     InvalidSchedule: FAILED,
     NeverFires: FAILED,
+    Refused: NEEDS_OBJECT,
     NoCommonTime: NEEDS_OBJECT,
     InvalidParameter: FAILED,
     MissingParameter: NEEDS_OBJECT,
