@@ -32,6 +32,20 @@ describe.each([
     expect(jobs.story).toBe('+b -b +b -b +a -a +b -b +join -join');
   });
 
+  test('outlives its time to live until its other parent is repaired', async () => {
+    jobs.edit('b', { jobTemplate: { spec: { ttlSecondsAfterFinished: null } } });
+    jobs.edit('join', { jobTemplate: { spec: { ttlSecondsAfterFinished: 0 } } });
+    const failed = jobs.runByHand('b', 0.1);
+    jobs.failing.add(failed);
+    await jobs.at(5);
+    jobs.runByHand('a', 0.2);
+    await jobs.at(20);
+    jobs.repair(failed, 'succeed');
+    await jobs.at(35);
+    expect(jobs.story).toBe('+b -b +a -a +join -join');
+    expect(jobs.kept).not.toContain('join');
+  });
+
   test('waits while its other parent runs', async () => {
     jobs.seconds.set(jobs.runByHand('b', 0.1), 8);
     await jobs.at(2);

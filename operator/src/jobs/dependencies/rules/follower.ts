@@ -6,7 +6,7 @@ import { type CronRun, MAX_STARTS, ON_TIME_MS } from '../../cron/rules/cron.ts';
 import type { OpenRound, RoundParent } from './rounds.ts';
 
 /** Maximum number of rounds of one follower that keep ended runs of parents while others lag. */
-const MAX_WAITING_ROUNDS = { scheduled: 100, manual: 1000 } as const;
+export const MAX_WAITING_ROUNDS = { scheduled: 100, manual: 1000 } as const;
 
 export interface FollowerInput {
   readonly cron: CronJobObject;

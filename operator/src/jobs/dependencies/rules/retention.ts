@@ -8,9 +8,10 @@ import { cronOfRun, roundOf, runNameIn } from '../../../../../common/model/depen
 import { equalJson } from '../../../../../common/model/hash.ts';
 import { MAX_FOLLOWERS } from '../../../../../common/schema/crd/dependencies.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
-import { isInEndedCycle, OPEN, recordOf } from './attempts.ts';
+import { isInEndedCycle, isParentRun, OPEN, recordOf } from './attempts.ts';
 import { cleanUpsOf, hasNewAttempt, isOutdated, stepsOf } from './cleanUp.ts';
 import { describeCycle, recordsParents } from './cycle.ts';
+import { MAX_WAITING_ROUNDS } from './follower.ts';
 import { newestRun } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
 import { owedRun } from './owedRuns.ts';
@@ -24,7 +25,6 @@ const KEEPS: readonly ((job: AdhocJobObject, jobs: Neighbours) => boolean)[] = [
   awaitsFollower,
   isUnknownToParent,
   mayFollowRepair,
-  hasRepairableParent,
   mayCleanUpAgain,
   isUnreadByCleanUp,
   isUnknownToCron,
@@ -88,21 +88,29 @@ function isUnknownToParent(run: AdhocJobObject, jobs: Neighbours): boolean {
   return parentRuns(run, jobs).some((parent) => !isFollowedBy(parent, cronOfRun(run) ?? ''));
 }
 
-function mayFollowRepair(run: AdhocJobObject, jobs: Neighbours): boolean {
-  return (
-    isSkipped(run) &&
-    parentRuns(run, jobs).some(({ metadata }) => recordedState(run, metadata.name) === 'Failed')
+/** Keeps a skipped job while a failed parent exists, because it follows the repair of that parent. */
+function mayFollowRepair(job: AdhocJobObject, jobs: Neighbours): boolean {
+  if (!isSkipped(job)) return false;
+  const failed = (job.spec.after ?? []).filter(
+    ({ job: name }) => recordedState(job, name) === 'Failed' && jobs.run(name) !== undefined,
+  );
+  if (cronOfRun(job) === undefined)
+    return (
+      failed.some(({ until }) => until !== 'Ended') && describeCycle(job, jobs.find) === undefined
+    );
+  // A failed job outside the round may have skipped any number of runs.
+  return failed.some(
+    ({ job: name }) =>
+      parentRuns(job, jobs).some(({ metadata }) => metadata.name === name) ||
+      (isParentRun(job, name, jobs) && countNewerRuns(job, jobs) < MAX_WAITING_ROUNDS.manual),
   );
 }
 
-/** Excludes runs: one failed AdhocJob would keep every run of a CronJob that waits for it. */
-function hasRepairableParent(job: AdhocJobObject, jobs: Neighbours): boolean {
-  if (!isSkipped(job) || cronOfRun(job) !== undefined) return false;
-  const hasFailedParent = (job.spec.after ?? []).some(
-    ({ job: name, until }) =>
-      until !== 'Ended' && recordedState(job, name) === 'Failed' && jobs.run(name) !== undefined,
-  );
-  return hasFailedParent && describeCycle(job, jobs.find) === undefined;
+function countNewerRuns(run: AdhocJobObject, jobs: Neighbours): number {
+  const { creationTimestamp: createdAt = '' } = run.metadata;
+  return jobs
+    .runsOf(cronOfRun(run) ?? '')
+    .filter(({ metadata }) => (metadata.creationTimestamp ?? '') > createdAt).length;
 }
 
 /** Keeps a clean-up, and the jobs that connect it with a step that may run again. */
