@@ -103,7 +103,7 @@ export const AfterStatus = z
             .meta(
               kube({
                 description:
-                  'The jobs before a parent that waits. If it is deleted, it has failed once they have ended.',
+                  'The jobs before the parent. A clean-up follows them too, and any job waits for them if the parent is deleted.',
                 list: 'atomic',
               }),
             ),

@@ -49,6 +49,8 @@ export class Pipeline {
   /** `+job` for each created Pod, and `-job` for its end. */
   readonly log: string[] = [];
   readonly failing = new Set<string>();
+  /** The jobs whose status the operator fails to write. */
+  readonly unwritable = new Set<string>();
   /** Run times other than a second, by job or run. */
   readonly seconds = new Map<string, number>();
   /** The environment of the last Pod of each job. */
@@ -103,6 +105,10 @@ export class Pipeline {
     const clock = this.clock.forProcess();
     this.#operator = clock;
     this.#network = new ScriptedNetwork();
+    this.#network.faultOf = (what) =>
+      this.unwritable.has(/^update \w+jobs (\S+)/.exec(what)?.[1] ?? '')
+        ? 'requestLost'
+        : undefined;
     const kube = new FakeKubeClient(api, 'operator', this.#network.transportFor(clock));
     const config = {
       ...leaseOf(120_000),

@@ -11,7 +11,7 @@ export const STEPS = [ROOT, ...INNER_STEPS, CLEAN_UP];
 export type Graph = { readonly [step: string]: readonly string[] };
 
 export interface Move {
-  readonly action: 'run' | 'stop' | 'retry' | 'succeed' | 'suspend';
+  readonly action: 'run' | 'stop' | 'delete' | 'retry' | 'succeed' | 'suspend';
   /** The next move follows after this time. Without it the pipeline comes to rest, and is judged. */
   readonly seconds: number | undefined;
   /** The leader is killed after this many of its writes to jobs and Pods. */
@@ -42,7 +42,7 @@ class Author extends StoryAuthor {
     };
     const ofCron = trigger === 'apply' ? [] : (['run', 'run', 'run', 'suspend'] as const);
     const later = this.some([2, 3, 5], () =>
-      this.#move(this.pick(['stop', 'retry', 'retry', 'retry', 'succeed', ...ofCron])),
+      this.#move(this.pick(['stop', 'delete', 'retry', 'retry', 'retry', 'succeed', ...ofCron])),
     );
     return {
       trigger,

@@ -149,16 +149,19 @@ class Owner extends StoryAuthor {
     this.#runByHand(ROOT);
   }
 
-  #patchFor({ name }: Run, action: 'stop' | 'retry' | 'succeed'): object | undefined {
+  #patchFor({ name, round }: Run, action: Run['requests'][number]): object | undefined {
     const job = this.#stage.api.peek(ADHOC_JOBS, keyOf(name)) as AdhocJobObject | undefined;
     if (job === undefined || requestedRepair(job) !== undefined) return undefined;
+    // Before the first task, the operator may never have seen the pipeline.
+    if (action === 'delete')
+      return [...round.runs.values()].some(({ tasks }) => tasks.length > 0) ? {} : undefined;
     const patch = action === 'stop' ? stopPatch(job) : repairPatch(job, action);
     return patch.ok ? patch.value : undefined;
   }
 
   #request(run: Run, action: Run['requests'][number]): void {
     const { api } = this.#stage;
-    const patch = action === 'delete' ? {} : this.#patchFor(run, action);
+    const patch = this.#patchFor(run, action);
     this.#hanging.delete(run);
     if (patch === undefined) return;
     this.#noteMove(`asks to ${action} ${run.name}`);
@@ -187,9 +190,12 @@ class Owner extends StoryAuthor {
     const { api, clock, history } = this.#stage;
     this.#findings.push(...judgeStart(run, this.#book, pod));
     const fate =
-      run.step === CLEAN_UP || this.chance(0.65) ? 'succeed' : this.pick(['fail', 'fail', 'hang']);
+      run.step === CLEAN_UP || this.chance(0.65)
+        ? 'succeed'
+        : this.pick(['fail', 'fail', 'fail', 'fail', 'hang', 'hang', 'be deleted']);
     history.record('   ', `Pod ${pod.metadata.name} will ${fate}`);
     if (fate === 'hang') return void this.#hanging.add(run);
+    if (fate === 'be deleted') return void clock.setTimer(1, () => this.#request(run, 'delete'));
     const annotations = {
       'sim.mezzo.dev/duration-seconds': this.pick(['1', '2', '6']),
       'sim.mezzo.dev/exit-code': fate === 'fail' ? '1' : '0',

@@ -51,7 +51,7 @@ function withParents(plan: JobPlan<Status>, { after: { parents } }: Gate): JobPl
 }
 
 /** True for a job that ran before it got its `spec.after`, or that has adopted tasks. */
-const hasStarted = ({ tasks, coming, status }: Facts): boolean =>
+export const hasStarted = ({ tasks, coming, status }: Facts): boolean =>
   tasks.length + coming.length > 0 ||
   status.placedAt !== undefined ||
   status.revisions?.some(({ worked }) => worked) === true;

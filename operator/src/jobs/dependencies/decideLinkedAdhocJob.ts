@@ -4,7 +4,7 @@ import { isStopRequested, stopValueOf } from '../../../../common/model/dependenc
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { type AdhocJobFacts, decideAdhocJob, expiryOf } from '../adhoc/decideAdhocJob.ts';
 import type { JobPlan } from '../shared/types.ts';
-import { decideGatedPlan } from './decideGatedPlan.ts';
+import { decideGatedPlan, hasStarted, statusOnlyPlan } from './decideGatedPlan.ts';
 import {
   CHECK_MS,
   cancelRetry,
@@ -15,6 +15,7 @@ import {
 import { isOutdated } from './rules/cleanUp.ts';
 import type { Neighbours } from './rules/neighbours.ts';
 import { followedBy, isStillNeeded } from './rules/retention.ts';
+import { decideStartDelay } from './rules/startDelay.ts';
 
 type Plan = JobPlan<AdhocJobFacts['status']>;
 
@@ -41,7 +42,28 @@ export function decideLinkedAdhocJob(
   const plan = decideGatedPlan(facts, { job, jobs }, () =>
     withComingTasks(decideAdhocJob(facts, isStopRequested(job)), facts),
   );
-  return withRetention(withHandledStop(plan, job), facts, { job, jobs });
+  const delayed = withStartDelay(plan, facts, { job, jobs });
+  return withRetention(withHandledStop(delayed, job), facts, { job, jobs });
+}
+
+/** Withholds the first demand of an attempt until the clean-ups after the job are ready for it. */
+function withStartDelay(
+  plan: Plan,
+  facts: AdhocJobFacts,
+  { job, jobs }: { readonly job: AdhocJobObject; readonly jobs: Neighbours },
+): Plan {
+  const delay =
+    plan.demand.length === 0 || hasStarted(facts) ? undefined : decideStartDelay(job, jobs);
+  if (delay === undefined) return plan;
+  const { message, wakeAtMs } = delay;
+  const { pending: _pending, ...status } = plan.status;
+  const condition = {
+    type: 'Succeeded',
+    status: 'Unknown',
+    reason: 'InstancesPending',
+    message,
+  } as const;
+  return { ...statusOnlyPlan(facts, status, condition), isQueued: true, wakeAtMs };
 }
 
 /** Records the stop with the result, so that only a later stop affects a retry. */

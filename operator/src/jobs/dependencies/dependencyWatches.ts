@@ -28,12 +28,12 @@ function cronKeys(job: Job): string[] {
   return cron === undefined ? [] : [`${job.metadata.namespace}/${cron}`];
 }
 
-const earlierKeys = ({ metadata, status }: Job): string[] =>
+const earlierKeys = ({ metadata, spec, status }: Job): string[] =>
   (status?.after?.parents ?? [])
-    .flatMap(({ attempt, before = [] }) => (attempt === OPEN ? before : []))
+    .flatMap(({ attempt, before = [] }) => (attempt === OPEN || isCleanUp({ spec }) ? before : []))
     .map((name) => `${metadata.namespace}/${name}`);
 
-/** Indexes jobs by each parent and each job before a deleted parent, and runs also by their CronJob. */
+/** Indexes jobs by each parent and each earlier job that they may wait for, and runs also by their CronJob. */
 export const JOB_CACHE = { indexers: { after: parentKeys, earlier: earlierKeys, cron: cronKeys } };
 
 /** Enqueues the waiting jobs, skipped jobs and clean-ups among `children` when a parent changes. */
@@ -109,7 +109,10 @@ export function watchRelatedCronJobs(world: World): Watch[] {
         event.kind === 'modified' &&
         event.previous.metadata.generation === event.object.metadata.generation;
       // Only the status of a scheduled CronJob shows that a run will never come.
-      if (isStatusOnly && event.object.spec.schedule === undefined) return [];
+      if (isStatusOnly && event.object.spec.schedule === undefined)
+        return equalJson(event.previous.status?.owedRuns, event.object.status?.owedRuns)
+          ? []
+          : followers(keyOf(event.object));
       const descendants = new Set(followers(keyOf(event.object)));
       for (const key of descendants) for (const next of followers(key)) descendants.add(next);
       return [...descendants, ...parentKeys(event.object)];

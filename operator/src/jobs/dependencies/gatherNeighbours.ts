@@ -27,6 +27,7 @@ export function gatherNeighbours(
       ...serviceJobs.byIndex('after', `${namespace}/${name}`),
       ...adhocJobs.byIndex('after', `${namespace}/${name}`),
     ],
+    laterSteps: (name) => adhocJobs.byIndex('earlier', `${namespace}/${name}`),
     nextTime: ({ spec }, afterMs) => {
       const schedule = scheduleOf(spec);
       return schedule.ok ? schedule.value(afterMs) : undefined;

@@ -2,6 +2,7 @@ import {
   type Dependency,
   isCleanUp,
   isPassedOver,
+  mainCondition,
 } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { requestedRepair } from '../../../../../common/model/dependencies/repair.ts';
 import {
@@ -12,12 +13,13 @@ import {
 } from '../../../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { adhocParent, attemptOf, isOver, OPEN, recordOf, SKIP_CAUSE } from './attempts.ts';
+import { recordedSteps } from './earlierSteps.ts';
 import { hasWaitedTooLong } from './follower.ts';
 import type { Neighbours } from './neighbours.ts';
 
 /**
- * A clean-up is a job with `until: Ended`, and its steps are the parents of these entries. A skipped
- * step stands for the jobs before it. A clean-up follows each attempt, and never runs beside one.
+ * A clean-up is a job with `until: Ended`. Its steps are the parents of these entries, and the jobs
+ * before them. A clean-up follows each attempt of a step, and never runs beside one.
  */
 
 /**
@@ -37,12 +39,21 @@ export const stepsOf = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJo
 export const cleanUpsOf = (step: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
   adhocChildren(step, jobs).filter(
     (child) =>
-      child.status?.after?.state === 'Met' &&
-      !isPassedOver(child) &&
+      isReleased(child) &&
       stepsOf(child, jobs).some(({ metadata }) => metadata.name === step.metadata.name),
   );
 
-const adhocChildren = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
+const isReleased = (job: AdhocJobObject): boolean =>
+  job.status?.after?.state === 'Met' && !isPassedOver(job);
+
+/** Returns the released clean-ups that have recorded this step, however far they are from it. */
+export const laterCleanUps = (step: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
+  [...adhocChildren(step, jobs), ...jobs.laterSteps(step.metadata.name)].filter(
+    (job) => isReleased(job) && recordedSteps(job, jobs).includes(step.metadata.name),
+  );
+
+/** Returns the AdhocJobs that name this job in `spec.after`. */
+export const adhocChildren = (job: AdhocJobObject, jobs: Neighbours): readonly AdhocJobObject[] =>
   jobs
     .childrenOf(job.metadata.name)
     .flatMap(({ kind, metadata }) => (kind === 'AdhocJob' ? (jobs.run(metadata.name) ?? []) : []));
@@ -66,18 +77,37 @@ export function isOutdated(job: AdhocJobObject, jobs: Neighbours): boolean {
   const { state, runsAgain } = job.status?.after ?? {};
   if (state !== 'Met' || !isCleanUp(job)) return false;
   if (isPassedOver(job)) return false;
-  return runsAgain === true || stepsOf(job, jobs).some((step) => hasNewAttempt(job, step, jobs));
+  return (
+    runsAgain === true ||
+    stepsOf(job, jobs).some((step) => hasNewAttempt(job, step, jobs)) ||
+    recordedSteps(job, jobs).some((name) => isInAttempt(jobs.run(name) ?? {}))
+  );
 }
+
+/** A missing result is not enough: a job from a backup has none until its status is restored. */
+const isInAttempt = (step: Pick<AdhocJobObject, 'status'>): boolean =>
+  step.status?.result === undefined &&
+  ((step.status?.placedAt ?? step.status?.retry) !== undefined ||
+    mainCondition(step)?.reason === 'InstancesPending');
 
 /** Returns the name of a clean-up that has to end before the job may be repaired. */
 export function runningCleanUp(job: AdhocJobObject, jobs: Neighbours): string | undefined {
   const steps = new Set([job]);
   for (const step of steps) {
-    const running = cleanUpsOf(step, jobs).find((cleanUp) => !isOver(cleanUp, jobs));
+    const running = [...cleanUpsOf(step, jobs), ...laterCleanUps(step, jobs)].find(
+      (cleanUp) => !isOver(cleanUp, jobs),
+    );
     if (running !== undefined) return running.metadata.name;
     for (const child of adhocChildren(step, jobs).filter(isPassedOver)) steps.add(child);
   }
   return undefined;
+}
+
+/** True until this step, which may have been deleted, has ended. */
+export function isUnderWay(name: string, jobs: Neighbours): boolean {
+  const step = jobs.run(name);
+  if (step === undefined) return jobs.hasLiveTasks(name);
+  return !isOver(step, jobs) || unfinishedWork(step, jobs) !== undefined;
 }
 
 /** Returns the name of a job for which a child has to wait although this step is over. */
@@ -99,7 +129,8 @@ function isUnfinished(skipped: AdhocJobObject, entry: Dependency, jobs: Neighbou
   const { state, attempt, before } = recordOf(skipped, entry.job) ?? {};
   if (entry.until === 'Ready' || state === 'TimedOut') return false;
   const parent = adhocParent(entry, jobs);
-  if (parent === undefined) return attempt === OPEN || before !== undefined;
+  if (parent === undefined)
+    return attempt === OPEN || (state === 'Waiting' && before !== undefined);
   if (isOver(parent, jobs))
     return state !== parent.status?.result || attempt !== attemptOf(parent, jobs);
   const { result, retry } = parent.status ?? {};

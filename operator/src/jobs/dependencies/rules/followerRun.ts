@@ -45,9 +45,12 @@ export function followerRun(
   };
 }
 
-function parentEntries({ round, parents, others = [] }: DueRun): readonly Dependency[] {
+function parentEntries({ round, parents, others = [], skip }: DueRun): readonly Dependency[] {
+  // A clean-up also names a run that was deleted, because it follows the runs before that one.
   const reached = parents
-    .filter(({ presence }) => presence !== 'missed')
+    .filter(
+      ({ presence, isFollower }) => presence !== 'missed' || (skip === undefined && isFollower),
+    )
     .map(({ entry: { job, until } }) => ({ job: runNameIn(round, job), until }));
   // The run itself waits for these, so their entries keep the timeout.
   const named = others

@@ -18,6 +18,8 @@ export interface Neighbours {
   readonly followersOf: (cron: string) => readonly CronJobObject[];
   /** Returns the ServiceJobs and AdhocJobs whose `spec.after` has this name. */
   readonly childrenOf: (name: string) => readonly JobObject[];
+  /** Returns the AdhocJobs that have recorded this name among the jobs before a parent. */
+  readonly laterSteps: (name: string) => readonly AdhocJobObject[];
   /** Returns the first time after `afterMs` in the CronJob's own schedule. */
   readonly nextTime: (cron: CronJobObject, afterMs: number) => number | undefined;
 }

@@ -21,7 +21,10 @@ export type OwedRun = NonNullable<NonNullable<CronJobObject['status']>['owedRuns
 
 interface RoundRuns {
   readonly round: Round;
-  readonly parents: readonly { readonly run: AdhocJobObject | undefined }[];
+  readonly parents: readonly {
+    readonly run: AdhocJobObject | undefined;
+    readonly owed?: OwedRun | undefined;
+  }[];
 }
 
 /** Maximum length of the list as JSON, which keeps the CronJob below the size limit of objects. */
@@ -31,13 +34,18 @@ const MAX_LENGTH = 250_000;
 export const owedRun = (cron: CronJobObject | undefined, run: string): OwedRun | undefined =>
   cron?.status?.owedRuns?.find(({ name }) => name === run);
 
-/** Returns the rounds that the follower has recorded. */
-export const owedRounds = ({ status }: CronJobObject): readonly Round[] =>
-  (status?.owedRuns ?? []).map(({ name, time, origin }) => {
+/** Returns the rounds that the follower has recorded, and on the way to a clean-up those of its parents. */
+export function owedRounds(cron: CronJobObject, jobs: Neighbours): readonly Round[] {
+  const parents = leadsToCleanUp(cron, jobs) ? (cron.spec.after ?? []) : [];
+  const owed = [cron, ...parents.map(({ job }) => jobs.cron(job))].flatMap(
+    (owner) => owner?.status?.owedRuns ?? [],
+  );
+  return owed.map(({ name, time, origin }) => {
     const annotations =
       origin === undefined ? { [SCHEDULED_AT]: time } : { [ORIGIN]: origin, [RUN_FOR]: time };
     return roundOf({ metadata: { name, annotations } });
   });
+}
 
 /** Returns the values of the follower's parameters in its parents' runs. The first parent wins. */
 export function inheritedValues(
@@ -45,7 +53,7 @@ export function inheritedValues(
   { round, parents }: RoundRuns,
 ): OwedRun['parameters'] {
   const values = [
-    ...parents.flatMap(({ run }) => run?.spec.parameters ?? []),
+    ...parents.flatMap(({ run, owed }) => run?.spec.parameters ?? owed?.parameters ?? []),
     ...(owedRun(cron, runNameIn(round, cron.metadata.name))?.parameters ?? []),
   ];
   return (cron.spec.parameters ?? []).flatMap(
@@ -77,9 +85,14 @@ export function decideOwedRuns(
   return owed;
 }
 
-function leadsToCleanUp(cron: CronJobObject, jobs: Neighbours): boolean {
+/** Returns the CronJob and all that follow it, directly or not. */
+export function withDescendants(cron: CronJobObject, jobs: Neighbours): readonly CronJobObject[] {
   const descendants = new Set([cron]);
   for (const { metadata } of descendants)
     for (const follower of jobs.followersOf(metadata.name)) descendants.add(follower);
-  return [...descendants].some(isCleanUp);
+  return [...descendants];
 }
+
+/** True for a CronJob that keeps `status.owedRuns`. */
+export const leadsToCleanUp = (cron: CronJobObject, jobs: Neighbours): boolean =>
+  withDescendants(cron, jobs).some(isCleanUp);

@@ -20,6 +20,7 @@ test.each([
     cron: () => undefined,
     nextTime: () => undefined,
     hasLiveTasks: () => false,
+    laterSteps: () => [],
     runsOf: () => [],
     followersOf: () => [],
     childrenOf: () => [child],

@@ -22,8 +22,8 @@ import {
   recordOf,
   SKIP_CAUSE,
 } from './attempts.ts';
-import { unfinishedWork } from './cleanUp.ts';
-import { earlierSteps, isUnderWay } from './earlierSteps.ts';
+import { isUnderWay, unfinishedWork } from './cleanUp.ts';
+import { earlierSteps, guardedSteps } from './earlierSteps.ts';
 import type { Neighbours } from './neighbours.ts';
 
 type ParentState = ParentRecord['state'];
@@ -35,7 +35,7 @@ export interface ParentView {
   readonly text: string;
   /** For an AdhocJob that no longer waits for its own parents: see `attemptOf`. */
   readonly attempt?: string | undefined;
-  /** For an AdhocJob that waits, or was deleted while it waited: see `earlierSteps`. */
+  /** For an AdhocJob: see `earlierSteps`. */
   readonly before?: string[] | undefined;
   /** The reason of the job's condition, if the entry or the parent needs a correction. */
   readonly fault?: 'ParentNotFound' | 'InvalidParent';
@@ -53,16 +53,30 @@ export const recordedState = (job: JobObject, parent: string): ParentState | und
 
 /** Reads the state of a parent. A recorded result counts once the parent or its run is gone. */
 export function viewParent(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
+  const view = viewAlone(child, entry, jobs);
+  const before = earlierSteps(child, entry, jobs);
+  const awaited =
+    view.state === 'Waiting' || view.state === 'Ready'
+      ? undefined
+      : guardedSteps(entry.job, before, jobs).find(
+          (step) => step !== entry.job && isUnderWay(step, jobs),
+        );
+  return awaited === undefined
+    ? { ...view, before }
+    : { state: 'Waiting', text: `${awaited} to end`, attempt: OPEN, before };
+}
+
+/** Reads the state of a parent without the jobs before it. */
+function viewAlone(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
   const name = entry.job;
   const [parent, other] = candidatesFor(entry, jobs.find);
-  if (parent === undefined) return viewCutOff(child, name, jobs) ?? viewMissing(child, entry, jobs);
+  if (parent === undefined) return viewMissing(child, entry, jobs);
   const until = untilFor(entry, parent.kind);
   const invalid = whyInvalid(parent, other, until);
   if (invalid !== undefined)
     return { state: 'Waiting', text: `${name}, ${invalid}`, fault: 'InvalidParent' };
   const adhoc = adhocParent(entry, jobs);
-  if (adhoc !== undefined)
-    return { ...viewAdhocJob(adhoc, until, jobs), before: earlierSteps(child, adhoc, jobs) };
+  if (adhoc !== undefined) return viewAdhocJob(adhoc, until, jobs);
   if (parent.kind !== 'CronJob') return viewJob(parent, until);
   const runs = jobs.runsOf(name).filter((run) => !isStoppingTasks(run));
   const results = new Set([
@@ -89,26 +103,17 @@ const deleted = (name: string): ParentView => ({
   attempt: DELETED,
 });
 
-/** An AdhocJob that was deleted while it waited has failed, once the jobs before it have ended. */
-function viewCutOff(child: JobObject, name: string, jobs: Neighbours): ParentView | undefined {
-  const before = recordOf(child, name)?.before;
-  if (before === undefined) return undefined;
-  const awaited = [name, ...before].find((step) => isUnderWay(step, jobs));
-  return awaited === undefined
-    ? deleted(name)
-    : { state: 'Waiting', text: `${awaited} to end (${name} was deleted)`, attempt: OPEN, before };
-}
-
-/** An AdhocJob that was deleted during an attempt has failed, once its tasks have stopped. */
+/** An AdhocJob that was deleted before its end has failed, once its tasks have stopped. */
 function viewMissing(child: JobObject, entry: Dependency, jobs: Neighbours): ParentView {
   const { job: name, kind } = entry;
-  const { state, attempt } = recordOf(child, name) ?? {};
+  const { state, attempt, before } = recordOf(child, name) ?? {};
   const isBatch = child.kind === 'AdhocJob' && (kind ?? 'AdhocJob') === 'AdhocJob';
   if (isBatch && jobs.hasLiveTasks(name)) return stopping(name);
   if (attempt === DELETED) return deleted(name);
   if (state === 'Succeeded' || state === 'Failed')
     return { state, text: causeOfDeleted(child, name), attempt };
-  if (isBatch && (attempt === OPEN || wasCreatedAfter(child, name, jobs))) return deleted(name);
+  const hasExisted = attempt === OPEN || before !== undefined || wasCreatedAfter(child, name, jobs);
+  if (isBatch && hasExisted) return deleted(name);
   const text = `${kind === undefined ? '' : `${kind} `}${name}, which does not exist`;
   return { state: 'Waiting', text, fault: 'ParentNotFound' };
 }

@@ -11,6 +11,7 @@ import type { AdhocJobObject } from '../../../../../common/schema/mezzoKinds.ts'
 import { isInEndedCycle, isParentRun, OPEN, recordOf } from './attempts.ts';
 import { cleanUpsOf, hasNewAttempt, isOutdated, stepsOf } from './cleanUp.ts';
 import { describeCycle, recordsParents } from './cycle.ts';
+import { recordedSteps } from './earlierSteps.ts';
 import { MAX_WAITING_ROUNDS } from './follower.ts';
 import { newestRun } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
@@ -120,7 +121,11 @@ function mayCleanUpAgain(job: AdhocJobObject, jobs: Neighbours): boolean {
     (jobs.childrenOf(job.metadata.name).length === 0 || isInEndedCycle(job, jobs))
   )
     return false;
-  return isOutdated(job, jobs) || stepsOf(job, jobs).some((step) => mayRunAgain(step, jobs));
+  const earlier = recordedSteps(job, jobs).flatMap((name) => jobs.run(name) ?? []);
+  return (
+    isOutdated(job, jobs) ||
+    [...stepsOf(job, jobs), ...earlier].some((step) => mayRunAgain(step, jobs))
+  );
 }
 
 /** A step that has succeeded runs again only as the clean-up of another step. */

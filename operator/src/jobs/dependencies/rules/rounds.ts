@@ -6,7 +6,7 @@ import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema
 import { NO_SCHEDULE } from '../../cron/decideScheduleMemory.ts';
 import { newestRunFor, runStandingFor } from './lastRun.ts';
 import type { Neighbours } from './neighbours.ts';
-import { owedRounds, owedRun } from './owedRuns.ts';
+import { type OwedRun, owedRounds, owedRun } from './owedRuns.ts';
 
 /**
  * Whether a CronJob has a run in a round. `missed`: it should have one, and never will.
@@ -19,6 +19,10 @@ export interface RoundParent {
   readonly presence: Presence;
   readonly run: AdhocJobObject | undefined;
   readonly isSuspended?: boolean;
+  /** True if the parent's run follows other runs of the round. */
+  readonly isFollower?: boolean;
+  /** The parent's record of a run that it has yet to create. */
+  readonly owed?: OwedRun | undefined;
 }
 
 /** A parent that a manual round does not reach. Its last run has to meet the entry instead. */
@@ -81,7 +85,7 @@ function knownRounds(follower: CronJobObject, jobs: Neighbours): readonly Round[
     .flatMap(({ job }) => jobs.runsOf(job))
     .filter((run) => !isFollowedBy(run, name))
     .map(roundOf)
-    .concat(owedRounds(follower));
+    .concat(owedRounds(follower, jobs));
   return [...new Map(rounds.map((round) => [runNameIn(round, name), round]))]
     .toSorted(([left], [right]) => (left < right ? -1 : 1))
     .map(([, round]) => round);
@@ -127,12 +131,21 @@ interface Search {
 }
 
 const parentsIn = ({ spec }: CronJobObject, search: Search): readonly RoundParent[] =>
-  (spec.after ?? []).map((entry) => ({
-    entry,
-    presence: presenceOf(entry.job, search),
-    run: search.jobs.run(runNameIn(search.round, entry.job)),
-    isSuspended: search.jobs.cron(entry.job)?.spec.suspend === true,
-  }));
+  (spec.after ?? []).map((entry) => {
+    const { round, jobs } = search;
+    const cron = jobs.cron(entry.job);
+    const name = runNameIn(round, entry.job);
+    const run = jobs.run(name);
+    const isOrigin = round.kind === 'manual' && round.cron === entry.job;
+    return {
+      entry,
+      presence: presenceOf(entry.job, search),
+      run,
+      isSuspended: cron?.spec.suspend === true,
+      isFollower: !isOrigin && (cron?.spec.after ?? []).length > 0,
+      owed: run === undefined ? owedRun(cron, name) : undefined,
+    };
+  });
 
 function presenceOf(name: string, search: Search): Presence {
   const known = search.known.get(name);
