@@ -46,13 +46,22 @@ describe.each([
     expect(jobs.kept).not.toContain('join');
   });
 
-  test('waits while its other parent runs', async () => {
-    jobs.seconds.set(jobs.runByHand('b', 0.1), 8);
-    await jobs.at(2);
-    jobs.runByHand('a', 0.2);
-    await jobs.at(15);
-    expect(jobs.story).toBe('+b +a -a -b +join +join -join -join');
-  });
+  test.each([
+    { policy: 'CancelNew', day: 'monday', joins: '+join -join +join -join' },
+    { policy: 'CancelNew', day: 'friday', joins: '+join +join -join -join' },
+    { policy: 'Allow', day: 'monday', joins: '+join +join -join -join' },
+  ])(
+    'waits for a parent that runs for monday; for $day and $policy: $joins',
+    async ({ policy, day, joins }) => {
+      for (const name of ['a', 'b', 'join'])
+        jobs.edit(name, { collisionPolicy: policy, parameters: [{ name: 'DAY' }] });
+      jobs.seconds.set(jobs.runByHand('b', 0.1, 'monday'), 8);
+      await jobs.at(2);
+      jobs.runByHand('a', 0.2, day);
+      await jobs.at(15);
+      expect(jobs.story).toBe(`+b +a -a -b ${joins}`);
+    },
+  );
 });
 
 describe.each(['AdhocJobs', 'scheduled runs', 'manual runs'])('a clean-up of %s', (kind) => {

@@ -105,7 +105,7 @@ class Owner extends StoryAuthor {
       };
       const cron = {
         ...(step === ROOT ? first : { after }),
-        ...(step !== CLEAN_UP && { collisionPolicy: 'Allow' }),
+        ...(step !== CLEAN_UP && trigger === 'schedule' && { collisionPolicy: 'Allow' }),
         jobTemplate: { spec: run },
       };
       const [ref, spec] = trigger === 'apply' ? [ADHOC_JOBS, { ...run, after }] : [CRON_JOBS, cron];

@@ -1,9 +1,10 @@
 import { isCleanUp, suspensionOf } from '../../../../../common/model/dependencies/linkedJob.ts';
 import { roundText } from '../../../../../common/model/dependencies/round.ts';
 import { parseTime } from '../../../../../common/model/timestamps.ts';
-import type { CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
+import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { type CronRun, MAX_STARTS, ON_TIME_MS } from '../../cron/rules/cron.ts';
 import type { OpenRound, RoundParent } from './rounds.ts';
+import { separateTwins } from './twinRuns.ts';
 
 /** Maximum number of rounds of one follower that keep ended runs of parents while others lag. */
 export const MAX_WAITING_ROUNDS = { scheduled: 100, manual: 1000 } as const;
@@ -13,6 +14,8 @@ export interface FollowerInput {
   readonly rounds: readonly OpenRound[];
   /** The follower's runs that may collide with a new run. */
   readonly runs: readonly CronRun[];
+  /** The follower's runs that have tasks or will get some, also those that wait for a parent. */
+  readonly live: readonly AdhocJobObject[];
   readonly nowMs: number;
 }
 
@@ -43,15 +46,15 @@ export const isAwaited = ({ presence, run }: RoundParent): boolean =>
 export function decideFollower(input: FollowerInput): FollowerDecision {
   const create: DueRun[] = [];
   const waiting: OpenRound[] = [];
-  const due: OpenRound[] = [];
+  const due: Record<OpenRound['round']['kind'], OpenRound[]> = { scheduled: [], manual: [] };
   for (const open of input.rounds) {
     const isWaiting = open.parents.some(isAwaited);
     const skip = isWaiting ? whyTimedOut(input, open) : whySkipped(input, open);
     if (skip !== undefined) create.push({ ...open, skip });
     else if (isWaiting) waiting.push(open);
-    // Manual runs ignore the collision policy. A run after a failed parent starts no task.
-    else if (open.round.kind === 'manual' || hasFailedParent(open)) create.push(open);
-    else due.push(open);
+    // A run after a failed parent starts no task.
+    else if (hasFailedParent(open)) create.push(open);
+    else due[open.round.kind].push(open);
   }
   const overflow = Object.entries(MAX_WAITING_ROUNDS).flatMap(([kind, max]) =>
     waiting
@@ -62,10 +65,12 @@ export function decideFollower(input: FollowerInput): FollowerDecision {
         skip: `more than ${max} runs of ${input.cron.metadata.name} waited for parents`,
       })),
   );
-  const outcome = resolveCollision(input, due);
+  const outcome = resolveCollision(input, due.scheduled);
+  const manual = separateTwins(input.cron, due.manual, input.live);
   return {
-    ...outcome,
-    create: [...create, ...overflow, ...outcome.create].slice(0, MAX_STARTS),
+    kill: outcome.kill,
+    queued: [...outcome.queued, ...manual.queued],
+    create: [...create, ...manual.start, ...overflow, ...outcome.create].slice(0, MAX_STARTS),
     waiting,
     wakeAtMs: waiting
       .flatMap((open) => open.parents.map((parent) => deadlineMs(open, parent)))
