@@ -2454,8 +2454,8 @@ spec:
                             maxLength: 16
                           before:
                             description: >-
-                              The jobs before a parent that waits. If it is deleted, it has failed once they
-                              have ended.
+                              The jobs before the parent. A clean-up follows them too, and any job waits for
+                              them if the parent is deleted.
                             type: array
                             maxItems: 64
                             items:

@@ -77,6 +77,7 @@ export const JOB_REASONS = [
         'No common time was found in the schedules of the parents. Give them one schedule, or let one follow the other.',
       InvalidParameter: 'Correct the parameter that the message names.',
       MissingParameter: 'Runs would have no value for a parameter. Give it a default.',
+      Refused: 'The API server refuses a run or another write. The message has its answer.',
       RunCannotStart: 'A run cannot start. The message names it and the cause.',
     },
   },
