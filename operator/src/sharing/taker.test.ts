@@ -177,7 +177,7 @@ describe('a waiting job is told', () => {
   });
 });
 
-describe('the proof of ADR 5', () => {
+describe('the proof of ADR 21', () => {
   const PATHS = ['a', 'a/b', 'a/c', 'a/b/d', 'e'];
   const upTo = (max: number) => fc.integer({ min: 0, max });
   const policy = fc.constantFrom(...RECLAIM_POLICIES);

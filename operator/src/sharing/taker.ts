@@ -39,7 +39,7 @@ export interface Level {
 /**
  * The rules of reclaim for one waiting instance, or for the missing members of a gang. Its own
  * standing is fixed at construction; that of victims follows the book.
- * Guarantees: a victim ranks strictly below the taker, in the order of ADR 5.
+ * Guarantees: a victim ranks strictly below the taker, in the order of ADR 21.
  */
 export class Taker {
   /** The levels from the instance's role up to the top. */
