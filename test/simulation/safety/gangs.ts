@@ -24,7 +24,7 @@ interface Shortage {
 /**
  * A gang starts and is preempted as a whole, in one topology domain. If it loses members in another
  * way, it is stopped after its time-out.
- * Source: docs/concepts/gangs.md, and "Gangs" in pods.md.
+ * Source: docs/concepts/gangs.md, and "Gangs" in pods.md and docs/reference/guest-rules.md.
  */
 export function gangs({ facts }: Books): Check {
   const shortages = new Map<string, Shortage>();

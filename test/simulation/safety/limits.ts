@@ -118,7 +118,8 @@ function isInReservation({ facts, reservations }: Books, task: PodRecord, name: 
 /**
  * Whether a guest has avoided the gate or has grown, and its role or tier is above a limit. Mezzo
  * stops such a Pod whatever its rank.
- * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow".
+ * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow";
+ * docs/reference/guest-rules.md, "Above a limit".
  */
 export function isOverLimit({ facts, quotas, reservations }: Books, record: PodRecord): boolean {
   const { pod, amounts, firstAmounts } = record;

@@ -45,7 +45,7 @@ interface Moment extends Books {
 /**
  * Each eviction has a beneficiary: waiting work that may take the victim's place, that could run at
  * all, and that does not fit while the victim stays. A Pod that is over a limit needs none.
- * Source: docs/concepts/preemption.md and sharing.md.
+ * Source: docs/concepts/preemption.md and sharing.md; docs/reference/scheduling-rules.md.
  */
 export const victims = (books: Books): Check => ({
   *onPod(change) {

@@ -25,7 +25,7 @@ import { roomFor } from './taskClasses.ts';
 
 /**
  * Whether the job may use the gatherer's room whatever its run time.
- * Source: docs/concepts/sharing.md, "Room for large tasks".
+ * Source: docs/reference/scheduling-rules.md, "Gathering".
  */
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
   if (outranks(job, gatherer)) return true;

@@ -27,7 +27,7 @@ import {
 } from './taskClasses.ts';
 
 // What a taker may claim, and what protects a victim.
-// Source: docs/concepts/sharing.md, "What is reclaimed".
+// Source: docs/reference/scheduling-rules.md, "Reclaim".
 
 export interface View {
   /** The tasks that run, or that have been promised room. */

@@ -17,7 +17,7 @@ const SAME_DECISION_MS = 50;
 /** The safety checks judge amounts and limits. A node may close, or a Pod end, during a launch. */
 const RULES = /^(NodeTainted|Constraint|HostPort|PodAntiAffinity|AvoidedByPods):/;
 
-/** Source: docs/concepts/pods.md, "Rollouts and replacements". */
+/** Source: docs/reference/guest-rules.md, "Room for successors". */
 const VACANCY_MS = 60_000;
 
 const vacancyOf = (pod: Pod): string =>
