@@ -12,7 +12,7 @@ import { Vacancies } from './facts/vacancies.ts';
  * No launch passes a limit or a tier limit of its role or of a role above it. If several specs of a
  * Quota may be in effect, the highest limit counts. In a role that is above a limit already, an
  * update may reuse the quota of an old task, unless another launch has used it.
- * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/guide/updates.md.
+ * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/reference/update-rules.md.
  */
 export function limits(books: Books): Check {
   const { facts, quotas } = books;

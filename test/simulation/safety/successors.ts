@@ -32,7 +32,7 @@ interface Gap {
 /**
  * Each instance that an update stops is followed by a new one, of whichever revision, unless a
  * user's change or a fault took its room in between.
- * Source: docs/guide/updates.md, "Room and availability".
+ * Source: "Room and availability" in docs/guide/updates.md and docs/reference/update-rules.md.
  */
 export function successors(books: Books): Check {
   const { facts } = books;
