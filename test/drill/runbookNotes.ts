@@ -78,6 +78,9 @@ const HARMLESS: { readonly [name: string]: Notes } = {
   },
   ProductionPending: { values: HELLO },
   RevocableMemoryWithdrawn: { values: NODE },
+  RevocableWithdrawn: {
+    commands: { 'kubectl get events…': { findsNothing: 'no budget refuses an eviction' } },
+  },
   SlowStart: { values: { NAMESPACE: 'default', POD: '-l mezzo.dev/job=hello' } },
   TasksHeld: { commands: { 'kubectl get mfw -A': { findsNothing: 'no framework runs' } } },
 };
