@@ -6,7 +6,6 @@ import {
   IMAGE,
   INSTALL,
   KUBECONFIG,
-  NAMED,
   OUR_KUBECONFIG,
   onNodes,
   PUSH,
@@ -22,11 +21,15 @@ export const COURSES: readonly Course[] = [
     reads: [
       ['README.md'],
       ['docs/guide/journal.md'],
+      ['docs/reference/journal.md'],
       ['docs/guide/troubleshooting.md'],
       ...Object.keys(RUNBOOKS).map((page) => [page] as const),
     ],
   },
-  { only: 'cluster', reads: [['docs/guide/install.md']] },
+  {
+    only: 'cluster',
+    reads: [['docs/guide/install.md'], ['docs/guide/gate.md'], ['docs/guide/upgrade.md']],
+  },
   ...ADOPTION_COURSES,
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   ...JOB_COURSES,
@@ -52,12 +55,16 @@ export const NOTES: { readonly [page: string]: Notes } = {
   },
   'docs/guide/dividing.md': {},
   'docs/guide/install.md': {
-    values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {
       'docker build…': BUILD,
       'docker push…': PUSH,
       'helm install mezzo…': INSTALL,
-      'mezzo task history': NAMED,
+    },
+  },
+  'docs/guide/gate.md': {},
+  'docs/guide/upgrade.md': {
+    values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
+    commands: {
       'helm upgrade mezzo…': {
         first: `${onNodes(`tag ${IMAGE}:0.1.0 ${IMAGE}:0.2.0`)} && sed -i s/0.1.0/0.2.0/ mezzo.yaml`,
       },
@@ -65,23 +72,19 @@ export const NOTES: { readonly [page: string]: Notes } = {
         why: 'here Helm manages the CRDs, and would name the conflict in "Install again"',
         instead: 'kubectl apply --server-side --force-conflicts -f crds/ --dry-run=server',
       },
-      'helm rollback': NAMED,
-      'helm uninstall --no-hooks': NAMED,
     },
   },
   'docs/guide/journal.md': {
+    values: { PASSWORD: 'secret' },
+    commands: {
+      'mezzo task history hello': { first: 'kubectl scale sj/hello --replicas=2' },
+    },
+  },
+  'docs/reference/journal.md': {
     values: {
-      PASSWORD: 'secret',
       // Port 8080 may be in use.
       'service/mezzo 8080': 'service/mezzo $FREE_PORT:8080',
       '127.0.0.1:8080': "127.0.0.1:'$FREE_PORT'",
-    },
-    commands: {
-      'mezzo task history hello': { first: 'kubectl scale sj/hello --replicas=2' },
-      'npm run up': NAMED,
-      'mezzo up': NAMED,
-      'helm template': NAMED,
-      'helm diff': NAMED,
     },
   },
   'docs/guide/troubleshooting.md': {
@@ -100,10 +103,6 @@ export const NOTES: { readonly [page: string]: Notes } = {
       'kubectl -n mezzo-system get pods': {
         first: 'kubectl delete sj hello && kubectl apply -f local-cluster/examples/',
       },
-      'helm install': NAMED,
-      'helm install --wait': NAMED,
-      'helm uninstall': NAMED,
-      'kubectl apply --server-side -f crds/': { why: 'the CRDs are there, and Helm manages them' },
       'kubectl describe mmw NAME': { first: 'mezzo agent drain mezzo-node-2' },
     },
   },
