@@ -29,7 +29,7 @@ export async function runBenchmark<const Table extends FlagTable, Figures extend
   const command = {
     name: `npm run bench:${benchmark.name}`,
     synopsis: ['-- [flags]'],
-    description: `${benchmark.description}\nbench/README.md explains the method and the figures.`,
+    description: `${benchmark.description}\nbench/README.md has the figures, and links to the method.`,
     flags: { ...benchmark.flags, ...JSON_FLAG },
   };
   const code = await runCommand(command, process.argv.slice(2), {

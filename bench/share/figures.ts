@@ -18,7 +18,7 @@ export interface Figures {
   readonly peakCohortCpus: number;
 }
 
-/** Computes the figures that bench/README.md defines. Assumes: every workload has succeeded. */
+/** Computes the figures that README.md in this folder defines. Assumes: every workload has succeeded. */
 export function figuresOf(unordered: readonly Run[]): Figures {
   const runs = unordered.toSorted((left, right) => left.fromMs - right.fromMs);
   const cohorts = Array.from(Map.groupBy(runs, (run) => run.workload.cohort).values(), usageOf);

@@ -3,7 +3,14 @@ import type { Course, Notes } from './guideSteps.ts';
 
 /** The guides that put existing workloads under Mezzo. */
 export const ADOPTION_COURSES: readonly Course[] = [
-  { only: 'cluster', reads: [['docs/guide/first-hour.md']] },
+  {
+    only: 'cluster',
+    reads: [
+      ['docs/guide/first-hour.md', '2. Get a plan'],
+      ['README.md', 'Try it on this machine'],
+      ['docs/guide/first-hour.md'],
+    ],
+  },
   { only: 'cluster', reads: [['docs/guide/any-pod.md']] },
 ];
 

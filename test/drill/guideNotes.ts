@@ -15,6 +15,7 @@ import { JOB_COURSES, JOB_NOTES } from './jobNotes.ts';
 import { RUNBOOKS } from './runbookNotes.ts';
 
 export const COURSES: readonly Course[] = [
+  ...ADOPTION_COURSES,
   { reads: [['README.md', 'Install it on your cluster']] },
   {
     only: 'cluster',
@@ -30,7 +31,6 @@ export const COURSES: readonly Course[] = [
     only: 'cluster',
     reads: [['docs/guide/install.md'], ['docs/guide/gate.md'], ['docs/guide/upgrade.md']],
   },
-  ...ADOPTION_COURSES,
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   ...JOB_COURSES,
 ];

@@ -40,3 +40,20 @@ test('every `docker build` command names the platform, which may differ between 
   expect(commands).not.toEqual([]);
   expect(commands.filter((command) => !command.includes('--platform '))).toEqual([]);
 });
+
+/** Counts as `wc -w` does, so code and tables count too. */
+const wordsIn = (page: string): number =>
+  readFileSync(join(REPOSITORY, page), 'utf8').match(/\S+/g)?.length ?? 0;
+
+const GUIDES_AND_CONCEPTS = globSync('docs/{guide,concepts}/*.md', { cwd: REPOSITORY });
+
+test('guides and concepts have at most 35,000 words together', () => {
+  expect(GUIDES_AND_CONCEPTS).toContain('docs/concepts/overview.md');
+  const words = GUIDES_AND_CONCEPTS.reduce((sum, page) => sum + wordsIn(page), 0);
+  expect(words).toBeLessThanOrEqual(35_000);
+});
+
+test('no page that users read from top to bottom has more than 1,500 words', () => {
+  const pages = [...GUIDES_AND_CONCEPTS, 'README.md', 'docs/promises.md', 'bench/README.md'];
+  expect(pages.filter((page) => wordsIn(page) > 1_500)).toEqual([]);
+});
