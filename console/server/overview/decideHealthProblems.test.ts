@@ -10,13 +10,13 @@ test('reports no problem when watches are fresh and the ledger has not drifted',
 });
 
 test('lists the kinds whose watches are stale, oldest first', () => {
-  const watches = { Pod: 180, Node: 3, Role: 300 };
+  const watches = { Pod: 480, Node: 150, Role: 600 };
   expect(decideHealthProblems({ watches, drifts: { count: 0 } }, NOW)).toMatchObject([
     {
       mark: 'lost',
       about: 'Role, Pod',
-      text: expect.stringContaining('for 5 min:'),
-      since: NOW - 5 * MINUTE,
+      text: expect.stringContaining('for 10 min:'),
+      since: NOW - 10 * MINUTE,
     },
   ]);
 });

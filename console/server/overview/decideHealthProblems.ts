@@ -1,5 +1,5 @@
+import { STALE_WATCH_SECONDS } from '../../../common/model/staleWatch.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
-import { STALE_SECONDS } from '../../watches.ts';
 import type { Problem } from '../../wire.ts';
 import { countText } from '../../words/numbers.ts';
 import { durationText } from '../../words/times.ts';
@@ -32,7 +32,7 @@ export function decideHealthProblems(
   nowMs: number,
 ): readonly Problem[] {
   const stale = Object.entries(watches)
-    .filter(([, seconds]) => seconds > STALE_SECONDS)
+    .filter(([, seconds]) => seconds > STALE_WATCH_SECONDS)
     .toSorted(([, left], [, right]) => right - left);
   const [oldest] = stale;
   const { count, lastAtMs } = drifts;

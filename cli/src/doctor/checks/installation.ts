@@ -1,3 +1,4 @@
+import { STALE_WATCH_SECONDS } from '../../../../common/model/staleWatch.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
 import { fewOf } from '../../inventory/unread.ts';
 import { spanText } from '../../table.ts';
@@ -8,8 +9,6 @@ import { isAdmitted, isSystemNamespace } from '../tenants.ts';
 // The thresholds are those of the chart's alerts.
 const EXPIRY_WARNING_MS = 14 * 86_400_000;
 const JOURNAL_BEHIND_SECONDS = 300;
-/** A quiet kind may get no bookmarks, and is listed again only after 150 s. */
-const STALE_WATCH_SECONDS = 420;
 
 const logsCommand = ({ namespace }: Release, words: string): string =>
   `kubectl logs -n ${namespace} -l app.kubernetes.io/component=operator --tail=-1 | grep -E '${words}'`;

@@ -1,4 +1,4 @@
-import { STALE_SECONDS } from '../../../watches.ts';
+import { STALE_WATCH_SECONDS } from '../../../../common/model/staleWatch.ts';
 import type { Shown } from '../../../words/states.ts';
 
 export interface WatchRow {
@@ -17,5 +17,5 @@ export const watchRows = (watches: { readonly [kind: string]: number }): readonl
     .map(([kind, seconds]) => ({
       kind,
       ageMs: seconds * 1_000,
-      shown: seconds > STALE_SECONDS ? STALE : FRESH,
+      shown: seconds > STALE_WATCH_SECONDS ? STALE : FRESH,
     }));
