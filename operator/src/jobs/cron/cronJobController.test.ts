@@ -516,3 +516,26 @@ test('nothing is written when nothing changed', async () => {
   await reconcile();
   expect(all.api.resourceVersion).toBe(before);
 });
+
+test('a manual run that ended during an outage is kept until its result can be read', async () => {
+  make({ suspend: true, historyLimits: { succeeded: 0 } });
+  const { name, uid = '' } = cron().metadata;
+  all.make(ADHOC_JOBS, 'by-hand', cron().spec.jobTemplate.spec);
+  const run = runOf('by-hand');
+  const ownerReferences = [{ apiVersion: 'mezzo.dev/v1alpha1', kind: 'CronJob', name, uid }];
+  all.api.update(ADHOC_JOBS, { ...run, metadata: { ...run.metadata, ownerReferences } });
+  await clock.advance(600_000);
+  const recorded = { lastTransitionTime: '2026-01-01T00:10:00Z', message: '' };
+  setRunStatus('by-hand', {
+    result: 'Succeeded',
+    finishedAt: '2026-01-01T00:01:00Z',
+    conditions: [
+      { type: 'Succeeded', status: 'True', reason: 'AllInstancesFinished', ...recorded },
+    ],
+  });
+  await reconcile();
+  expect(names()).toEqual(['by-hand']);
+  await clock.advance(61_000);
+  await reconcile();
+  expect(names()).toEqual([]);
+});

@@ -1,6 +1,7 @@
 import { SCHEDULED_AT } from '../../../../common/model/dependencies/round.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
+import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -25,6 +26,7 @@ export interface RunView extends CronRun {
   readonly isOfTemplate: boolean;
   readonly hasStarted: boolean;
   readonly createdMs: number;
+  /** When its result was recorded. */
   readonly finishedMs: number | undefined;
 }
 
@@ -80,7 +82,7 @@ function runViewOf(
     isOfTemplate,
     hasStarted,
     createdMs: timeOf(object.metadata.creationTimestamp) ?? 0,
-    finishedMs: timeOf(object.status?.finishedAt),
+    finishedMs: timeOf(resultRecordedAt(object.status ?? {})),
   };
 }
 
