@@ -91,7 +91,7 @@ export function referenceIndex(entries: readonly KindEntry[]): string {
     '',
     'Several kinds have [the template of a task](tasktemplate.md) and [other fields](common.md) in common.',
     '',
-    'Other pages: [the command `mezzo`](mezzo.md), [flags of the programs](flags.md), [metrics](metrics.md), [reasons](reasons.md), [known limits](limits.md). The [manual](../README.md) lists all.',
+    'Other pages: [the command `mezzo`](mezzo.md), [flags of the programs](flags.md), [metrics](metrics.md), [reasons](reasons.md), [the checks of `doctor`](doctor.md), [known limits](limits.md). The [manual](../README.md) lists all.',
     '',
   ].join('\n');
 }

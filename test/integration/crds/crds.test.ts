@@ -5,7 +5,13 @@ import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts'
 import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
-import { collectionPath, type Example, judge, loadExamples, referenceExamples } from './examples.ts';
+import {
+  collectionPath,
+  type Example,
+  judge,
+  loadExamples,
+  referenceExamples,
+} from './examples.ts';
 
 /** Tests the committed CRDs with a real API server and kubectl. */
 

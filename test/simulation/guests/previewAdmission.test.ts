@@ -16,23 +16,53 @@ interface Story {
   readonly build: (world: GuestWorld) => Promise<unknown>;
 }
 
-const crowd = (holder: string, waiter: string, plans: { holder?: object; waiter?: object } = {}) =>
+const crowd =
+  (holder: string, waiter: string, plans: { holder?: object; waiter?: object } = {}) =>
   async (world: GuestWorld) => {
     await world.deploy(`${holder}/holder`, 8, plans.holder);
     world.run(Deployment, `${waiter}/waiter`, 6, plans.waiter);
   };
 const production = { tier: 'production' };
-const withoutClaim = { podSpec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'missing' } }] } };
+const withoutClaim = {
+  podSpec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'missing' } }] },
+};
 
 test.each<Story>([
   { name: 'a counted namespace gives back a share', stops: 4, build: crowd('shop', 'web') },
-  { name: 'a namespace without a role does too', stops: 4, isCounted: false, build: crowd('shop', 'web') },
-  { name: 'its pending Pods take their share', stops: 4, isCounted: false, build: crowd('web', 'shop') },
+  {
+    name: 'a namespace without a role does too',
+    stops: 4,
+    isCounted: false,
+    build: crowd('shop', 'web'),
+  },
+  {
+    name: 'its pending Pods take their share',
+    stops: 4,
+    isCounted: false,
+    build: crowd('web', 'shop'),
+  },
   { name: 'reclaim is off', stops: 0, reclaim: 'Never', build: crowd('shop', 'web') },
-  { name: 'production preempts without reclaim', stops: 6, reclaim: 'Never', build: crowd('shop', 'web', { waiter: production }) },
-  { name: 'its Pods are production', stops: 0, build: crowd('shop', 'web', { holder: production }) },
-  { name: 'its settings are refused', stops: 0, build: crowd('shop', 'web', { holder: { tier: 'prod' } }) },
-  { name: 'its pending Pods lack a volume', stops: 0, build: crowd('web', 'shop', { waiter: withoutClaim }) },
+  {
+    name: 'production preempts without reclaim',
+    stops: 6,
+    reclaim: 'Never',
+    build: crowd('shop', 'web', { waiter: production }),
+  },
+  {
+    name: 'its Pods are production',
+    stops: 0,
+    build: crowd('shop', 'web', { holder: production }),
+  },
+  {
+    name: 'its settings are refused',
+    stops: 0,
+    build: crowd('shop', 'web', { holder: { tier: 'prod' } }),
+  },
+  {
+    name: 'its pending Pods lack a volume',
+    stops: 0,
+    build: crowd('web', 'shop', { waiter: withoutClaim }),
+  },
   {
     name: 'its limit is below its share',
     stops: 2,
@@ -46,7 +76,10 @@ test.each<Story>([
     stops: 1,
     obstacle: /PodDisruptionBudget shop\/keep, which allows only 1 eviction/,
     build(world) {
-      const budget = { metadata: { name: 'keep', namespace: 'shop' }, spec: { minAvailable: 7, selector: { matchLabels: { app: 'holder' } } } };
+      const budget = {
+        metadata: { name: 'keep', namespace: 'shop' },
+        spec: { minAvailable: 7, selector: { matchLabels: { app: 'holder' } } },
+      };
       world.api.create(DISRUPTION_BUDGETS, budget);
       return crowd('shop', 'web')(world);
     },
@@ -57,7 +90,9 @@ test.each<Story>([
     obstacle: /FailJob .* Job report/,
     async build(world) {
       const job = world.run(BatchJob, 'shop/report', 8);
-      job.podFailurePolicy = { rules: [{ action: 'FailJob', onExitCodes: { operator: 'NotIn', values: [0] } }] };
+      job.podFailurePolicy = {
+        rules: [{ action: 'FailJob', onExitCodes: { operator: 'NotIn', values: [0] } }],
+      };
       await world.until(() => job.running.length === 8);
       world.run(Deployment, 'web/waiter', 6);
     },

@@ -4,7 +4,7 @@ import type { ScenarioName } from '../scenarios.ts';
 export interface Fault {
   readonly name: string;
   readonly bug: string;
-  /** The path below `operator/src/`. */
+  /** The path from `operator/src/`. */
   readonly file: string;
   /** The text to replace. It occurs exactly once in the file. */
   readonly text: string;
@@ -467,7 +467,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'barePodsAreEvicted',
     bug: 'production Pods without a controller are evicted',
-    file: 'guests/decideGuest.ts',
+    file: '../../common/schema/guestTier.ts',
     text: "=== undefined) return tier !== 'production';",
     replacement: '=== undefined) return true;',
     scenario: 'faults',
