@@ -66,7 +66,7 @@ command line is wrong; \`mezzo status\` ends with 3 where no cluster runs, and \
 mezzo import marathon apps.json --role shop > jobs.yaml && kubectl apply -f jobs.yaml
 \`\`\`
 
-[What each field becomes](../guide/migrate.md).
+[What each field becomes](import.md).
 `;
 
 const row = ({ usage, does, options = [], isDefault = false }: CommandEntry): string => {
