@@ -16,8 +16,13 @@ interface PlannedObject {
   readonly spec: object;
 }
 
-export interface PlannedTeam {
+interface PlannedRole {
+  readonly path: string;
   readonly namespaces: readonly string[];
+}
+
+export interface PlannedTeam {
+  readonly roles: readonly PlannedRole[];
   readonly objects: readonly PlannedObject[];
   readonly notes: readonly string[];
 }
@@ -88,11 +93,11 @@ const objectOf = (kind: PlannedObject['kind'], path: string, spec: object): Plan
 });
 
 /** Namespaces that one Role cannot list go to sub-roles, which count in its share and limits. */
-const rolesOf = (top: string, all: readonly string[]): readonly PlannedObject[] =>
+const rolesOf = (top: string, all: readonly string[]): readonly PlannedRole[] =>
   Array.from({ length: Math.ceil(all.length / MAX_NAMESPACES) }, (_, index) => {
     const path = index === 0 ? top : `${top}/${index + 1}`;
     const namespaces = all.slice(index * MAX_NAMESPACES, (index + 1) * MAX_NAMESPACES);
-    return objectOf('Role', path, { path, namespaces, tiers: TIERS });
+    return { path, namespaces };
   });
 
 /** Names every protected workload, so that a reviewer notices a database that is missing. */
@@ -114,13 +119,16 @@ function describeProtection(pods: readonly SurveyedPod[]): readonly string[] {
 }
 
 function planTeam({ name, members }: Team, path: string, facts: PlanFacts): PlannedTeam {
-  const namespaces = members.map((member) => member.name);
+  const roles = rolesOf(
+    path,
+    members.map((member) => member.name),
+  );
   const { limits, isExceeded, notes } = decideLimits(members, facts.resourceQuotas);
   const quota = { role: path, limits: formatResources(limits), ...(isExceeded && { force: true }) };
   return {
-    namespaces,
+    roles,
     objects: [
-      ...rolesOf(path, namespaces),
+      ...roles.map((role) => objectOf('Role', role.path, { ...role, tiers: TIERS })),
       ...(Object.keys(limits).length === 0 ? [] : [objectOf('Quota', path, quota)]),
     ],
     notes: [

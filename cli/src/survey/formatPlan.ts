@@ -1,5 +1,10 @@
 import { dump } from 'js-yaml';
-import { NAMESPACE_ADMIT, NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
+import {
+  NAMESPACE_ADMIT,
+  NAMESPACE_PROTECT_STATEFUL,
+  NAMESPACE_ROLE,
+} from '../../../common/model/guest.ts';
+import { roleLabel } from '../../../common/model/rolePaths.ts';
 import { listOf } from '../command.ts';
 import { groupBy } from '../inventory/groupBy.ts';
 import { describeUnread } from '../inventory/unread.ts';
@@ -15,13 +20,19 @@ const comment = (text: string): readonly string[] =>
 /**
  * The labels are commands, not objects. Applying a partial Namespace would strip what an earlier
  * apply has set, and `kubectl delete -f` would delete the namespace with all that is in it.
- * One write sets both labels, so no database is evictable in between.
+ * One write sets all labels, so no database is evictable in between. It names the role, because the
+ * chart's policy for resizes cannot read Roles.
  */
-function commandsOf({ teams }: Plan): { readonly admit: string; readonly undo: string } {
-  const label = `kubectl label namespace ${teams.flatMap(({ namespaces }) => namespaces).join(' ')}`;
+function commandsOf({ teams }: Plan): { readonly admit: readonly string[]; readonly undo: string } {
+  const roles = teams.flatMap((team) => team.roles);
+  const label = (namespaces: readonly string[]) =>
+    `kubectl label namespace ${namespaces.join(' ')}`;
   return {
-    admit: `${label} ${NAMESPACE_PROTECT_STATEFUL}=true ${NAMESPACE_ADMIT}=true`,
-    undo: `${label} ${NAMESPACE_ADMIT}-`,
+    admit: roles.map(
+      ({ path, namespaces }) =>
+        `${label(namespaces)} ${NAMESPACE_ROLE}=${roleLabel(path)} ${NAMESPACE_PROTECT_STATEFUL}=true ${NAMESPACE_ADMIT}=true`,
+    ),
+    undo: `${label(roles.flatMap(({ namespaces }) => namespaces))} ${NAMESPACE_ADMIT}- ${NAMESPACE_ROLE}-`,
   };
 }
 
@@ -43,7 +54,7 @@ export function formatPlan(plan: Plan): string {
   return [
     '# Review this file, and `kubectl apply` it once Mezzo is installed. That changes no Pod.',
     '# Then turn sharing on. From then on Mezzo may evict Pods, other than the protected ones:',
-    `#   ${admit}`,
+    ...admit.map((command) => `#   ${command}`),
     '# To undo, run this, and then `kubectl delete` this file:',
     `#   ${undo}`,
     '# Pods that were created meanwhile stay evictable until Mezzo is uninstalled.',

@@ -129,13 +129,13 @@ test.each([
 
 test('the CRDs accept the plan, and its undo leaves the namespaces as they were', async () => {
   const { stdout: plan } = await survey('--as=reader', '--plan', '--group-by=team');
-  const [admit = '', undo = ''] = plan.match(/(?<=^# {3}kubectl ).*/gm) ?? [];
+  const commands = plan.match(/(?<=^# {3}kubectl ).*/gm) ?? [];
   const file = join(folder, 'plan.yaml');
   await writeFile(file, plan);
   await cluster.kubectl(['create', '-f', join(REPOSITORY, 'crds')]);
   await kubectl('wait crd --all --for=condition=Established');
   await cluster.kubectl(['apply', '-f', file]);
-  await kubectl(admit);
+  for (const admit of commands.slice(0, -1)) await kubectl(admit);
   expect(JSON.parse(await kubectl('get roles.mezzo.dev,quotas.mezzo.dev -o json'))).toMatchObject({
     items: [
       { spec: { path: '1e3', namespaces: ['no'] } },
@@ -148,14 +148,15 @@ test('the CRDs accept the plan, and its undo leaves the namespaces as they were'
   expect(await labelled('team,mezzo.dev/admit=true,mezzo.dev/protect-stateful=true')).toBe(
     'Active Active',
   );
+  expect(await labelled('team=Shop_EU,mezzo.dev/role=Shop_EU')).toBe('Active');
   expect((await survey('--plan')).stderr).toContain('Left out (has a role already): no, shop');
   expect((await survey('--plan', '--as=reader')).stderr).toContain(
     'but could not read roles.mezzo.dev',
   );
 
-  await kubectl(undo);
+  await kubectl(commands.at(-1) ?? '');
   await cluster.kubectl(['delete', '-f', file]);
-  expect(await labelled('team,!mezzo.dev/admit')).toBe('Active Active');
+  expect(await labelled('team,!mezzo.dev/admit,!mezzo.dev/role')).toBe('Active Active');
 }, 300_000);
 
 test('a list whose token expires starts again, and counts no Pod twice', async () => {

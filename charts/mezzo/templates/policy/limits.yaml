@@ -170,9 +170,15 @@ spec:
         !variables.isTask && oldObject.spec.?priorityClassName.orValue('').startsWith('system-') ? 'production' :
         string(variables.labels[?'mezzo.dev/tier'].or(variables.annotations[?'mezzo.dev/tier']).orValue(
         oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false)) ? 'preemptible' : 'production'))
+    # Only the operator knows whether such a Pod is protected, and so production. The limits of both tiers must fit.
+    - name: mayBeProtected
+      expression: >-
+        !variables.isTask && variables.record == '' && !('mezzo.dev/tier' in variables.labels || 'mezzo.dev/tier' in variables.annotations) &&
+        namespaceObject.metadata.?labels[?'mezzo.dev/protect-stateful'].orValue('') == 'true'
     - name: headrooms
       expression: >-
-        [params.?status.?headroom.orValue({})] + params.?status.?tiers.orValue([]).filter(t, t.tier == variables.tier).map(t, t.headroom)
+        [params.?status.?headroom.orValue({})] + params.?status.?tiers.orValue([])
+        .filter(t, t.tier == variables.tier || variables.mayBeProtected && t.tier == 'production').map(t, t.headroom)
     # Each entry names a resource, and what is left of it. Half a milli-CPU covers the error of floating point.
     - name: lacks
       expression: >-

@@ -7,7 +7,7 @@ import { QUOTAS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKind
 import { hasKubernetes } from '../../../support/kubernetesVersion.ts';
 import { NAMESPACE, type OperatorCluster } from '../operatorCluster.ts';
 import { GuestStage, uids, untilPasses } from './guestStage.ts';
-import { deployment, podTemplate } from './workloads.ts';
+import { deployment, podTemplate, statefulSet } from './workloads.ts';
 
 const ALLOWED = 'is allowed';
 const ROLE = { 'mezzo.dev/role': 'capped/app' };
@@ -124,15 +124,41 @@ function takeBackTests(): void {
   );
 }
 
+const resize = (pod: Pod, requests: object) => {
+  const containers = pod.spec.containers.map((container) => ({
+    ...container,
+    resources: { requests: { ...container.resources?.requests, ...requests } },
+  }));
+  const options = { subresource: 'resize', dryRun: true } as const;
+  return verdict(all.kube.patch(PODS, keyOf(pod), 'merge', { spec: { containers } }, options));
+};
+
+async function expectResizesUpToLimits(): Promise<void> {
+  const tierLimits = [{ tier: 'production', limits: { mem: '48Mi' } }];
+  await all.change(QUOTAS, 'capped', { spec: { tierLimits } });
+  const [running] = (await stage.pods('sized', { Running: 1 })) as [Pod];
+  // A kubelet that can resize reports the resources of its containers.
+  const containerStatuses = running.status?.containerStatuses?.map((it) => ({
+    ...it,
+    resources: {},
+  }));
+  await all.kube.patch(
+    PODS,
+    keyOf(running),
+    'merge',
+    { status: { containerStatuses } },
+    { subresource: 'status' },
+  );
+  await untilPasses(async () => {
+    expect(await resize(running, { cpu: '501m' })).toContain(
+      'Quota capped has only cpus 300m left',
+    );
+    expect(await resize(running, { memory: '49Mi' })).toContain('has only mem 16Mi left');
+  });
+  expect(await resize(running, { cpu: '500m', memory: '48Mi' })).toBe(ALLOWED);
+}
+
 function resizeTests(): void {
-  const resize = (pod: Pod, requests: object) => {
-    const containers = pod.spec.containers.map((container) => ({
-      ...container,
-      resources: { requests: { ...container.resources?.requests, ...requests } },
-    }));
-    const options = { subresource: 'resize', dryRun: true } as const;
-    return verdict(all.kube.patch(PODS, keyOf(pod), 'merge', { spec: { containers } }, options));
-  };
   const production = (spec?: object) =>
     podTemplate('sized', {
       cpu: '200m',
@@ -156,28 +182,27 @@ function resizeTests(): void {
     ['a guest with a nodeName', () => deployment(production({ nodeName }), 1)],
     ['a task', job],
   ])('%s may be resized up to the limits of its role and tier', async (_name, manifest) => {
-    const tierLimits = [{ tier: 'production', limits: { mem: '48Mi' } }];
-    await all.change(QUOTAS, 'capped', { spec: { tierLimits } });
     await stage.create(manifest());
-    const [running] = (await stage.pods('sized', { Running: 1 })) as [Pod];
-    // A kubelet that can resize reports the resources of its containers.
-    const containerStatuses = running.status?.containerStatuses?.map((it) => ({
-      ...it,
-      resources: {},
-    }));
-    await all.kube.patch(
-      PODS,
-      keyOf(running),
-      'merge',
-      { status: { containerStatuses } },
-      { subresource: 'status' },
-    );
-    await untilPasses(async () => {
-      expect(await resize(running, { cpu: '501m' })).toContain(
-        'Quota capped has only cpus 300m left',
+    await expectResizesUpToLimits();
+  });
+
+  test('a database that ran before the labels of `mezzo survey --plan` is resized as production of its role', async () => {
+    const change = (verb: string, settings: string) =>
+      stage.kubectl(verb, 'namespace', NAMESPACE, '--overwrite', ...settings.split(' '));
+    try {
+      await change('label', 'mezzo.dev/admit-');
+      await change('annotate', 'mezzo.dev/role-');
+      await stage.create(statefulSet(podTemplate('sized', { cpu: '200m' }), 1));
+      const [pod] = await stage.pods('sized', { Running: 1 });
+      expect(pod?.metadata.annotations?.['mezzo.dev/admitted-as']).toBeUndefined();
+      await change(
+        'label',
+        'mezzo.dev/role=capped.app mezzo.dev/protect-stateful=true mezzo.dev/admit=true',
       );
-      expect(await resize(running, { memory: '49Mi' })).toContain('has only mem 16Mi left');
-    });
-    expect(await resize(running, { cpu: '500m', memory: '48Mi' })).toBe(ALLOWED);
+      await expectResizesUpToLimits();
+    } finally {
+      await change('annotate', 'mezzo.dev/role=web');
+      await change('label', 'mezzo.dev/role- mezzo.dev/protect-stateful- mezzo.dev/admit=true');
+    }
   });
 }
