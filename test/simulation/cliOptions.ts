@@ -29,6 +29,7 @@ npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts ca
                                         sharing: reclaim, room for big tasks, and gangs;
                                         everything: all features at once, with failed writes and changes of leader;
                                         untidy-guests, sharing-guests: with Pods of other controllers;
+                                        databases: faults, with a protected StatefulSet;
                                         all: each seed in each of them
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)

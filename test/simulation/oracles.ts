@@ -45,7 +45,8 @@ export const ORACLES = {
   release: 'a guest is released once, to a node, and only when no other gate is left',
   untouched: 'a guest gets no finalizer, and keeps what its author wrote',
   eviction: 'a guest is stopped only by eviction, and never while it waits',
-  protected: 'counted Pods, system Pods and Pods without a controller are never evicted',
+  protected:
+    'counted Pods, system Pods, protected databases and Pods without a controller are never evicted',
   explained: 'every waiting guest has an event that says why, and the event is true',
 } as const;
 export type Oracle = keyof typeof ORACLES;
@@ -71,7 +72,9 @@ export const STALE_VIEW_MS = 390_000;
  */
 const AMBIGUOUS_MS = 10_000;
 
-interface Times {
+interface Options {
+  /** Whether a guest may be evicted because a protected Pod has passed a limit. */
+  readonly repays?: (pod: Pod) => boolean;
   /** When each node was last disrupted. */
   readonly disruptedMs: ReadonlyMap<string, number>;
   /** When each operator process started. `processStarted` fills it. */
@@ -86,6 +89,7 @@ export class Oracles {
   readonly violations: Violation[] = [];
   readonly #api: FakeApiServer;
   readonly #clock: FakeClock;
+  readonly #repays: Options['repays'];
   readonly #disruptedMs: ReadonlyMap<string, number>;
   readonly #startedMs: Map<string, number>;
   /** When each task was created, by uid. */
@@ -101,7 +105,8 @@ export class Oracles {
   readonly #victims = new Set<string>();
   readonly #killCauses = new KillCauses();
 
-  constructor(api: FakeApiServer, clock: FakeClock, { disruptedMs, startedMs }: Times) {
+  constructor(api: FakeApiServer, clock: FakeClock, { disruptedMs, startedMs, repays }: Options) {
+    this.#repays = repays;
     this.#api = api;
     this.#clock = clock;
     this.#disruptedMs = disruptedMs;
@@ -153,7 +158,7 @@ export class Oracles {
     if (this.#isOperator(by)) this.#judgeKill(pod, change.previous as Pod | undefined, by);
   }
 
-  /** A guest is evicted only for a recorded preemption, or because its gang is incomplete. */
+  /** A guest is evicted only for a recorded preemption, an incomplete gang, or a database's growth. */
   #judgeGuest(change: Commit['change'], by: string): void {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
     const { uid = '', deletionTimestamp } = pod.metadata;
@@ -165,7 +170,8 @@ export class Oracles {
     const isTorn =
       pod.metadata.annotations?.['mezzo.dev/gang-size'] !== undefined &&
       members.some((member) => isGated(member) || !member.spec.nodeName);
-    if (!isTorn) this.fail('needless', `${by} evicted ${podKey(pod)}, which no preemption names`);
+    if (!isTorn && !this.#repays?.(pod))
+      this.fail('needless', `${by} evicted ${podKey(pod)}, which no preemption names`);
   }
 
   #judgeSlot(type: 'added' | 'modified' | 'deleted', pod: Pod): void {

@@ -86,6 +86,12 @@ export const SCENARIOS = {
       );
     },
   },
+  /** `faults` with guests, among them a database that its namespace protects. */
+  databases: {
+    plants: GUEST_PLANTS,
+    run: (options) =>
+      runSeed({ ...options, launch: realOperator, hasGuests: true, hasDatabases: true }),
+  },
 } as const satisfies Record<string, Scenario>;
 export type ScenarioName = keyof typeof SCENARIOS;
 

@@ -14,6 +14,7 @@ import { shortfalls } from './convergence.ts';
 import { drawNetworkConditions, startFaults } from './faults.ts';
 import { Fleet } from './fleet.ts';
 import { hostGuests } from './guests/controllers.ts';
+import { runDatabases } from './guests/databases.ts';
 import { isGated } from './guests/guestFacts.ts';
 import { watchGuestWrites } from './guests/guestOracles.ts';
 import { GuestWorkload } from './guests/guestWorkload.ts';
@@ -22,6 +23,7 @@ import { SeededKubelets } from './kubelet.ts';
 import { Oracles, STALE_VIEW_MS, type Violation } from './oracles.ts';
 import type { LaunchOperator } from './process.ts';
 import { Replica } from './replica.ts';
+import { repaysForDatabase } from './safety/limits.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
 
@@ -32,6 +34,8 @@ export interface RunOptions {
   readonly only?: WorkloadOptions['only'];
   readonly keepsHistory?: boolean;
   readonly hasGuests?: boolean;
+  /** Adds a protected database to the guests. */
+  readonly hasDatabases?: boolean;
 }
 
 export interface RunResult {
@@ -83,7 +87,8 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   const kubelets = new SeededKubelets(api, stream('kubelets'));
   const { nodes, cpus, foreignShare, isTight } = drawFleet(plan);
   const fleet = new Fleet({ api, clock, rng: stream('fleet'), kubelets, cpus });
-  const oracles = new Oracles(api, clock, { disruptedMs: fleet.disruptedMs, startedMs });
+  const repays = (pod: Pod): boolean => repaysForDatabase(safety.books, pod);
+  const oracles = new Oracles(api, clock, { disruptedMs: fleet.disruptedMs, startedMs, repays });
   if (options.hasGuests)
     watchGuestWrites(safety.books, ({ oracle, message }) => oracles.fail(oracle, message));
   const gc = stream('gc');
@@ -111,6 +116,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   });
   workload.start();
   guests?.start(activeMs, isTight);
+  if (options.hasDatabases) runDatabases(api, stream('databases'), activeMs);
   const sabotage = options.sabotage ?? ((kube: KubeApi) => kube);
   const replicas = Array.from({ length: REPLICAS }, (_, index) => {
     const name = `operator-${'ab'[index]}`;

@@ -63,7 +63,7 @@ export const SCHEDULING_REASONS = [
       GateRemoved:
         'The watchdog, `ungate` or another client removed the gate, so the Pod no longer waits for its share or limit.',
       OverLimit:
-        'The Pod passed a limit by avoiding the gate or by a resize, and is evicted if possible. Ask for less, or raise the Quota.',
+        'The Pod passed a limit by avoiding the gate or by a resize, and is evicted if possible. For a protected database, other Pods of its role are evicted. Ask for less, or raise the Quota.',
       Replaced: 'The Pod is evicted because the rollout of its Deployment needs the room.',
       RolloutBlocked:
         'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',

@@ -45,6 +45,34 @@ export function decideOverruns<T extends Growth>(
   return overruns;
 }
 
+/** A limit that a growth still passes. */
+interface Debt {
+  /** A clause that names the limit. */
+  readonly overrun: string;
+  readonly isReducedBy: (task: TierTask) => boolean;
+}
+
+/**
+ * Returns the limits for which other tasks must still make up, because a growth stays. `repaid` were
+ * stopped for this growth. `leaving` are part of `consumption`, but will end.
+ * Guarantees: a role that was above a limit before owes no more than the growth.
+ */
+export function decideDebts(
+  consumption: RoleConsumption,
+  growth: Growth,
+  { repaid, leaving }: Readonly<Record<'repaid' | 'leaving', readonly TierTask[]>>,
+): readonly Debt[] {
+  return addedParts(consumption, growth).flatMap(({ limit, added }) => {
+    const total = (tasks: readonly TierTask[]) =>
+      tasks.reduce((sum, task) => sum + chargeOf(task, limit), 0);
+    if (total(repaid) >= added || limit.used - total(leaving) <= limit.amount) return [];
+    return {
+      overrun: describe(limit, limit.used),
+      isReducedBy: (task: TierTask) => chargeOf(task, limit) > 0,
+    };
+  });
+}
+
 /** True if one more such task fits into all limits. */
 export const fitsLimits = (consumption: RoleConsumption, task: TierTask): boolean =>
   addedParts(consumption, { after: task }).every(

@@ -71,6 +71,11 @@ export const isInAdmittedNamespace = (
   { metadata }: Pod,
 ): boolean => settingsOf(namespaces.get({ name: metadata.namespace ?? '' })).admits;
 
+export const isInProtectingNamespace = (
+  { namespaces }: Pick<Sources, 'namespaces'>,
+  { metadata }: Pod,
+): boolean => settingsOf(namespaces.get({ name: metadata.namespace ?? '' })).protectsStateful;
+
 /**
  * Returns the Pod with a current `guest`, by which the rest of the operator treats it as a task.
  * Returns the same object if nothing changed.

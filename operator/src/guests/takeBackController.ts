@@ -5,6 +5,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
@@ -20,8 +21,9 @@ import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { decideOverruns, fitsLimits } from './decideOverruns.ts';
-import { isInAdmittedNamespace } from './guestBook.ts';
+import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
+import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
 import {
   avoidsGate,
@@ -51,11 +53,13 @@ interface Suspect {
   /** When to try to stop it; infinity once it is stopping. */
   dueMs?: number;
   isReported?: boolean;
+  repayment?: Repayment;
 }
 
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
 const BOUND_LATE = 'was bound while it waited for quota';
+const RESIZED = 'was resized';
 const CHECK_MS = 5_000;
 const REST_MS = 50;
 const STOPS_AT_ONCE = 16;
@@ -69,7 +73,10 @@ const REFUSAL_MS = 600_000;
  */
 const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
-/** Stops the Pods that pass a limit by avoiding the gate, or by growing in place. */
+/**
+ * Stops the Pods that pass a limit by avoiding the gate, or by growing in place. For a protected Pod
+ * it stops others of the same role.
+ */
 export class TakeBackController implements Controller {
   readonly name = 'takeBack';
   readonly concurrency = 1;
@@ -99,13 +106,22 @@ export class TakeBackController implements Controller {
       if (after === undefined) this.#suspects.delete(uid);
       return after === undefined ? [] : [{ uid, suspect, before: suspect.before, after }];
     });
-    const overruns = decideOverruns(this.#options.consumption(), growths);
-    for (const growth of growths) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
+    const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>
+      this.#isSpared(after, suspect) ? 'spared' : 'liable',
+    );
+    const overruns = decideOverruns(this.#options.consumption(), liable);
+    for (const growth of liable) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],
       ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),
       STOPS_AT_ONCE,
     );
+    const evicted = liable.filter(({ suspect }) => suspect.dueMs === Number.POSITIVE_INFINITY);
+    const stopped = new Set(evicted.map(({ uid }) => uid));
+    for (const { uid, suspect, ...growth } of spared) {
+      suspect.repayment ??= new Repayment(this.#options, suspect.cause);
+      if (await suspect.repayment.advance(growth, stopped)) this.#suspects.delete(uid);
+    }
     await this.#refusals.lift();
     return this.#suspects.size + this.#refusals.size === 0
       ? { kind: 'awaitChange', restMs: REST_MS }
@@ -121,7 +137,7 @@ export class TakeBackController implements Controller {
       return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
-    if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: 'was resized' });
+    if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: RESIZED });
     return isRelabelled(previous, pod)
       ? this.#suspect({ pod, before, cause: 'was relabelled' })
       : [];
@@ -155,6 +171,13 @@ export class TakeBackController implements Controller {
     if (pod === undefined || pod.metadata.uid !== metadata.uid) return undefined;
     const admits = metadata.namespace !== ownNamespace && isInAdmittedNamespace(world, pod);
     return isHeldToLimits(pod, admits) ? liveTaskOf(pod) : undefined;
+  }
+
+  /** A resize also spares a database that is never preempted anyway, such as one without a controller. */
+  #isSpared({ pod, tier }: TaskView, { cause }: Suspect): boolean {
+    if (pod.guest === undefined || tier === 'revocable') return false;
+    if (cause !== RESIZED) return pod.guest.isProtected === true;
+    return isProtectedStateful(pod, isInProtectingNamespace(this.#options.world, pod));
   }
 
   async #takeBack(suspect: Suspect, task: TaskView, overrun: string): Promise<void> {

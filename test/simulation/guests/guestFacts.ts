@@ -36,6 +36,14 @@ export const isInAdmittedNamespace = (api: FakeApiServer, { metadata }: Pod): bo
   api.peek(NAMESPACES, { name: metadata.namespace ?? '' })?.metadata.labels?.['mezzo.dev/admit'] ===
   'true';
 
+/** Whether the Pod belongs to a StatefulSet that the label of its namespace protects. */
+export const isProtectedDatabase = (api: FakeApiServer, { metadata }: Pod): boolean =>
+  metadata.ownerReferences?.[0]?.kind === 'StatefulSet' &&
+  (metadata.labels?.['mezzo.dev/tier'] ?? 'production') === 'production' &&
+  api.peek(NAMESPACES, { name: metadata.namespace ?? '' })?.metadata.labels?.[
+    'mezzo.dev/protect-stateful'
+  ] === 'true';
+
 /** Gates the new Pods of labelled namespaces, as the chart's admission policy does. */
 export const gatePolicy =
   (api: FakeApiServer): Admission =>

@@ -15,6 +15,7 @@ import {
   isExempt,
   isGated,
   isInAdmittedNamespace,
+  isProtectedDatabase,
   isRelease,
   isReleased,
   isStandIn,
@@ -63,6 +64,7 @@ function passesLimit(books: Books, pod: Pod): boolean {
 
 function isProtected(books: Books, pod: Pod): boolean {
   const { facts } = books;
+  if (isProtectedDatabase(facts.api, pod)) return true;
   if (passesLimit(books, pod)) return false;
   return (
     isExempt(pod) ||

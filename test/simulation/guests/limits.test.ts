@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { keyOf } from '../jobs.ts';
 import { Buildbot, DaemonSet, Deployment } from './controllers.ts';
 import { isActive, overLimitPolicy } from './guestFacts.ts';
 import type { GuestPlan } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
+import { resize } from './resize.ts';
 
 const ON_NODE = { podSpec: { nodeName: 'node-1' } };
 const CRITICAL = { podSpec: { priorityClassName: 'system-cluster-critical' } };
@@ -19,12 +17,6 @@ async function limited(quota: object = TWO_CPUS, role = 'apps'): Promise<GuestWo
   world.quota(role, quota);
   await world.pass(1);
   return world;
-}
-
-function resize(world: GuestWorld, pod: Pod | undefined, cpu: string): void {
-  if (pod === undefined) throw new Error('no Pod to resize');
-  const containers = pod.spec.containers.map((it) => ({ ...it, resources: { requests: { cpu } } }));
-  world.api.patch(PODS, keyOf(pod), 'merge', { spec: { containers } }, { subresource: 'resize' });
 }
 
 const budget = { selector: { matchLabels: { app: 'x' } }, minAvailable: 100 };
@@ -139,8 +131,8 @@ describe('a resize in place', () => {
     const world = await limited({ limits: { cpus: 3 } });
     const x = await world.deploy('apps/x', 2);
     const [first, second] = x.pods;
-    resize(world, first, '2');
-    resize(world, second, '2');
+    resize(world.api, first, '2');
+    resize(world.api, second, '2');
     await world.untilEvent(
       () => second,
       /OverLimit: .*was resized and takes role `apps` to cpus 4/,
@@ -155,7 +147,7 @@ describe('a resize in place', () => {
     world.service('x', 'apps', 2);
     await world.until(() => world.runningTasks('x').length === 2);
     const [task] = world.runningTasks('x');
-    resize(world, task, '4');
+    resize(world.api, task, '4');
     await world.untilEvent(
       () => task,
       /OverLimit: the task is stopped, because its Pod was resized/,
@@ -171,7 +163,7 @@ describe('a resize in place', () => {
     const shop = await world.deploy('apps/shop', 3);
     world.quota('apps', { limits: { cpus: 1 }, force: true });
     await world.pass(1);
-    resize(world, shop.pods[0], '500m');
+    resize(world.api, shop.pods[0], '500m');
     await world.pass(30);
     expect([shop.running.length, shop.created]).toEqual([3, 3]);
   });
@@ -181,7 +173,7 @@ describe('a resize in place', () => {
     protect(world);
     const x = await world.deploy('apps/x', 1);
     const [pod] = x.pods;
-    resize(world, pod, '4');
+    resize(world.api, pod, '4');
     await world.untilEvent(() => pod, /OverLimit: .*but cannot be evicted/);
     await replaceLeader(world);
     const other = world.run(Deployment, 'apps/other', 1, ON_NODE);

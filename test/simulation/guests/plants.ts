@@ -60,6 +60,18 @@ export const GUEST_PLANTS = {
         },
       })),
   },
+  evictsDatabases: {
+    bug: 'the label that protects the databases of a namespace is ignored',
+    caughtBy: ['protected'],
+    wrap: (kube) =>
+      onRead(kube, NAMESPACES.plural, ({ metadata, ...rest }) => ({
+        ...rest,
+        metadata: {
+          ...metadata,
+          labels: { ...metadata.labels, 'mezzo.dev/protect-stateful': 'false' },
+        },
+      })),
+  },
   saysNothing: {
     bug: 'no events are written',
     caughtBy: ['explained'],

@@ -45,6 +45,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       73_000_186,
     ],
   },
+  { scenario: 'databases', seeds: [0, 1, 64, 98] },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {
@@ -62,6 +63,7 @@ const SEARCHES = {
   evictsWaiting: ['faults', 1],
   deletesVictims: ['sharing-guests', 17],
   evictsCounted: ['faults', 1],
+  evictsDatabases: ['databases', 0],
   saysNothing: ['sharing-guests', 0],
   blamesMemory: ['sharing-guests', 0],
   tearsGangs: ['sharing-guests', 0],

@@ -1,13 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { keyOf } from '../jobs.ts';
 import { Deployment, StatefulSet } from './controllers.ts';
 import type { GuestPlan } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
+import { resize } from './resize.ts';
 
 const sharing = { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
 const uidsOf = ({ running }: StatefulSet) => running.map(({ metadata }) => metadata.uid);
+const labels = { 'mezzo.dev/admit': 'true', 'mezzo.dev/protect-stateful': 'true' };
+const protect = ({ api }: GuestWorld) =>
+  api.patch(NAMESPACES, { name: 'web' }, 'merge', { metadata: { labels } });
 
 interface Case {
   /** Whether the database starts before Mezzo admits its namespace, after that, or once it is protected. */
@@ -23,15 +27,12 @@ async function fullCluster({ starts, role = {}, plan }: Case) {
     roles: { web: role, batch: {} },
     config: { sharing },
   });
-  const labels = { 'mezzo.dev/admit': 'true', 'mezzo.dev/protect-stateful': 'true' };
-  const protect = () =>
-    world.api.patch(NAMESPACES, { name: 'web' }, 'merge', { metadata: { labels } });
-  if (starts === 'protected') protect();
+  if (starts === 'protected') protect(world);
   else world.namespace('web', 'web', starts);
   const app = await world.deploy('web/app', 1);
   const db = world.run(StatefulSet, 'web/db', 3, plan);
   await world.until(() => db.running.length === 3, 60);
-  protect();
+  protect(world);
   return { world, app, db };
 }
 
@@ -71,15 +72,60 @@ test('a protected database takes no more than the share of its role from others'
   expect([second.running.length, rival.running.length]).toEqual([0, 1]);
 });
 
-test('a protected database that grows past a limit is not evicted', async () => {
-  const { world, app, db } = await fullCluster({ starts: 'counted' });
-  app.scale(0);
-  const before = uidsOf(db);
-  world.quota('web', { limits: { cpus: 3 }, force: true });
+/** Role `web` runs a database and three Pods of an app, each of one CPU, and then gets a limit. */
+async function limitedTo(cpus: number, plans: { db?: GuestPlan; app?: GuestPlan } = {}) {
+  const world = await GuestWorld.start({ nodes: [16] });
+  world.namespace('web', 'web', 'counted');
+  const db = world.run(StatefulSet, 'web/db', 1, plans.db);
+  await world.until(() => db.running.length === 1);
+  protect(world);
+  const app = await world.deploy('web/app', 3, plans.app);
+  const other = await world.deploy('batch/other', 1);
+  world.quota('web', { limits: { cpus }, force: true });
   await world.pass(10);
-  const pod = db.running[0] as Pod;
-  const containers = [{ ...pod.spec.containers[0], resources: { requests: { cpu: '2' } } }];
-  world.api.patch(PODS, keyOf(pod), 'merge', { spec: { containers } }, { subresource: 'resize' });
+  return { world, db, app, other };
+}
+
+test.each([
+  { when: 'it fits', limit: 6, left: 3 },
+  { when: 'half of it fits', limit: 5, left: 2 },
+  { when: 'the role is at its limit', limit: 4, left: 1 },
+  { when: 'the role was above its limit before', limit: 2, left: 1 },
+  { when: 'it names its node', limit: 4, left: 1, db: { podSpec: { nodeName: 'node-1' } } },
+  { when: 'the others are production', limit: 4, left: 3, app: { tier: 'production' } },
+])('a database grows by two CPUs and stays; $left other Pods stay if $when', async (row) => {
+  const { world, db, app, other } = await limitedTo(row.limit, row);
+  resize(world.api, db.running[0], '3');
+  await world.pass(120);
+  expect([db.running.length, db.created, other.created]).toEqual([1, 1, 1]);
+  expect([app.running.length, app.created]).toEqual([row.left, 6 - row.left]);
+});
+
+test('a budget delays the return of the room, and the database says so', async () => {
+  const { world, db, app } = await limitedTo(4);
+  const spec = { selector: { matchLabels: { app: 'app' } }, minAvailable: 3 };
+  const budget = { metadata: { name: 'app', namespace: 'web' }, spec };
+  world.api.create(DISRUPTION_BUDGETS, budget);
+  await world.pass(5);
+  resize(world.api, db.running[0], '2');
   await world.pass(60);
-  expect(uidsOf(db)).toEqual(before);
+  expect(world.events(db.running[0])).toMatch(/OverLimit: .* to cpus 5, .* is protected/);
+  expect(app.running).toHaveLength(3);
+  world.api.delete(DISRUPTION_BUDGETS, budget.metadata);
+  await world.pass(60);
+  expect([db.created, app.running.length]).toEqual([1, 2]);
+});
+
+test('other Pods make up for a database that was pending before the label, and is bound past the limit', async () => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  world.namespace('web', 'web', 'counted');
+  const app = await world.deploy('web/app', 2);
+  const db = world.run(StatefulSet, 'web/db', 1, { cpus: 3 });
+  world.quota('web', { limits: { cpus: 4 } });
+  await world.pass(10);
+  protect(world);
+  await world.pass(10);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
+  await world.pass(120);
+  expect([db.running.length, db.created, app.running.length]).toEqual([1, 1, 1]);
 });

@@ -1,4 +1,4 @@
-import { isInAdmittedNamespace, isReleased } from '../guests/guestFacts.ts';
+import { isInAdmittedNamespace, isProtectedDatabase, isReleased } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
@@ -150,6 +150,27 @@ export function isOverLimit({ facts, quotas, reservations }: Books, record: PodR
       .some(
         (quota) =>
           isWithin(record.role, quota.role) && unchecked.some((name) => passes(quota, name)),
+      )
+  );
+}
+
+/**
+ * Whether a preemptible guest may be stopped because a protected Pod of its role is over a limit.
+ * Source: docs/concepts/pods.md, "Protect a database".
+ */
+export function repaysForDatabase(books: Books, pod: PodRecord['pod']): boolean {
+  const { facts } = books;
+  const { kind, tier, role } = facts.recordOf(pod) ?? {};
+  return (
+    kind === 'guest' &&
+    tier === 'preemptible' &&
+    facts
+      .aliveSince(facts.nowMs - facts.lagMs - REACTION_MS)
+      .some(
+        (other) =>
+          other.role === role &&
+          isProtectedDatabase(facts.api, other.pod) &&
+          isOverLimit(books, other),
       )
   );
 }

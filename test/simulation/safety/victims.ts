@@ -27,7 +27,7 @@ import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { deploymentOf, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
-import { isOverLimit } from './limits.ts';
+import { isOverLimit, repaysForDatabase } from './limits.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
 const DECISION_MS = 3000;
@@ -58,6 +58,7 @@ export const victims = (books: Books): Check => ({
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
       };
     if (followsItsGang(facts, victim) || isOverLimit(books, victim)) return;
+    if (repaysForDatabase(books, victim.pod)) return;
     if (makesWayForRollout(facts, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);

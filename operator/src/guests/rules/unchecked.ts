@@ -10,13 +10,12 @@ import { readSettings } from './settings.ts';
 // Which changes of a Pod add to a role's use without having passed the check of its limits. The
 // changes of Quotas, Roles and namespaces are not among them, so these stop no Pod.
 
-/** True if Mezzo may stop the Pod for passing a limit. */
+/** True if Mezzo takes back what the Pod holds above a limit. */
 export function isHeldToLimits(pod: Pod, isAdmittedNamespace: boolean): boolean {
   const { guest, metadata } = pod;
   // Mezzo itself resizes an executor, by the offers that its framework has accepted.
   if (guest === undefined) return metadata.annotations?.[ANNOTATION.executorInfo] === undefined;
   if (isInfrastructure(pod) || metadata.annotations?.[ABOVE_LIMIT] === 'true') return false;
-  if (guest.isProtected) return false;
   return isAdmittedNamespace || guest.releasedAtMs !== undefined;
 }
 
@@ -30,7 +29,7 @@ export const avoidsGate = (pod: Pod): boolean =>
 export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
   before.guest?.isWaiting === true &&
   !hasAdmissionGate(before) &&
-  after.guest?.isEvictable === true &&
+  (after.guest?.isEvictable === true || after.guest?.isProtected === true) &&
   after.guest.isUngated !== true;
 
 export const hasStarted = ({ status }: Pod): boolean =>

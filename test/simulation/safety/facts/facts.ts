@@ -133,12 +133,16 @@ export class Facts {
     return Math.max(this.nowMs - this.lagMs, this.#startedMs?.get(operator) ?? -Infinity);
   }
 
-  /** Returns the live Pods that the operator placed itself, or must have seen. */
+  /** Returns the live Pods that the operator placed itself, or must have seen, at the size it must know. */
   knownTo(operator: string): readonly PodRecord[] {
     const untilMs = this.seenUntilMs(operator);
-    return this.live.filter(
-      ({ placed }) => placed?.by === operator || (placed?.atMs ?? 0) < untilMs,
-    );
+    return this.live
+      .filter(({ placed }) => placed?.by === operator || (placed?.atMs ?? 0) < untilMs)
+      .map((record) =>
+        (record.grewMs ?? -Infinity) > untilMs
+          ? { ...record, amounts: record.firstAmounts }
+          : record,
+      );
   }
 
   /** Returns the time since which operators have led for `durationMs`. Outages do not count. */

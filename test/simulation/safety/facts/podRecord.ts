@@ -5,10 +5,11 @@ import {
   guestRoleOf,
   isGated,
   isInAdmittedNamespace,
+  isProtectedDatabase,
   isReleased,
 } from '../../guests/guestFacts.ts';
 import { isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
-import { type Amounts, type Quantities, readAmounts, readRequests } from './amounts.ts';
+import { type Amounts, namesIn, type Quantities, readAmounts, readRequests } from './amounts.ts';
 
 /** A write: when it happened on the monotonic clock, and who sent it. */
 export interface Stamp {
@@ -28,6 +29,8 @@ export interface PodRecord {
   readonly amounts: Amounts;
   /** The amounts that the Pod was created with. A resize in place changes `amounts`. */
   readonly firstAmounts: Amounts;
+  /** When the Pod first had more than `firstAmounts`. */
+  readonly grewMs?: number | undefined;
   /** The part of `amounts` that the Pod's annotation charges to reservations. */
   readonly reserved: Amounts;
   /** The node that the Pod is bound to or was chosen for. It is empty while the Pod is gated. */
@@ -69,10 +72,15 @@ export function stopIntent({ pod, kind, stopped }: PodRecord): string | undefine
   return kind === 'guest' ? 'preempt' : pod.metadata.annotations?.[ANNOTATION.intent];
 }
 
+/** A Pod keeps the tier of its release, which may be older than the label that protects it. */
+const isReleasedAsPreemptible = ({ metadata }: Pod): boolean =>
+  metadata.annotations?.['mezzo.dev/admitted-as']?.includes('"tier":"preemptible"') === true;
+
 function readTier(api: FakeApiServer, pod: Pod): string {
   const isCounted =
     !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
+  if (isProtectedDatabase(api, pod) && !isReleasedAsPreemptible(pod)) return 'production';
   return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');
 }
 
@@ -93,6 +101,13 @@ export function withPresentTerms(api: FakeApiServer, record: PodRecord): PodReco
 interface PodWrite extends Stamp {
   readonly pod: Pod;
   readonly isRemoved: boolean;
+}
+
+function grewMsOf(old: PodRecord | undefined, amounts: Amounts, { atMs }: Stamp) {
+  if (old === undefined || old.grewMs !== undefined) return old?.grewMs;
+  return namesIn(amounts).some((name) => (amounts[name] ?? 0) > (old.firstAmounts[name] ?? 0))
+    ? atMs
+    : undefined;
 }
 
 export function nextRecord(
@@ -119,6 +134,7 @@ export function nextRecord(
     tier: readTier(api, pod),
     amounts,
     firstAmounts: old?.firstAmounts ?? amounts,
+    grewMs: grewMsOf(old, amounts, stamp),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Quantities),
     node,
     createdMs: old?.createdMs ?? stamp.atMs,

@@ -1,0 +1,106 @@
+import { isEmpty } from '../../../common/model/resources.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { RoleConsumption } from '../allocator/types.ts';
+import { liveTaskOf } from '../capacity/ledger.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import type { World } from '../runtime/world.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+import { killTask } from '../tasks/taskWrites.ts';
+import { decideDebts, type Growth } from './decideOverruns.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+  readonly consumption: () => RoleConsumption;
+}
+
+const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
+
+/** A gang would lose all its Pods, and a reservation counts in a limit even when it is empty. */
+const canRepay = ({ pod: { guest }, tier, reserved }: TaskView): boolean =>
+  guest?.isEvictable === true &&
+  guest.gang === undefined &&
+  tier === 'preemptible' &&
+  isEmpty(reserved);
+
+const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
+  left.priority - right.priority ||
+  right.createdAtMs - left.createdAtMs ||
+  (left.key < right.key ? -1 : 1);
+
+/** Evicts other guests of its role for one protected Pod that has passed a limit. */
+export class Repayment {
+  readonly #options: Options;
+  /** What the Pod did, as a predicate. */
+  readonly #cause: string;
+  #repaid: TaskView[] = [];
+  #isReported = false;
+
+  constructor(options: Options, cause: string) {
+    this.#options = options;
+    this.#cause = cause;
+  }
+
+  /**
+   * Returns true once nothing is owed. `stopped` holds the Pods that this reconcile has evicted, which
+   * the cache may not show yet. The new victims are added to it.
+   */
+  async advance(
+    growth: Growth & { readonly after: TaskView },
+    stopped: Set<string>,
+  ): Promise<boolean> {
+    const { world, recorder } = this.#options;
+    const { after } = growth;
+    const consumption = this.#options.consumption();
+    const debtsWithout = (leaving: readonly TaskView[]) =>
+      decideDebts(consumption, growth, { repaid: this.#repaid, leaving });
+    // A victim that still runs is chosen again: its eviction may have failed without an answer.
+    this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
+    if (debtsWithout([]).length === 0) return true;
+
+    const tasks = world.pods.list().flatMap((pod) => liveTaskOf(pod) ?? []);
+    const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));
+    const leaving = tasks.filter(isLeaving);
+    const candidates = tasks.filter(
+      (task) => task.role === after.role && canRepay(task) && !isLeaving(task),
+    );
+    for (const task of candidates.toSorted(lowestAndYoungestFirst)) {
+      const debt = debtsWithout(leaving).find(({ isReducedBy }) => isReducedBy(task));
+      if (debt === undefined) continue;
+      const why = `the protected Pod ${after.key} ${this.#cause} and ${debt.overrun}`;
+      if (!(await this.#evict(task, why))) continue;
+      leaving.push(task);
+      stopped.add(uidOf(task));
+    }
+    const [unpaid] = debtsWithout(leaving);
+    if (unpaid !== undefined && !this.#isReported) {
+      this.#isReported = true;
+      const note = `the Pod ${this.#cause} and ${unpaid.overrun}, but it is protected, and too few other Pods can be evicted; request less, or raise the Quota`;
+      recorder.event(after.pod, 'Warning', 'OverLimit', note);
+    }
+    return false;
+  }
+
+  #stillRuns(task: TaskView): boolean {
+    const { metadata } = this.#options.world.pods.get(task.pod.metadata) ?? {};
+    return metadata?.uid === uidOf(task) && metadata?.deletionTimestamp === undefined;
+  }
+
+  async #evict(task: TaskView, why: string): Promise<boolean> {
+    const { kube, clock, recorder } = this.#options;
+    const note = `the Pod is evicted, because ${why}; raise the Quota to run both`;
+    const onAllowed = () => recorder.event(task.pod, 'Warning', 'OverLimit', note);
+    this.#repaid.push(task);
+    const { kind } = await killTask(kube, task, {
+      intent: 'preempt',
+      why,
+      nowMs: clock.nowMs(),
+      onAllowed,
+    });
+    if (kind === 'blocked') this.#repaid.pop();
+    return kind === 'stopped';
+  }
+}
