@@ -45,7 +45,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       73_000_186,
     ],
   },
-  { scenario: 'databases', seeds: [0, 1, 64, 98] },
+  { scenario: 'databases', seeds: [0, 1, 64, 98, 142] },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {
@@ -53,6 +53,13 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
     failures.push(...violations.map(({ message }) => `seed ${seed}: ${message}`));
   }
   expect(failures).toEqual([]);
+});
+
+test('the room comes back if a database grows between an offer and its launch', async () => {
+  const { history } = await SCENARIOS.databases.run({ seed: '98', keepsHistory: true });
+  expect(history.join('\n')).toMatch(
+    /^ *1\d\.\d+s operator\S+ modified pods stores\/front.* deleting/m,
+  );
 });
 
 const MAX_SEEDS = 30;
