@@ -201,3 +201,19 @@ test("folds 500 namespaces into one finding, and keeps a user's text on its line
   );
   expect(describeReport(report, { isWide: true })).toContain('n499');
 });
+
+test('says how to bring back an operator that is scaled to 0', () => {
+  const report = reportOn({ parts: [part('operator', { wanted: 0, ready: 0 })] });
+  expect(describeReport(report)).toContain(
+    '$ kubectl scale -n home deployment/operator --replicas=1',
+  );
+});
+
+test('asks for no role in a namespace that the plan leaves out as an add-on', () => {
+  const { findings } = reportOn({
+    namespaces: [SHOP, { name: 'monitoring' }],
+    pods: [pod({ namespace: 'monitoring' })],
+    ...granting(grant(OPERATOR, 'create pods', 'monitoring')),
+  });
+  expect(findings).toEqual([]);
+});

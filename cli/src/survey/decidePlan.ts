@@ -4,7 +4,7 @@ import { allowsNamespace } from '../../../common/model/stages/names.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import { groupBy } from '../inventory/groupBy.ts';
-import { fewOf, type Unread } from '../inventory/unread.ts';
+import type { Unread } from '../inventory/unread.ts';
 import { decideLimits } from './decideLimits.ts';
 import { hasMezzo, isReadIn, type PlanFacts, type SurveyedPod } from './facts.ts';
 import { decideTeams, type Member, podsOf, type Team } from './teams.ts';
@@ -115,7 +115,7 @@ function describeProtection(pods: readonly SurveyedPod[]): readonly string[] {
   );
   return others.length === 0
     ? notes
-    : [...notes, `May lose Pods to other teams: ${fewOf([...new Set(others.map(titleOf))])}.`];
+    : [...notes, `May lose Pods to other teams: ${[...new Set(others.map(titleOf))].join(', ')}.`];
 }
 
 function planTeam({ name, members }: Team, path: string, facts: PlanFacts): PlannedTeam {

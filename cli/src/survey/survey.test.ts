@@ -252,3 +252,9 @@ describe('the plan', () => {
     );
   });
 });
+
+test('the plan names every workload that may lose Pods', () => {
+  const pods = named(9).map((name) => pod('a', 1, { owner: { kind: 'Deployment', name } }));
+  const text = formatPlan(decidePlan(factsOf({ pods: list(...pods) })));
+  expect(named(9).filter((name) => !text.includes(`a/${name}`))).toEqual([]);
+});

@@ -1,4 +1,5 @@
 import { groupBy } from '../inventory/groupBy.ts';
+import { hasSystemName } from '../inventory/systemNames.ts';
 import type { ClusterFacts, NamespaceRecord, SurveyedPod } from './facts.ts';
 
 export interface Member extends NamespaceRecord {
@@ -12,22 +13,11 @@ export interface Team {
   readonly members: readonly Member[];
 }
 
-/** The namespaces of Kubernetes, of its distributions and of widespread add-ons. */
-const SYSTEM_NAMES: readonly RegExp[] = [
-  /^(kube|openshift|gke|gmp|cattle|calico|tigera|istio|linkerd|knative|cilium)(-|$)/,
-  /-(system|operator)$/,
-  /^(argocd|cert-manager|external-dns|external-secrets|ingress-nginx|karpenter|keda|kyverno)$/,
-  /^(local-path-storage|logging|monitoring|openebs|rook-ceph|traefik|velero)$/,
-];
-
 /** The user's label outranks a guess from the name. Mezzo never gates `kube-*` or its own namespace. */
 function isSystem({ name, pods }: Member, isLabelled: boolean): boolean {
   if (name.startsWith('kube-') || pods.some((pod) => pod.isMezzo)) return true;
   if (isLabelled) return false;
-  return (
-    SYSTEM_NAMES.some((names) => names.test(name)) ||
-    (pods.length > 0 && pods.every((pod) => pod.isSystem))
-  );
+  return hasSystemName(name) || (pods.length > 0 && pods.every((pod) => pod.isSystem));
 }
 
 function membersOf({ namespaces, pods, only }: ClusterFacts): readonly Member[] {

@@ -150,7 +150,7 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
     severity: 'warning',
     problem: 'Pods of the operator, watchdog, node agent, journal or console are not ready.',
     remedy:
-      "Read their events. The node agent needs the Pod Security level `privileged` in Mezzo's namespace, and the journal needs a volume.",
+      "Read their events. On a full cluster, make room for them. The node agent needs the Pod Security level `privileged` in Mezzo's namespace, and the journal needs a volume.",
     needs: ['parts'],
     find: ({ parts, release }) =>
       parts
@@ -158,7 +158,10 @@ export const INSTALLATION_CHECKS: readonly Check[] = [
         .map(({ reference, ready, wanted }) => ({
           where: reference,
           detail: `${ready} of ${wanted} ready`,
-          command: `kubectl events -n ${release.namespace} --types=Warning`,
+          command:
+            wanted === 0 && !reference.startsWith('daemonset')
+              ? `kubectl scale -n ${release.namespace} ${reference} --replicas=1`
+              : `kubectl events -n ${release.namespace} --types=Warning`,
         })),
   }),
   check({

@@ -6,6 +6,7 @@ import {
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { findRole } from '../../../../common/schema/givenRoles.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
+import { hasSystemName } from '../../inventory/systemNames.ts';
 import { type Case, type Check, check, countPods, shellWord } from '../check.ts';
 import type { Facts, Metadata } from '../facts.ts';
 import { PROTECT_DATABASES, protectionOf } from '../podFact.ts';
@@ -127,7 +128,7 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     find(facts) {
       const may = operatorMay(facts);
       const podsIn = groupBy(
-        facts.pods.filter(({ isSystem }) => !isSystem),
+        facts.pods.filter(({ isSystem, namespace }) => !isSystem && !hasSystemName(namespace)),
         ({ namespace }) => namespace,
       );
       return tenantsOf(facts).flatMap(({ name, named, given }) => {
