@@ -54,7 +54,7 @@ export const JOB_REASONS = [
         'Instances failed for good. See `status.recentFailures`, then run `mezzo job retry`.',
       RanTooLong: 'The job failed because it did not finish within `spec.maxRunSeconds`.',
       NeverStarted:
-        'The run was stopped because it had not started when the next was due. The message says why it waited.',
+        'A run of a CronJob was stopped because it had not started when the next was due. The message says why it waited.',
       Stopped: 'The job was ended by `mezzo job stop`, or by `collisionPolicy: KillExisting`.',
       Retried: 'The job had ended and runs again.',
       MarkedSucceeded: 'A user marked the job as succeeded.',
