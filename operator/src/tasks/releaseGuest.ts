@@ -125,7 +125,10 @@ export async function releaseRefusal(
   }
 }
 
-const isAsPlaced = (pod: Pod, placed: Pod): boolean =>
+/** False if the guest has changed so much since it was placed that it must be placed again. */
+export const isAsPlaced = (pod: Pod | undefined, placed: Pod): boolean =>
+  pod !== undefined &&
+  pod.metadata.uid === placed.metadata.uid &&
   pod.metadata.deletionTimestamp === undefined &&
   pod.guest?.fault === undefined &&
   pod.guest?.set === placed.guest?.set &&

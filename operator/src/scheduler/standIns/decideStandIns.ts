@@ -38,6 +38,8 @@ export interface StandInFacts {
 export interface StandInPlan {
   /** The hold requests whose stand-in does not exist yet, or is not yet nominated for a node. */
   readonly missing: readonly HoldRequest[];
+  /** The stand-ins that stay only until an arriving Pod takes over, by the `holdKey` of that Pod. */
+  readonly awaited: ReadonlyMap<string, Pod>;
   readonly surplus: readonly Pod[];
 }
 
@@ -84,24 +86,41 @@ export function decideStandIns(facts: StandInFacts): StandInPlan {
     existing.flatMap(({ metadata, status }) => (status?.nominatedNodeName ? metadata.name : [])),
   );
   const unwanted = existing.filter(({ metadata }) => !wanted.has(metadata.name));
+  const awaited = new Map(
+    [...Map.groupBy(unwanted, ({ status }) => status?.nominatedNodeName ?? '')].flatMap(
+      ([agent, here]) => [...pairUp(here, arrivingOn(agent))],
+    ),
+  );
+  const staying = new Set(awaited.values());
   return {
     missing: [...wanted].flatMap(([name, request]) => (nominated.has(name) ? [] : request)),
-    surplus: [...Map.groupBy(unwanted, ({ status }) => status?.nominatedNodeName ?? '')].flatMap(
-      ([agent, here]) => withoutAwaited(here, arrivingOn(agent)),
-    ),
+    awaited,
+    surplus: unwanted.filter((pod) => !staying.has(pod)),
   };
 }
 
 export const standsFor = ({ metadata }: Pod): string => metadata.annotations?.[STAND_IN_FOR] ?? '';
 
 /**
- * Returns the stand-ins that may be deleted now. One stand-in stays for each Pod in `arriving`,
- * preferably the one with the Pod's `holdKey`. Any other will do, because a successor's stand-in
- * may still have an old key. The key changes when a vacancy moves to the successor's PodSet.
+ * The ways in which a stand-in's key may match that of an arriving Pod, best first. A vacancy that
+ * moves to another PodSet keeps only its number. The room of a hold that has ended goes to any Pod.
  */
-function withoutAwaited(standIns: readonly Pod[], arriving: readonly string[]): readonly Pod[] {
-  const others = standIns.filter((pod) => !arriving.includes(standsFor(pod)));
-  return others.slice(Math.max(0, arriving.length - (standIns.length - others.length)));
+const MATCHES: readonly ((standIn: string, arriving: string) => boolean)[] = [
+  (standIn, arriving) => standIn === arriving,
+  (standIn, arriving) => standIn.split('#')[1] === arriving.split('#')[1],
+  () => true,
+];
+
+/** Gives each arriving Pod at most one of the stand-ins. */
+function pairUp(standIns: readonly Pod[], arriving: readonly string[]): ReadonlyMap<string, Pod> {
+  const pairs = new Map<string, Pod>();
+  const free = [...standIns];
+  for (const matches of MATCHES)
+    for (const key of arriving) {
+      const at = pairs.has(key) ? -1 : free.findIndex((pod) => matches(standsFor(pod), key));
+      if (at >= 0) pairs.set(key, free.splice(at, 1)[0] as Pod);
+    }
+  return pairs;
 }
 
 /**

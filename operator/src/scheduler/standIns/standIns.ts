@@ -32,17 +32,17 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
-import type { HandOver } from '../../tasks/releaseGuest.ts';
+import { type HandOver, isAsPlaced } from '../../tasks/releaseGuest.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
-import { FIRST_SUCCESSOR } from '../holds/replacements.ts';
 import type { Workloads } from '../workload.ts';
 import {
   decideStandIns,
   needsClaims,
   type StandInFacts,
+  type StandInPlan,
   standInPod,
   standsFor,
 } from './decideStandIns.ts';
@@ -94,6 +94,8 @@ export class StandIns implements Controller, HandOver {
   readonly #options: Options;
   /** For each node, the Pod that was last allowed to take over from its stand-in (`awaitTurn`). */
   readonly #turns: ExpiringCache<Pod>;
+  /** From the last run of `#pass` that has ended. */
+  #awaited: StandInPlan['awaited'] = new Map();
   #running: Promise<unknown> = Promise.resolve();
   /** The queued run of `#pass`. All calls of `#sync` share this run until it begins. */
   #next: Promise<void> | undefined;
@@ -149,7 +151,8 @@ export class StandIns implements Controller, HandOver {
    *
    * kube-scheduler can count the room of another hold twice: once for the stand-in, and once for
    * the hold's victims or its new Pod. The node then looks too full. If kube-scheduler tries to
-   * place `pod` at that moment, it removes the Pod's nomination.
+   * place `pod` at that moment, it removes the Pod's nomination. So the Pod waits, but not for long
+   * if all stand-ins belong to Pods that wait in the same way: the node has then really lost room.
    */
   async awaitTurn(pod: Pod): Promise<void> {
     const { world, clock, signal } = this.#options;
@@ -159,8 +162,17 @@ export class StandIns implements Controller, HandOver {
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
     const isContested = () => world.pods.byIndex(STAND_INS, task.agent).length > 0;
-    while (isContested() && !signal.aborted && (this.#isTaken(task.agent) || this.#looksFull(task)))
+    if (isContested() && this.#standInOf(task) === undefined)
+      await this.#sync().catch(() => undefined);
+    let stalledMs = 0;
+    while (isContested() && !signal.aborted) {
+      if (pod.guest !== undefined && !isAsPlaced(world.pods.get(pod.metadata), pod)) return;
+      if (!this.#isTaken(task.agent)) {
+        stalledMs = this.#areAllAwaited(task.agent) ? stalledMs + POLL_MS : 0;
+        if (!this.#looksFull(task) || stalledMs > MAX_TURN_MS) break;
+      }
       await pause(POLL_MS);
+    }
     if (!isContested()) return;
     this.#turns.set(task.agent, pod, MAX_TURN_MS);
     // When room becomes free, kube-scheduler retries each unschedulable Pod that has no gate. If
@@ -190,16 +202,20 @@ export class StandIns implements Controller, HandOver {
     if (own !== undefined) await withdraw(this.#options.kube, own);
   }
 
-  /**
-   * Returns the task's stand-in. For a guest's successor, a matching instance number is enough. The
-   * reason is that a vacancy can move to another PodSet. The move changes the vacancy's `holdKey`,
-   * but not its instance number.
-   */
+  /** Returns the stand-in from which the task takes over. It may have been made for another hold. */
   #standInOf(task: TaskView): Pod | undefined {
     const here = this.#options.world.pods.byIndex(STAND_INS, task.agent);
-    const isMoved = (pod: Pod): boolean =>
-      task.instance >= FIRST_SUCCESSOR && standsFor(pod).endsWith(`#${task.instance}`);
-    return here.find((pod) => standsFor(pod) === holdKeyOf(task)) ?? here.find(isMoved);
+    const key = holdKeyOf(task);
+    const uid = this.#awaited.get(key)?.metadata.uid;
+    return (
+      here.find((pod) => pod.metadata.uid === uid) ?? here.find((pod) => standsFor(pod) === key)
+    );
+  }
+
+  #areAllAwaited(agent: string): boolean {
+    const here = this.#options.world.pods.byIndex(STAND_INS, agent);
+    const awaited = [...this.#awaited.values()];
+    return here.every(({ metadata }) => awaited.some((pod) => pod.metadata.uid === metadata.uid));
   }
 
   /**
@@ -208,11 +224,14 @@ export class StandIns implements Controller, HandOver {
    */
   #isTaken(agent: string): boolean {
     const { world, coming } = this.#options;
-    const { metadata } = this.#turns.get(agent) ?? {};
+    const { metadata, guest } = this.#turns.get(agent) ?? {};
     if (metadata === undefined) return false;
     const cached = world.pods.get(metadata);
-    const isLaunching = coming().some((pod) => cacheKey(pod.metadata) === cacheKey(metadata));
-    return isLaunching || (cached !== undefined && isUnbound(cached) && !hasEnded(cached));
+    // A StatefulSet reuses names. A task's Pod has no uid before it is created.
+    const isSame = ({ metadata: other }: Pod): boolean =>
+      guest === undefined ? cacheKey(other) === cacheKey(metadata) : other.uid === metadata.uid;
+    if (coming().some(isSame)) return true;
+    return cached !== undefined && isSame(cached) && isUnbound(cached) && !hasEnded(cached);
   }
 
   #looksFull(task: TaskView): boolean {
@@ -235,20 +254,24 @@ export class StandIns implements Controller, HandOver {
   async #pass(): Promise<void> {
     const { kube, clock, log } = this.#options;
     if (this.isIdle) return;
-    const { missing, surplus } = decideStandIns(this.#gather());
+    const { missing, awaited, surplus } = decideStandIns(this.#gather());
     const due = clock.monotonicMs() < this.#retryAtMs ? [] : missing;
     // Create before deleting, so that a hold whose size or owner changes always has a stand-in.
     const steps = [
       () => tryEach(due, (request) => this.#create(request), CONCURRENT_WRITES),
       () => tryEach(surplus, (pod) => withdraw(kube, pod), CONCURRENT_WRITES),
     ];
-    await tryEach(steps, (step) => step()).catch((error: unknown) => {
-      if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
-      this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
-      log.warn('a stand-in was refused, so Pods outside Mezzo may take the room of victims', {
-        error: errorMessage(error),
+    await tryEach(steps, (step) => step())
+      .finally(() => {
+        this.#awaited = awaited;
+      })
+      .catch((error: unknown) => {
+        if (!isKubeError(error, 'forbidden', 'invalid', 'notFound', 'undecided')) throw error;
+        this.#retryAtMs = clock.monotonicMs() + RETRY_MS;
+        log.warn('a stand-in was refused, so Pods outside Mezzo may take the room of victims', {
+          error: errorMessage(error),
+        });
       });
-    });
   }
 
   #gather(): StandInFacts {
