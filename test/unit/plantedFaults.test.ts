@@ -24,6 +24,9 @@ test('the text of each planted fault occurs once in its file', () => {
 });
 
 test('every room that decides has a planted fault, and no name is used twice', () => {
-  expect(new Set(FAULTS.map(({ file }) => file.split('/')[0]))).toEqual(new Set(DECIDING_ROOMS));
+  const inOperator = FAULTS.filter(({ file }) => !file.startsWith('../'));
+  expect(new Set(inOperator.map(({ file }) => file.split('/')[0]))).toEqual(
+    new Set(DECIDING_ROOMS),
+  );
   expect(new Set(FAULTS.map(({ name }) => name)).size).toBe(FAULTS.length);
 });
