@@ -66,7 +66,7 @@ export interface GuestGang {
 export interface Guest {
   readonly role: RolePath;
   readonly tier: Tier;
-  /** Its own setting, or else the value of its PriorityClass, which may be negative. */
+  /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   readonly owner: GuestOwner;
   /** The name of its PodSet. */

@@ -69,7 +69,7 @@ export interface TaskGroup {
   readonly neverPreempts?: string;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;
-  /** The PodDisruptionBudget that could keep the tasks from being reclaimed. They borrow no guarantee. */
+  /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */
   readonly protectedBy?: string | undefined;
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;

@@ -116,7 +116,9 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   });
   workload.start();
   guests?.start(activeMs, isTight);
-  if (options.hasDatabases) runDatabases(api, stream('databases'), activeMs);
+  const overdue = options.hasDatabases
+    ? runDatabases(api, stream('databases'), activeMs)
+    : () => [];
   const sabotage = options.sabotage ?? ((kube: KubeApi) => kube);
   const replicas = Array.from({ length: REPLICAS }, (_, index) => {
     const name = `operator-${'ab'[index]}`;
@@ -140,7 +142,11 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     clock,
     oracles,
     safety,
-    missing: () => [...shortfalls(api, only, oracles.cronTargets), ...(guests?.shortfalls() ?? [])],
+    missing: () => [
+      ...shortfalls(api, only, oracles.cronTargets),
+      ...(guests?.shortfalls() ?? []),
+      ...overdue(),
+    ],
   });
   for (const replica of replicas) replica.end();
   if (history.keepsLines) noteFinalState(api, history);

@@ -8,6 +8,7 @@ import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/gu
 import { defaultTier, evictability, hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
+import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { closesDefaultRole } from '../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -61,7 +62,8 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
         fault: undefined,
       }
     : decideTerms(pod, settings, { ...facts, isManaged, isGated });
-  const priority = own === 0 && isManaged && !fault ? classPriorityOf(pod, settings) : own;
+  const priority =
+    own === 0 && isManaged && !fault ? defaultPriority(pod, settings, tier, facts) : own;
   // A rollout may change the PriorityClass, and its Pods must still take each other's place.
   const terms = { role, tier, priority: controllerOf(pod) === undefined ? priority : own };
   const isInGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
@@ -95,9 +97,21 @@ const lacksRoom = (pod: Pod, isReleased: boolean): boolean =>
   !pod.status?.nominatedNodeName &&
   !(isReleased && pod.metadata.annotations?.[ANNOTATION.agent]);
 
-/** Mezzo's own setting takes precedence, even if it is 0. */
-const classPriorityOf = ({ spec }: Pod, settings: Settings): number =>
-  settings.priority === undefined ? (spec.priority ?? 0) : 0;
+/**
+ * Mezzo's own setting takes precedence, even if it is 0. A protected database that is not production
+ * ranks just above its PriorityClass, so that the stateless Pods of its role make room for it.
+ */
+function defaultPriority(
+  pod: Pod,
+  settings: Settings,
+  tier: Terms['tier'],
+  facts: GuestFacts,
+): number {
+  if (settings.priority !== undefined) return 0;
+  const isRaised =
+    tier === 'preemptible' && isProtectedStateful(pod, facts.protectsStateful === true);
+  return (pod.spec.priority ?? 0) + (isRaised ? 1 : 0);
+}
 
 const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): PayerFacts => ({
   roles: roles(),

@@ -15,6 +15,7 @@ import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
 import { hasOtherScheduler, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { isNodeReady } from '../capacity/agents.ts';
 import { gatherRoles } from '../capacity/namespaceRoles.ts';
 import { protectingBudget } from '../placement/protectingBudget.ts';
@@ -128,7 +129,8 @@ function withProtection(world: Sources, pod: Pod): Pod {
 function protectionOf(world: Sources, pod: Pod): string | undefined {
   const { guest, metadata } = pod;
   if (guest !== undefined && (guest.hasOwnNode || hasOtherScheduler(pod))) return 'its template';
-  if (guest?.isProtected) return 'its namespace';
+  if (guest !== undefined && isProtectedStateful(pod, isInProtectingNamespace(world, pod)))
+    return NAMESPACE_PROTECT_STATEFUL;
   if (agentOfPod(pod) === NO_AGENT) return 'the lack of a node';
   return protectingBudget(world, metadata.namespace ?? '', metadata.labels);
 }

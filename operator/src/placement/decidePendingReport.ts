@@ -1,3 +1,4 @@
+import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
@@ -182,7 +183,11 @@ function budgetRemark(
 ): string | undefined {
   const { protectedBy, ...unprotected } = group;
   if (protectedBy === undefined || quotaVeto(quota, requestOn(host, unprotected))) return undefined;
-  return `that capacity is lent only to tasks that can be evicted at any time, and PodDisruptionBudget ${protectedBy} protects these; remove the budget, or give role ${group.role} a guarantee`;
+  const cause =
+    protectedBy === NAMESPACE_PROTECT_STATEFUL
+      ? `the label ${protectedBy} of their namespace protects these;`
+      : `PodDisruptionBudget ${protectedBy} protects these; remove the budget, or`;
+  return `that capacity is lent only to tasks that can be evicted at any time, and ${cause} give role ${group.role} a guarantee`;
 }
 
 /** Returns a verdict for each agent that does not take the task. */

@@ -1,9 +1,13 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
-import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import type { Shortfall } from '../convergence.ts';
+import { podKey, requestsOf } from '../podFacts.ts';
 import { Deployment, StatefulSet } from './controllers.ts';
+import { isRunning } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
 import { resize } from './resize.ts';
 
@@ -11,12 +15,18 @@ const NAME = 'stores';
 
 /**
  * Simulates a team whose protected database shares a tight limit with an app. The database grows,
- * restarts and scales, and work of a higher priority wants its room.
+ * restarts, scales and is evicted, and work of a higher priority wants its room. Returns a function
+ * that lists the Pods of the database that are due to start.
  */
-export function runDatabases(api: FakeApiServer, rng: Rng, activeMs: number): void {
+export function runDatabases(
+  api: FakeApiServer,
+  rng: Rng,
+  activeMs: number,
+): () => readonly Shortfall[] {
   const metadata = { name: NAME };
   const labels = { 'mezzo.dev/admit': 'true', 'mezzo.dev/protect-stateful': 'true' };
-  const limits = { cpus: `${200 + 50 * rng.int(3)}m` };
+  const limitMillis = 200 + 50 * rng.int(3);
+  const limits = { cpus: `${limitMillis}m` };
   api.create(NAMESPACES, {
     metadata: { ...metadata, labels, annotations: { 'mezzo.dev/role': NAME } },
   });
@@ -41,4 +51,23 @@ export function runDatabases(api: FakeApiServer, rng: Rng, activeMs: number): vo
       else if (choice === 2) store.deletePod(pod);
       else resize(api, pod, '100m');
     });
+  api.clock.setTimer(activeMs - 1, () => store.running[0] && store.evictPod(store.running[0]));
+  return () => overdue(api, store, limitMillis);
+}
+
+/** A Pod of the database may wait only if the production Pods of its role leave too little of the limit. */
+function overdue(
+  api: FakeApiServer,
+  store: StatefulSet,
+  limitMillis: number,
+): readonly Shortfall[] {
+  const usedMillis = (api.list(PODS, { namespace: NAME }).items as Pod[])
+    .filter((pod) => isRunning(pod) && pod.metadata.labels?.['app'] !== 'front')
+    .reduce((sum, pod) => sum + requestsOf(pod).cpuMillis, 0);
+  return store.pods
+    .filter((pod) => !isRunning(pod) && usedMillis + requestsOf(pod).cpuMillis <= limitMillis)
+    .map((pod) => ({
+      oracle: 'convergence',
+      message: `${podKey(pod)} does not run, although production uses ${usedMillis}m of ${limitMillis}m`,
+    }));
 }

@@ -1,6 +1,7 @@
 import { isKubeError, type KubeObject, type ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { keyOf } from '../jobs.ts';
 import { isActive, isGated, isRunning } from './guestFacts.ts';
@@ -93,6 +94,11 @@ export abstract class PodOwner {
 
   deletePod(pod: Pod): void {
     tolerant(() => this.api.delete(PODS, keyOf(pod), { by: `controller of ${this.name}` }));
+  }
+
+  /** Evicts a Pod, as `kubectl drain` does. */
+  evictPod(pod: Pod): void {
+    tolerant(() => evictPod(this.api, keyOf(pod), { by: 'drain' }));
   }
 
   protected abstract sync(): void;

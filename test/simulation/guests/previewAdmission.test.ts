@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { podKey } from '../podFacts.ts';
-import { BatchJob, Deployment } from './controllers.ts';
+import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 // The namespace `shop` is about to be admitted, and `web` is admitted already. They share 8 CPUs.
@@ -47,6 +47,17 @@ test.each<Story>([
     stops: 6,
     reclaim: 'Never',
     build: crowd('shop', 'web', { waiter: production }),
+  },
+  {
+    name: 'its pending database is protected, and preempts without reclaim',
+    stops: 3,
+    reclaim: 'Never',
+    async build(world) {
+      const labels = { 'mezzo.dev/protect-stateful': 'true' };
+      world.api.patch(NAMESPACES, { name: 'shop' }, 'merge', { metadata: { labels } });
+      await world.deploy('web/holder', 8);
+      world.run(StatefulSet, 'shop/db', 1, { cpus: 3 });
+    },
   },
   {
     name: 'its Pods are production',

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { keyOf } from '../jobs.ts';
 import { Deployment, StatefulSet } from './controllers.ts';
@@ -63,13 +63,95 @@ test('a StatefulSet that names the tier preemptible is reclaimed', async () => {
   expect(rival.running).toHaveLength(2);
 });
 
-test('a protected database takes no more than the share of its role from others', async () => {
-  const { world } = await fullCluster({ starts: 'protected' });
+test('without the tier production, a database takes no more than its share from others', async () => {
+  const { world } = await fullCluster({ starts: 'protected', role: { tiers: ['preemptible'] } });
   const rival = world.run(Deployment, 'batch/rival', 1);
   await world.until(() => rival.running.length === 1, 60);
   const second = world.run(StatefulSet, 'web/second', 1);
   await world.pass(60);
   expect([second.running.length, rival.running.length]).toEqual([0, 1]);
+});
+
+/** The database fills `node-1`. `node-2` is full of an app of its role and of a rival that wants more. */
+async function besideFullNode(given: { role?: object; apps?: number; plan?: GuestPlan }) {
+  const { role = {}, apps = 0, plan } = given;
+  const world = await GuestWorld.start({ nodes: [1], roles: { web: role, batch: {} } });
+  protect(world);
+  const db = world.run(StatefulSet, 'web/db', 1, plan);
+  await world.until(() => db.running.length === 1);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 3 });
+  const app = await world.deploy('web/app', apps);
+  const rival = world.run(Deployment, 'batch/rival', 5);
+  await world.until(() => rival.running.length === 3 - apps, 30);
+  const running = () => [db, app, rival].map((owner) => owner.running.length);
+  return { world, db, running };
+}
+
+const noProduction = { tiers: ['preemptible'] };
+const tierLimits = [{ tier: 'production', limits: { cpus: '500m' } }];
+
+test.each([
+  { does: 'preempts another role', running: [1, 0, 2] },
+  {
+    does: 'preempts its own role at a limit',
+    apps: 2,
+    quota: { limits: { cpus: 2 } },
+    running: [1, 1, 1],
+  },
+  { does: 'waits at a tier limit', quota: { tierLimits }, running: [0, 0, 3] },
+  {
+    does: 'obeys its PriorityClass',
+    plan: { podSpec: { preemptionPolicy: 'Never' } },
+    running: [0, 0, 3],
+  },
+  {
+    does: 'preempts its own role without production',
+    role: noProduction,
+    apps: 2,
+    running: [1, 1, 1],
+  },
+  { does: 'spares other roles without production', role: noProduction, running: [0, 0, 3] },
+])('after a drain on a full cluster, a database $does', async (row) => {
+  const { world, db, running } = await besideFullNode(row);
+  if (row.quota) world.quota('web', { ...row.quota, force: true });
+  world.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+  await world.pass(5);
+  db.evictPod(db.running[0] as Pod);
+  await world.pass(60);
+  expect(running()).toEqual(row.running);
+});
+
+test('a database returns on a full cluster after its node has died', async () => {
+  const { world, db, running } = await besideFullNode({});
+  world.apply({ kind: 'nodeDies', name: 'node-1' });
+  await world.pass(60);
+  // Kubernetes replaces the Pod of a StatefulSet only when the old one is gone.
+  world.api.delete(PODS, keyOf(db.pods[0] as Pod), { gracePeriodSeconds: 0 });
+  await world.until(() => db.running[0]?.spec.nodeName === 'node-2', 120);
+  expect(running()).toEqual([1, 0, 2]);
+});
+
+test('an evicted database returns although its role is above its share', async () => {
+  const { world, db } = await fullCluster({ starts: 'counted' });
+  const rival = world.run(Deployment, 'batch/rival', 4);
+  await world.pass(60);
+  db.evictPod(db.running[2] as Pod);
+  await world.pass(60);
+  expect([db.created, db.running.length, rival.running.length]).toEqual([4, 3, 1]);
+});
+
+test('a database borrows no guarantee, because it would never give it back', async () => {
+  const roles = { web: noProduction, batch: {} };
+  const world = await GuestWorld.start({ nodes: [4], roles, config: { sharing } });
+  protect(world);
+  world.quota('batch', { guarantees: { cpus: 3 } });
+  await world.pass(5);
+  const db = world.run(StatefulSet, 'web/db', 3);
+  await world.pass(60);
+  expect(world.events(db.gated[0])).toContain('protect-stateful of their namespace protects');
+  const owner = world.run(Deployment, 'batch/owner', 3);
+  await world.pass(60);
+  expect([db.running.length, owner.running.length]).toEqual([1, 3]);
 });
 
 /** Role `web` runs a database and three Pods of an app, each of one CPU, and then gets a limit. */

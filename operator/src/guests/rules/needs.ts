@@ -66,11 +66,14 @@ function readNeeds(pod: GuestPod): Needs {
   };
 }
 
-/** A Pod that is production by default is protected from evictions, but may not cause them. */
+/**
+ * A Pod without a controller is production by default only because nothing would replace it, so it
+ * preempts nothing by tier. A protected database does, or it might not return after an eviction.
+ */
 function rightsOf(pod: GuestPod): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts'> {
   const isByDefault = pod.guest.tier === 'production' && !settingOf(pod, GUEST_SETTING.tier);
   return {
-    ...(isByDefault && { onlyReclaims: true }),
+    ...(isByDefault && controllerOf(pod) === undefined && { onlyReclaims: true }),
     ...(pod.spec.preemptionPolicy === 'Never' && {
       neverPreempts: 'its PriorityClass has preemptionPolicy Never',
     }),

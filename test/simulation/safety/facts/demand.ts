@@ -1,5 +1,6 @@
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { isProtectedDatabase } from '../../guests/guestFacts.ts';
 import { type Amounts, perResource, readAmounts, readRequests } from './amounts.ts';
 import type { Facts } from './facts.ts';
 import {
@@ -44,7 +45,8 @@ const jobRank = ({ spec }: JobObject): Rank => ({
 export function ranksOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
   const { pod, owner = '', role = '', tier } = record;
   const ranks = facts.jobs.get(owner)?.since(sinceMs).map(jobRank) ?? [];
-  const priority = Number(settingOf(pod, 'priority') ?? pod.spec.priority ?? 0);
+  const raise = tier === 'preemptible' && isProtectedDatabase(facts.api, pod) ? 1 : 0;
+  const priority = Number(settingOf(pod, 'priority') ?? (pod.spec.priority ?? 0) + raise);
   return ranks.length > 0 ? ranks : [{ role, tier, priority }];
 }
 
@@ -105,11 +107,15 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   return waiter.count > 0 ? [waiter] : [];
 }
 
-/** A guest whose author has named no tier may take no more than a preemptible one. */
+/** A guest whose author has named no tier may take no more than a preemptible one, unless it is protected. */
 function takersOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Rank[] {
   const { pod } = record;
   if (pod.spec.preemptionPolicy === 'Never') return [];
-  const tier = settingOf(pod, 'tier') ?? 'preemptible';
+  const tier =
+    settingOf(pod, 'tier') ??
+    (isProtectedDatabase(facts.api, pod)
+      ? withPresentTerms(facts.api, record).tier
+      : 'preemptible');
   return ranksOf(facts, record, sinceMs).map((rank) => ({ ...rank, tier }));
 }
 

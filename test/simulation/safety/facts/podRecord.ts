@@ -1,5 +1,6 @@
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../../support/fakeApiServer.ts';
 import {
   guestRoleOf,
@@ -73,14 +74,19 @@ export function stopIntent({ pod, kind, stopped }: PodRecord): string | undefine
 }
 
 /** A Pod keeps the tier of its release, which may be older than the label that protects it. */
-const isReleasedAsPreemptible = ({ metadata }: Pod): boolean =>
-  metadata.annotations?.['mezzo.dev/admitted-as']?.includes('"tier":"preemptible"') === true;
+function isProductionDatabase(api: FakeApiServer, pod: Pod): boolean {
+  const terms = pod.metadata.annotations?.['mezzo.dev/admitted-as'];
+  if (terms !== undefined) return !terms.includes('"tier":"preemptible"');
+  const path = guestRoleOf(api, pod);
+  const role = ([...api.all(ROLES)] as RoleObject[]).find(({ spec }) => spec.path === path);
+  return role?.spec.tiers?.includes('production') ?? true;
+}
 
 function readTier(api: FakeApiServer, pod: Pod): string {
   const isCounted =
     !isMezzo(pod) && !isGated(pod) && !isReleased(pod) && !isInAdmittedNamespace(api, pod);
   if (isCounted) return 'production';
-  if (isProtectedDatabase(api, pod) && !isReleasedAsPreemptible(pod)) return 'production';
+  if (isProtectedDatabase(api, pod) && isProductionDatabase(api, pod)) return 'production';
   return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');
 }
 
