@@ -7,6 +7,9 @@ import { type Amounts, amountsOf, exceeds, NOTHING, plus, requestsOf, show } fro
 
 /** Annotation of a Pod whose containers cannot be stopped, so that it stays in Terminating. */
 export const NEVER_STOPS = 'sim.mezzo.dev/never-stops';
+/** Annotation of a Pod that stays Pending on its node, as with a wrong image. */
+export const FAILS_TO_START = 'sim.mezzo.dev/fails-to-start';
+const DAY_MS = 86_400_000;
 
 interface Machine {
   readonly skewMs: number;
@@ -60,7 +63,7 @@ const seededWorkloads = (rng: Rng, machines: ReadonlyMap<string, Machine>): Work
       };
     },
   },
-  startMs: () => 200 + rng.int(2500),
+  startMs: (pod) => (pod.metadata.annotations?.[FAILS_TO_START] ? DAY_MS : 200 + rng.int(2500)),
   lifeOf: stepsOf,
   // Containers stop within the grace period, and occasionally at its very end.
   stopMs(pod, isAdmitted) {

@@ -41,6 +41,7 @@ export interface Rollout {
   readonly deployment: OwnerObject;
   /** The number of replicas that have neither a place nor a vacancy. Further Pods are extra. */
   readonly missing: number;
+  readonly hasVacancy: boolean;
   /** Returns the live Pods of other revisions whose room a gated Pod may take. */
   readonly predecessorsOf: (pod: GuestPod) => readonly TaskView[];
 }
@@ -118,14 +119,19 @@ function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts):
  * The Pods of a new revision come first, or a rollout would get nowhere. If they cannot start in the
  * room, it goes back to the revision that had it.
  */
-function takersOf({ old, instance, isUnusable }: Vacancy, { gated }: Members): readonly GuestPod[] {
+function takersOf(
+  { old, instance, isUnusable, heir }: Vacancy,
+  { gated }: Members,
+): readonly GuestPod[] {
   const isNumbered = ownerKindOf(old.pod.guest?.owner).succession?.isNumbered === true;
   const mayFollow = (pod: GuestPod) => !isNumbered || pod.guest.instance === instance;
   const { same = [], other = [] } = Object.groupBy(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
     (pod) => (revisionOf(pod) === revisionOf(old.pod) ? 'same' : 'other'),
   );
-  return isUnusable === true && same.length > 0 ? same : [...other, ...same];
+  if (isUnusable === true && same.length > 0) return same;
+  const heirs = other.filter((pod) => replicaSetOf(pod) === heir);
+  return heirs.length > 0 ? heirs : [...other, ...same];
 }
 
 /** True if a gated Pod needs nothing that the old Pod does not have. */
@@ -160,6 +166,7 @@ function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Roll
   return {
     deployment: owner,
     missing: Math.max(0, replicas - staying.length - vacancies),
+    hasVacancy: vacancies > 0,
     predecessorsOf: (pod) =>
       [...gated, ...staying, ...leaving]
         .filter((other) => replicaSetOf(other) !== replicaSetOf(pod))

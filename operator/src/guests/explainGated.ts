@@ -16,7 +16,7 @@ import type { PreemptionAnswers } from '../scheduler/passes/preemptionController
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type GuestDemand, PENDING } from './decideDemand.ts';
-import { fitsIn, replicaSetOf } from './decideSuccession.ts';
+import { fitsIn, type Rollout, replicaSetOf } from './decideSuccession.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
@@ -27,6 +27,8 @@ export interface ExplainSources extends ClusterSources {
   /** Why the API server refused the last release. */
   readonly rejection: JobFault | undefined;
   readonly status: PodSetStatus;
+  /** Returns why Mezzo makes no room for a rollout. */
+  readonly whyRolloutWaits: (rollout: Rollout) => string | undefined;
 }
 
 /** Why some gated Pods wait. */
@@ -107,11 +109,10 @@ function explainShape(
     preemption,
     isRoutine: queue.members.staying.length > 0,
   });
-  const message = [
-    summary,
-    ...notesOn(queue, sources.nowMs),
-    ...(fits || queue.rollout ? [] : rolloutNote(world, pod)),
-  ]
+  const ofRollout = () =>
+    queue.rollout ? (sources.whyRolloutWaits(queue.rollout) ?? []) : rolloutNote(world, pod);
+  const message = [summary, ...notesOn(queue, sources.nowMs)]
+    .concat(fits ? [] : ofRollout())
     .join('; ')
     .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack };
@@ -126,19 +127,28 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
 }
 
 /** A Deployment that may stop no Pod before a new one runs needs room for both. */
-function rolloutNote({ pods, nodes }: World, pod: GuestPod): readonly string[] {
-  if (pod.guest.owner.kind !== 'Deployment') return [];
-  const { staying, leaving } = membersAmong(pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? ''));
+function rolloutNote({ pods, nodes }: World, waiting: GuestPod): readonly string[] {
+  if (waiting.guest.owner.kind !== 'Deployment') return [];
+  const { gated, staying, leaving } = membersAmong(
+    pods.byIndex('guestOwner', ownerKeyOfPod(waiting) ?? ''),
+  );
+  // The waiting replicas of the old revision get the note too, because any of them may be shown.
+  const running = new Set(staying.map(replicaSetOf));
+  const pod = [waiting, ...gated].find((each) => !running.has(replicaSetOf(each)));
+  if (pod === undefined) return [];
   const couldMakeRoom = (old: GuestPod): boolean => {
     const node = nodes.get({ name: old.spec.nodeName ?? '' });
     const isOpen = node && nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined;
-    return (
-      replicaSetOf(old) !== replicaSetOf(pod) && isOpen === true && fitsIn(pod, taskViewOf(old))
-    );
+    return isOpen === true && fitsIn(pod, taskViewOf(old));
   };
   if (leaving.length > 0 || staying.length === 0 || !staying.every(couldMakeRoom)) return [];
-  const cost = staying.length === 1 ? ', but the service is then down until this Pod is ready' : '';
-  return [
-    `Pods of another revision still run; a higher maxUnavailable of the Deployment lets them make room${cost}`,
-  ];
+  const cost =
+    staying.length === 1
+      ? `, but the service is then down until ${pod === waiting ? 'this' : 'a new'} Pod is ready`
+      : '';
+  const state =
+    pod === waiting
+      ? 'Pods of another revision still run'
+      : 'the rollout waits for the room of the running Pods';
+  return [`${state}; a higher maxUnavailable of the Deployment lets them make room${cost}`];
 }

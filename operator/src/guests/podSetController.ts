@@ -79,8 +79,8 @@ export class PodSetController implements Controller {
     const { world, workloads, clock } = options;
     this.#options = options;
     this.#queues = new PodSetQueues(options);
-    this.#reports = new PodSetReports(options);
     this.#rollouts = new StuckRollouts(options);
+    this.#reports = new PodSetReports({ ...options, whyRolloutWaits: this.#rollouts.noteOn });
     this.#deadlines = new JobDeadlines(options, this.#reports.events);
     this.#unbound = new UnboundGuests(options);
     this.#justReported = new ExpiringCache(clock, MAX_SETS);

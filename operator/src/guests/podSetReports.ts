@@ -26,6 +26,8 @@ export interface ReportOptions
   readonly scheduler: Pick<WorkloadScheduler, 'rejectionOf' | 'positionOf'>;
 }
 
+type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
+
 /** A Pod that has room is reported only after this time, and not while releases are under way. */
 const OFFER_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
@@ -34,10 +36,10 @@ export const OTHER_SCHEDULER_MS = 10_000;
 /** Reports in events on the Pods of a PodSet why they do not run. */
 export class PodSetReports {
   readonly events: PodEvents;
-  readonly #options: ReportOptions;
+  readonly #options: Options;
   #busyAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: ReportOptions) {
+  constructor(options: Options) {
     this.#options = options;
     this.events = new PodEvents(options);
   }

@@ -6,7 +6,6 @@ import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideReplaceable } from '../placement/decideReplaceable.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
-import { isServing } from '../placement/preemption/victimOrder.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { type ClusterSources, explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
@@ -15,9 +14,16 @@ import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import type { GuestDemand } from './decideDemand.ts';
-import { replicaSetOf } from './decideSuccession.ts';
+import {
+  decideRolloutStep,
+  isOwedPod,
+  type Progress,
+  progressOf,
+  type RolloutFacts,
+} from './decideRolloutStep.ts';
+import { type Rollout, replicaSetOf } from './decideSuccession.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
-import { membersAmong } from './rules/members.ts';
+import { type GuestPod, membersAmong } from './rules/members.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 
 export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
@@ -28,45 +34,104 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly protectHolds: (agent: string) => Promise<void>;
 }
 
+/** An old Pod, and the agent on which the new Pod can start once the old Pod has ended. */
+interface Predecessor extends Pick<TaskView, 'agent'> {
+  readonly task: TaskView;
+}
+
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
 const PATIENCE_MS = 3_000;
 /** If a new Pod did not take the room that was made for it, no Pod is evicted for it for this long. */
 const REPEAT_MS = 600_000;
+/** A note expires after this time, unless a new Pod still waits. */
+const NOTE_MS = 30_000;
 const MAX_SETS = 10_000;
 const REVISION = 'deployment.kubernetes.io/revision';
 
 /**
  * A Deployment of two or three replicas stops no old Pod before a new one is ready, because its
  * default `maxUnavailable` of 25 % is rounded down. On a full cluster, or at its role's limit, such a
- * rollout would never start. So Mezzo evicts one old Pod, and holds its room for the new Pod.
- * Guarantees: all replicas are available before the eviction, so at most one is missing after it.
+ * rollout would never start. Nor would that of a Deployment whose waiting replicas use up its
+ * `maxUnavailable`. So Mezzo evicts one old Pod, and holds its room for the new Pod.
+ * `decideRolloutStep` has the conditions.
  */
 export class StuckRollouts {
   readonly #options: RolloutOptions;
   readonly #justTried: ExpiringCache<true>;
   /** The uids of the new Pods for which an old Pod was evicted. */
   readonly #served: ExpiringCache<true>;
+  /** The keys of these two caches come from `attemptOf`. */
+  readonly #beforeEviction: ExpiringCache<Progress | undefined>;
+  readonly #notes: ExpiringCache<string | undefined>;
 
   constructor(options: RolloutOptions) {
     this.#options = options;
     this.#justTried = new ExpiringCache(options.clock, MAX_SETS);
     this.#served = new ExpiringCache(options.clock, MAX_SETS);
+    this.#beforeEviction = new ExpiringCache(options.clock, MAX_SETS);
+    this.#notes = new ExpiringCache(options.clock, MAX_SETS);
   }
 
+  /** Returns why a rollout cannot go on, and the remedy. */
+  readonly noteOn = ({ deployment }: Rollout): string | undefined =>
+    this.#notes.get(attemptOf(deployment));
+
   readonly makeRoom = async (queue: PodSetQueue): Promise<void> => {
-    const { world, kube, clock, recorder, successors } = this.#options;
-    const demand = this.#stuckDemand(queue);
-    if (demand === undefined || this.#justTried.get(queue.key)) return;
-    this.#justTried.set(queue.key, true, PATIENCE_MS);
+    const { key, rollout } = queue;
+    const due = rollout === undefined ? [] : this.#dueDemands(queue);
+    if (rollout === undefined || due.length === 0 || this.#justTried.get(key)) return;
+    this.#justTried.set(key, true, PATIENCE_MS);
+    const demand = await this.#firstOfNewTemplate(rollout, due);
+    if (demand === undefined) return;
+    this.#notes.set(attemptOf(rollout.deployment), await this.#advance(rollout, demand), NOTE_MS);
+  };
+
+  #dueDemands({ pending, tickets }: PodSetQueue): readonly GuestDemand[] {
+    const nowMs = this.#options.clock.nowMs();
+    return pending.filter(
+      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
+    );
+  }
+
+  async #firstOfNewTemplate({ deployment }: Rollout, demands: readonly GuestDemand[]) {
+    for (const [name, [first]] of Map.groupBy(demands, ({ pod }) => replicaSetOf(pod))) {
+      const key = { ...keyOf(deployment), name };
+      const replicaSet = await this.#options.kube.get<KubeObject>(REPLICA_SETS, key);
+      if (revisionOf(replicaSet) === revisionOf(deployment)) return first;
+    }
+    return undefined;
+  }
+
+  #gather({ deployment, hasVacancy }: Rollout, pod: GuestPod): RolloutFacts {
+    const pods = this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '');
+    return {
+      deployment,
+      hasVacancy,
+      ofOwner: membersAmong(pods),
+      current: replicaSetOf(pod),
+      beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
+    };
+  }
+
+  /** Evicts an old Pod if that is allowed and helps. Returns the note for the waiting Pods. */
+  async #advance(rollout: Rollout, demand: GuestDemand): Promise<string | undefined> {
     const { pod } = demand;
-    const { uid = '' } = pod.metadata;
-    if (this.#served.get(uid)) return;
-    const key = { namespace: pod.metadata.namespace ?? '', name: replicaSetOf(pod) };
-    const replicaSet = await kube.get<KubeObject>(REPLICA_SETS, key);
-    if (revisionOf(replicaSet) !== revisionOf(queue.rollout?.deployment)) return;
-    const found = this.#stuckDemand(queue) && this.#findPredecessor(queue, demand);
-    if (found === undefined) return;
-    const vacancy = successors.expect(found.task, found.agent);
+    const facts = this.#gather(rollout, pod);
+    const step = decideRolloutStep(facts);
+    // While the room is held, the cache may still show the evicted Pod as serving.
+    const owed = facts.hasVacancy || isOwedPod(facts) ? facts.beforeEviction : undefined;
+    this.#beforeEviction.set(attemptOf(rollout.deployment), owed, REPEAT_MS);
+    if (step.kind === 'wait') return step.note;
+    if (this.#served.get(pod.metadata.uid ?? '') || !facts.ofOwner.gated.includes(pod))
+      return undefined;
+    const found = this.#findPredecessor(step.candidates, demand);
+    return found && (await this.#evict(rollout, pod, found));
+  }
+
+  /** Returns the cause and the remedy if the eviction is refused. */
+  async #evict(rollout: Rollout, pod: GuestPod, found: Predecessor): Promise<string | undefined> {
+    const { world, kube, clock, recorder, successors } = this.#options;
+    const vacancy = successors.expect(found.task, found.agent, replicaSetOf(pod));
     await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
     const outcome = await killTask(kube, found.task, {
@@ -74,53 +139,48 @@ export class StuckRollouts {
       why,
       nowMs: clock.nowMs(),
       onAllowed: async () => {
-        await this.#confirm(queue);
+        const facts = await this.#confirm(rollout, pod, found.task);
+        this.#beforeEviction.set(attemptOf(rollout.deployment), progressOf(facts), REPEAT_MS);
         // The event comes first, because the reply to the eviction may be lost.
         recorder.event(found.task.pod, 'Normal', 'Replaced', `the Pod is evicted, because ${why}`);
       },
     });
-    if (outcome.kind === 'stopped') return this.#served.set(uid, true, REPEAT_MS);
+    if (outcome.kind === 'stopped') {
+      this.#served.set(pod.metadata.uid ?? '', true, REPEAT_MS);
+      return undefined;
+    }
     successors.release(vacancy);
     const { cause } = new Budgets(world.budgets.list(), new Map()).limitOf(found.task.pod) ?? {};
     const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);
-  };
+    return message;
+  }
 
   /**
    * Throws a conflict if the Deployment or its Pods have changed since the decision. After a
    * scale-down, the eviction could take the last replica.
    */
-  async #confirm(queue: PodSetQueue): Promise<void> {
-    const before = queue.rollout?.deployment;
-    const now = before && (await this.#options.kube.get<KubeObject>(DEPLOYMENTS, keyOf(before)));
-    if (now?.metadata.generation !== before?.metadata.generation || !this.#stuckDemand(queue))
-      throw new OperatorError('conflict', `the rollout of ${queue.key} has changed`);
-  }
-
-  /** Returns the oldest waiting Pod, if all replicas are available and none of them is stopping. */
-  #stuckDemand({ rollout, pending: [first], tickets }: PodSetQueue): GuestDemand | undefined {
-    const { world, clock } = this.#options;
-    const { spec, status } = rollout?.deployment ?? {};
-    const seenMs = tickets.get(first?.task.gatedUid ?? '')?.seenMs;
-    if (first === undefined || seenMs === undefined || spec?.replicas === undefined)
-      return undefined;
-    if (spec.paused === true || clock.nowMs() - seenMs < PATIENCE_MS) return undefined;
-    const pods = world.pods.byIndex('guestOwner', ownerKeyOfPod(first.pod) ?? '');
-    const { gated, staying, leaving } = membersAmong(pods);
-    const isAtRest =
-      leaving.every(({ guest }) => guest.isLost) &&
-      staying.map(taskViewOf).every(isServing) &&
-      Math.min(staying.length, status?.availableReplicas ?? 0) >= spec.replicas;
-    return isAtRest && gated.includes(first.pod) ? first : undefined;
+  async #confirm(rollout: Rollout, pod: GuestPod, victim: TaskView): Promise<RolloutFacts> {
+    const before = rollout.deployment;
+    const now = await this.#options.kube.get<KubeObject>(DEPLOYMENTS, keyOf(before));
+    const facts = this.#gather(rollout, pod);
+    const step = decideRolloutStep(facts);
+    const isUnchanged =
+      now?.metadata.generation === before.metadata.generation &&
+      facts.ofOwner.gated.includes(pod) &&
+      step.kind === 'evict' &&
+      step.candidates.some(({ metadata }) => metadata.uid === victim.pod.metadata.uid);
+    if (isUnchanged) return facts;
+    throw new OperatorError('conflict', `the rollout of ${ownerKeyOfPod(pod)} has changed`);
   }
 
   /** Returns an old Pod in whose room or quota the new Pod can start, unless it can start anyway. */
-  #findPredecessor({ rollout }: PodSetQueue, { pod, task: { group, sinceMs } }: GuestDemand) {
+  #findPredecessor(old: readonly GuestPod[], { task: { group, sinceMs } }: GuestDemand) {
     const cluster = { ...this.#options, preemption: undefined, nowMs: this.#options.clock.nowMs() };
     if (explainWaiting(cluster, { group, sinceMs, preemptions: [] }).fits) return undefined;
     const isEvictable = (task: TaskView): boolean =>
       !task.deleting && task.pod.guest?.isEvictable === true;
-    const candidates = rollout?.predecessorsOf(pod).filter(isEvictable) ?? [];
+    const candidates = old.map(taskViewOf).filter(isEvictable);
     const wish = { candidates, count: 1, leaving: [], owed: 0 };
     const { tasks, agents } = roomForUpdate(
       { ...cluster, currentSnapshot: cluster.snapshot, planned: () => [] },
@@ -131,5 +191,8 @@ export class StuckRollouts {
     return task && { task, agent: agents?.get(task) ?? task.agent };
   }
 }
+
+/** Each edit of a Deployment begins a new attempt to roll it out. */
+const attemptOf = ({ metadata }: KubeObject): string => `${metadata.uid}/${metadata.generation}`;
 
 const revisionOf = (object: KubeObject | undefined) => object?.metadata.annotations?.[REVISION];

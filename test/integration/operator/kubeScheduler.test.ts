@@ -204,6 +204,40 @@ describe('guests', () => {
     expect(uids(await stage.pods('rival', { Running: 1, Gated: 2 }))).toEqual(uids(rivals));
   });
 
+  test.each([3, 6])(
+    'a Deployment that runs 2 of %i replicas rolls out once its budget allows it',
+    async (replicas) => {
+      const name = `cut-${replicas}`;
+      const cut = await stage.create(deployment(podTemplate(name, { cpu: '2' }), replicas));
+      await stage.pods(name, { Running: 2, Gated: replicas - 2 });
+      const budget = await stage.create({
+        apiVersion: 'policy/v1',
+        kind: 'PodDisruptionBudget',
+        metadata: { name },
+        spec: { selector: cut.spec.selector, minAvailable: 2 },
+      });
+      const reasons = () => stage.kubectl('get', 'podsets', '-o=jsonpath={..pending.summary}');
+      const untilReason = (text: RegExp) =>
+        untilPasses(async () => expect(await reasons()).toMatch(text), 1_000);
+      await stage.change(cut, { template: { metadata: { labels: { version: '2' } } } });
+      await untilReason(/the rollout needs the room .*PodDisruptionBudget.*relax/);
+      await stage.change(budget, { minAvailable: 1 });
+      await untilReason(/has replaced all running Pods.*scale the Deployment to 2/);
+      const running = () =>
+        stage.kubectl(
+          'get',
+          'pods',
+          '-l=version=2',
+          '--field-selector=status.phase=Running',
+          '-o=name',
+        );
+      const renewed = await running();
+      await stage.change(cut, { replicas: 2 });
+      await stage.status(cut, { replicas: 2, updatedReplicas: 2, availableReplicas: 2 });
+      expect(await running()).toBe(renewed);
+    },
+  );
+
   test('a StatefulSet keeps its room through a rolling update while another role waits', async () => {
     const db = await stage.create(statefulSet(podTemplate('db', { cpu: '1800m' }), 2));
     const before = await stage.pods('db', { Running: 2 });

@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
 import { isEvicted, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
@@ -110,30 +110,48 @@ function followsItsGang(facts: Facts, victim: PodRecord): boolean {
   return gang !== undefined && gang.members.length + 1 < gang.quorum;
 }
 
-/** Whether a newer Pod of the victim's Deployment waits, and all other replicas keep running. */
+/**
+ * Whether a newer Pod of the victim's Deployment waits, and the service can spare the victim: it does
+ * not run, or another replica runs and each of the rest runs or waits for Mezzo.
+ */
 function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
   const { api } = facts;
   const { namespace = '' } = victim.pod.metadata;
   const name = deploymentOf(victim);
   const deployment = name === undefined ? undefined : api.peek(DEPLOYMENTS, { namespace, name });
-  const { replicas = 0, strategy } = (deployment as DeploymentObject | undefined)?.spec ?? {};
+  const {
+    replicas = 0,
+    strategy,
+    paused,
+  } = (deployment as DeploymentObject | undefined)?.spec ?? {};
   const others = facts
     .podsOf(victim.owner ?? '')
     .filter((other) => other !== victim && other.endedMs === undefined);
   const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
   const isNewer = (other: PodRecord): boolean =>
     other.node === '' && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;
-  return (
-    strategy?.rollingUpdate?.maxUnavailable !== 0 &&
-    replicas > 1 &&
-    others.filter(({ pod }) => isRunning(pod)).length >= replicas - 1 &&
-    others.some(isNewer)
-  );
+  const running = others.filter(({ pod }) => isRunning(pod)).length;
+  const waiting = others.filter(({ node }) => node === '');
+  const isCutDown =
+    running > 0 && running + waiting.length === others.length && others.length >= replicas - 1;
+  if (strategy?.rollingUpdate?.maxUnavailable === 0 || replicas < 2 || paused) return false;
+  if (running >= replicas - 1 && others.some(isNewer)) return true;
+  // An old Pod that has waited, or whose rollout was undone, may be younger than the new Pods.
+  const isCurrent = ({ pod }: PodRecord): boolean => {
+    const key = { namespace, name: pod.metadata.ownerReferences?.[0]?.name ?? '' };
+    return revisionOf(api.peek(REPLICA_SETS, key)) === revisionOf(deployment);
+  };
+  const isSpare = isCutDown || victim.pod.status?.phase !== 'Running';
+  return isSpare && !isCurrent(victim) && waiting.some(isCurrent);
 }
+
+const revisionOf = (object: KubeObject | undefined) =>
+  object?.metadata.annotations?.['deployment.kubernetes.io/revision'];
 
 interface DeploymentObject extends KubeObject {
   readonly spec: {
     readonly replicas: number;
+    readonly paused?: boolean;
     readonly strategy: { readonly rollingUpdate?: { readonly maxUnavailable: number | string } };
   };
 }

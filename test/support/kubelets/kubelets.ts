@@ -24,7 +24,7 @@ export interface Workloads {
     readonly afterMs: () => number;
     readonly refusal: (pod: Pod, admitted: readonly Pod[]) => PodEvent | undefined;
   };
-  readonly startMs: () => number;
+  readonly startMs: (pod: Pod) => number;
   /** Returns a real process, or a script. With an empty script a Pod is ready until it is stopped. */
   readonly lifeOf: (pod: Pod) => PodProcess | readonly PodStep[];
   /** Returns the time from a Pod's deletion to the end of its containers; undefined for never. */
@@ -152,7 +152,7 @@ export class Kubelets {
     );
     if (refusal !== undefined) return task.run.take(refusal);
     task.isAdmitted = true;
-    this.#later(task, startMs(), () => this.#start(task));
+    this.#later(task, startMs(pod), () => this.#start(task));
   }
 
   #start(task: Task): void {

@@ -41,6 +41,8 @@ export interface Replacement {
   isForRollout?: boolean;
   /** True if the successor has been unable to start in the room that is held for it. */
   isUnusable?: boolean;
+  /** The ReplicaSet for whose Pods Mezzo evicted the guest. A new leader does not know it. */
+  heir?: string | undefined;
   /** True if there was no room to hold when the holds were last computed. */
   isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */

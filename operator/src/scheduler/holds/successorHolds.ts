@@ -68,7 +68,8 @@ const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boo
   isEmpty(resources) && isEmpty(revocable);
 
 /** The room that a guest has left to its successor. */
-export interface Vacancy extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable'> {
+export interface Vacancy
+  extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable' | 'heir'> {
   readonly instance: number;
 }
 
@@ -159,7 +160,8 @@ export class SuccessorHolds implements HoldSource {
   vacancies(): readonly Vacancy[] {
     return [...this.#replacements.byInstance.values()]
       .filter(({ old }) => old.pod.guest !== undefined)
-      .map(({ jobKey, old, isRoomless = false, isUnusable = false }) => ({
+      .map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
+        heir,
         jobKey,
         old,
         isRoomless,
@@ -169,8 +171,10 @@ export class SuccessorHolds implements HoldSource {
   }
 
   /** Holds room on `agent` for the successor of a guest. Call it just before evicting the guest. */
-  expect(task: TaskView, agent: Hold['agent']): Pick<Hold, 'jobKey' | 'instance'> {
-    return this.#replacements.addGuest(task, agent);
+  expect(task: TaskView, agent: Hold['agent'], heir: string): Pick<Hold, 'jobKey' | 'instance'> {
+    const hold = this.#replacements.addGuest(task, agent);
+    Object.assign(this.#replacements.byInstance.get(holdKey(hold)) ?? {}, { heir });
+    return hold;
   }
 
   /** Holds the room of a guest that probably ended while no operator ran. */

@@ -1,0 +1,96 @@
+import { isServing } from '../placement/preemption/victimOrder.ts';
+import type { OwnerObject } from '../tasks/ownerKinds.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import { replicaSetOf } from './decideSuccession.ts';
+import type { GuestPod, Members } from './rules/members.ts';
+
+/** The number of a Deployment's Pods that serve, and how many of them have the new template. */
+export interface Progress {
+  readonly serving: number;
+  readonly renewed: number;
+}
+
+export interface RolloutFacts {
+  readonly deployment: OwnerObject;
+  readonly ofOwner: Members;
+  /** The name of the ReplicaSet of the new template. */
+  readonly current: string;
+  /** True while the room of an old Pod is held for a successor. */
+  readonly hasVacancy: boolean;
+  /** The progress before the last eviction, until a Pod has made up for that eviction. */
+  readonly beforeEviction: Progress | undefined;
+}
+
+export type RolloutStep =
+  | { readonly kind: 'evict'; readonly candidates: readonly GuestPod[] }
+  | { readonly kind: 'wait'; readonly note?: string };
+
+const serves = (pod: GuestPod): boolean => isServing(taskViewOf(pod));
+
+export function progressOf({ ofOwner, current }: RolloutFacts): Progress {
+  const serving = ofOwner.staying.filter(serves);
+  const renewed = serving.filter((pod) => replicaSetOf(pod) === current);
+  return { serving: serving.length, renewed: renewed.length };
+}
+
+/** True if no Pod serves in the place of the Pod that was evicted last. */
+export function isOwedPod(facts: RolloutFacts): boolean {
+  const { beforeEviction: before } = facts;
+  const { serving, renewed } = progressOf(facts);
+  return before !== undefined && serving < before.serving && renewed <= before.renewed;
+}
+
+/**
+ * Decides whether one old Pod may be evicted for a new Pod that has no room. A note explains a wait
+ * that may need the user.
+ *
+ * Example: 4 of 5 replicas run. The controller keeps `replicas - maxUnavailable` = 4 old Pods, less one
+ * for each available new Pod. So it never stops a running Pod, but it follows each eviction.
+ * Source: Kubernetes `pkg/controller/deployment/rolling.go`.
+ */
+export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
+  const { deployment, ofOwner, current, hasVacancy } = facts;
+  const { gated, staying, leaving } = ofOwner;
+  const { replicas = 1, paused } = deployment.spec ?? {};
+  const old = staying.filter((pod) => replicaSetOf(pod) !== current);
+  const unready = staying.filter((pod) => !serves(pod));
+  const { serving } = progressOf(facts);
+  if (paused === true) return waitBecause('is paused; kubectl rollout resume continues it');
+  if (hasVacancy || leaving.some(({ guest }) => !guest.isLost)) return WAIT;
+  if (staying.length === 0 || staying.length + gated.length < replicas) return WAIT;
+  if (unready.some((pod) => !old.includes(pod)))
+    return waitBecause('waits for a new Pod to become ready; if none does, undo the rollout');
+  if ((deployment.status?.availableReplicas ?? 0) < serving) return WAIT;
+  if (old.length === 0)
+    return waitBecause(
+      `has replaced all running Pods, but ends only when ${replicas} run; add room, or scale the Deployment to ${serving}`,
+    );
+  // The controller is about to stop an old Pod itself.
+  if (serving < replicas && serving > replicas - maxUnavailableOf(deployment)) return WAIT;
+  // After an undo, the controller keeps the broken Pod for as long as too few Pods are available.
+  if (unready.length > 0)
+    return { kind: 'evict', candidates: unready.filter(({ spec }) => spec.nodeName) };
+  if (serving < 2)
+    return waitBecause(
+      'needs the room of the last serving Pod, which Mezzo does not evict for it; add room, or accept downtime with the strategy Recreate',
+    );
+  if (isOwedPod(facts))
+    return waitBecause(
+      'has stopped, because no Pod serves in place of the one that was evicted for it; add room, or restart the rollout',
+    );
+  return { kind: 'evict', candidates: old };
+}
+
+const WAIT: RolloutStep = { kind: 'wait' };
+
+const waitBecause = (state: string): RolloutStep => ({
+  kind: 'wait',
+  note: `the rollout ${state}`,
+});
+
+function maxUnavailableOf({ spec }: OwnerObject): number {
+  const { maxUnavailable = '25%' } = spec?.strategy?.rollingUpdate ?? {};
+  return typeof maxUnavailable === 'number'
+    ? maxUnavailable
+    : Math.floor(((spec?.replicas ?? 1) * Number.parseInt(maxUnavailable, 10)) / 100);
+}
