@@ -1,7 +1,10 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { ANNOTATION } from '../../../common/model/labels.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { monitorTransitions } from './monitorTransitions.ts';
+import { SCALED_DOWN } from './rules/podState.ts';
 
 let all: OperatorWorld;
 let refusals: string[];
@@ -52,6 +55,17 @@ describe('an illegal task transition', () => {
     all.report(pod.metadata.name, ended(1));
     expect(illegal).toEqual(['FINISHED FAILED']);
     expect(logged).toMatchObject([{ name: pod.metadata.name }]);
+  });
+  test.each([
+    [SCALED_DOWN, []],
+    ['its framework killed it', ['KILLING RUNNING']],
+  ])('is judged by the reason when a kill is taken back: %s', (why, expected) => {
+    const { name, namespace = '' } = all.pod(taskPod({ status: RUNNING })).metadata;
+    for (const reason of [why, null])
+      all.api.patch(PODS, { name, namespace }, 'merge', {
+        metadata: { annotations: { [ANNOTATION.killReason]: reason } },
+      });
+    expect(illegal).toEqual(expected);
   });
   test('is not reported when the watch only skipped intermediate states', () => {
     const pod = all.pod(taskPod());

@@ -1,8 +1,10 @@
+import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
 import { isAmbiguousEnd } from './endCause.ts';
+import { SCALED_DOWN } from './rules/podState.ts';
 import { isReachable } from './rules/taskLifecycle.ts';
 import { isCreatedByMezzo, taskViewOf } from './taskView.ts';
 
@@ -25,11 +27,16 @@ export function monitorTransitions(
     const from = taskViewOf(previous).state.state;
     const to = taskViewOf(pod).state.state;
     if (isReachable(from, to)) return;
+    if (from === 'KILLING' && mayBeSpared(previous) && to === 'RUNNING') return;
     const { name, namespace } = pod.metadata;
     metrics.illegalTransition(from, to);
     log.error('illegal task transition', { name, namespace, from, to });
   });
 }
+
+const mayBeSpared = ({ metadata }: Pod): boolean =>
+  metadata.deletionTimestamp === undefined &&
+  metadata.annotations?.[ANNOTATION.killReason] === SCALED_DOWN;
 
 /** Returns the failure reason if the Pod failed before any of its containers had started. */
 function kubeletRefusal(pod: Pod): string | undefined {

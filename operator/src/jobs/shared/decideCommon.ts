@@ -7,7 +7,12 @@ import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { isStoppedByDeadline } from '../../tasks/containerFacts.ts';
 import { hasLeft } from '../../tasks/discovery.ts';
 import { podFailureOf } from '../../tasks/rules/podFailure.ts';
-import { INTENT_STATES, type Intent, STUCK_REASONS } from '../../tasks/rules/podState.ts';
+import {
+  INTENT_STATES,
+  type Intent,
+  SCALED_DOWN,
+  STUCK_REASONS,
+} from '../../tasks/rules/podState.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { demandOf, slotPodOf } from './decideSlotPlan.ts';
@@ -33,7 +38,7 @@ export interface CommonPlan {
 const KILL_SENTENCES = {
   OtherJob: 'it belongs to an earlier job of the same name',
   Duplicate: 'another task runs the same instance',
-  Surplus: 'the job was scaled down, or no longer needs this extra instance',
+  Surplus: SCALED_DOWN,
   JobStopping: 'the job has ended or is being deleted',
   Lost: 'its agent was lost',
   InstanceDone: 'the instance has already finished',
