@@ -7,7 +7,7 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // `npm run sim -- --scenario NAME --seed S --verbose` prints the history of a seed that fails.
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
-  { scenario: 'faults', seeds: [1, 3, 64_000_142, 66_000_915, 77_001_399, 77_001_427] },
+  { scenario: 'faults', seeds: [1, 3, 91_026, 64_000_142, 66_000_915, 77_001_399, 77_001_427] },
   {
     scenario: 'untidy-guests',
     seeds: [
@@ -45,7 +45,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       73_000_186,
     ],
   },
-  { scenario: 'databases', seeds: [0, 1, 64, 98, 142] },
+  { scenario: 'databases', seeds: [0, 1, 64, 98, 142, 202, 5022] },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {

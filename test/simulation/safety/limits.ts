@@ -121,7 +121,11 @@ function isInReservation({ facts, reservations }: Books, task: PodRecord, name: 
  * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow";
  * docs/reference/guest-rules.md, "Above a limit".
  */
-export function isOverLimit({ facts, quotas, reservations }: Books, record: PodRecord): boolean {
+export function isOverLimit(
+  { facts, quotas, reservations }: Books,
+  record: PodRecord,
+  arriving: readonly PodRecord[] = [],
+): boolean {
   const { pod, amounts, firstAmounts } = record;
   const { annotations, ownerReferences = [] } = pod.metadata;
   const isAllowed =
@@ -133,7 +137,9 @@ export function isOverLimit({ facts, quotas, reservations }: Books, record: PodR
   );
   const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;
   const passes = ({ role, limits: roleLimits, tierLimits }: Quota, name: Resource): boolean => {
-    const pods = facts.aliveSince(sinceMs).filter((other) => isWithin(other.role, role));
+    const pods = [...facts.aliveSince(sinceMs), ...arriving].filter((other) =>
+      isWithin(other.role, role),
+    );
     const reserved = sum(facts.nodes, ({ metadata }) =>
       totalOf(poolsWithin(reservations.possibleOn(metadata.name), role), name),
     );
@@ -161,6 +167,11 @@ export function isOverLimit({ facts, quotas, reservations }: Books, record: PodR
 export function repaysForDatabase(books: Books, pod: PodRecord['pod']): boolean {
   const { facts } = books;
   const { kind, tier, role } = facts.recordOf(pod) ?? {};
+  // The release of a nominated Pod is under way, and passes no further check of the quota.
+  const arriving = facts.pods.filter(
+    (other) =>
+      other.node === '' && other.endedMs === undefined && other.pod.status?.nominatedNodeName,
+  );
   return (
     kind === 'guest' &&
     tier === 'preemptible' &&
@@ -170,7 +181,7 @@ export function repaysForDatabase(books: Books, pod: PodRecord['pod']): boolean 
         (other) =>
           other.role === role &&
           isProtectedDatabase(facts.api, other.pod) &&
-          isOverLimit(books, other),
+          isOverLimit(books, other, arriving),
       )
   );
 }
