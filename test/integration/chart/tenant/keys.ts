@@ -77,7 +77,7 @@ const mezzo = (names: string): readonly string[] => Object.keys(each(names, of()
 /** The other keys in the operator's sources, by the reason why a tenant cannot use them. */
 export const OTHER_KEYS = {
   'on a Namespace': [
-    ...mezzo('admit'),
+    ...mezzo('admit protect-stateful'),
     'kubernetes.io/metadata.name',
     'pod-security.kubernetes.io/enforce',
   ],
