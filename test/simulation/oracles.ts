@@ -26,6 +26,7 @@ export const ORACLES = {
   convergence: 'everything converges when the faults stop',
   finalizers: 'finalizers finish',
   crash: 'the operator never crashes',
+  recount: 'what the operator keeps up to date by differences equals a recount',
   determinism: 'a seed has one history',
   waiting: 'no task waits that has free room or a legal preemption',
   placement: 'no task or Reservation gets an agent that a rule or a guarantee forbids',

@@ -1,3 +1,4 @@
+import { RecountError } from '../support/recount/recount.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 import type { RunResult } from './world.ts';
 
@@ -9,16 +10,33 @@ export interface RunRequest {
   readonly checkDeterminism: boolean;
 }
 
+/** A recount that differs ends the run at that step, so the result has no history. */
+function endedByRecount({ seed }: RunRequest, error: unknown): RunResult {
+  if (!(error instanceof RecountError)) throw error;
+  const { atMs, message } = error;
+  return {
+    seed: String(seed),
+    violations: [{ oracle: 'recount', atMs, message }],
+    hash: '',
+    history: [],
+    events: 0,
+    simulatedMs: atMs,
+    convergedAfterMs: undefined,
+  };
+}
+
 /** Runs one seed with the real operator. Runs it twice when checking determinism. */
 export async function runOne(request: RunRequest): Promise<RunResult> {
   const { scenario = 'faults' } = request;
   const plant = request.plant === undefined ? undefined : plantNamed(scenario, request.plant);
   const run = (): Promise<RunResult> =>
-    SCENARIOS[scenario].run({
-      seed: String(request.seed),
-      keepsHistory: request.keepsHistory,
-      ...(plant !== undefined && { sabotage: plant.wrap }),
-    });
+    SCENARIOS[scenario]
+      .run({
+        seed: String(request.seed),
+        keepsHistory: request.keepsHistory,
+        ...(plant !== undefined && { sabotage: plant.wrap }),
+      })
+      .catch((error: unknown) => endedByRecount(request, error));
   const first = await run();
   if (!request.checkDeterminism) return first;
   const second = await run();

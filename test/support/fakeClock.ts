@@ -37,6 +37,7 @@ export interface ProcessClockOptions {
 export class FakeClock implements Clock {
   readonly #timers = new TimerHeap();
   readonly #startMs: number;
+  readonly #checks = new Set<() => void>();
   #elapsedMs = 0;
   #wallStepMs = 0;
   #seq = 0;
@@ -73,6 +74,12 @@ export class FakeClock implements Clock {
     };
   }
 
+  /** Calls `check` after each timer and its promises. Returns a function that ends the calls. */
+  afterEachStep(check: () => void): () => void {
+    this.#checks.add(check);
+    return () => this.#checks.delete(check);
+  }
+
   /** Steps the wall clock of every process without affecting monotonic time, as NTP does. */
   stepWall(byMs: number): void {
     this.#wallStepMs += byMs;
@@ -104,6 +111,7 @@ export class FakeClock implements Clock {
     try {
       await turn();
       for (;;) {
+        for (const check of this.#checks) check();
         if (predicate?.()) return true;
         const next = this.#timers.peek();
         if (next === undefined || next.atMs > untilMs) break;
@@ -183,6 +191,14 @@ export class ProcessClock implements Clock {
       done = true;
       cancel();
     };
+  }
+
+  /** Calls `check` after each step of the world, while the process runs. */
+  afterEachStep(check: () => void): void {
+    const stop = this.#world.afterEachStep(() => {
+      if (this.#state === 'running') check();
+      if (this.#state === 'killed') stop();
+    });
   }
 
   pause(): void {

@@ -8,9 +8,10 @@ import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/
 import { seededIds } from '../simulation/process.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
-import type { FakeClock } from './fakeClock.ts';
+import { FakeClock, ProcessClock } from './fakeClock.ts';
 import { silentLog } from './frameworkHarness.ts';
 import { NO_METRICS } from './operatorWorld.ts';
+import { recountsOf } from './recount/recounts.ts';
 
 export const WHOLE_CONFIG: OperatorConfig = {
   ...DEFAULT_CONFIG,
@@ -41,13 +42,14 @@ export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'conf
 /**
  * Composes the whole operator for tests, simulations and benchmarks. By default its randomness is
  * seeded, it records no logs or metrics, and frameworks may do everything that needs no privilege.
+ * On a simulated clock, its running sums are recounted after each step.
  */
 export function createTestOperator({
   config,
   ...ports
 }: TestOperatorOptions & Pick<OperatorOptions, 'kube' | 'clock'>): Operator {
   const name = config?.identity ?? 'operator';
-  return createOperator({
+  const operator = createOperator({
     rng: createSeededRng(name),
     ids: seededIds(createSeededRng(`ids of ${name}`)),
     log: silentLog,
@@ -64,6 +66,10 @@ export function createTestOperator({
     },
     ...ports,
   });
+  const { clock } = ports;
+  if (clock instanceof FakeClock || clock instanceof ProcessClock)
+    clock.afterEachStep(recountsOf(operator, clock, name));
+  return operator;
 }
 
 const LEADS_WITHIN_MS = 60_000;

@@ -78,6 +78,9 @@ function readEntry(pod: Pod): Entry {
   return { agent: agentId(agent), task: chargedTaskOf(pod), isLost: isLostWithNode(pod) };
 }
 
+/** Returns the agent on which a Pod takes room, whether or not a role pays for it. */
+export const occupiedAgentOf = (pod: Pod): AgentId | undefined => entryOf(pod).agent;
+
 /** Returns a Pod's task if `ledgerOf` would list it among the live tasks. */
 export function liveTaskOf(pod: Pod): TaskView | undefined {
   const { task, isLost } = entryOf(pod);

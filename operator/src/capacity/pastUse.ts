@@ -2,7 +2,6 @@ import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import {
   add,
   amountOf,
-  equal,
   isEmpty,
   NO_RESOURCES,
   type Resources,
@@ -11,10 +10,9 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { CacheEvent } from '../runtime/cache.ts';
-import { isLostWithNode } from '../tasks/endCause.ts';
-import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
-import { hasEnded } from './ledger.ts';
+import type { CacheReader } from '../runtime/cache.ts';
+import { liveTaskOf } from './ledger.ts';
+import { taskChanges } from './taskChanges.ts';
 
 /** Use of this age counts half as much as current use. */
 const HALF_LIFE_MS = 3_600_000;
@@ -73,35 +71,23 @@ export class PastUse {
   /** Accounts by job uid. */
   readonly jobs: Accounts;
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, pods: CacheReader<Pod>) {
     this.subtrees = new Accounts(clock);
     this.roles = new Accounts(clock);
     this.jobs = new Accounts(clock);
+    taskChanges(pods, 'charge').subscribe(({ before, after }) => {
+      this.#charge(before, -1);
+      this.#charge(after, 1);
+    });
   }
 
-  see(event: CacheEvent<Pod>): void {
-    const task = liveTaskOf(event.object);
-    if (event.kind === 'modified') {
-      const before = liveTaskOf(event.previous);
-      if (task !== undefined && before !== undefined && isSameCharge(task, before)) return;
-      if (before !== undefined) this.#charge(before, -1);
-    }
-    if (task !== undefined) this.#charge(task, event.kind === 'deleted' ? -1 : 1);
-  }
-
-  #charge({ role, jobUid, resources, revocable }: TaskView, by: 1 | -1): void {
+  #charge(pod: Pod | undefined, by: 1 | -1): void {
+    const task = pod && liveTaskOf(pod);
+    if (task === undefined) return;
+    const { role, jobUid, resources, revocable } = task;
     const amounts = add(resources, revocable);
     for (const path of pathAndAncestors(role)) this.subtrees.charge(path, amounts, by);
     this.roles.charge(role, amounts, by);
     if (jobUid !== undefined) this.jobs.charge(jobUid, amounts, by);
   }
 }
-
-const liveTaskOf = (pod: Pod): TaskView | undefined =>
-  hasEnded(pod) || isLostWithNode(pod) ? undefined : chargedTaskOf(pod);
-
-const isSameCharge = (left: TaskView, right: TaskView): boolean =>
-  left.role === right.role &&
-  left.jobUid === right.jobUid &&
-  equal(left.resources, right.resources) &&
-  equal(left.revocable, right.revocable);

@@ -1,3 +1,4 @@
+import { entryOf } from '../../../common/model/memo.ts';
 import {
   isEmpty,
   NO_RESOURCES,
@@ -68,7 +69,8 @@ export class Tally {
   #tasks = 0;
   readonly #allocated: Amounts = {};
   readonly #revocable: Amounts = {};
-  readonly #used: Amounts = {};
+  #usedMillis = 0;
+  #usedBytes = 0;
   readonly #unmeasured: Amounts = {};
   readonly #offered: Amounts = {};
 
@@ -86,7 +88,13 @@ export class Tally {
     if (part.unmeasured !== undefined) addTo(this.#unmeasured, part.unmeasured, sign);
     if (part.tasks === 0 || part.used === undefined) return;
     this.#measuredParts += sign;
-    addTo(this.#used, part.used, sign);
+    this.addUsage(sign * (part.used['cpus'] ?? 0), sign * (part.used['mem'] ?? 0));
+  }
+
+  /** Changes the usage of a part that is already counted as measured. */
+  addUsage(cpuMillis: number, memoryBytes: number): void {
+    this.#usedMillis += cpuMillis;
+    this.#usedBytes += memoryBytes;
   }
 
   sums(): Sums {
@@ -94,10 +102,28 @@ export class Tally {
       tasks: this.#tasks,
       allocated: resources(this.#allocated),
       revocable: resources(this.#revocable),
-      used: this.#tasks > 0 && this.#measuredParts === 0 ? undefined : resources(this.#used),
+      used:
+        this.#tasks > 0 && this.#measuredParts === 0
+          ? undefined
+          : resources({ cpus: this.#usedMillis, mem: this.#usedBytes }),
       unmeasured: isEmpty(this.#unmeasured) ? undefined : resources(this.#unmeasured),
       offered: resources(this.#offered),
     };
+  }
+}
+
+/** One tally for each key that has tasks or offers. */
+export class Tallies extends Map<string, Tally> {
+  of(key: string): Sums {
+    return this.get(key)?.sums() ?? NO_SUMS;
+  }
+
+  /** Adds or removes a part, and returns the tally of the key. */
+  add(key: string, part: Sums, sign: 1 | -1 = 1): Tally {
+    const tally = entryOf(this, key, () => new Tally());
+    tally.add(part, sign);
+    if (tally.isEmpty) this.delete(key);
+    return tally;
   }
 }
 
@@ -126,12 +152,7 @@ export function countSums(
 export function withSubRoles(
   roles: readonly (Sums & { readonly role: string })[],
 ): (role: string) => Sums {
-  const tallies = new Map<string, Tally>();
-  for (const own of roles)
-    for (const path of pathAndAncestors(own.role)) {
-      const tally = tallies.get(path) ?? new Tally();
-      tallies.set(path, tally);
-      tally.add(own);
-    }
-  return (role) => tallies.get(role)?.sums() ?? NO_SUMS;
+  const tallies = new Tallies();
+  for (const own of roles) for (const path of pathAndAncestors(own.role)) tallies.add(path, own);
+  return (role) => tallies.of(role);
 }

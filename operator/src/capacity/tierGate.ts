@@ -2,14 +2,14 @@ import { rolePath } from '../../../common/model/ids.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
-import { type TierExcess, TierMeter, type TierUse } from '../allocator/tierCheck.ts';
+import { type TierExcess, TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { checkedInTier, type Hold } from './hold.ts';
 import { isLaunchCached, ledgerOf } from './ledger.ts';
-import { liveTierUse } from './liveTierUse.ts';
 import { roleTableOf } from './roleTable.ts';
+import { taskTableOf } from './taskTable.ts';
 
 interface TierGateOptions {
   readonly world: Pick<World, 'pods' | 'roles' | 'quotas'>;
@@ -19,12 +19,9 @@ interface TierGateOptions {
 /**
  * Enforces tier limits at launch. The allocator cannot enforce them alone, because Pods have a tier
  * but offers do not.
- * Cost: the first call to which a tier limit applies reads every Pod. Later calls read only the
- * launching Pods.
  */
 export class TierGate {
   readonly #options: TierGateOptions;
-  #use: TierUse | undefined;
 
   constructor(options: TierGateOptions) {
     this.#options = options;
@@ -41,10 +38,9 @@ export class TierGate {
     if (limited.size === 0) return undefined;
     if (role !== undefined && pathAndAncestors(role).every((path) => !limited.has(path)))
       return undefined;
-    this.#use ??= liveTierUse(world.pods);
     const launching = assumed().filter((pod) => !isLaunchCached(world.pods, pod));
     const limits = [...limited.values()];
-    return new TierMeter(limits, ledgerOf([], launching).tasks, this.#use);
+    return new TierMeter(limits, ledgerOf([], launching).tasks, taskTableOf(world.pods).sums.tiers);
   }
 
   /**

@@ -13,6 +13,7 @@ import type { ClusterSources } from '../scheduler/answers/explainWaiting.ts';
 import { recentReport } from '../scheduler/answers/recentReports.ts';
 import { inOneGroup } from '../scheduler/passes/gangs.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { type GuestDemand, PENDING } from './decideDemand.ts';
@@ -20,7 +21,6 @@ import { fitsIn, type Rollout, replicaSetOf } from './decideSuccession.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
-import { ownerKeyOfPod } from './shownJob.ts';
 
 export interface ExplainSources extends ClusterSources {
   readonly preemption: PreemptionAnswers;

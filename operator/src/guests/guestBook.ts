@@ -27,11 +27,11 @@ import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
 import { ordinalOf, parentNameOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
-import { ownerKeyOfPod } from './shownJob.ts';
 
 type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods' | 'budgets'>;
 

@@ -17,6 +17,7 @@ import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
 import { trackAgain, trackedAgainAtMs } from '../tasks/jobTracking.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
@@ -40,7 +41,6 @@ import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isRefusal } from './refusals.ts';
 import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
-import { ownerKeyOfPod } from './shownJob.ts';
 import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
 import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 

@@ -16,12 +16,12 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { decideDemand } from './decideDemand.ts';
 import { decideTickets } from './decideTickets.ts';
 import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
-import { ownerKeyOfPod } from './shownJob.ts';
 
 interface Sources {
   readonly world: World;

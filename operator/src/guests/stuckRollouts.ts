@@ -10,6 +10,7 @@ import type { Recorder } from '../runtime/recorder.ts';
 import { type ClusterSources, explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
@@ -24,7 +25,6 @@ import {
 import { type Rollout, replicaSetOf } from './decideSuccession.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
-import { ownerKeyOfPod } from './shownJob.ts';
 
 export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly kube: KubeApi;

@@ -1,8 +1,8 @@
 import { podSetKeyOf } from '../../../common/model/guest.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { ownerKeyOfPod } from '../guests/shownJob.ts';
 import type { EventInput } from '../runtime/eventSeries.ts';
 import type { World } from '../runtime/world.ts';
+import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 
 /**
  * Returns the key of the owner whose guests an event is about; undefined for other events. An

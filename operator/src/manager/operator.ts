@@ -34,6 +34,7 @@ import { Quarantine, quarantinedApi } from '../runtime/quarantine.ts';
 import { readBackApi } from '../runtime/readBack.ts';
 import { sparingUnreadable } from '../runtime/sparingUnreadable.ts';
 import { turnBudgetOf } from '../runtime/turnBudget.ts';
+import type { World } from '../runtime/world.ts';
 import { repeatPasses } from '../scheduler/passes/repeatPasses.ts';
 import { monitorTransitions } from '../tasks/monitorTransitions.ts';
 import type { Views } from '../views/types.ts';
@@ -107,6 +108,8 @@ export interface Operator {
   liveness(): readonly string[];
   /** Why this process cannot serve yet; empty when it can. */
   readiness(): readonly string[];
+  /** The caches and the controllers, whose running sums the simulation recounts. */
+  parts(): { readonly world: World; readonly controllers: ControllerSet };
 }
 
 /** A reconcile of one key counts as stuck if it takes longer than this. */
@@ -311,6 +314,10 @@ class OperatorProcess implements Operator {
       : [
           `the Mezzo in namespace ${olderMezzo} was installed first and runs the jobs; this one stands by`,
         ];
+  }
+
+  parts(): ReturnType<Operator['parts']> {
+    return { world: this.#watches.world, controllers: this.#controllers };
   }
 
   /** A new leader lists everything before its first decision. */

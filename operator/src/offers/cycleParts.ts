@@ -83,8 +83,7 @@ export class CycleParts {
     });
     this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache);
-    this.pastUse = new PastUse(clock);
-    world.pods.subscribe((event) => this.pastUse.see(event));
+    this.pastUse = new PastUse(clock, world.pods);
     this.updater = new LedgerUpdater({
       agentCache: this.agentCache,
       holdWatch: this.holdWatch,

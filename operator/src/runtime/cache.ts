@@ -20,6 +20,9 @@ export type CacheEvent<T> =
 
 export type CacheHandler<T> = (event: CacheEvent<T>) => void;
 
+/** Receives the two versions of a change. An added object has no `before`, a deleted one no `after`. */
+export type Tracker<T> = (before: T | undefined, after: T | undefined) => void;
+
 export interface CacheOptions<T extends KubeObject> {
   readonly log: Logger;
   /**
@@ -108,7 +111,17 @@ export interface CacheReader<T> {
    * own pace.
    */
   subscribeToChanges(handler: CacheHandler<T>): () => void;
+  /**
+   * Calls `tracker` for each stored object, and then as a part of each change, before any handler.
+   * A sum that it keeps therefore always agrees with the cache. It must not change the cache.
+   */
+  track(tracker: Tracker<T>): void;
 }
+
+export const versionsIn = <T>(event: CacheEvent<T>): Parameters<Tracker<T>> =>
+  event.kind === 'deleted'
+    ? [event.object, undefined]
+    : [event.kind === 'modified' ? event.previous : undefined, event.object];
 
 /** Maximum number of our own deletions to remember until the watch confirms them. */
 const MAX_TOMBSTONES = 10_000;
@@ -125,6 +138,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   readonly #options: CacheOptions<T>;
   readonly #objects: ObjectIndex<T>;
   readonly #handlers = new Set<CacheHandler<T>>();
+  readonly #trackers: CacheHandler<T>[] = [];
   readonly #tombstones = new BoundedMap<string, number>(MAX_TOMBSTONES);
   readonly #poisoned = new Map<string, Unreadable>();
   readonly #undelivered: CacheEvent<T>[] = [];
@@ -182,6 +196,12 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
   subscribeToChanges(handler: CacheHandler<T>): () => void {
     this.#handlers.add(handler);
     return () => this.#handlers.delete(handler);
+  }
+
+  track(tracker: Tracker<T>): void {
+    const handler: CacheHandler<T> = (event) => tracker(...versionsIn(event));
+    for (const object of this.#objects.values()) this.#call(handler, { kind: 'added', object });
+    this.#trackers.push(handler);
   }
 
   stats(): CacheStats {
@@ -367,6 +387,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
    * resulting events are delivered after the current event has reached all handlers.
    */
   #notify(event: CacheEvent<T>): void {
+    for (const tracker of this.#trackers) this.#call(tracker, event);
     this.#undelivered.push(event);
     if (this.#isDelivering) return;
     this.#isDelivering = true;

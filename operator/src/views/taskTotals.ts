@@ -5,7 +5,7 @@ import type { Allocation } from '../allocator/types.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { Tally, taskSums } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
-import { shownJobOf } from '../guests/shownJob.ts';
+import { shownJobOf } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /** The live tasks of one job, framework or owner of guests in one role. */

@@ -96,6 +96,22 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'faults',
   },
   {
+    name: 'deletedTasksStayInSums',
+    bug: 'a Pod that vanishes while it runs stays in the sums of the task table',
+    file: 'capacity/taskTable.ts',
+    text: 'if (isRecounted) known?.',
+    replacement: 'if (isRecounted && after) known?.',
+    scenario: 'faults',
+  },
+  {
+    name: 'resizesAreNotSummed',
+    bug: 'the sums of the task table miss the resize of a Pod',
+    file: 'capacity/taskChanges.ts',
+    text: '!equal(former.resources, task.resources)',
+    replacement: 'false',
+    scenario: 'databases',
+  },
+  {
     name: 'reclaimsEntitled',
     bug: 'a role reclaims tasks that are within the entitlement of their role',
     file: 'sharing/taker.ts',

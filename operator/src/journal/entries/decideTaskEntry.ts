@@ -1,11 +1,11 @@
 import type { TaskState } from '../../../../common/model/taskState.ts';
 import type { JournalEntry } from '../../../../common/ports/journal.ts';
-import { shownJobOf } from '../../guests/shownJob.ts';
 import { isUnexplainedDeletion } from '../../tasks/endCause.ts';
 import { exitOf, isWindingDown } from '../../tasks/program.ts';
 import { recordedMessage } from '../../tasks/recordedMessage.ts';
 import { INTENT_STATES, type PodTaskState, UNEXPLAINED } from '../../tasks/rules/podState.ts';
 import { isReachable } from '../../tasks/rules/taskLifecycle.ts';
+import { shownJobOf } from '../../tasks/shownJob.ts';
 import { DELETED_BY_OTHERS, type TaskView } from '../../tasks/taskView.ts';
 
 export interface TaskChange {

@@ -1,14 +1,11 @@
-import { lazy } from '../../../../common/model/memo.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { TierUse } from '../../allocator/tierCheck.ts';
 import { liveCapacity } from '../../capacity/agents.ts';
-import { liveTierUse } from '../../capacity/liveTierUse.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares } from '../../reservations/reservedShares.ts';
 import type { Controller } from '../../runtime/controller.ts';
-import { filterOnce } from '../../runtime/filterOnce.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
@@ -41,7 +38,6 @@ interface Context extends RefreshOptions {
   readonly current: Totals;
   /** The totals for display. Their capacity is older in a large cluster. */
   readonly shown: Totals;
-  readonly tierUse: () => TierUse;
 }
 
 const SHOWN_MS_PER_NODE = 1;
@@ -63,7 +59,6 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
       consumed: rememberFor(clock, FIGURES_MS, consumed),
       capacity: rememberFor(clock, shownMs, capacity),
     },
-    tierUse: lazy(() => liveTierUse(world.pods)),
   };
   return {
     name: 'quota',
@@ -80,8 +75,6 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
   };
 }
 
-const withTierLimits = filterOnce(({ spec }: QuotaObject) => spec.tierLimits !== undefined);
-
 async function writeQuota(
   options: Context,
   quota: QuotaObject,
@@ -95,7 +88,7 @@ async function writeQuota(
     consumed: totals.consumed(!isDecided(quota) && quota.status?.inEffect === undefined),
     capacity: totals.capacity(),
     reservedShares: (limits: Resources) => reservedShares(world, quota.spec.role, limits),
-    ...(withTierLimits(world.quotas.list()).length > 0 ? { tierUse: options.tierUse() } : {}),
+    tierUse: taskTableOf(world.pods).sums.tiers,
   };
   const verdict = judgeQuota(figures, quota);
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];

@@ -362,14 +362,14 @@ describe('a Quota', () => {
   });
 });
 
-test('many Quotas with tier limits are refreshed with a single scan of the Pods', async () => {
+test('many Quotas with tier limits are refreshed without a scan of the Pods', async () => {
   const tierLimits = [{ tier: 'production', limits: { cpus: '3' } }];
   const roles = ['a', 'b', 'c'];
   for (const role of roles) all.make(QUOTAS, role, { role, tierLimits, force: true });
   const scans = jest.spyOn(all.world.pods, 'list');
   const shared = quotaController();
   for (const role of roles) await shared.reconcile(role);
-  expect(scans).toHaveBeenCalledTimes(1);
+  expect(scans).not.toHaveBeenCalled();
 });
 
 test('reconciles each role less often when there are many roles', async () => {

@@ -16,10 +16,10 @@ import type {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Sums } from '../../capacity/sums.ts';
-import { shownJobOf } from '../../guests/shownJob.ts';
 import type { Offer } from '../../offers/types.ts';
 import { ZONE } from '../../placement/jobPlaces.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { shownJobOf } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 // Builds the feed's rows from the objects that they show. A row changes whenever its object

@@ -3,10 +3,10 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded, ledgerOf } from '../../capacity/ledger.ts';
 import { countSums } from '../../capacity/sums.ts';
-import { isAdmittedGuest } from '../../guests/shownJob.ts';
 import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
+import { isAdmittedGuest } from '../../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { type GatedGuest, gatedGuests, whyGated } from '../gatedGuests.ts';
 import { MAX_MESSAGE_LENGTH } from './decideRows.ts';

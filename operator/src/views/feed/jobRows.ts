@@ -6,10 +6,10 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
-import { ownerKeyOfPod } from '../../guests/shownJob.ts';
 import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
+import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';

@@ -1,6 +1,6 @@
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { TaskView } from '../tasks/taskView.ts';
+import type { TaskView } from './taskView.ts';
 
 /** Returns the key of a guest's owner; undefined for any other Pod. */
 export const ownerKeyOfPod = ({ guest, metadata }: Pod): string | undefined =>

@@ -1,0 +1,93 @@
+import { memoize } from '../../../common/model/memo.ts';
+import { type Resources, resources } from '../../../common/model/resources.ts';
+import type { PodUsage } from '../../../common/model/usageBounds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { CacheReader } from '../runtime/cache.ts';
+import { liveTaskOf } from './ledger.ts';
+import { type Tally, taskSums } from './sums.ts';
+import { changesCharge, type PodChange } from './taskChanges.ts';
+import { TaskSums } from './taskSums.ts';
+
+const NO_TALLIES: readonly Tally[] = [];
+
+/** A Pod with its usage. The row stays the same object through all versions of the Pod. */
+export class PodRow {
+  pod: Pod;
+  #isMeasured = false;
+  #cpuMillis = 0;
+  #memoryBytes = 0;
+  /** The sums in which the Pod counts, so that a usage report needs no lookups. */
+  #tallies = NO_TALLIES;
+
+  constructor(pod: Pod) {
+    this.pod = pod;
+  }
+
+  get used(): Resources | undefined {
+    if (!this.#isMeasured) return undefined;
+    return resources({ cpus: this.#cpuMillis, mem: this.#memoryBytes });
+  }
+
+  /** Adds the Pod to the sums or removes it from them, if it is a live task. */
+  countIn(sums: TaskSums, sign: 1 | -1): void {
+    const task = liveTaskOf(this.pod);
+    const tallies = task && sums.count(task, this.used, sign);
+    this.#tallies = (sign === 1 && tallies) || NO_TALLIES;
+  }
+
+  /** Replaces the usage, in the row and in its sums. Undefined means that it is not known. */
+  measure(usage: PodUsage | undefined): void {
+    const { cpuMillis = 0, memoryBytes = 0 } = usage ?? {};
+    const staysMeasured = this.#isMeasured && usage !== undefined;
+    if (staysMeasured)
+      for (const tally of this.#tallies)
+        tally.addUsage(cpuMillis - this.#cpuMillis, memoryBytes - this.#memoryBytes);
+    else this.#addToTallies(-1);
+    this.#isMeasured = usage !== undefined;
+    this.#cpuMillis = cpuMillis;
+    this.#memoryBytes = memoryBytes;
+    if (!staysMeasured) this.#addToTallies(1);
+  }
+
+  #addToTallies(sign: 1 | -1): void {
+    const task = liveTaskOf(this.pod);
+    if (task === undefined) return;
+    const part = taskSums(task, this.used);
+    for (const tally of this.#tallies) tally.add(part, sign);
+  }
+}
+
+/**
+ * One row for each cached Pod, and the sums of the live tasks among them.
+ * Guarantees: it agrees with the cache at all times, and a change of a Pod reads no other Pod.
+ * Does not: count launches that the cache lacks, holds or offers.
+ */
+export class TaskTable {
+  readonly #rows = new Map<string | undefined, PodRow>();
+  readonly sums = new TaskSums();
+
+  constructor(pods: Pick<CacheReader<Pod>, 'track'>) {
+    pods.track((before, after) => this.#apply({ before, after }));
+  }
+
+  row(uid: string | undefined): PodRow | undefined {
+    return this.#rows.get(uid);
+  }
+
+  #apply({ before, after }: PodChange): void {
+    const known = before && this.#rows.get(before.metadata.uid);
+    const isRecounted = changesCharge({ before: known?.pod, after });
+    if (isRecounted) known?.countIn(this.sums, -1);
+    if (after === undefined) {
+      this.#rows.delete(before?.metadata.uid);
+      return;
+    }
+    const row = known ?? new PodRow(after);
+    if (known === undefined) this.#rows.set(after.metadata.uid, row);
+    row.pod = after;
+    if (isRecounted) row.countIn(this.sums, 1);
+  }
+}
+
+/** Returns the one table of a Pod cache. */
+export const taskTableOf = memoize((pods: Pick<CacheReader<Pod>, 'track'>) => new TaskTable(pods));

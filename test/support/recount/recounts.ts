@@ -1,0 +1,29 @@
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { Operator } from '../../../operator/src/manager/operator.ts';
+import { SIMULATION_START_MS } from '../fakeClock.ts';
+import { type Recount, RecountError } from './recount.ts';
+import { recountTaskSums } from './recountTaskSums.ts';
+
+const RECOUNTS: readonly Recount[] = [
+  // In the order of the rooms in ARCHITECTURE.md.
+  recountTaskSums,
+];
+
+/** Returns a function that runs all checks of an operator, and throws at the first difference. */
+export function recountsOf(operator: Operator, clock: Clock, name: string): () => void {
+  const parts = operator.parts();
+  const checks = RECOUNTS.map((recount) => recount(parts, operator));
+  let hasPodChange = false;
+  parts.world.pods.subscribeToChanges(() => {
+    hasPodChange = true;
+  });
+  return () => {
+    const step = { hasPodChange, nowMs: clock.nowMs() };
+    hasPodChange = false;
+    for (const check of checks) {
+      const difference = check(step);
+      if (difference !== undefined)
+        throw new RecountError(`${name}: ${difference}`, step.nowMs - SIMULATION_START_MS);
+    }
+  };
+}
