@@ -1,7 +1,8 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls, type SecureContext } from 'node:tls';
 
 /**
- * A minimal HTTP/1.1 client over plain sockets, for generating load. A client library would use too
+ * A minimal HTTP/1.1 client over raw sockets, for generating load. A client library would use too
  * much of the second core. Connections stay open, and each carries one request at a time.
  */
 
@@ -20,7 +21,15 @@ export interface Target {
   readonly host: string;
   readonly port: number;
   readonly path: string;
+  /** Absent for a server without TLS. */
+  readonly secureContext?: SecureContext;
 }
+
+const connectTo = ({ host, port, secureContext }: Target): Socket =>
+  (secureContext
+    ? connectTls({ host, port, secureContext })
+    : connect({ host, port })
+  ).setNoDelay();
 
 export function postText(
   { host, path }: Target,
@@ -75,9 +84,9 @@ class Connection {
   #held = '';
   #now: PendingRequest | undefined;
 
-  constructor({ host, port }: Target, onFree: () => void) {
+  constructor(target: Target, onFree: () => void) {
     this.#onFree = onFree;
-    this.#socket = connect({ host, port, noDelay: true });
+    this.#socket = connectTo(target);
     this.#socket.setEncoding('latin1');
     this.#socket.on('data', (text: string) => this.#onData(text));
     this.#socket.on('error', () => undefined);
@@ -122,9 +131,9 @@ export interface Stream extends Reply {
 }
 
 /** Sends a request and keeps its reply open; `body` is empty unless the status is an error. */
-export function openStream({ host, port }: Target, text: string): Promise<Stream> {
+export function openStream(target: Target, text: string): Promise<Stream> {
   return new Promise((resolve, reject) => {
-    const socket = connect({ host, port, noDelay: true });
+    const socket = connectTo(target);
     socket.setEncoding('latin1');
     let held = '';
     const onHead = (data: string): void => {

@@ -5,10 +5,10 @@ const ACTIVITIES = {
   // The views run in slices, so their callers are not on the stack. Most are those of scrapes.
   scrape: /views\/(metrics|gatherViews|gatherHealth)|prom-client\/lib\/registry/,
   quotaRefresh: /platform\/role\//,
-  preemptionPass: /scheduler\/(preemption|gathering|frameworks)\//,
+  preemptionPass: /scheduler\/(passes|verdicts)\//,
   whatIf: /whatIf/,
   allocation: /offers\/cyclePacer/,
-  placement: /scheduler\/workloadScheduler/,
+  placement: /scheduler\/queue\//,
   jobs: /src\/jobs\//,
   guests: /src\/guests\//,
   frameworks: /\/mesos\//,
@@ -20,7 +20,7 @@ const ACTIVITIES = {
   garbageCollection: /^\(garbage collector\)/,
 } as const;
 
-export type Activity = keyof typeof ACTIVITIES | 'other';
+type Activity = keyof typeof ACTIVITIES | 'other';
 const NAMES = Object.keys(ACTIVITIES) as (keyof typeof ACTIVITIES)[];
 
 /** Replaces the bundle's URL in each frame by the source file that the bundler's comments name. */

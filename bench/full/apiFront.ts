@@ -1,4 +1,5 @@
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import {
@@ -14,6 +15,8 @@ import { BUILT_IN_KINDS } from '../../test/support/fakeApi/kinds.ts';
 import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
 import { evictPod } from '../../test/support/fakeApi/podSubresources.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
+import { TLS } from './certificate.ts';
+import { serverText } from './serverText.ts';
 
 const KINDS = new Map([...BUILT_IN_KINDS, ...MEZZO_KINDS].map(({ ref }) => [ref.plural, ref]));
 const PATH =
@@ -29,10 +32,12 @@ interface Call {
 
 /** Serves the in-memory API server to an operator in another process, with pages and watches. */
 export class ApiFront {
+  /** Requests to write, also refused ones and dry runs. `statuses` counts those for jobs' statuses. */
+  readonly counts = { writes: 0, statuses: 0 };
   readonly #api: FakeApiServer;
   /** The lists whose last page has not been read. */
   readonly #lists = new Map<string, ListPage<KubeObject>>();
-  readonly #server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  readonly #server = createServer({ ...TLS, keepAliveTimeout: 0 }, (request, response) => {
     void this.#serve(request, response);
   });
   #listCount = 0;
@@ -44,7 +49,7 @@ export class ApiFront {
   /** Returns the URL. */
   async listen(): Promise<string> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));
-    return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
+    return `https://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
   close(): void {
@@ -58,7 +63,10 @@ export class ApiFront {
     try {
       const call = callOf(request.url ?? '');
       if ('watch' in call.query) this.#watch(call, response);
-      else response.end(JSON.stringify(this.#answer(call, request, body as KubeObject)));
+      else if (request.method !== 'GET')
+        response.end(this.#write(call, request, body as KubeObject));
+      else if (call.key.name === '') response.end(this.#page(call));
+      else response.end(serverText(this.#api.get(call.ref, call.key)));
     } catch (error) {
       if (!isKubeError(error)) throw error;
       const { status: code, message } = error;
@@ -67,9 +75,10 @@ export class ApiFront {
     }
   }
 
-  #answer(call: Call, { method, headers }: IncomingMessage, body: KubeObject): object {
+  #write(call: Call, { method, headers }: IncomingMessage, body: KubeObject): string {
     const [api, { ref, key, query, subresource }] = [this.#api, call];
-    if (method === 'GET') return key.name === '' ? this.#page(call) : api.get(ref, key);
+    this.counts.writes += 1;
+    if (subresource === 'status' && ref.kind.endsWith('Job')) this.counts.statuses += 1;
     const options = {
       ...query,
       by: 'operator',
@@ -77,37 +86,40 @@ export class ApiFront {
       force: 'force' in query,
       ...(subresource === 'status' && { subresource: 'status' as const }),
     };
-    if (method === 'PUT') return api.update(ref, body, options);
-    if (method === 'PATCH')
-      return api.patch(ref, key, PATCHES[headers['content-type'] ?? ''] ?? 'merge', body, options);
+    const type = PATCHES[headers['content-type'] ?? ''] ?? 'merge';
+    if (method === 'PUT') return serverText(api.update(ref, body, options));
+    if (method === 'PATCH') return serverText(api.patch(ref, key, type, body, options));
     if (subresource === 'eviction') evictPod(api, key, deletionOf(body, options.dryRun));
-    else if (method === 'POST') return api.create(ref, body, options);
+    else if (method === 'POST') return serverText(api.create(ref, body, options));
     else api.delete(ref, key, deletionOf({ deleteOptions: body }, false));
-    return api.peek(ref, key) ?? { kind: 'Status', status: 'Success' };
+    const left = api.peek(ref, key);
+    return left ? serverText(left) : JSON.stringify({ kind: 'Status', status: 'Success' });
   }
 
-  #page({ ref, key, query: { limit, continue: token, ...selectors } }: Call): object {
+  #page({ ref, key, query: { limit, continue: token, ...selectors } }: Call): string {
     const [id = '', from = '0'] = token?.split(':') ?? [String(this.#listCount++)];
     const list = this.#lists.get(id) ?? this.#api.list(ref, { ...selectors, ...key });
     const end = Number(from) + Number(limit ?? list.items.length);
     const hasMore = end < list.items.length;
     if (hasMore) this.#lists.set(id, list);
     else this.#lists.delete(id);
-    return {
-      metadata: { resourceVersion: list.resourceVersion, continue: hasMore ? `${id}:${end}` : '' },
-      items: list.items.slice(Number(from), end),
+    const metadata = {
+      resourceVersion: list.resourceVersion,
+      continue: hasMore ? `${id}:${end}` : '',
     };
+    const items = list.items.slice(Number(from), end).map(serverText);
+    return `{"metadata":${JSON.stringify(metadata)},"items":[${items.join()}]}`;
   }
 
   #watch({ ref, query }: Call, response: ServerResponse): void {
-    const send = (type: string, object: object): void =>
-      void response.write(`${JSON.stringify({ type, object })}\n`);
+    const send = (type: string, object: string): void =>
+      void response.write(`{"type":"${type}","object":${object}}\n`);
     const options = { resourceVersion: '0', ...query, timeoutSeconds: 0 };
     const stop = this.#api.watch(ref, options, (event) => {
-      if (event.kind !== 'bookmark') send(event.kind.toUpperCase(), inServerOrder(event.object));
+      if (event.kind !== 'bookmark') send(event.kind.toUpperCase(), serverText(event.object));
     });
     const bookmarks = setInterval(() => {
-      send('BOOKMARK', { metadata: { resourceVersion: String(this.#api.resourceVersion) } });
+      send('BOOKMARK', `{"metadata":{"resourceVersion":"${this.#api.resourceVersion}"}}`);
     }, BOOKMARK_MS);
     response.flushHeaders();
     response.on('close', () => {
@@ -129,13 +141,4 @@ function callOf(url: string): Call {
 function deletionOf(body: object, isDryRun: boolean): DeleteOptions & { by: string } {
   const { deleteOptions: sent = {} } = body as { deleteOptions?: { preconditions?: object } };
   return { ...sent, ...sent.preconditions, dryRun: isDryRun || 'dryRun' in sent, by: 'operator' };
-}
-
-/** Orders the first fields as Kubernetes does. By them the client recognises its own writes. */
-function inServerOrder({ kind, apiVersion, metadata, ...parts }: KubeObject): object {
-  const { name, namespace, uid, resourceVersion, ...rest } = metadata;
-  const ordered = { name, namespace, uid, resourceVersion, ...rest };
-  return apiVersion === 'v1'
-    ? { kind, apiVersion, metadata: ordered, ...parts }
-    : { apiVersion, kind, metadata, ...parts };
 }

@@ -6,24 +6,19 @@ import { TASK_RESOURCES } from './seed.ts';
 const CONNECTIONS = 4;
 const ENDED = /FINISHED|FAILED|KILLED|LOST|DROPPED|ERROR/;
 
-interface Listeners {
-  readonly onOffer: (agent: string) => void;
-  readonly onFault: (fault: string) => void;
-}
-
 /** A framework that replaces each task that ends, and declines other offers with the default filter. */
 export class Framework {
   readonly #name: string;
   readonly #target: Target;
-  readonly #listeners: Listeners;
+  readonly #onFault: (fault: string) => void;
   readonly #calls: CallPool;
   #streamId = '';
   #missing = 0;
 
-  constructor(name: string, port: number, listeners: Listeners) {
+  constructor(name: string, operator: Target, onFault: (fault: string) => void) {
     this.#name = name;
-    this.#target = { host: '127.0.0.1', port, path: '/api/v1/scheduler' };
-    this.#listeners = listeners;
+    this.#target = { ...operator, path: '/api/v1/scheduler' };
+    this.#onFault = onFault;
     this.#calls = new CallPool(this.#target, CONNECTIONS);
   }
 
@@ -45,12 +40,12 @@ export class Framework {
           held = held.slice(end);
         }
       },
-      () => this.#listeners.onFault(`the stream of ${name} was closed`),
+      () => this.#onFault(`the stream of ${name} was closed`),
     );
   }
 
   #onEvent(event: SchedulerEvent): void {
-    if (event.type === 'ERROR') this.#listeners.onFault(event.error.message);
+    if (event.type === 'ERROR') this.#onFault(event.error.message);
     if (event.type === 'OFFERS') this.#answer(event.offers.offers ?? []);
     if (event.type !== 'UPDATE') return;
     const { uuid, agent_id, task_id, state } = event.update.status;
@@ -61,7 +56,6 @@ export class Framework {
   #answer(offers: readonly Offer[]): void {
     const declined = [];
     for (const { id, agent_id, resources = [] } of offers) {
-      this.#listeners.onOffer(agent_id.value);
       const fits = TASK_RESOURCES.every(({ name, scalar }) =>
         resources.some((has) => has.name === name && (has.scalar?.value ?? 0) >= scalar.value),
       );
@@ -91,6 +85,6 @@ export class Framework {
     const { status, body } = await this.#calls
       .send(postText(this.#target, headers, this.#body(type, fields)))
       .catch((error: unknown) => ({ status: 0, body: String(error) }));
-    if (status !== 202) this.#listeners.onFault(`${type}: ${status} ${body}`);
+    if (status !== 202) this.#onFault(`${type}: ${status} ${body}`);
   }
 }

@@ -1,10 +1,3 @@
-import { get } from 'node:http';
-import { createInterface } from 'node:readline';
-import {
-  mayLeaveOut,
-  type Pause,
-  pauseAfter,
-} from '../../agent-daemonset/src/report/reportPause.ts';
 import { roleLabel } from '../../common/model/rolePaths.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
@@ -12,35 +5,44 @@ import { AGENT_REPORT_PATH } from '../../common/schema/http/agentReport.ts';
 import { FEED_PATH } from '../../common/schema/http/feed.ts';
 import { WHAT_IF_PATH } from '../../common/schema/http/whatIf.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import { AGENTS, API_VERSION, QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { AGENTS, API_VERSION, QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
-import { agentName, jobSpec, make } from '../allocator/fullCluster.ts';
+import { agentName } from '../allocator/fullCluster.ts';
 import { CallPool, postText, type Target } from '../api/rawHttp.ts';
+import { trustCertificate } from './certificate.ts';
 import { FeedDelay } from './feedDelay.ts';
 import { Framework } from './framework.ts';
+import { Jobs, preemptorOf, SHORT_INSTANCES } from './jobs.ts';
+import { type Pause, pauseAfter } from './reportPause.ts';
 import { FRAMEWORK_NAMES, type Seeded } from './seed.ts';
+import { slotOf } from './successors.ts';
 import { Tasks } from './tasks.ts';
 
-/** Each round has one scrape, one what-if, one edit of a Quota and one job that preempts. */
+/** Each round has a scrape, a what-if, an edit of a Quota, a job that preempts and one that waits. */
 export const ROUND_MS = 15_000;
 /** Intervals at which a node agent sends its usage and its heartbeat, and a kubelet its status. */
 export const USAGE_MS = 5_000;
 const HEARTBEAT_MS = 30_000;
 const NODE_STATUS_MS = 300_000;
 const TICK_MS = 5;
-const PREEMPTOR_CPUS = 4;
+/** Updated instances and tasks of short jobs come on top of the changes, in these proportions. */
+export const UPDATED_PER_CHANGE = 1 / 20;
+const SHORT_PER_CHANGE = 1 / 40;
+/** The default time for which an update watches a new instance. */
+const WATCH_MS = 10_000;
 const MAX_FAULTS = 10;
 
 /** Everything that happens to the operator during a run. */
 export class Load {
   readonly tasks: Tasks;
-  readonly counts = { samples: 0, reports: 0, feedBytes: 0, offers: 0, writes: 0 };
+  readonly jobs: Jobs;
+  readonly counts = { samples: 0, reports: 0, feedBytes: 0 };
   readonly faults = new Set<string>();
   /** The agents of which the operator has taken a report. */
   readonly connected = new Set<string>();
   readonly feedDelay = new FeedDelay();
   longestScrapeMs = 0;
-  urgentJobs = 0;
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
   readonly #target: Target;
@@ -52,38 +54,26 @@ export class Load {
   constructor(api: FakeApiServer, { pods, teams }: Seeded, port: number) {
     this.#api = api;
     this.#teams = teams;
-    this.#target = { host: '127.0.0.1', port, path: AGENT_REPORT_PATH };
+    const secureContext = trustCertificate();
+    this.#target = { host: '127.0.0.1', port, path: AGENT_REPORT_PATH, secureContext };
     this.tasks = new Tasks(api, pods);
+    this.jobs = new Jobs(api, this.tasks.successors);
     api.onCommit(({ by, ref, change: { type, object } }) => {
       if (by !== 'operator') return;
-      this.counts.writes += 1;
-      if (ref === PODS && type === 'added') this.feedDelay.expect(object.metadata.name);
+      // The feed may rightly miss a Pod that is soon gone, such as a stand-in.
+      if (ref === PODS && type === 'added' && slotOf(object as Pod).owner === 'plain')
+        this.feedDelay.expect(object.metadata.name);
     });
   }
 
-  /** Connects the frameworks, the console and the node agents. */
-  async connect(): Promise<void> {
-    const handlers = { onOffer: this.#onOffer, onFault: this.#fail };
+  /** Connects the frameworks and the console. */
+  async connectClients(): Promise<void> {
     for (const name of FRAMEWORK_NAMES)
-      await new Framework(name, this.#target.port, handlers).subscribe();
+      await new Framework(name, this.#target, this.#fail).subscribe();
     this.#readFeed().catch(this.#fail);
-    this.#connectAgents();
   }
 
-  /** Connects to `bareOperator.ts`, whose offers are lines with the name of an agent. */
-  connectBare(): void {
-    get({ ...this.#target, path: '/offers' }, (offers) => {
-      createInterface(offers).on('line', this.#onOffer).on('error', this.#fail);
-    });
-    this.#connectAgents();
-  }
-
-  readonly #onOffer = (agent: string): void => {
-    this.counts.offers += 1;
-    this.tasks.offered(agent);
-  };
-
-  #connectAgents(): void {
+  connectAgents(): void {
     const agents = this.tasks.running.size;
     const eachAgent = (intervalMs: number, act: (name: string) => unknown): void =>
       this.#every(intervalMs / agents, (turn) => act(agentName(turn % agents)));
@@ -105,12 +95,26 @@ export class Load {
 
   /** Every other change is the end of a task, and the rest are the starts of their successors. */
   startChanges(perSecond: number): void {
-    this.#every(2000 / perSecond, (turn) => this.#isChanging && this.tasks.end(turn));
+    this.#whileChanging(2000 / perSecond, () => this.tasks.end());
+  }
+
+  /** Starts the short jobs and the updates. Their rates follow the changes, and not the agents. */
+  startJobs(changesPerSecond: number): void {
+    const shortMs = (1000 * SHORT_INSTANCES) / (SHORT_PER_CHANGE * changesPerSecond);
+    this.#whileChanging(shortMs, (team) => this.jobs.addShort(team));
+    const names = this.jobs.named('updating').map(({ metadata }) => metadata.name);
+    const watched = (UPDATED_PER_CHANGE * changesPerSecond * WATCH_MS) / 1000;
+    const batchSize = Math.max(1, Math.round(watched / names.length));
+    this.#whileChanging(WATCH_MS / names.length, (_team, turn) => {
+      const name = names[turn];
+      if (name !== undefined && turn < watched) this.jobs.keepUpdating(name, batchSize);
+    });
   }
 
   startRounds(): void {
     const steps: readonly ((team: string, turn: number) => unknown)[] = [
-      (team) => make(this.#api, SERVICE_JOBS, `urgent-${this.urgentJobs++}`, preemptorOf(team)),
+      (team) => this.jobs.addHopeless(team),
+      (team) => this.jobs.addUrgent(team),
       () => this.#scrape(),
       (team) => this.#whatIf(team),
       (team, turn) =>
@@ -118,17 +122,15 @@ export class Load {
           spec: { limits: { cpus: `${500 + turn}` } },
         }),
     ];
-    this.#every(
-      ROUND_MS / steps.length,
-      (turn) =>
-        this.#isChanging &&
-        steps[turn % steps.length]?.(this.#teams[turn % this.#teams.length] ?? '', turn),
+    this.#whileChanging(ROUND_MS / steps.length, (team, turn) =>
+      steps[turn % steps.length]?.(team, turn),
     );
   }
 
-  /** Ends the changes and the rounds. */
+  /** Ends the changes, the new jobs, the updates and the rounds. */
   stopChanges(): void {
     this.#isChanging = false;
+    this.jobs.pauseUpdates();
   }
 
   /** Ends the usage reports. Heartbeats go on, as they do while no operator runs. */
@@ -151,7 +153,7 @@ export class Load {
   }
 
   async fetch(path: string, init?: RequestInit): Promise<Response> {
-    const response = await fetch(`http://127.0.0.1:${this.#target.port}${path}`, init);
+    const response = await fetch(`https://127.0.0.1:${this.#target.port}${path}`, init);
     if (!response.ok) throw new Error(`${path}: ${response.status} ${await response.text()}`);
     return response;
   }
@@ -159,6 +161,11 @@ export class Load {
   readonly #fail = (fault: unknown): void => {
     if (this.faults.size < MAX_FAULTS) this.faults.add(String(fault));
   };
+
+  #whileChanging(intervalMs: number, act: (team: string, turn: number) => unknown): void {
+    const teamAt = (turn: number): string => this.#teams[turn % this.#teams.length] ?? '';
+    this.#every(intervalMs, (turn) => this.#isChanging && act(teamAt(turn), turn));
+  }
 
   /** Acts in the middle of each interval, and catches up after a delay. */
   #every(intervalMs: number, act: (turn: number) => unknown): void {
@@ -191,12 +198,11 @@ export class Load {
       memoryBytes: used.memoryBytes * pods.length,
     };
     const report = { node, atMs: Date.now(), nodeUsage, pods };
-    const sampledMs = performance.now();
     this.counts.samples += 1;
-    if (mayLeaveOut(report, this.#pauses.get(node), sampledMs)) return;
+    if (this.#pauses.get(node)?.(report)) return;
     const { status, body } = await pool.send(postText(this.#target, {}, JSON.stringify(report)));
     if (status !== 202) throw new Error(`usage report: ${status} ${body}`);
-    this.#pauses.set(node, pauseAfter(report, body, sampledMs));
+    this.#pauses.set(node, pauseAfter(report, body));
     this.counts.reports += 1;
     this.connected.add(node);
   }
@@ -213,5 +219,3 @@ export class Load {
     await this.text(WHAT_IF_PATH, { method: 'POST', body: JSON.stringify(job) });
   }
 }
-
-const preemptorOf = (team: string) => ({ ...jobSpec(team, PREEMPTOR_CPUS), instances: 1 });

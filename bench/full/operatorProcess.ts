@@ -6,22 +6,26 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { NODE_FLAGS, report } from '../harness.ts';
+import { TLS } from './certificate.ts';
 
-/** Times count from the start of the process, and pauses from the previous reading. */
+/** The longest pause and step are those since the previous reading. The other counts only grow. */
 export interface Reading {
-  /** Iterations of the event loop. */
-  readonly turns: number;
   readonly wallMs: number;
   readonly threadMs: number;
   readonly processorMs: number;
   readonly peakMb: number;
   readonly longestPauseMs: number;
-  readonly longestPauseProcessorMs: number;
-  readonly pausesOver100Ms: number;
+  readonly longestStepMs: number;
+  readonly allocatedMb: number;
+  /** These three are absent if the program does not count them. */
+  readonly scans?: { readonly [place: string]: number };
+  readonly offers?: number;
+  readonly reconciles?: number;
 }
 
 interface Answers {
   readonly read: Reading;
+  readonly threadMs: number;
   readonly liveHeapMb: number;
   readonly startProfile: object;
   readonly stopProfile: Profiler.Profile;
@@ -35,6 +39,9 @@ export interface OperatorPlace {
   readonly heapMb: number;
 }
 
+/** How long dead Pods stay. With the default of two minutes, the warm-up would last as long. */
+export const RETENTION_MS = 10_000;
+const STOP_MS = 30_000;
 const SHOWN_WARNINGS = 5;
 
 /** The bundled operator in a process of its own, with `probe.mjs` loaded. */
@@ -46,8 +53,12 @@ export class OperatorProcess {
   constructor({ folder, server, port, heapMb }: OperatorPlace) {
     const kubeconfig = join(folder, 'kubeconfig');
     writeFileSync(kubeconfig, JSON.stringify(kubeconfigOf(server)));
+    const pems = { 'ca.crt': TLS.ca, 'tls.crt': TLS.cert, 'tls.key': TLS.key };
+    for (const [name, pem] of Object.entries(pems)) writeFileSync(join(folder, name), pem);
     const flags = {
       kubeconfig,
+      'tls-dir': folder,
+      'retention-seconds': RETENTION_MS / 1000,
       'http-port': port,
       'metrics-port': 0,
       'log-level': 'warn',
@@ -90,14 +101,16 @@ export class OperatorProcess {
 
   async stop(): Promise<void> {
     this.#child.kill();
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_MS);
     await once(this.#child, 'exit');
+    clearTimeout(timer);
   }
 }
 
 const kubeconfigOf = (server: string) => ({
   apiVersion: 'v1',
   kind: 'Config',
-  clusters: [{ name: 'bench', cluster: { server, 'insecure-skip-tls-verify': true } }],
+  clusters: [{ name: 'bench', cluster: { server, 'certificate-authority-data': btoa(TLS.ca) } }],
   users: [{ name: 'bench', user: {} }],
   contexts: [{ name: 'bench', context: { cluster: 'bench', user: 'bench' } }],
   'current-context': 'bench',

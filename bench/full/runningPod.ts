@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { frozenCopy } from '../../test/support/fakeApi/json.ts';
 
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 const CONDITIONS = [
   'PodReadyToStartContainers',
   'Initialized',

@@ -28,22 +28,28 @@ import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { nodeOf } from '../../test/support/operatorWorld.ts';
 import { POD_CONTEXT, translatedPod } from '../../test/support/taskPods.ts';
 import { agentName, jobSpec, make } from '../allocator/fullCluster.ts';
+import { HOPELESS_PER_JOB, hopelessSpec, LARGEST_AGENT_CPUS, LIMITED } from './backlog.ts';
 import { runningPod } from './runningPod.ts';
 
-export const TASKS_PER_AGENT = 20;
-export const AGENTS_PER_ROLE = 5;
+export const TASKS_PER_AGENT = LARGEST_AGENT_CPUS - 1;
+const AGENTS_PER_ROLE = 5;
 export const FRAMEWORK_NAMES = ['fw-0', 'fw-1', 'fw-2', 'fw-3', 'fw-4'];
 export const TASK_RESOURCES = [
   { name: 'cpus', type: 'SCALAR', scalar: { value: 1 } },
   { name: 'mem', type: 'SCALAR', scalar: { value: 64 } },
 ];
 /** The size of a job or a ReplicaSet. */
-const GROUP_TASKS = 50;
+export const GROUP_TASKS = 50;
 const ROLES_PER_DEPARTMENT = 20;
 /** One agent of so many has room for one more task. */
-const AGENTS_PER_FREE_PLACE = 20;
-const HOPELESS_PER_JOB = 10;
-const LIMITED = 'limited';
+const AGENTS_PER_FREE_PLACE = 10;
+/** The name and the role of the job that has as many instances as there are agents. */
+const LARGE = 'large';
+const JOBS_PER_SPREAD_JOB = 3;
+/** This makes one update for 50 agents. */
+const JOBS_PER_UPDATE = 11;
+const ZONE = 'topology.kubernetes.io/zone';
+const ZONES = 3;
 
 /** Who owns the tasks of an agent: three fifths jobs, one fifth each frameworks and ReplicaSets. */
 const OWNERS = ['production', 'preemptible', 'framework', 'preemptible', 'guest'] as const;
@@ -52,7 +58,6 @@ export interface Seeded {
   readonly teams: readonly string[];
   /** Task `n` runs on agent `n % agents`. */
   readonly pods: readonly Pod[];
-  readonly hopeless: number;
 }
 
 /** Stores a cluster that is nearly full, and a backlog that cannot run. */
@@ -62,14 +67,14 @@ export function seed(api: FakeApiServer, agents: number): Seeded {
     api.create(NAMESPACES, { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
   for (let at = 0; at < agents; at += 1) {
     const places = TASKS_PER_AGENT + (at % AGENTS_PER_FREE_PLACE === 0 ? 1 : 0);
-    api.create(
-      NODES,
-      nodeOf(agentName(at), { cpu: `${places}`, memory: `${places * 64}Mi`, pods: '110' }),
-    );
+    const allocatable = { cpu: `${places}`, memory: `${places * 64}Mi`, pods: '110' };
+    const metadata = { name: agentName(at), labels: { [ZONE]: `zone-${at % ZONES}` } };
+    api.create(NODES, nodeOf(metadata.name, allocatable, { metadata }));
     make(api, AGENTS, agentName(at), {});
   }
   const teams = seedRoles(api, agents);
-  return { teams, pods: seedTasks(api, agents, teams), hopeless: seedBacklog(api, agents, teams) };
+  seedBacklog(api, agents, teams);
+  return { teams, pods: seedTasks(api, agents, teams) };
 }
 
 function seedRoles(api: FakeApiServer, agents: number): readonly string[] {
@@ -79,6 +84,7 @@ function seedRoles(api: FakeApiServer, agents: number): readonly string[] {
     make(api, QUOTAS, roleLabel(path), { role: path, ...amounts });
   };
   add(LIMITED, 1, 1);
+  add(LARGE, agents, agents * 2);
   for (const name of FRAMEWORK_NAMES) add(name, Math.floor(agents / 2), agents * 2);
   const teams: string[] = [];
   for (let at = 0; at < agents / AGENTS_PER_ROLE - FRAMEWORK_NAMES.length - 1; at += 1) {
@@ -96,24 +102,41 @@ type PodMaker = (instance: number, index: number) => Pod;
 function seedTasks(api: FakeApiServer, agents: number, teams: readonly string[]): readonly Pod[] {
   const frameworks = FRAMEWORK_NAMES.map((name) => frameworkPods(api, name));
   const pods: Pod[] = [];
-  for (let group = 0, turn = 0; pods.length < agents * TASKS_PER_AGENT; group += 1) {
-    const owner = OWNERS[Math.floor(pods.length / agents) % OWNERS.length] ?? 'guest';
-    const nextTeam = (): string => teams[turn++ % teams.length] ?? '';
-    let podOf = frameworks[group % frameworks.length] as PodMaker;
-    if (owner === 'guest') podOf = guestPods(`web-${group}`, nextTeam());
-    else if (owner !== 'framework') podOf = jobPods(api, `job-${group}`, nextTeam(), owner);
-    for (let instance = 0; instance < GROUP_TASKS; instance += 1) {
+  const add = (count: number, podOf: PodMaker): void => {
+    for (let instance = 0; instance < count; instance += 1) {
       const index = pods.length;
       const pod = runningPod(podOf(instance, index), agentName(index % agents), index);
-      pods.push(api.restore(PODS, owner === 'guest' ? admitted(pod, instance) : pod) as Pod);
+      const isGuest = pod.metadata.namespace === 'guests';
+      pods.push(api.restore(PODS, isGuest ? admitted(pod, instance) : pod) as Pod);
     }
+  };
+  add(agents, jobPods(api, LARGE, { ...jobSpec(LARGE, 1), instances: agents }));
+  for (let group = 0, turn = 0, job = 0; pods.length < agents * TASKS_PER_AGENT; group += 1) {
+    const owner = OWNERS[Math.floor(pods.length / agents) % OWNERS.length] ?? 'guest';
+    const nextTeam = (): string => teams[turn++ % teams.length] ?? '';
+    if (owner === 'framework') add(GROUP_TASKS, frameworks[group % frameworks.length] as PodMaker);
+    else if (owner === 'guest') add(GROUP_TASKS, guestPods(`web-${group}`, nextTeam()));
+    else add(GROUP_TASKS, jobPods(api, ...numberedJob(job++, nextTeam(), owner)));
   }
   return pods;
 }
 
-function jobPods(api: FakeApiServer, name: string, role: string, tier: string): PodMaker {
-  const spec = { ...jobSpec(role, 1), tier, instances: GROUP_TASKS };
+function numberedJob(index: number, role: string, tier: string): [name: string, spec: object] {
+  const sort = index % JOBS_PER_SPREAD_JOB === 0 ? 'spread' : 'plain';
+  const name = `${index % JOBS_PER_UPDATE === 0 ? 'updating' : sort}-${index}`;
+  const common = { role, tier, instances: GROUP_TASKS };
+  if (sort === 'plain') return [name, { ...jobSpec(role, 1), ...common }];
+  const labels = { app: name };
+  // With less skew, a task could rightly wait for ever in a cluster as full as this one.
+  const rule = { maxSkew: 3, topologyKey: ZONE, whenUnsatisfiable: 'DoNotSchedule' };
+  const topologySpreadConstraints = [{ ...rule, labelSelector: { matchLabels: labels } }];
+  const podTemplate = { metadata: { labels }, spec: { ...POD_SPEC, topologySpreadConstraints } };
+  return [name, { ...common, podTemplate }];
+}
+
+function jobPods(api: FakeApiServer, name: string, spec: object): PodMaker {
   const job = make(api, SERVICE_JOBS, name, spec) as ServiceJobObject;
+  const { role, tier } = job.spec;
   const templateHash = templateHashOf(job);
   const jobKey = `ServiceJob/apps/${name}`;
   const group = { role, tier, jobKey, jobUid: job.metadata.uid, priority: 0, revocable: {} };
@@ -153,7 +176,7 @@ function frameworkPods(api: FakeApiServer, name: string): PodMaker {
   };
 }
 
-const GUEST_SPEC = frozenCopy({
+const POD_SPEC = frozenCopy({
   containers: [
     { name: 'web', image: 'web:1', resources: { requests: { cpu: '1', memory: '64Mi' } } },
   ],
@@ -171,7 +194,7 @@ function guestPods(name: string, role: string): PodMaker {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: `${name}-${instance}`, ...shared },
-    spec: GUEST_SPEC,
+    spec: POD_SPEC,
   });
 }
 
@@ -197,23 +220,10 @@ export function nextGuest(former: Pod, serial: number): Pod {
   return { ...pod, spec: { ...pod.spec, schedulingGates: [{ name: ADMISSION_GATE }] } };
 }
 
-function seedBacklog(api: FakeApiServer, agents: number, teams: readonly string[]): number {
+function seedBacklog(api: FakeApiServer, agents: number, teams: readonly string[]): void {
   const jobs = Math.ceil(agents / AGENTS_PER_ROLE / HOPELESS_PER_JOB);
   for (let job = 0; job < jobs; job += 1) {
     const team = teams[(job * 7) % teams.length] ?? '';
-    const nowhere = [{ attribute: 'zone', operator: 'In', values: [`nowhere-${job}`] }];
-    const specs = [
-      // Larger than every agent.
-      jobSpec(team, TASKS_PER_AGENT + 2),
-      jobSpec(LIMITED, 2),
-      { ...jobSpec(team, 2), constraints: nowhere },
-      // The victims of an agent are not enough.
-      jobSpec(team, TASKS_PER_AGENT + 1 - job / 1000),
-    ];
-    make(api, SERVICE_JOBS, `hopeless-${job}`, {
-      ...specs[job % specs.length],
-      instances: HOPELESS_PER_JOB,
-    });
+    make(api, SERVICE_JOBS, `hopeless-${job}`, hopelessSpec(team, job));
   }
-  return jobs * HOPELESS_PER_JOB;
 }

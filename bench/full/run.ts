@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { WHAT_IF_RECLAIM_PATH } from '../../common/schema/http/whatIf.ts';
+import { createSystemClock } from '../../common/system/systemClock.ts';
+import { freePorts } from '../../local-cluster/support/freePorts.ts';
+import { MEZZO_KINDS } from '../../test/support/fakeApi/mezzoKinds.ts';
+import { FakeApiServer } from '../../test/support/fakeApiServer.ts';
+import { agentName } from '../allocator/fullCluster.ts';
+import { report } from '../harness.ts';
+import { round } from '../statistics.ts';
+import { ApiFront } from './apiFront.ts';
+import type { Sample, Window } from './figures.ts';
+import { Load, ROUND_MS } from './load.ts';
+import { type OperatorPlace, OperatorProcess, RETENTION_MS } from './operatorProcess.ts';
+import { seed } from './seed.ts';
+
+export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
+  readonly agents: number;
+  readonly changes: number;
+  readonly rounds: number;
+  readonly profile: string | undefined;
+  readonly skipRestart: boolean;
+  readonly bare: boolean;
+  readonly mesosReads: boolean;
+}
+
+export type Run = Awaited<ReturnType<typeof startUnderLoad>>;
+
+const START_PATIENCE_MS = 600_000;
+/** After this time a run notes a fault and goes on, so that an overloaded operator has figures. */
+export const PATIENCE_MS = 30_000;
+const POLL_MS = 250;
+
+/** Seeds a cluster, starts the operator, and warms it up under the load. */
+export async function startUnderLoad(size: Size) {
+  const { agents } = size;
+  const step = (what: string) =>
+    report(`${round(process.uptime(), 0)} s, ${agents} agents: ${what}`);
+  step('seeding');
+  const api = new FakeApiServer({ clock: createSystemClock(), kinds: MEZZO_KINDS });
+  const seeded = seed(api, agents);
+  const front = new ApiFront(api);
+  const [port = 0] = await freePorts(1);
+  const place = { ...size, server: await front.listen(), port };
+  const load = new Load(api, seeded, place.port);
+  for (let at = 0; at < agents; at += 1) load.heartbeat(agentName(at));
+  step('starting the operator');
+  const operator = new OperatorProcess(place);
+  await untilLeading(load);
+  step('warming up');
+  if (!size.bare) await load.connectClients();
+  load.connectAgents();
+  await until('a report of every agent', load, () => load.connected.size === agents);
+  step('all agents have reported');
+  load.startChanges(size.changes);
+  if (!size.bare) load.startJobs(size.changes);
+  if (!size.bare && !size.mesosReads) load.startRounds();
+  await sleep(RETENTION_MS);
+  const isSteady = () => size.bare || (load.feedDelay.hasBegun && load.tasks.isReleasing);
+  await until("the feed's snapshot and the release of dead Pods", load, isSteady);
+  step('measuring');
+  return { size, front, place, load, operator, step };
+}
+
+/** Returns the seconds until `isDone`. If that takes too long, notes a fault instead. */
+export async function until(what: string, { faults }: Load, isDone: () => boolean) {
+  const fromMs = performance.now();
+  for (; !isDone(); await sleep(POLL_MS)) {
+    if (performance.now() - fromMs < PATIENCE_MS) continue;
+    faults.add(`timed out waiting for ${what}`);
+    return undefined;
+  }
+  return round((performance.now() - fromMs) / 1000, 0);
+}
+
+/** Waits until the operator leads and has reconciled every object once. */
+export async function untilLeading(load: Load): Promise<void> {
+  const ask = () =>
+    load.text(WHAT_IF_RECLAIM_PATH, { method: 'POST', body: '{"reclaim":"Guarantee"}' });
+  for (const endMs = performance.now() + START_PATIENCE_MS; ; await sleep(POLL_MS)) {
+    try {
+      await ask();
+      return;
+    } catch (error) {
+      if (performance.now() > endMs || /: 400/.test(String(error))) throw error;
+    }
+  }
+}
+
+export async function sampleRounds({ size, operator, front, load }: Run): Promise<Window> {
+  const sample = async (): Promise<Sample> => {
+    const reading = await operator.ask('read');
+    const { user, system } = process.cpuUsage();
+    const own = { atMs: performance.now(), ownProcessorMs: (user + system) / 1000 };
+    return { ...reading, ...front.counts, ...load.counts, ...own };
+  };
+  const before = await sample();
+  await sleep(size.rounds * ROUND_MS);
+  return [before, await sample()];
+}
+
+/** Weighs the operator's heap and stops it. Heartbeats go on until `endRun`. */
+export async function stopOperator({ operator, load, step }: Run) {
+  const warnings = operator.stopCountingWarnings();
+  load.stopChanges();
+  load.stopReports();
+  const faults = [...load.faults];
+  const liveHeapMb = round(await operator.ask('liveHeapMb'), 1);
+  await operator.stop();
+  step('stopped');
+  return { liveHeapMb, warnings, faults };
+}
+
+export function endRun({ load, front }: Run): void {
+  load.stop();
+  front.close();
+}
