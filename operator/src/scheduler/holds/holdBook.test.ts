@@ -15,6 +15,11 @@ const REQUEST: HoldRequest = {
   victims: [],
 };
 const victimOn = (agent: string) => taskViewOf(taskPod({ job: 'batch', cpus: '2', agent }));
+const bookWith = (state: HoldState) =>
+  new HoldBook(
+    () => ({ state }),
+    () => ({}),
+  );
 
 interface Row {
   readonly name: string;
@@ -52,7 +57,7 @@ test.each<Row>([
     expected: ['usable', 3_000, 1],
   },
 ])('a hold $name', ({ request, verdict = 'usable', expected }) => {
-  const book = new HoldBook(() => ({ state: verdict }));
+  const book = bookWith(verdict);
   book.add({ ...REQUEST, ...request });
   const held = book.holds.map(({ state, resources, podSlots }) => [
     state,
@@ -63,13 +68,13 @@ test.each<Row>([
 });
 
 test('a partial request without room is listed, and holds nothing', () => {
-  const book = new HoldBook(() => ({ state: 'usable' }));
+  const book = bookWith('usable');
   book.add({ ...REQUEST, purpose: PURPOSES.predecessor, resources: {} });
   expect([book.requests.length, book.holds]).toEqual([1, []]);
 });
 
 test('an instance keeps the hold of the first source that requests one', () => {
-  const book = new HoldBook(() => ({ state: 'usable' }));
+  const book = bookWith('usable');
   book.add(REQUEST);
   book.add({ ...REQUEST, purpose: PURPOSES.successor, agent: agentId('node-2') });
   expect(book.holds.map(({ agent }) => agent)).toEqual(['node-1']);

@@ -45,13 +45,18 @@ export interface Decided {
   readonly deferred?: Resources | undefined;
 }
 
+/** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
+type ReservedForOthers = (victims: readonly TaskView[], hold: HoldTarget) => Resources;
+
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
   readonly #requests = new Map<string, HoldRequest>();
   readonly #holds: Hold[] = [];
   readonly #verdictOn: (request: HoldRequest) => Decided;
+  readonly #reservedForOthers: ReservedForOthers;
 
-  constructor(verdictOn: (request: HoldRequest) => Decided) {
+  constructor(verdictOn: (request: HoldRequest) => Decided, reservedForOthers: ReservedForOthers) {
+    this.#reservedForOthers = reservedForOthers;
     this.#verdictOn = verdictOn;
   }
 
@@ -75,7 +80,7 @@ export class HoldBook {
   add(request: HoldRequest): Hold | undefined {
     if (this.has(request)) return undefined;
     this.#requests.set(holdKey(request), request);
-    const hold = holdOf(request, this.#verdictOn(request));
+    const hold = holdOf(request, this.#verdictOn(request), this.#reservedForOthers);
     if (hold.state !== 'idle') this.#holds.push(hold);
     return hold;
   }
@@ -85,18 +90,21 @@ export class HoldBook {
  * Builds the hold for a request. The hold excludes the resources that victims still use on the
  * agent, because those resources would otherwise count twice: for the victim and for the hold.
  */
-function holdOf(request: HoldRequest, { state: verdict, deferred = {} }: Decided): Hold {
+function holdOf(
+  request: HoldRequest,
+  { state: verdict, deferred = {} }: Decided,
+  reservedForOthers: ReservedForOthers,
+): Hold {
   const { victims, needs: _needs, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
-  // Leave out the reserved resources of victims from other roles. The hold's role may not be
-  // allowed to use those resources.
-  const used = here.map(({ role, resources, reserved }) =>
-    role === request.role ? resources : subtract(resources, reserved),
+  const used = subtract(
+    sumOf(here.map(({ resources }) => resources)),
+    reservedForOthers(here, request),
   );
   const borrowed = here.map(({ revocable }) => revocable);
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
-  const resources = subtract(request.resources, sumOf([...used, deferred]));
+  const resources = subtract(request.resources, sumOf([used, deferred]));
   const awaited = awaitedFrom(here, request, subtract(request.resources, resources));
   return {
     ...target,

@@ -23,6 +23,7 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -32,6 +33,7 @@ import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
+import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
 export interface HoldsOptions {
@@ -161,9 +163,17 @@ export class Holds {
   }
 
   #read(): HoldBook {
-    const book = new HoldBook((request) => this.#verdictOn(request));
+    const book = new HoldBook(
+      (request) => this.#verdictOn(request),
+      (victims, hold) => reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
+    );
     for (const source of this.#sources) source.addTo(book);
     return book;
+  }
+
+  #figuresOf({ agent }: HoldTarget): AgentFigures | undefined {
+    const node = this.#options.world.nodes.get({ name: agent });
+    return node && this.#options.allocation().agent(node);
   }
 
   #verdictOn(target: HoldTarget): Decided {
