@@ -17,9 +17,6 @@ interface Options {
   readonly consumption: () => RoleConsumption;
 }
 
-/** An offer that is older than the growth may still become a launch, so a growth that fits is judged again. */
-const RECHECK_MS = 5_000;
-
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
 
 /** A gang would lose all its Pods, and a reservation counts in a limit even when it is empty. */
@@ -39,14 +36,12 @@ export class Repayment {
   readonly #options: Options;
   /** What the Pod did, as a predicate. */
   readonly #cause: string;
-  readonly #sinceMs: number;
   #repaid: TaskView[] = [];
   #isReported = false;
 
   constructor(options: Options, cause: string) {
     this.#options = options;
     this.#cause = cause;
-    this.#sinceMs = options.clock.monotonicMs();
   }
 
   /**
@@ -57,14 +52,14 @@ export class Repayment {
     growth: Growth & { readonly after: TaskView },
     stopped: Set<string>,
   ): Promise<boolean> {
-    const { world, clock, recorder } = this.#options;
+    const { world, recorder } = this.#options;
     const { after } = growth;
     const consumption = this.#options.consumption();
     const debtsWithout = (leaving: readonly TaskView[]) =>
       decideDebts(consumption, growth, { repaid: this.#repaid, leaving });
     // A victim that still runs is chosen again: its eviction may have failed without an answer.
     this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
-    if (debtsWithout([]).length === 0) return clock.monotonicMs() - this.#sinceMs >= RECHECK_MS;
+    if (debtsWithout([]).length === 0) return true;
 
     const tasks = world.pods.list().flatMap((pod) => liveTaskOf(pod) ?? []);
     const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));

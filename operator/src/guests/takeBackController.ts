@@ -1,4 +1,5 @@
 import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
+import type { RolePath } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -20,7 +21,7 @@ import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { decideOverruns, fitsLimits } from './decideOverruns.ts';
+import { decideOverruns, fitsLimits, isLimited } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
@@ -42,6 +43,8 @@ interface Options {
   readonly recorder: Recorder;
   readonly ownNamespace: string;
   readonly consumption: () => RoleConsumption;
+  /** Has the offers and holds checked again that were promised before Pods of these roles grew. */
+  readonly onGrowth: (roles: readonly RolePath[]) => void;
 }
 
 /** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */
@@ -109,7 +112,11 @@ export class TakeBackController implements Controller {
     const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>
       this.#isSpared(after, suspect) ? 'spared' : 'liable',
     );
-    const overruns = decideOverruns(this.#options.consumption(), liable);
+    const consumption = this.#options.consumption();
+    // A growth that fits is forgotten, so every later launch must count it.
+    const limited = growths.filter(({ after }) => isLimited(consumption, after));
+    if (limited.length > 0) this.#options.onGrowth(limited.map(({ after }) => after.role));
+    const overruns = decideOverruns(consumption, liable);
     for (const growth of liable) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],

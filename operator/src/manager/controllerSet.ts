@@ -238,7 +238,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     mayAct: options.mayAct,
     launcher,
     holds: () => holds.list(),
-    otherCharges: () => holds.approvals + launcher.withoutAgent(),
+    otherCharges: () => holds.charges + launcher.withoutAgent(),
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),

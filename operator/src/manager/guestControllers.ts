@@ -52,6 +52,11 @@ export function guestControllers(
       coming: () => launcher.assumed(),
     }),
     createSchedulerVictimRecorder({ ...options, workloads }),
-    new TakeBackController({ ...options, ownNamespace: options.config.namespace, consumption }),
+    new TakeBackController({
+      ...options,
+      ownNamespace: options.config.namespace,
+      consumption,
+      onGrowth: (roles) => holds.noteGrowth(roles),
+    }),
   ];
 }

@@ -55,13 +55,6 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   expect(failures).toEqual([]);
 });
 
-test('the room comes back if a database grows between an offer and its launch', async () => {
-  const { history } = await SCENARIOS.databases.run({ seed: '98', keepsHistory: true });
-  expect(history.join('\n')).toMatch(
-    /^ *1\d\.\d+s operator\S+ modified pods stores\/front.* deleting/m,
-  );
-});
-
 const MAX_SEEDS = 30;
 /** The scenario in which each bug is looked for, and the first seed. */
 const SEARCHES = {

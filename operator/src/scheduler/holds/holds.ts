@@ -21,6 +21,7 @@
  * stops requesting it for a while, because other tasks may be offered its quota meanwhile.
  */
 import type { RolePath } from '../../../../common/model/ids.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
@@ -65,7 +66,7 @@ export class Holds {
   /** The `verdictKey` of each request that the last call of `list` saw. */
   #listed: ReadonlySet<string> = new Set();
   #gaps = 0;
-  #approvals = 0;
+  #charges = 0;
 
   /**
    * `laterSources` request holds for particular kinds of jobs, such as jobs with local volumes.
@@ -106,19 +107,19 @@ export class Holds {
   }
 
   /**
-   * Counts how often a hold has disappeared and so lost its verdict. Such a hold may come back, and
-   * then needs a new verdict. So the next pass checks the holds again if this count has changed.
+   * Counts how often a hold has lost its verdict, by disappearing or by `noteGrowth`. Such a hold may
+   * need a new verdict. So the next pass checks the holds again if this count has changed.
    */
   get gaps(): number {
     return this.#gaps;
   }
 
   /**
-   * Counts how often a pass has made a hold usable. When the count changes, outstanding offers must
-   * be checked again, because they may include the quota that the hold now uses.
+   * Counts how often a pass has made a hold usable, or a Pod has grown. When the count changes,
+   * outstanding offers must be checked again, because they may include the quota that is now used.
    */
-  get approvals(): number {
-    return this.#approvals;
+  get charges(): number {
+    return this.#charges;
   }
 
   /**
@@ -158,8 +159,23 @@ export class Holds {
     this.#countApprovals(verdicts);
   }
 
+  /**
+   * Call this when Pods of these roles have taken quota without a check. A hold is charged in full
+   * only once its victims have ended, so one that may share a limit with them needs a new verdict.
+   */
+  noteGrowth(roles: readonly RolePath[]): void {
+    this.#charges += 1;
+    const payers = [...new Set(roles.flatMap((role) => pathAndAncestors(role)))];
+    for (const request of this.requests()) {
+      if (request.victims.length === 0 || this.#verdictOn(request).state !== 'usable') continue;
+      if (!payers.some((payer) => isWithin(request.role, payer))) continue;
+      this.#verdicts.set(verdictKey(request), { state: 'waiting' });
+      this.#gaps += 1;
+    }
+  }
+
   #countApprovals(verdicts: readonly Verdict[]): void {
-    this.#approvals += verdicts.filter(({ state }) => state === 'usable').length;
+    this.#charges += verdicts.filter(({ state }) => state === 'usable').length;
   }
 
   #read(): HoldBook {

@@ -1,0 +1,52 @@
+import { expect, test } from '@jest/globals';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
+import { keyOf } from '../jobs.ts';
+import { Deployment } from './controllers.ts';
+import { isActive } from './guestFacts.ts';
+import { GuestWorld } from './guestWorld.ts';
+import { resize } from './resize.ts';
+
+/** The role `web` has one Pod of one CPU, and may have two CPUs. Cycles pause after every step. */
+async function halfFull(nodes: readonly number[]) {
+  const world = await GuestWorld.start({ nodes, config: { sliceMs: 0 } });
+  world.quota('web', { limits: { cpus: 2 } });
+  const [pod] = (await world.deploy('web/grows', 1, { tier: 'production' })).pods;
+  await world.pass(3);
+  const cpusOfWeb = () =>
+    world.pods
+      .filter((each) => each.metadata.namespace === 'web' && each.spec.nodeName && isActive(each))
+      .reduce((sum, each) => sum + (podRequests(each)['cpus'] ?? 0) / 1000, 0);
+  return { world, cpusOfWeb, grow: () => resize(world.api, pod, '2') };
+}
+
+test.each([0, 1, 2, 4])(
+  'a role keeps its limit if a guest grows in pause %d of the cycle that places another',
+  async (pause) => {
+    const { world, cpusOfWeb, grow } = await halfFull([16]);
+    const growAfter = (left: number) => (): unknown =>
+      left > 0 ? world.clock.setTimer(0, growAfter(left - 1)) : grow();
+    world.run(Deployment, 'web/next', 1);
+    // The Deployment creates its Pod after 20 ms.
+    world.clock.setTimer(21, growAfter(pause));
+    await world.pass(15);
+    expect(cpusOfWeb()).toBe(2);
+  },
+);
+
+test('a role keeps its limit if a guest grows just before the victim of another has ended', async () => {
+  const { world, cpusOfWeb, grow } = await halfFull([2]);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
+  const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+  const victims = await world.deploy('batch/victim', 1, { podSpec });
+  world.kubelets.cutOff('node-2');
+  world.run(Deployment, 'web/next', 1, { podSpec, tier: 'production' });
+  await world.until(() => !victims.pods.every(isActive));
+  await world.pass(2.2);
+  grow();
+  await world.pass(0.2);
+  for (const pod of victims.pods.filter((each) => !isActive(each)))
+    world.api.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+  await world.pass(15);
+  expect(cpusOfWeb()).toBe(2);
+});
