@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GCProfiler } from 'node:v8';
+import type { PodUsage } from '../../common/model/podUsage.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
-import type { PodUsage } from '../../common/model/usageBounds.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';

@@ -94,7 +94,8 @@ async function hourWithoutWebhook(): Promise<readonly Finding[]> {
   let longestHeldMs = 0;
   for (let atMs = 0; atMs < HOUR_MS; atMs += STEP_MS) {
     await clock.advance(STEP_MS);
-    const allocated = operator.views.agents()[0]?.allocated['cpus'] ?? 0;
+    const { total, free } = operator.parts().controllers.allocation.totals();
+    const allocated = (total['cpus'] ?? 0) - (free.untainted['cpus'] ?? 0);
     const isHeld = allocated > cluster.running().length * CPU_MILLIS;
     heldMs = isHeld ? heldMs + STEP_MS : 0;
     longestHeldMs = Math.max(longestHeldMs, heldMs);

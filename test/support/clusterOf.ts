@@ -9,8 +9,10 @@ import {
 } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
+import type { AgentFacts, AllocatorSnapshot } from '../../operator/src/allocator/types.ts';
+import { countTotals } from '../../operator/src/capacity/clusterTotals.ts';
 import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
-import { createUsageBoard } from '../../operator/src/capacity/usage.ts';
+import { UsageBoard } from '../../operator/src/capacity/usage.ts';
 import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
 import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
 import type {
@@ -20,6 +22,7 @@ import type {
   ViewScope,
 } from '../../operator/src/mesos/state/types.ts';
 import { reservedByAgent } from '../../operator/src/reservations/reservedByAgent.ts';
+import type { Tracker } from '../../operator/src/runtime/cache.ts';
 import { atOnce } from '../../operator/src/runtime/inSlices.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
@@ -42,6 +45,9 @@ export function clusterOf(
       byIndex: (index: string, value: string) =>
         index === 'node' ? list().filter((pod) => agentOfPod(pod as Pod) === value) : [],
       subscribe: () => () => undefined,
+      track(tracker: Tracker<KubeObject>) {
+        for (const object of list()) tracker(undefined, object);
+      },
     } as never;
   };
   const world: World = {
@@ -80,7 +86,9 @@ export function clusterOf(
       world,
       gathered,
       plan: undefined,
-      usage: createUsageBoard(clock),
+      usage: new UsageBoard(world, clock),
+      totals: countTotals(factsIn(gathered.snapshot), gathered.snapshot.roles),
+      offers: [],
       summaries: hub.frameworks(),
       outstanding: (framework) => scheduling.outstanding(framework),
       nowMs: clock.nowMs(),
@@ -92,6 +100,14 @@ export function clusterOf(
   );
   return atOnce(steps);
 }
+
+const factsIn = ({ agents, allocations }: AllocatorSnapshot): readonly AgentFacts[] =>
+  [...new Set([...agents.map(({ id }) => id), ...allocations.map(({ agent }) => agent)])].map(
+    (id) => ({
+      agent: agents.find((agent) => agent.id === id),
+      allocations: allocations.filter(({ agent }) => agent === id),
+    }),
+  );
 
 /** A viewer that takes its view in the first of two steps. */
 export const viewerOf = (viewOf: (scope?: ViewScope) => ClusterView): ClusterViewer =>

@@ -2,7 +2,7 @@ import { frameworkId, rolePath } from '../../common/model/ids.ts';
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
 import type { Metrics } from '../../common/ports/metrics.ts';
-import { createUsageBoard, type UsageBoard } from '../../operator/src/capacity/usage.ts';
+import { UsageBoard } from '../../operator/src/capacity/usage.ts';
 import {
   type ControllerSet,
   createControllerSet,
@@ -33,7 +33,7 @@ export class ControllersByHand {
       readonly config?: Partial<OperatorConfig>;
     } = {},
   ) {
-    this.usage = createUsageBoard(clock);
+    this.usage = new UsageBoard(all.world, clock);
     this.set = createControllerSet({
       world: all.world,
       kube: options.kube ?? all.kube,

@@ -181,7 +181,8 @@ describe('UsageReporter', () => {
   });
 });
 
-test.each(['<html>', 'null', '{"pause":{"forMs":9000}}', '{"pause":{"ceilings":[999,9999]}}'])(
+// The operator of an earlier release offers pauses.
+test.each(['<html>', 'null', '{"pause":{"forMs":9000,"ceilings":[999,9999],"fullMillis":99999}}'])(
   'the answer %s pauses no report',
   async (answer) => {
     const { sender, reporter } = scene();

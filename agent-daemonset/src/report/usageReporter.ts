@@ -3,7 +3,6 @@ import type { ReportSender } from '../ports/reportSender.ts';
 import type { UsageSample } from '../usage/usageSample.ts';
 import type { Backoff } from './backoff.ts';
 import { buildReport } from './buildReport.ts';
-import { mayLeaveOut, type Pause, pauseAfter } from './reportPause.ts';
 
 export type ReportOutcome = 'accepted' | 'failed' | 'skipped';
 
@@ -24,7 +23,6 @@ export interface UsageReporterOptions {
 export class UsageReporter {
   readonly #options: UsageReporterOptions;
   #sending = false;
-  #pause: Pause | undefined;
 
   constructor(options: UsageReporterOptions) {
     this.#options = options;
@@ -33,8 +31,7 @@ export class UsageReporter {
   async offer(sample: UsageSample): Promise<void> {
     const { node, sender, backoff, log, onOutcome, onAnswer } = this.#options;
     const report = buildReport(node, sample);
-    if (report === undefined || mayLeaveOut(report, this.#pause, sample.monotonicMs)) return;
-    this.#pause = undefined;
+    if (report === undefined) return;
     if (this.#sending || !backoff.ready) {
       onOutcome('skipped');
       return;
@@ -46,7 +43,6 @@ export class UsageReporter {
     switch (outcome.kind) {
       case 'accepted':
         backoff.succeeded();
-        this.#pause = pauseAfter(report, outcome.answer, sample.monotonicMs);
         onAnswer?.(outcome.answer);
         break;
       case 'failed': {

@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import type { UsageBounds } from '../../model/usageBounds.ts';
 import { MAX_REPORTED_PODS } from './reportBounds.ts';
 
 /** Path on the operator where agents post their usage reports. */
@@ -65,17 +64,8 @@ export const MemoryShares = z.object({
 
 export type MemoryShares = z.infer<typeof MemoryShares>;
 
-/**
- * Allows a node agent to leave out reports for `forMs` after the answered one, while they list the
- * same Pods and stay within these bounds.
- */
-export interface ReportPause extends Omit<UsageBounds, 'uids'> {
-  readonly forMs: number;
-}
-
 /** The reply to a usage report. The body is empty if it would have no field. */
 export interface AgentReportAnswer {
   /** Set if the node lends memory. */
   readonly memory?: MemoryShares;
-  readonly pause?: ReportPause;
 }

@@ -247,13 +247,22 @@ export interface AllocatorSnapshot {
   readonly sums?: SnapshotSums;
 }
 
+/** Sums over all agents, with their launches, holds and reservations. Offers count as free. */
+export interface ClusterTotals {
+  readonly consumption: RoleConsumption;
+  /** The free resources that are not reserved. */
+  readonly free: { readonly untainted: Resources; readonly tainted: Resources };
+  /** The resources that roles share. */
+  readonly total: Resources;
+  /** The allocatable capacity of the agents that back guarantees. */
+  readonly liveCapacity: Resources;
+  /** By role path, including sub-roles. */
+  readonly reserved: ReadonlyMap<string, Resources>;
+}
+
 /** Figures of a snapshot that its maker knows without reading all allocations. Offers count as free. */
 export interface SnapshotSums {
-  totals(): {
-    readonly consumption: RoleConsumption;
-    /** The free resources that are not reserved. */
-    readonly free: { readonly untainted: Resources; readonly tainted: Resources };
-  };
+  totals(): ClusterTotals;
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
   withoutHolds(): AllocatorSnapshot;
 }

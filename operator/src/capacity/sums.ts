@@ -4,14 +4,12 @@ import {
   NO_RESOURCES,
   type Resources,
   resources,
+  sumOf,
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import type { UsageBoard } from './usage.ts';
 
-// This file is the single definition of the totals for a role, job, framework or agent. Statuses,
-// metrics and the API compute the totals on demand. The console's feed maintains a `Tally` for each
-// row while the feed has a reader.
+// This file is the single definition of the totals for a role, job, framework or agent.
 
 /** Totals over live tasks and outstanding offers. Adding several `Sums` gives another `Sums`. */
 export interface Sums {
@@ -52,12 +50,6 @@ export const taskSums = (task: TaskView, used: Sums['used']): Sums => ({
 const measurableOf = ({ resources: own, revocable }: TaskView): Resources => ({
   cpus: (own['cpus'] ?? 0) + (revocable['cpus'] ?? 0),
   mem: (own['mem'] ?? 0) + (revocable['mem'] ?? 0),
-});
-
-/** The contribution of one offer. */
-export const offerSums = (offer: { readonly resources: Resources }): Sums => ({
-  ...NO_SUMS,
-  offered: offer.resources,
 });
 
 type Amounts = { [name: string]: number };
@@ -131,18 +123,18 @@ function addTo(total: Amounts, amounts: Resources, sign: 1 | -1): void {
   for (const name in amounts) total[name] = (total[name] ?? 0) + sign * (amounts[name] ?? 0);
 }
 
-/** Adds up live tasks and offers. Without `usage`, no task counts as measured. */
-export function countSums(
-  tasks: readonly TaskView[],
-  offers: readonly { readonly resources: Resources }[],
-  usage?: Pick<UsageBoard, 'usedBy'>,
-): Sums {
+type Offered = { readonly resources: Resources };
+
+export const withOffers = (sums: Sums, offers: readonly Offered[] = []): Sums => ({
+  ...sums,
+  offered: sumOf(offers.map((offer) => offer.resources)),
+});
+
+/** Adds up live tasks and offers. No task counts as measured. */
+export function countSums(tasks: readonly TaskView[], offers: readonly Offered[]): Sums {
   const tally = new Tally();
-  // Separate short passes are faster than one long pass, because their cache misses overlap.
-  const used = tasks.map((task) => usage?.usedBy(task));
-  for (const part of tasks.map((task, index) => taskSums(task, used[index]))) tally.add(part);
-  for (const offer of offers) tally.add(offerSums(offer));
-  return tally.sums();
+  for (const task of tasks) tally.add(taskSums(task, undefined));
+  return withOffers(tally.sums(), offers);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { memoize } from '../../../common/model/memo.ts';
+import type { PodUsage } from '../../../common/model/podUsage.ts';
 import { type Resources, resources } from '../../../common/model/resources.ts';
-import type { PodUsage } from '../../../common/model/usageBounds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { CacheReader } from '../runtime/cache.ts';
 import { liveTaskOf } from './ledger.ts';
@@ -64,10 +64,21 @@ export class PodRow {
  */
 export class TaskTable {
   readonly #rows = new Map<string | undefined, PodRow>();
-  readonly sums = new TaskSums();
+  #sums = new TaskSums();
 
   constructor(pods: Pick<CacheReader<Pod>, 'track'>) {
     pods.track((before, after) => this.#apply({ before, after }));
+  }
+
+  get sums(): TaskSums {
+    return this.#sums;
+  }
+
+  /** Starts again from these Pods. Their usage returns with the next reports. */
+  rebuild(pods: readonly Pod[]): void {
+    this.#rows.clear();
+    this.#sums = new TaskSums();
+    for (const after of pods) this.#apply({ before: undefined, after });
   }
 
   row(uid: string | undefined): PodRow | undefined {

@@ -25,8 +25,7 @@ interface JournalSetup {
 interface JournalInputs {
   readonly world: World;
   readonly causes: ChangeCauses;
-  readonly roles: RoleUseOptions['roles'];
-  readonly slicedRoles?: RoleUseOptions['slicedRoles'];
+  readonly usage: RoleUseOptions['usage'];
   readonly lease: UnwrittenNoteOptions['lease'];
 }
 
@@ -49,18 +48,13 @@ export class OperatorJournal {
   #unfollow: () => void = () => undefined;
 
   constructor(options: Required<JournalSetup> & JournalInputs) {
-    const { journal: sink, history, clock, log, config, world, causes, roles, lease } = options;
+    const { journal: sink, history, clock, log, config, world, causes, usage, lease } = options;
     this.#sink = sink;
     this.#world = world;
     const record = (entry: JournalEntry): void => sink.record(entry);
     const here = { clock, scheduler: config.identity, record };
     this.source = new JournalSource({ ...here, log, causes, ownDeletions: this.#ownDeletions });
-    this.#roleUse = new RoleUseMeter({
-      ...here,
-      roles,
-      slicedRoles: options.slicedRoles,
-      pods: world.pods,
-    });
+    this.#roleUse = new RoleUseMeter({ ...here, usage, pods: world.pods });
     this.#recordMissedEnds = (signal) => {
       const caches = [world.pods, ...mezzoCaches(world)];
       if (history !== undefined) void recordMissedEnds({ ...here, history, caches, log, signal });

@@ -3,16 +3,15 @@ import { type CancelTimer, type Clock, repeat } from '../../../common/ports/cloc
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
-import type { RoleView } from '../capacity/roleView.ts';
-import type { CacheEvent, CacheReader } from '../runtime/cache.ts';
+import { taskChanges } from '../capacity/taskChanges.ts';
+import type { UsageBoard } from '../capacity/usage.ts';
+import type { CacheReader } from '../runtime/cache.ts';
 
 export interface RoleUseOptions {
   readonly clock: Clock;
   readonly scheduler: string;
-  readonly roles: () => readonly Pick<RoleView, 'role' | 'allocated' | 'used' | 'unmeasured'>[];
-  /** Like `roles`, without blocking other work. */
-  readonly slicedRoles?: (() => Promise<ReturnType<RoleUseOptions['roles']>>) | undefined;
-  readonly pods: Pick<CacheReader<Pod>, 'subscribe'>;
+  readonly usage: Pick<UsageBoard, 'sums'>;
+  readonly pods: CacheReader<Pod>;
   readonly record: (entry: JournalEntry) => void;
 }
 
@@ -31,11 +30,10 @@ interface RoleHours {
   unmeasured: Hours;
 }
 
-/** The resources of a live task, and the metered time up to which they are charged. */
+/** The resources of a role's live tasks, and the metered time up to which they are charged. */
 interface Holding {
-  readonly role: string;
   readonly resources: Resources;
-  chargedMs: number;
+  readonly chargedMs: number;
 }
 
 const HOUR_MS = 3_600_000;
@@ -55,7 +53,7 @@ const NO_HOURS: Hours = { cpu: 0, memoryGib: 0, gpu: 0 };
 export class RoleUseMeter {
   readonly #options: RoleUseOptions;
   readonly #sums = new Map<string, RoleHours>();
-  /** One entry per live task, by the namespace and name of its Pod. */
+  /** One entry per role with live tasks. */
   readonly #holdings = new Map<string, Holding>();
   /** Metered time at the last sample. It excludes long pauses of the process. */
   #meteredMs = 0;
@@ -68,11 +66,15 @@ export class RoleUseMeter {
   }
 
   start(): void {
-    const { clock, pods } = this.#options;
+    const { clock, pods, usage } = this.#options;
     this.#sinceMs = clock.nowMs();
     this.#sampledMs = clock.monotonicMs();
-    const unsubscribe = pods.subscribe((event) => this.#observe(event));
-    const cancel = repeat(clock, SAMPLE_MS, () => void this.#update());
+    for (const role of usage.sums().roles.keys()) this.#charge(role);
+    const unsubscribe = taskChanges(pods, 'charge').subscribeToChanges(({ before, after }) => {
+      for (const task of [before && liveTaskOf(before), after && liveTaskOf(after)])
+        if (task !== undefined) this.#charge(task.role);
+    });
+    const cancel = repeat(clock, SAMPLE_MS, () => this.#update());
     this.#cancel = () => {
       unsubscribe();
       cancel();
@@ -89,20 +91,14 @@ export class RoleUseMeter {
     this.#holdings.clear();
   }
 
-  #observe({ kind, object: pod }: CacheEvent<Pod>): void {
-    const key = `${pod.metadata.namespace}/${pod.metadata.name}`;
-    const nowMs = this.#meteredMs + this.#sinceSampleMs();
-    const holding = this.#holdings.get(key);
-    if (holding !== undefined) this.#charge(holding, nowMs);
-    const task = kind === 'deleted' ? undefined : liveTaskOf(pod);
-    if (task === undefined) this.#holdings.delete(key);
-    else this.#holdings.set(key, { role: task.role, resources: task.resources, chargedMs: nowMs });
-  }
-
-  #charge(holding: Holding, untilMs: number): void {
-    const sum = this.#sumOf(holding.role);
-    sum.held = plus(sum.held, holding.resources, (untilMs - holding.chargedMs) / HOUR_MS);
-    holding.chargedMs = untilMs;
+  /** Charges what a role has held since its last change, and notes what it holds now. */
+  #charge(role: string, untilMs = this.#meteredMs + this.#sinceSampleMs()): void {
+    const { resources = {}, chargedMs = untilMs } = this.#holdings.get(role) ?? {};
+    const sum = this.#sumOf(role);
+    sum.held = plus(sum.held, resources, (untilMs - chargedMs) / HOUR_MS);
+    const { tasks, allocated } = this.#options.usage.sums().roles.of(role);
+    if (tasks === 0) this.#holdings.delete(role);
+    else this.#holdings.set(role, { resources: allocated, chargedMs: untilMs });
   }
 
   #sumOf(role: string): RoleHours {
@@ -120,20 +116,19 @@ export class RoleUseMeter {
     return Math.min(MAX_SAMPLE_GAP_MS, this.#options.clock.monotonicMs() - this.#sampledMs);
   }
 
-  async #update(): Promise<void> {
-    const roles = await this.#options.slicedRoles?.();
-    if (this.#cancel === undefined) return;
-    this.#sample(roles);
+  #update(): void {
+    this.#sample();
     const hourOf = (ms: number) => Math.floor(ms / HOUR_MS);
     if (hourOf(this.#options.clock.nowMs()) !== hourOf(this.#sinceMs)) this.#recordHour();
   }
 
-  #sample(roles = this.#options.roles()): void {
+  #sample(): void {
     const elapsedMs = this.#sinceSampleMs();
     const hours = elapsedMs / HOUR_MS;
     this.#meteredMs += elapsedMs;
     this.#sampledMs = this.#options.clock.monotonicMs();
-    for (const { role, allocated, used, unmeasured } of roles) {
+    for (const [role, tally] of this.#options.usage.sums().roles) {
+      const { allocated, used, unmeasured } = tally.sums();
       const sum = this.#sumOf(role);
       sum.sampled = plus(sum.sampled, allocated, hours);
       sum.used = plus(sum.used, used ?? {}, hours);
@@ -144,7 +139,7 @@ export class RoleUseMeter {
   #recordHour(): void {
     const { clock, record, scheduler } = this.#options;
     const untilMs = clock.nowMs();
-    for (const holding of this.#holdings.values()) this.#charge(holding, this.#meteredMs);
+    for (const role of this.#holdings.keys()) this.#charge(role, this.#meteredMs);
     for (const [role, sum] of this.#sums) {
       const { held, used } = sum;
       const unmeasured = unmeasuredIn(sum);

@@ -6,7 +6,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
 import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
@@ -39,6 +39,7 @@ import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createVolumeController } from '../reservations/volumes/volumeController.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller, watch } from '../runtime/controller.ts';
+import { inSlices } from '../runtime/inSlices.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { combineWorkloads } from '../scheduler/combineWorkloads.ts';
@@ -60,7 +61,7 @@ import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
-import { inViewSlices, roleViewSteps, type ViewInput } from '../views/gatherViews.ts';
+import { roleViews, shownRoles, type ViewInput } from '../views/gatherViews.ts';
 import { guestControllers } from './guestControllers.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
 import { shownShares } from './shownShares.ts';
@@ -141,6 +142,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const viewInput = (): ViewInput => ({
     world,
     gathered: allocation.snapshot(),
+    totals: allocation.lastTotals(),
+    offers: allocation.offers(),
     usage,
     sizing,
     shares,
@@ -199,6 +202,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
 
 function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerAudit {
   const { world, kube, clock, log, metrics } = options;
+  const sliceMs = options.config.workSliceMs ?? Number.POSITIVE_INFINITY;
   return createLedgerAudit({
     kube,
     clock,
@@ -211,7 +215,10 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
         pods.map((pod) => withGuest(world, pod)),
         [],
       ),
-    allocator: () => loop.audit(),
+    allocator: async () => [
+      ...(await loop.audit()),
+      ...(await inSlices(auditTaskTable(world.pods), { clock, sliceMs })),
+    ],
     relist: options.relistPods,
   });
 }
@@ -378,7 +385,10 @@ function platformControllers(
       world,
       kube,
       clock,
-      roleViews: () => inViewSlices(roleViewSteps(viewInput()), clock),
+      roleViews(root) {
+        const input = viewInput();
+        return roleViews(input, shownRoles(input, root));
+      },
       shares,
     }),
     createQuotaController({
@@ -386,18 +396,15 @@ function platformControllers(
       kube,
       clock,
       shares,
-      consumed: (withoutHolds) => {
-        const { snapshot } = allocation.snapshot();
-        const counted = withoutHolds ? snapshot.sums?.withoutHolds() : undefined;
-        return consumptionWithoutOffers(counted ?? snapshot).consumed;
-      },
+      totals: (withoutHolds) =>
+        (withoutHolds && allocation.snapshot().snapshot.sums?.withoutHolds().sums?.totals()) ||
+        allocation.totals(),
     }),
     createReservationController({
       world,
       kube,
       clock,
-      ledger: () => allocation.snapshot().ledger,
-      holds: () => allocation.snapshot().snapshot.allocations.filter(({ kind }) => kind === 'hold'),
+      agents: () => allocation.records(),
       inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
       suspects: () => suspects.list(),
     }),

@@ -14,7 +14,7 @@ import type {
   ReclaimPreview,
 } from '../../../common/schema/http/whatIf.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { createUsageBoard, type UsageBoard } from '../capacity/usage.ts';
+import { UsageBoard } from '../capacity/usage.ts';
 import {
   createOperatorJournal,
   type JournalSink,
@@ -170,10 +170,6 @@ class OperatorProcess implements Operator {
     const { kube, clock, rng, ids, log, metrics, config } = options;
     const { quarantineMs } = config;
     this.#options = options;
-    this.usage = createUsageBoard(clock, (node, ...report) => {
-      this.#controllers.suspects.heard(node);
-      this.#controllers.sizing.observe(node, ...report);
-    });
     this.#watches = new Watches({
       api: kube,
       clock,
@@ -185,6 +181,10 @@ class OperatorProcess implements Operator {
       deviceResources: config.deviceResources,
       onUnreadable: (unreadable) => this.#acting && this.#reportUnreadable(unreadable),
       onHistoryWentBackwards: (kind) => this.#quarantine.begin(kind),
+    });
+    this.usage = new UsageBoard(this.#watches.world, clock, (node, ...report) => {
+      this.#controllers.suspects.heard(node);
+      this.#controllers.sizing.observe(node, ...report);
     });
     this.#election = new LeaderElection({
       api: kube,
@@ -211,8 +211,7 @@ class OperatorProcess implements Operator {
       lease: this.#election,
       world: this.#watches.world,
       causes: this.#watches.causes,
-      roles: () => this.views.roles(),
-      slicedRoles: async () => await (this.views.sliced ?? this.views).roles(),
+      usage: this.usage,
     });
     const sparing = sparingUnreadable(guarded, (ref, key) => this.#watches.isUnreadable(ref, key));
     const journaled = this.#journal?.through(sparing) ?? sparing;

@@ -1,6 +1,5 @@
 import { frameworkId } from '../../../common/model/ids.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
@@ -9,7 +8,6 @@ import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
   agentViewSteps,
   agentViews,
-  allViewSteps,
   frameworkAccesses,
   inViewSlices,
   jobViewSteps,
@@ -37,32 +35,23 @@ export interface ViewedParts {
   readonly journal: { behindMs(): number } | undefined;
 }
 
-/** Scrapes and API calls have timeouts, so they get more time than the sums for the statuses of roles. */
-const SCRAPE_WEIGHT = 5;
-
 /** Creates the views of one operator's state, for users and monitoring. */
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
-  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock, SCRAPE_WEIGHT);
-  function* healthSteps() {
-    const { snapshot } = input().gathered;
-    yield;
-    const consumption = consumptionWithoutOffers(snapshot);
-    yield;
-    return yield* clusterHealthSteps(watches.world, consumption, clock.nowMs());
-  }
+  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock);
+  const health = () =>
+    [watches.world, parts.controllers.allocation.totals().consumption, clock.nowMs()] as const;
   return {
     roles: () => roleViews(input()),
     jobs: () => jobViews(input()),
     agents: () => agentViews(input()),
     sliced: {
       run,
-      clusterHealth: () => run(healthSteps()),
+      clusterHealth: () => run(clusterHealthSteps(...health())),
       roles: () => run(roleViewSteps(input())),
       jobs: () => run(jobViewSteps(input())),
       agents: () => run(agentViewSteps(input())),
-      all: () => run(allViewSteps(input())),
     },
     tasks: () => taskRows(input()),
     usageOf: (task) => usage.usedBy(watches.world.pods.get(task)?.metadata.uid ?? ''),
@@ -72,12 +61,7 @@ export function createViews(parts: ViewedParts): Views {
     whyNoOffers: (id) => parts.controllers.allocation.whyNoOffers(frameworkId(id)),
     watchStalenessSeconds: () =>
       new Map([...watches.stalenessMs()].map(([kind, ms]) => [kind, ms / 1000])),
-    clusterHealth: () =>
-      clusterHealth(
-        watches.world,
-        consumptionWithoutOffers(input().gathered.snapshot),
-        clock.nowMs(),
-      ),
+    clusterHealth: () => clusterHealth(...health()),
     processHealth: () => processHealth(parts),
     isLeader: () => election.isLeader(),
   };

@@ -6,7 +6,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
-import type { OfferFilter } from '../allocator/types.ts';
+import type { ClusterTotals, OfferFilter } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { type TierGate, tierExcessSentence } from '../capacity/tierGate.ts';
 import type { World } from '../runtime/world.ts';
@@ -14,13 +14,14 @@ import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
-import { ConsumptionCache } from './agents/consumptionCache.ts';
 import { additionText, decideAddition, decideNodeFault } from './decideAdmittedFit.ts';
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
 
 interface AdmittedFitOptions {
   readonly world: Pick<World, 'nodes' | 'roles' | 'quotas'>;
   readonly agentCache: AgentCache;
+  /** Brings the agent cache up to date, and returns its sums. */
+  readonly totals: () => ClusterTotals;
   readonly tiers: TierGate;
   readonly clock: Clock;
   readonly addFilter: (filter: OfferFilter) => void;
@@ -41,14 +42,12 @@ const UNFIT_FILTER_MS = 5_000;
  */
 export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
-  readonly #consumption: ConsumptionCache;
   #additions = 0;
   /** How many additions and other charges a cycle has compared with all outstanding offers. */
   #checked = { additions: 0, charges: 0 };
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
-    this.#consumption = new ConsumptionCache(options.agentCache);
   }
 
   /**
@@ -89,7 +88,7 @@ export class AdmittedFit {
       this.#checked.additions === this.#additions &&
       (world.quotas.size === 0 || this.#checked.charges === otherCharges());
     if (first === undefined || isChecked) return [];
-    const consumed = this.#consumption.now();
+    const { consumed } = this.#options.totals().consumption;
     const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
     const facts = agentCache.record(first.agent)?.facts;
     return facts === undefined ? [] : decideOverdrawn(offers, facts, { roles, consumed });
@@ -113,7 +112,7 @@ export class AdmittedFit {
 
   #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
     const { world, agentCache, tiers } = this.#options;
-    const consumed = this.#consumption.now();
+    const { consumed } = this.#options.totals().consumption;
     const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
     if (agent === undefined)
       return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });

@@ -6,6 +6,7 @@ import type {
   AgentFacts,
   AllocationPlan,
   AllocatorFramework,
+  ClusterTotals,
   RoleSpec,
 } from '../allocator/types.ts';
 import type { HoldTarget } from '../capacity/hold.ts';
@@ -14,6 +15,7 @@ import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { TaskView } from '../tasks/taskView.ts';
+import type { AgentCache } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, type RoleReasons } from './decideOfferReasons.ts';
 import type { OfferAnswers } from './offerAnswers.ts';
@@ -33,6 +35,22 @@ export class AllocationState {
   /** The current state as the allocator sees it. */
   snapshot(): GatheredSnapshot {
     return this.#parts.snapshot();
+  }
+
+  /** The sums of `snapshot`. It reads only the agents that have changed. */
+  totals(): ClusterTotals {
+    return this.#parts.totals();
+  }
+
+  /** The current capacity and allocations of each agent. */
+  records(): AgentCache['records'] {
+    this.#parts.agentCache.update();
+    return this.#parts.agentCache.records;
+  }
+
+  /** The sums over `agents`, which may lack the newest changes. */
+  lastTotals(): ClusterTotals {
+    return this.#parts.agentCache.totals(this.roles());
   }
 
   /** The roles of `snapshot`, without reading any agent. */

@@ -1,5 +1,5 @@
 import type { FrameworkId } from '../../../common/model/ids.ts';
-import type { AllocatorFramework, RoleSpec } from '../allocator/types.ts';
+import type { AllocatorFramework, ClusterTotals, RoleSpec } from '../allocator/types.ts';
 import { PastUse } from '../capacity/pastUse.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
@@ -76,6 +76,7 @@ export class CycleParts {
       world,
       clock,
       agentCache: this.agentCache,
+      totals: () => this.totals(),
       tiers: this.tiers,
       addFilter: (filter) => this.updater.refuse(filter),
       onAddition: trigger,
@@ -103,6 +104,11 @@ export class CycleParts {
     const roles = this.#roles.get(specs) ?? withTopLevelSharing(specs, sharing);
     this.#roles.set(specs, roles);
     return roles;
+  }
+
+  totals(): ClusterTotals {
+    this.agentCache.update();
+    return this.agentCache.totals(this.roles());
   }
 
   snapshot(): GatheredSnapshot {

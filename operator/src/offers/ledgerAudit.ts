@@ -26,8 +26,8 @@ export interface LedgerAuditOptions {
   /** Computes the ledger that the allocator would have for these Pods. */
   readonly ledgerOf: (pods: readonly Pod[]) => Ledger;
   /**
-   * Checks the allocator's ledger, which is updated incrementally. Resolves with the errors that
-   * were found and repaired.
+   * Checks the allocator's ledger and the task table, which are updated incrementally. Resolves with
+   * the errors that were found and repaired.
    */
   readonly allocator: () => Promise<readonly string[]>;
   /** Replaces the cache of Pods by a new list. */

@@ -8,7 +8,7 @@ import type {
   AllocatorSnapshot,
   RoleConsumption,
 } from '../allocator/types.ts';
-import { isTaken, roomBeside } from '../capacity/agentSums.ts';
+import { isTaken, roomBeside } from '../capacity/agentRoom.ts';
 import {
   type RollbackQuota,
   type RollbackQuotaSources,

@@ -5,7 +5,7 @@ import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/mod
 import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
 import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
 import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
-import { freeOn } from '../capacity/agentSums.ts';
+import { freeOn } from '../capacity/agentRoom.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
 /**

@@ -14,7 +14,9 @@ let all: OperatorWorld;
 let controller: Controller;
 let readings: number;
 
+const readAgents = new Set<string>();
 beforeEach(() => {
+  readAgents.clear();
   clock = new FakeClock();
   all = new OperatorWorld(clock);
   readings = 0;
@@ -26,9 +28,14 @@ beforeEach(() => {
     clock,
     inMaintenance: () => new Set(['maintained']),
     suspects: () => new Set(['suspect']),
-    ledger: () => {
+    agents: () => {
       readings += 1;
-      return ledgerOf(all.world.pods.list(), []);
+      return {
+        get(agent) {
+          readAgents.add(agent);
+          return { ledger: ledgerOf(all.world.pods.byIndex('node', agent), []) };
+        },
+      };
     },
   });
 });
@@ -151,4 +158,11 @@ describe('a new Reservation', () => {
     expect(status?.resources).toEqual({ gpus: '2' });
     expect(status?.conditions?.[0]?.message).toMatch(/^bound on gpu; .* the larger applies/);
   });
+});
+
+test('reads only the tasks of the agents that a reservation considers', async () => {
+  for (const name of ['chosen', 'other']) all.node(name, { cpu: '4' });
+  all.make(RESERVATIONS, 'one', { role: '*', agent: 'chosen', resources: { cpus: '1' } });
+  await controller.reconcile('one');
+  expect([...readAgents]).toEqual(['chosen']);
 });

@@ -1,4 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
+import { type AgentId, agentId } from '../../../common/model/ids.ts';
+import { lazy, withGetters } from '../../../common/model/memo.ts';
 import { type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
@@ -12,10 +14,10 @@ import {
   hasGpuConflict,
 } from '../../../common/schema/quantity.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
-import type { Allocation } from '../allocator/types.ts';
+import type { AgentFacts } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
-import type { Ledger } from '../capacity/ledger.ts';
+import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
@@ -33,13 +35,16 @@ import { reservedShares } from './reservedShares.ts';
 import { usedByReservation } from './reservedUse.ts';
 import { isVolume, volumeSize } from './volumeObjects.ts';
 
+interface AgentUses {
+  get(agent: AgentId): { readonly ledger: Ledger; readonly facts?: AgentFacts } | undefined;
+}
+
 export interface ReservationOptions {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
-  readonly ledger: () => Ledger;
-  /** The room that is held for preemptors and successors. No reservation is bound to it. */
-  readonly holds?: () => readonly Pick<Allocation, 'agent' | 'resources'>[];
+  /** Returns the current use of each agent. No reservation is bound to held room. */
+  readonly agents: () => AgentUses;
   /** Returns the agents on which maintenance windows block new tasks. */
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. */
@@ -95,11 +100,12 @@ interface BindingsAndUsage {
 
 /** Calculates the bindings and the usage of all reservations. */
 function gather(options: ReservationOptions): BindingsAndUsage {
-  const ledger = options.ledger();
+  const uses = options.agents();
   const reserved = reservedByAgent(options.world.reservations.list());
+  const tasks = [...reserved.keys()].flatMap((name) => uses.get(agentId(name))?.ledger.tasks ?? []);
   return {
-    bindings: bindingsNow(options, ledger),
-    used: usedByReservation(reserved, ledger.tasks),
+    bindings: bindingsNow(options, uses),
+    used: usedByReservation(reserved, tasks),
   };
 }
 
@@ -116,7 +122,7 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
   );
 }
 
-function bindingsNow(options: ReservationOptions, ledger: Ledger): ReadonlyMap<string, Binding> {
+function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<string, Binding> {
   return bindReservations({
     reservations: options.world.reservations
       .list()
@@ -125,24 +131,19 @@ function bindingsNow(options: ReservationOptions, ledger: Ledger): ReadonlyMap<s
         (reservation) =>
           isVolume(reservation) || reservation.metadata.deletionTimestamp === undefined,
       ),
-    agents: bindAgents(options, ledger),
+    agents: bindAgents(options, uses),
     nowMs: options.clock.nowMs(),
   });
 }
 
-function bindAgents(options: ReservationOptions, ledger: Ledger): readonly BindAgent[] {
+function bindAgents(options: ReservationOptions, uses: AgentUses): readonly BindAgent[] {
   const { world } = options;
   const [maintained, suspects] = [options.inMaintenance(), options.suspects()];
-  const present = [ledger.tasks, ...ledger.lost.values()].flat();
-  const tasksOf = Map.groupBy(present, (task): string => task.agent);
-  const holdsOn = Map.groupBy(options.holds?.() ?? [], (hold): string => hold.agent);
-  const foreignOf: ReadonlyMap<string, Resources> = ledger.foreign;
   return world.nodes.list().map((node) => {
     const { name } = node.metadata;
-    const tasks = tasksOf.get(name) ?? [];
     const agent = world.agents.get({ name });
     const fault = nodeFault(node, agent);
-    return {
+    const known = {
       name,
       labels: attributesOf(node, agent),
       closed:
@@ -151,19 +152,30 @@ function bindAgents(options: ReservationOptions, ledger: Ledger): readonly BindA
         (suspects.has(name) ? 'AgentSuspect' : undefined),
       isTainted: fault === 'NodeTainted',
       total: nodeCapacity(node),
-      taken: sumOf([
-        foreignOf.get(name) ?? {},
-        ...(holdsOn.get(name) ?? []).map((hold) => hold.resources),
-        // Only the part of a task's resources that is not charged to reservations counts as
-        // unreserved usage.
-        ...tasks.map((task) => subtract(task.resources, task.reserved)),
-      ]),
-      reservedUse: tasks.map((task) => ({
-        role: task.role,
-        resources: subtract(task.reserved, heldInVolumes(world, task.volumes)),
-      })),
     };
+    // Only the agents that a reservation considers have their tasks read.
+    const use = lazy(() => useOf(world, uses.get(agentId(name))));
+    return withGetters(known, { taken: () => use().taken, reservedUse: () => use().reservedUse });
   });
+}
+
+function useOf(world: World, use: ReturnType<AgentUses['get']>) {
+  const { ledger = ledgerOf([], []), facts } = use ?? {};
+  const tasks = [ledger.tasks, ...ledger.lost.values()].flat();
+  const holds = facts?.allocations.filter(({ kind }) => kind === 'hold') ?? [];
+  return {
+    taken: sumOf([
+      ...ledger.foreign.values(),
+      ...holds.map((hold) => hold.resources),
+      // Only the part of a task's resources that is not charged to reservations counts as
+      // unreserved usage.
+      ...tasks.map((task) => subtract(task.resources, task.reserved)),
+    ]),
+    reservedUse: tasks.map((task) => ({
+      role: task.role,
+      resources: subtract(task.reserved, heldInVolumes(world, task.volumes)),
+    })),
+  };
 }
 
 /**

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '../../../common/ports/clock.ts';
-import { type TurnBudget, turnBudgetOf } from './turnBudget.ts';
+import { turnBudgetOf } from './turnBudget.ts';
 
 export interface Slices {
   readonly clock: Clock;
@@ -9,25 +9,20 @@ export interface Slices {
   readonly sliceMs: number;
   /** Pause between slices. By default the `TurnBudget` starts and ends all slices but the first. */
   readonly restMs?: number;
-  /** Default: the budget of background work. */
-  readonly budget?: TurnBudget;
-  /** Decides the part of the budget that the steps get. Default: 1. */
-  readonly weight?: number;
 }
 
 /** Runs all steps without blocking the event loop; resolves with their result. */
 export async function inSlices<T>(
   steps: Generator<void, T>,
-  { clock, sliceMs, restMs = 0, budget = turnBudgetOf(clock), weight }: Slices,
+  { clock, sliceMs, restMs = 0 }: Slices,
 ): Promise<T> {
+  const budget = turnBudgetOf(clock);
   for (let fromMs = clock.monotonicMs(), isShared = false; ; ) {
     const step = steps.next();
     if (step.done === true) return step.value;
     if (isShared ? budget.hasTime() : clock.monotonicMs() - fromMs < sliceMs) continue;
     isShared = restMs === 0 && sliceMs > 0;
-    await (isShared
-      ? new Promise<void>((resume) => budget.wait(resume, weight))
-      : sleep(clock, restMs));
+    await (isShared ? nextSlice(clock) : sleep(clock, restMs));
     fromMs = clock.monotonicMs();
   }
 }

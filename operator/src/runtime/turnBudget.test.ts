@@ -3,15 +3,13 @@ import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
 import { inSlices, mapInSteps, nextSlice } from './inSlices.ts';
-import { turnBudgetOf, viewBudgetOf } from './turnBudget.ts';
+import { turnBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
 type Walk = (clock: Clock, step: (name: string) => void) => Promise<unknown>;
 
-const walkWith =
-  (budgetOf: typeof turnBudgetOf): Walk =>
-  (clock, step) =>
-    inSlices(mapInSteps('w'.repeat(500), step), { clock, sliceMs: 4, budget: budgetOf(clock) });
+const plainWalk: Walk = (clock, step) =>
+  inSlices(mapInSteps('w'.repeat(500), step), { clock, sliceMs: 4 });
 
 const heavyWalk: Walk = async (clock, step) => {
   for (;;) {
@@ -21,7 +19,7 @@ const heavyWalk: Walk = async (clock, step) => {
 };
 
 /** Runs two queues and a walk, whose steps take 1 ms. Returns who worked in each turn. */
-async function turnsBeside(otherWorkMs: number, walk = walkWith(turnBudgetOf)) {
+async function turnsBeside(otherWorkMs: number, walk = plainWalk) {
   let [nowMs, steps] = [0, ''];
   const timers: (() => void)[] = [];
   const clock: Clock = {
@@ -76,16 +74,6 @@ test('they share half of the time by weight when other work makes the turns long
   expect((await turnsBeside(12, heavyWalk)).turns.at(-1)).toMatch(
     /^(?=.*aa)(?=.*bb)(?=.*w{8}).{12}$/,
   );
-});
-
-test('views get their own part of every turn', async () => {
-  const { turns } = await turnsBeside(8, walkWith(viewBudgetOf));
-  expect(turns.at(-1)).toMatch(/^[ab]{12}w{10}$/);
-});
-
-test('views get 40 ms of a very long turn, so that an overloaded operator can be observed', async () => {
-  const { turns } = await turnsBeside(200, walkWith(viewBudgetOf));
-  expect(turns.at(-1)).toMatch(/^[ab]{12}w{40}$/);
 });
 
 test('long turns are an overload, and long steps overdraw a turn', async () => {

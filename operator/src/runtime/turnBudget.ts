@@ -97,11 +97,3 @@ export class TurnBudget {
 export const turnBudgetOf = memoize(
   (clock: Clock) => new TurnBudget(clock, { waitFactor: 1, maxMs: 12 }),
 );
-
-/**
- * The budget for the console's feed and for sums over all tasks. They are needed most when the
- * controllers are behind, so they do not queue with them. They get up to a third of a busy thread.
- */
-export const viewBudgetOf = memoize(
-  (clock: Clock) => new TurnBudget(clock, { waitFactor: 1 / 2, maxMs: 40 }),
-);

@@ -7,7 +7,6 @@ import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ReadCounter } from '../../../test/support/readCounter.ts';
-import { createUsageBoard } from '../capacity/usage.ts';
 import {
   agentViews,
   frameworkAccesses,
@@ -42,11 +41,10 @@ beforeEach(async () => {
   });
   operator = new ControllersByHand(all, clock);
   await clock.advance(50);
-  const usage = createUsageBoard(clock);
-  usage.report('node-1', [
+  operator.usage.report('node-1', [
     { uid: measured.metadata.uid ?? '', cpuMillis: 120, memoryBytes: 2 ** 20 },
   ]);
-  input = { ...operator.set.viewInput(), usage };
+  input = operator.set.viewInput();
 });
 
 function ofFramework(): Pod {
@@ -136,28 +134,25 @@ test('an agent shows its own offers only', async () => {
     expect(offered).toEqual(offers.find((offer) => offer.agent === agent)?.resources ?? {});
 });
 
-test.each([agentViews, roleViews, jobViews, taskRows])(
-  '%p reads each agent, task and allocation a fixed number of times',
-  (view) => {
-    for (let at = 0; at < 30; at += 1) {
-      all.node(`more-${at}`, { cpu: '4', memory: '8Gi' });
-      all.pod(taskPod({ job: `job-${at}`, role: `role-${at}`, agent: `more-${at}` }));
-    }
-    const { ledger, snapshot } = operator.set.viewInput().gathered;
-    const counter = new ReadCounter();
-    const tasks = counter.watch(ledger.tasks);
-    const [agents, allocations] = [
-      counter.watch(snapshot.agents),
-      counter.watch(snapshot.allocations),
-    ];
-    const gathered = {
-      ledger: { ...ledger, tasks },
-      snapshot: { ...snapshot, agents, allocations },
-    };
-    expect(view({ ...input, gathered }).length).toBeGreaterThan(30);
-    expect(counter.reads).toBeLessThan(3 * (tasks.length + agents.length + allocations.length));
-  },
-);
+test.each([agentViews, roleViews, jobViews])('%p reads no task, and no agent twice', (view) => {
+  for (let at = 0; at < 30; at += 1) {
+    all.node(`more-${at}`, { cpu: '4', memory: '8Gi' });
+    all.pod(taskPod({ job: `job-${at}`, role: `role-${at}`, agent: `more-${at}` }));
+  }
+  const { ledger, snapshot } = operator.set.viewInput().gathered;
+  const counter = new ReadCounter();
+  const tasks = counter.watch(ledger.tasks);
+  const [agents, allocations] = [
+    counter.watch(snapshot.agents),
+    counter.watch(snapshot.allocations),
+  ];
+  const gathered = {
+    ledger: { ...ledger, tasks },
+    snapshot: { ...snapshot, agents, allocations },
+  };
+  expect(view({ ...input, gathered }).length).toBeGreaterThan(30);
+  expect(counter.reads).toBeLessThanOrEqual(view === agentViews ? agents.length : 0);
+});
 
 test("lists one row per task, with the task's state", () => {
   expect(taskRows(input).find((row) => row.name === 'shop-0-0')).toEqual({

@@ -1,32 +1,33 @@
 import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { isOwnerKey } from '../../../common/model/ownerKey.ts';
 import { NO_RESOURCES, type Resources, sumOf, times } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { AccessScope } from '../../../common/ports/access.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
-import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import { RoleSums } from '../allocator/roleSums.ts';
-import type { AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
-import { nodeCapacity } from '../capacity/agents.ts';
+import { specsByPath } from '../allocator/quotaCheck.ts';
+import type { ClusterTotals } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import { offerSums, type Sums, Tally, withSubRoles } from '../capacity/sums.ts';
+import { withOffers } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
 import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
+import type { Offer } from '../offers/types.ts';
 import { atOnce, inSlices, mapInSteps } from '../runtime/inSlices.ts';
-import { viewBudgetOf } from '../runtime/turnBudget.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBook } from '../sharing/shareBook.ts';
 import { ownerKeyOfPod, shownJobOf } from '../tasks/shownJob.ts';
 import { gatedGuests, whyGated } from './gatedGuests.ts';
-import { type JobTasks, type TaskTotals, taskTotalSteps } from './taskTotals.ts';
-import type { AgentView, JobView, TaskRow, ViewRows } from './types.ts';
+import type { AgentView, JobView, TaskRow } from './types.ts';
 
 export interface ViewInput {
   readonly world: World;
   readonly gathered: GatheredSnapshot;
+  readonly totals: ClusterTotals;
+  readonly offers: readonly Offer[];
   readonly usage: UsageBoard;
   /** If omitted, the usage of jobs is not measured. */
   readonly sizing?: Pick<SizingBook, 'of' | 'savesOf' | 'guests'>;
@@ -36,182 +37,121 @@ export interface ViewInput {
 
 const SLICE_MS = 4;
 
-/** The views read every task. Whoever needs them regularly runs their steps with this. */
-export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock, weight = 1): Promise<T> =>
-  inSlices(steps, { clock, sliceMs: SLICE_MS, budget: viewBudgetOf(clock), weight });
+/** Runs the steps of a view without blocking other work. */
+export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
+  inSlices(steps, { clock, sliceMs: SLICE_MS });
 
-export const roleViews = (input: ViewInput) => atOnce(roleViewSteps(input));
+export const roleViews = (input: ViewInput, paths?: Iterable<string>) =>
+  atOnce(roleViewSteps(input, paths));
 export const jobViews = (input: ViewInput) => atOnce(jobViewSteps(input));
 export const agentViews = (input: ViewInput) => atOnce(agentViewSteps(input));
 
-/** Returns one row for each role with an object, a quota, live tasks or offers. */
-export function* roleViewSteps(input: ViewInput) {
-  return yield* roleRows(input, yield* totalsOf(input), []);
+/** Returns the roles with an object, a quota, live tasks or offers; with `root`, of its subtree. */
+export function shownRoles(
+  { world, usage, offers }: ViewInput,
+  root?: string,
+): ReadonlySet<string> {
+  const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+  const paths = [
+    ...specs.map(({ path }) => path),
+    ...usage.sums().roles.keys(),
+    ...offers.map(({ role }) => role),
+  ];
+  return new Set(paths.filter((path) => root === undefined || isWithin(path, root)));
 }
 
-export function* jobViewSteps(input: ViewInput) {
-  return yield* jobRows(input, yield* totalsOf(input));
-}
-
-export function* agentViewSteps(input: ViewInput) {
-  return yield* agentRows(input, yield* totalsOf(input));
-}
-
-/** Returns the rows of roles, jobs and agents, which then describe the same moment. */
-export function* allViewSteps(input: ViewInput): Generator<void, ViewRows> {
-  const totals = yield* totalsOf(input);
-  return {
-    roles: yield* roleRows(input, totals, []),
-    jobs: yield* jobRows(input, totals),
-    agents: yield* agentRows(input, totals),
-  };
-}
-
-export type Totals = TaskTotals & Pick<RoleConsumption, 'consumed'>;
-
-export function* totalsOf({ gathered, usage }: ViewInput): Generator<void, Totals> {
-  // Read first, because the running sums are cheapest for the newest snapshot.
-  const { consumed } = consumptionWithoutOffers(gathered.snapshot);
-  yield;
-  return { consumed, ...(yield* taskTotalSteps(gathered, usage)) };
-}
-
-function sumsOf(tallies: readonly (Tally | undefined)[], offers: Totals['offers'] = []): Sums {
-  const total = new Tally();
-  for (const tally of tallies) if (tally !== undefined) total.add(tally.sums());
-  for (const offer of offers) total.add(offerSums(offer));
-  return total.sums();
-}
-
-const tallyOf = ({ tally }: JobTasks): Tally => tally;
-
-/** Also returns a row for each role in `more`. */
-export function* roleRows(
-  { world, gathered, sizing, shares }: ViewInput,
-  { consumed, ofJobs, offers }: Totals,
-  more: Iterable<string>,
+export function* roleViewSteps(
+  input: ViewInput,
+  paths: Iterable<string> = shownRoles(input),
 ): Generator<void, readonly RoleView[]> {
-  const table = roleTableOf(world.roles.list(), world.quotas.list());
-  const jobsOf = Map.groupBy(ofJobs, ({ role }) => role);
+  const { world, totals, offers, usage, shares } = input;
+  const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
   const offersTo = Map.groupBy(offers, (offer): string => offer.role);
-  const reserved = reservedByRole(gathered.snapshot);
-  yield;
-  const unlisted = new Set<string>([...jobsOf.keys(), ...offersTo.keys(), ...more]);
-  for (const spec of table.specs) unlisted.delete(spec.path);
-  const bare = [...unlisted].map((path) => ({
-    path,
-    weightMilli: 1000,
-    guarantees: NO_RESOURCES,
-    limits: NO_RESOURCES,
-  }));
-  const rows = yield* mapInSteps([...table.specs, ...bare], (spec) => {
-    const jobs = jobsOf.get(spec.path) ?? [];
+  const [sums, book] = [usage.sums(), shares?.()];
+  return yield* mapInSteps(paths, (role) => {
+    const { weightMilli = 1000, guarantees = {}, limits = {} } = specs.get(role) ?? {};
+    const { share } = dominantShare(sums.subtrees.of(role).allocated, totals.total);
     return {
-      role: spec.path,
-      weight: spec.weightMilli / 1000,
-      guaranteed: spec.guarantees,
-      limit: spec.limits,
-      reserved: reserved.get(spec.path) ?? NO_RESOURCES,
-      consumed: consumed.get(spec.path) ?? NO_RESOURCES,
-      ...sumsOf(jobs.map(tallyOf), offersTo.get(spec.path)),
-      saves: sumOf(jobs.map((job) => savesOf(job, sizing))),
+      role,
+      weight: weightMilli / 1000,
+      guaranteed: guarantees,
+      limit: limits,
+      reserved: totals.reserved.get(role) ?? NO_RESOURCES,
+      consumed: totals.consumption.consumed.get(role) ?? NO_RESOURCES,
+      ...withOffers(sums.roles.of(role), offersTo.get(role)),
+      saves: savesIn(input, role),
+      ...(book && { entitlement: book.entitlementOf(role), borrowed: book.borrowedBy(role) }),
+      dominantSharePpm: Math.round(1e6 * share),
     };
   });
-  const treeSums = withSubRoles(rows);
-  const total = sumOf(gathered.snapshot.agents.map((agent) => agent.total));
-  yield;
-  const book = shares?.();
-  return yield* mapInSteps(rows, (row) => ({
-    ...row,
-    ...(book && { entitlement: book.entitlementOf(row.role), borrowed: book.borrowedBy(row.role) }),
-    dominantSharePpm: Math.round(1e6 * dominantShare(treeSums(row.role).allocated, total).share),
-  }));
 }
 
-function savesOf({ job, areGuests, tasks }: JobTasks, sizing: ViewInput['sizing']): Resources {
+function savesIn({ usage, sizing }: ViewInput, role: string): Resources {
   if (sizing === undefined) return NO_RESOURCES;
-  return areGuests
-    ? sumOf(tasks.map((task) => sizing.guests.savesOf(task)))
-    : times(sizing.savesOf(job), tasks.length);
+  const jobs = usage.sums().jobsIn(role);
+  const savesOf = (job: string): Resources =>
+    isOwnerKey(job)
+      ? sizing.guests.savesOf(job, role)
+      : times(sizing.savesOf(job), jobs.of(job).tasks);
+  return sumOf(Array.from(jobs.keys(), savesOf));
 }
 
-function reservedByRole({ agents }: AllocatorSnapshot): ReadonlyMap<string, Resources> {
-  const sums = new RoleSums();
-  for (const agent of agents)
-    for (const reservation of agent.reservations) sums.add(reservation.role, reservation.resources);
-  return sums.withSubRoles();
-}
-
-function* jobRows(input: ViewInput, { ofJobs }: Totals): Generator<void, readonly JobView[]> {
-  const { own = [], guests = [] } = Object.groupBy(ofJobs, (tasks) =>
-    tasks.areGuests ? 'guests' : 'own',
-  );
-  return [...(yield* ownJobViews(input, own)), ...(yield* ownerViews(input, guests))];
-}
-
-/** Returns one row for each owner of guests and role, even if all its Pods are gated. */
-function* ownerViews(
-  { world, sizing }: ViewInput,
-  guests: readonly JobTasks[],
-): Generator<void, readonly JobView[]> {
-  const tasksOf = new Map(guests.map((tasks) => [`${tasks.job}/${tasks.role}`, tasks]));
+/**
+ * Returns one row for each job and framework with live tasks. An owner of guests has one row for
+ * each role, even if all its Pods are gated.
+ */
+export function* jobViewSteps({
+  world,
+  usage,
+  sizing,
+}: ViewInput): Generator<void, readonly JobView[]> {
+  const sums = usage.sums();
   const gatedOf = Map.groupBy(
     gatedGuests(world),
     ({ pod }): string => `${ownerKeyOfPod(pod)}/${pod.guest?.role}`,
   );
-  return yield* mapInSteps(new Set([...tasksOf.keys(), ...gatedOf.keys()]), (row) => {
-    const [kind = '', namespace = '', job = '', ...role] = row.split('/');
-    const [live, gated] = [tasksOf.get(row), gatedOf.get(row)];
+  const [roleOf, owners] = [new Map<string, string>(), new Set<string>()];
+  // Sorted, so that a job or framework with several roles is always shown in the same one.
+  for (const role of [...sums.roles.keys()].toSorted())
+    for (const job of sums.jobsIn(role).keys())
+      if (isOwnerKey(job)) owners.add(`${job}/${role}`);
+      else if (!roleOf.has(job)) roleOf.set(job, role);
+  const jobs = yield* mapInSteps(roleOf, ([key, role]) => {
+    const [kind = '', namespace = '', ...name] = key.split('/');
+    const job = name.join('/');
+    return { kind, namespace, job, role, ...sums.jobs.of(key), ...sizingOf(sizing?.of(key)) };
+  });
+  const guests = yield* mapInSteps(new Set([...owners, ...gatedOf.keys()]), (row) => {
+    const [kind = '', namespace = '', job = '', ...path] = row.split('/');
+    const [key, role, gated] = [`${kind}/${namespace}/${job}`, path.join('/'), gatedOf.get(row)];
     return {
       kind,
       namespace,
       job,
-      role: role.join('/'),
-      ...sumsOf([live?.tally]),
-      ...sizingOf(sizing?.guests.of(live?.tasks ?? [])),
+      role,
+      ...sums.jobsIn(role).of(key),
+      ...sizingOf(sizing?.guests.of(key, role)),
       ...(gated && { gated: { pods: gated.length, why: whyGated(gated) } }),
     };
   });
-}
-
-function* ownJobViews(
-  { sizing }: ViewInput,
-  own: readonly JobTasks[],
-): Generator<void, readonly JobView[]> {
-  const byJob = Map.groupBy(own, ({ job }) => job);
-  return yield* mapInSteps(byJob, ([key, byRole]) => {
-    const [kind = '', namespace = '', ...name] = key.split('/');
-    return {
-      kind,
-      namespace,
-      job: name.join('/'),
-      role: byRole[0]?.role ?? '',
-      ...sumsOf(byRole.map(tallyOf)),
-      ...sizingOf(sizing?.of(key)),
-    };
-  });
+  return [...jobs, ...guests];
 }
 
 const sizingOf = (sizing: JobSizing | undefined): Pick<JobView, 'sizing'> =>
   sizing === undefined ? {} : { sizing };
 
-function* agentRows(
-  { world, gathered }: ViewInput,
-  { byAgent, offers }: Totals,
-): Generator<void, readonly AgentView[]> {
-  const offersOn = Map.groupBy(offers, (offer) => offer.agent);
-  return yield* mapInSteps(gathered.snapshot.agents, (agent) => {
-    const node = world.nodes.get({ name: agent.id });
-    return {
-      agent: agent.id,
-      capacity: node === undefined ? NO_RESOURCES : nodeCapacity(node),
-      foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
-      ...sumsOf([byAgent.get(agent.id)], offersOn.get(agent.id)),
-      revocableCapacity: agent.revocable,
-      schedulable: agent.schedulable,
-      reason: agent.unschedulableReason,
-    };
-  });
+export function* agentViewSteps(input: ViewInput): Generator<void, readonly AgentView[]> {
+  const { gathered, offers, usage } = input;
+  const [sums, offersOn] = [usage.sums(), Map.groupBy(offers, (offer) => offer.agent)];
+  return yield* mapInSteps(gathered.snapshot.agents, (agent) => ({
+    agent: agent.id,
+    capacity: agent.allocatable ?? agent.total,
+    foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
+    ...withOffers(sums.agents.of(agent.id), offersOn.get(agent.id)),
+    revocableCapacity: agent.revocable,
+    schedulable: agent.schedulable,
+    reason: agent.unschedulableReason,
+  }));
 }
 
 export function taskRows({ gathered, usage }: ViewInput): readonly TaskRow[] {

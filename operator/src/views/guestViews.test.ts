@@ -33,8 +33,8 @@ test('an owner has one row for each role, whatever the sizes of its Pods', () =>
   all.pod(ownedPod('web-c', { labels: { [GUEST_SETTING.role]: 'ci' } }));
   const input = viewInput();
   expect(jobViews(input)).toMatchObject([
-    { kind: 'Deployment', job: 'web', role: 'web', tasks: 2, allocated: { cpus: 3000 } },
     { kind: 'Deployment', job: 'web', role: 'ci', tasks: 1 },
+    { kind: 'Deployment', job: 'web', role: 'web', tasks: 2, allocated: { cpus: 3000 } },
   ]);
   expect(taskRows(input)[0]?.job).toBe('Deployment/apps/web');
 });

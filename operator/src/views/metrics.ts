@@ -218,12 +218,9 @@ class StateFigures {
       this.#set('mezzo_watch_staleness_seconds', { kind }, seconds);
     }
     this.#readProcess(views.processHealth());
-    this.#readCluster(await (views.sliced ?? views).clusterHealth());
-    const { roles, jobs, agents } = (await views.sliced?.all()) ?? {
-      roles: views.roles(),
-      jobs: views.jobs(),
-      agents: views.agents(),
-    };
+    const rows = views.sliced ?? views;
+    this.#readCluster(await rows.clusterHealth());
+    const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
     const largest = jobs
       .filter(({ tasks }) => tasks > 0)
       .toSorted((left, right) => cores(right.allocated) - cores(left.allocated))

@@ -84,10 +84,11 @@ async function runCluster(tasks: readonly Task[], offeredRole: string) {
       cpuMillis: usedMillis[report],
       memoryBytes: 0,
     }));
-    operator.usage.report(
-      'node-1',
-      pods.filter(({ cpuMillis }) => cpuMillis > 0),
-    );
+    for (const agent of AGENTS)
+      operator.usage.report(
+        agent,
+        pods.filter(({ cpuMillis }, at) => cpuMillis > 0 && started[at]?.agent === agent),
+      );
     await clock.advance(FEED_ROUND_MS);
   };
   await measure(0);

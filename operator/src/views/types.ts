@@ -78,7 +78,6 @@ export interface Views {
     roles(): Promise<readonly RoleView[]>;
     jobs(): Promise<readonly JobView[]>;
     agents(): Promise<readonly AgentView[]>;
-    all(): Promise<ViewRows>;
   };
   tasks(): readonly TaskRow[];
   /** Returns one task's usage without scanning other tasks; undefined if it is not measured. */
@@ -102,5 +101,3 @@ export interface Views {
   processHealth(): ProcessHealth;
   isLeader(): boolean;
 }
-
-export type ViewRows = { readonly [Kind in 'roles' | 'jobs' | 'agents']: ReturnType<Views[Kind]> };

@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { PodUsage } from '../../../common/model/usageBounds.ts';
+import type { PodUsage } from '../../../common/model/podUsage.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { tryExec } from '../../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';

@@ -112,6 +112,14 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'databases',
   },
   {
+    name: 'totalsIgnoreReservations',
+    bug: "a change of the cluster's totals forgets what the staying tasks have taken from a reservation",
+    file: 'capacity/clusterTotals.ts',
+    text: ' && isAdditive(before) && isAdditive(after)',
+    replacement: '',
+    scenario: 'untidy',
+  },
+  {
     name: 'reclaimsEntitled',
     bug: 'a role reclaims tasks that are within the entitlement of their role',
     file: 'sharing/taker.ts',

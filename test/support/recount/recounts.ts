@@ -3,10 +3,12 @@ import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
 import { recountTaskSums } from './recountTaskSums.ts';
+import { recountTotals } from './recountTotals.ts';
 
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
   recountTaskSums,
+  recountTotals,
 ];
 
 /** Returns a function that runs all checks of an operator, and throws at the first difference. */

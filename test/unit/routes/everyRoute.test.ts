@@ -2,9 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { AccessReviewer } from '../../../common/access/accessReview.ts';
 import { PARTIAL_HEADER } from '../../../common/http/markPartial.ts';
+import { parseKey } from '../../../common/model/keys.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
 import { AGENT_REPORT_PATH } from '../../../common/schema/http/agentReport.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { API_VERSION, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { READ_CALLS } from '../../../operator/src/api/mesos/operatorApi/replies.ts';
 import { SCHEDULER_PATHS } from '../../../operator/src/api/mesos/scheduler.ts';
@@ -129,7 +131,7 @@ afterAll(async () => {
 async function reportUsage(): Promise<void> {
   const nodeUsage = { cpuMillis: 777, memoryBytes: 2 ** 20 };
   const body = {
-    node: 'node-1',
+    node: (all.operator.api.get(PODS, parseKey(hidden.task)) as Pod).spec.nodeName,
     atMs: Date.now(),
     nodeUsage,
     pods: [{ uid: hidden.uid, ...nodeUsage }],

@@ -9,7 +9,7 @@ import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Feed } from '../../views/feed/feed.ts';
 import { FeedChanges } from '../../views/feed/feedChanges.ts';
-import { type FeedRun, TURN_WEIGHT } from '../../views/feed/feedRun.ts';
+import type { FeedRun } from '../../views/feed/feedRun.ts';
 import { inViewSlices } from '../../views/gatherViews.ts';
 import type { StoredRecord } from '../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../streams/streamReaders.ts';
@@ -155,7 +155,7 @@ export class FeedReaders {
       const missed = run.changesSince(known.revision);
       if (missed !== undefined) return { records: known.records, missed };
     }
-    const records = inViewSlices(snapshotSteps(run, visibility), this.#options.clock, TURN_WEIGHT);
+    const records = inViewSlices(snapshotSteps(run, visibility), this.#options.clock);
     this.#snapshots.set(key, { revision: run.revision, records }, SNAPSHOT_MS);
     return { records, missed: new FeedChanges() };
   }

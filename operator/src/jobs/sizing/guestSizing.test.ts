@@ -7,12 +7,14 @@ import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { namespaceIn, type OwnedShape, ownedPod } from '../../../../test/support/ownedPod.ts';
+import { shownJobOf } from '../../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { SIZING_MAPS, sizingMapOf } from './guestRecords.ts';
 import { GuestSizing, MAX_GUEST_SERIES } from './guestSizing.ts';
 import { createGuestSizingStore } from './guestSizingStore.ts';
 
 const MINUTE = 60_000;
+const WEB = 'Deployment/apps/web';
 
 let clock: FakeClock;
 let all: OperatorWorld;
@@ -78,19 +80,28 @@ test('the newest Pod gives the request, until a rollback deletes it', async () =
   await measure([old], 8);
   const smaller = start('web-b', { requests: { cpu: '500m' } });
   await measure([smaller, old], 2);
-  expect(sizing.statusOf([old, smaller])).toMatchObject({
+  expect(sizing.statusOf(WEB)).toMatchObject({
     requested: { cpus: '500m' },
     saves: { cpus: '270m' },
   });
   all.api.delete(PODS, keyOf(smaller.pod), { gracePeriodSeconds: 0 });
   await measure([old], 1);
-  expect(sizing.of([old])?.requested).toEqual({ cpus: 1000 });
+  expect(sizing.of(WEB)?.requested).toEqual({ cpus: 1000 });
+});
+
+test('a suggestion is for the live Pods that have the newest requests', async () => {
+  await measure([start('web-a'), start('web-b')], 8);
+  start('web-c', { requests: { cpu: '500m' } });
+  all.report('web-a', { phase: 'Running' });
+  expect([sizing.of(WEB)?.instances, sizing.of(WEB, 'other')]).toEqual([2, undefined]);
+  all.report('web-b', { phase: 'Failed' });
+  expect(sizing.of(WEB, '*')?.instances).toBe(1);
 });
 
 test('the Jobs of a CronJob are measured together', async () => {
   await measure([start('a', { owner: 'Job/nightly-29453760' })], 1, { cpuMillis: 900 });
-  const next = start('b', { owner: 'Job/nightly-29455200' });
-  expect(sizing.of([next])?.peak).toEqual({ cpus: 900 });
+  start('b', { owner: 'Job/nightly-29455200' });
+  expect(sizing.of('Job/apps/nightly-29455200')?.peak).toEqual({ cpus: 900 });
 });
 
 test('a Spark driver and Pods without a controller get no suggestion', async () => {
@@ -98,18 +109,20 @@ test('a Spark driver and Pods without a controller get no suggestion', async () 
     start(part, { labels: { 'spark-app-selector': 'pi', 'spark-role': part } });
   const tasks = [spark('driver'), spark('executor'), start('bare', { owner: '' })];
   await measure(tasks, 8);
-  expect(tasks.map((task) => sizing.savesOf(task))).toEqual([{}, { cpus: 770 }, {}]);
+  const owners = [...new Set(tasks.map((task) => shownJobOf(task) ?? ''))];
+  expect(owners.map((owner) => sizing.savesOf(owner, '*'))).toEqual([{ cpus: 770 }, {}]);
 });
 
 test('at the maximum, a new owner displaces only one that has stopped', async () => {
   const first = start('web-a');
-  const others = Array.from({ length: MAX_GUEST_SERIES }, (_, index) => ({
+  const others = Array.from({ length: MAX_GUEST_SERIES - 1 }, (_, index) => ({
     ...first,
     pod: { ...first.pod, metadata: { name: 'web-a', namespace: `team-${index}` } },
   }));
-  const last = others.slice(-1);
-  const measured = () => [[first], last].map((tasks) => sizing.of(tasks) !== undefined);
-  await measure([first, ...others], 1);
+  const last = [start('db-0', { owner: 'StatefulSet/db' })];
+  const measured = () =>
+    [WEB, 'StatefulSet/apps/db'].map((owner) => sizing.of(owner) !== undefined);
+  await measure([first, ...others, ...last], 1);
   expect(measured()).toEqual([true, false]);
   // A record has up to 1.5 kB, and a ConfigMap holds 1 MiB.
   for (const name of SIZING_MAPS) expect(sizing.recordsToStore(name).length).toBeLessThan(400);
@@ -129,21 +142,21 @@ describe('a new leader', () => {
   test('continues the measurements, and keeps the peak that it saw before it read them', async () => {
     startLeader();
     await measure([web], 1, { cpuMillis: 400 });
-    expect(sizing.statusOf([web])).toMatchObject({ ...sureOf('460m'), usual: { cpus: '212m' } });
+    expect(sizing.statusOf(WEB)).toMatchObject({ ...sureOf('460m'), usual: { cpus: '212m' } });
   });
   test('knows a peak from between two regular writes', async () => {
     await measure([web], 1, { pauseMs: 1 });
     await measure([web], 1, { cpuMillis: 400 });
     startLeader();
     await measure([web], 1);
-    expect(sizing.statusOf([web])).toMatchObject(sureOf('460m'));
+    expect(sizing.statusOf(WEB)).toMatchObject(sureOf('460m'));
   });
   test('does not take the old Pod of a rollout for a raised request', async () => {
     const smaller = start('web-b', { requests: { cpu: '500m' } });
     await measure([web, smaller], 1);
     startLeader();
     await measure([web], 1);
-    expect(sizing.statusOf([web])).toMatchObject({
+    expect(sizing.statusOf(WEB)).toMatchObject({
       ...sureOf('230m'),
       requested: { cpus: '500m' },
     });
@@ -152,10 +165,10 @@ describe('a new leader', () => {
     startLeader();
     refusedCalls = /^get/;
     await measure([web], 3, { cpuMillis: 100 });
-    expect(sizing.statusOf([web])?.confidence).toBe('Medium');
+    expect(sizing.statusOf(WEB)?.confidence).toBe('Medium');
     refusedCalls = undefined;
     await measure([web], 1, { cpuMillis: 100 });
-    expect(sizing.statusOf([web])).toMatchObject(sureOf('230m'));
+    expect(sizing.statusOf(WEB)).toMatchObject(sureOf('230m'));
   });
   test('skips damaged lines', async () => {
     const key = { namespace: 'mezzo', name: sizingMapOf('Deployment/apps/web') };
@@ -163,13 +176,13 @@ describe('a new leader', () => {
     all.api.patch(CONFIG_MAPS, key, 'merge', { data: { series: `{\n{"key":1}\n${data?.series}` } });
     startLeader();
     await measure([web], 1);
-    expect(sizing.statusOf([web])).toMatchObject(sureOf('230m'));
+    expect(sizing.statusOf(WEB)).toMatchObject(sureOf('230m'));
   });
   test('forgets an owner that had no Pods for a whole window', async () => {
     await clock.advance(7 * MINUTE);
     startLeader();
     await measure([web], 1);
-    expect(sizing.statusOf([web])?.measuredSeconds).toBe(0);
+    expect(sizing.statusOf(WEB)?.measuredSeconds).toBe(0);
   });
   test('knows the peak of a first run that ended between two regular writes', async () => {
     const run = start('a', { owner: 'Job/nightly' });
@@ -178,7 +191,7 @@ describe('a new leader', () => {
     await storeDueMaps();
     startLeader();
     await measure([run], 1);
-    expect(sizing.of([run])?.peak).toEqual({ cpus: 900 });
+    expect(sizing.of('Job/apps/nightly')?.peak).toEqual({ cpus: 900 });
   });
   test('counts the time between the runs of a Job', async () => {
     const run = start('a', { owner: 'Job/nightly' });
@@ -186,6 +199,6 @@ describe('a new leader', () => {
       startLeader();
       await measure([run], 1);
     }
-    expect(sizing.statusOf([run])).toMatchObject(sureOf('230m'));
+    expect(sizing.statusOf('Job/apps/nightly')).toMatchObject(sureOf('230m'));
   });
 });

@@ -2,15 +2,18 @@ import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { NamespacedKey } from '../../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
-import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import { NO_RESOURCES, type Resources, times } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Channel } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { type GuestRecord, sizingMapOf } from './guestRecords.ts';
+import { GuestSizes } from './guestSizes.ts';
 import {
+  addsNothing,
   exceedsStoredPeak,
+  hasRequests,
   inheritedFrom,
   type JobSizing,
   type Measurements,
@@ -22,7 +25,6 @@ import {
   type TaskSample,
   usualOf,
 } from './measurements.ts';
-import { type Ceiling, NEVER_READ } from './reportSampler.ts';
 import { type GuestSeries, guestSeriesOf } from './rules/guestSeries.ts';
 import {
   EMPTY_HISTORY,
@@ -30,7 +32,6 @@ import {
   joinHistories,
   measuredMsOf,
   PERIODS,
-  SIZED,
   withRequest,
   withTime,
 } from './rules/useHistory.ts';
@@ -80,27 +81,30 @@ export class GuestSizing {
   readonly #contextOf: GuestSizingOptions['contextOf'];
   /** Ordered by the time at which they were last sampled or restored. */
   readonly #entries = new BoundedMap<string, Entry>(MAX_GUEST_SERIES);
+  readonly #sizes: GuestSizes;
   readonly #storedMaps = new Set<string>();
 
   constructor({ pods, clock, pace, contextOf }: GuestSizingOptions) {
     this.#pods = pods;
+    this.#sizes = new GuestSizes(pods);
     this.#clock = clock;
     this.#pace = pace;
     this.storeIntervalMs = pace.periodMs / STORES_PER_PERIOD;
     this.#contextOf = contextOf;
   }
 
-  /** Records one guest, and returns the usage up to which it need not be recorded again. */
-  record(sample: TaskSample): Ceiling {
+  record(sample: TaskSample): void {
     const { task, used } = sample;
     const series = seriesOf(task);
-    const entry = series && (used ? this.#passTime(series) : this.#entries.get(series.key));
-    if (series === undefined || entry === undefined) return NEVER_READ;
+    if (series === undefined) return;
+    const known = this.#entries.get(series.key);
+    if (!series.isRun && addsNothing(known, sample, this.#pace)) return;
+    const entry = used ? this.#passTime(series) : known;
+    if (entry === undefined) return;
     const isCurrent = used !== undefined && this.#noteNewest(entry, task);
-    const ceiling = recordSample(entry, { ...sample, isRun: series.isRun, isCurrent }, this.#pace);
+    recordSample(entry, { ...sample, isRun: series.isRun, isCurrent }, this.#pace);
     const isFirst = !this.#storedMaps.has(entry.map);
     if (isFirst || exceedsStoredPeak(entry, this.#pace.periodMs)) this.dueMaps.send(entry.map);
-    return ceiling;
   }
 
   /** Returns the content of a ConfigMap, and counts it as stored. The caller retries the write. */
@@ -152,37 +156,32 @@ export class GuestSizing {
     return measuredOf(entry.history, usualOf(entry), this.#pace.periodMs);
   }
 
-  /** Returns the sizing of the live tasks of one owner; undefined if they are not measured. */
-  of(tasks: readonly TaskView[]): JobSizing | undefined {
-    const { entry, instances } = this.#find(tasks);
+  /** Returns the sizing of an owner's live tasks, in one role or all; undefined if not measured. */
+  of(owner: string, role?: string): JobSizing | undefined {
+    const { entry, instances } = this.#find(owner, role);
     return entry && { ...sizingOf(entry, this.#contextOf(entry.key)), instances };
   }
 
   /** Returns the same in the form of a job's `status.sizing`. */
-  statusOf(tasks: readonly TaskView[]): SizingStatus | undefined {
-    const { entry, instances } = this.#find(tasks);
+  statusOf(owner: string): SizingStatus | undefined {
+    const { entry, instances } = this.#find(owner);
     if (entry === undefined) return undefined;
     const measured = { ...this.#usageOf(entry), ...this.#contextOf(entry.key) };
     return judgeSizing(measured, entry.history.requested, instances).sizing;
   }
 
-  /** Resources that the task would free by following a suggestion of High confidence. */
-  savesOf(task: TaskView): Resources {
-    const entry = this.#entryOf(task);
-    if (entry === undefined || !hasRequests(task, entry)) return NO_RESOURCES;
-    return sureSavesOf(entry, this.#contextOf(entry.key));
+  /** Resources that the owner's tasks would free by following a suggestion of High confidence. */
+  savesOf(owner: string, role: string): Resources {
+    const { entry, instances } = this.#find(owner, role);
+    return entry ? times(sureSavesOf(entry, this.#contextOf(entry.key)), instances) : NO_RESOURCES;
   }
 
-  #find(tasks: readonly TaskView[]): { readonly entry?: Entry; readonly instances: number } {
-    const measured = tasks.filter((task) => seriesOf(task) !== undefined);
-    const entry = measured[0] && this.#entryOf(measured[0]);
+  #find(owner: string, role?: string): { readonly entry?: Entry; readonly instances: number } {
+    const sizes = this.#sizes.of(owner).filter((size) => role === undefined || size.role === role);
+    const entry = sizes[0] && this.#entries.get(sizes[0].series);
     if (entry === undefined) return { instances: 0 };
-    return { entry, instances: measured.filter((task) => hasRequests(task, entry)).length };
-  }
-
-  #entryOf(task: TaskView): Entry | undefined {
-    const series = seriesOf(task);
-    return series && this.#entries.get(series.key);
+    const current = sizes.filter(({ resources }) => hasRequests(resources, entry));
+    return { entry, instances: current.reduce((sum, { count }) => sum + count, 0) };
   }
 
   /** Advances the measured time. The time between runs counts, as it does for a CronJob. */
@@ -241,13 +240,10 @@ const newEntry = (series: GuestSeries, seenMs: number): Entry => ({
   seenAtMs: 0,
 });
 
-/** Cached, because roles read the savings of every task twice a second. */
+/** Cached, because every usage report asks again. */
 const knownSeries = attached<Pod, GuestSeries | undefined>();
 
 function seriesOf({ pod }: TaskView): GuestSeries | undefined {
   if (!knownSeries.has(pod)) knownSeries.set(pod, guestSeriesOf(pod));
   return knownSeries.get(pod);
 }
-
-const hasRequests = ({ resources }: TaskView, { history }: Entry): boolean =>
-  SIZED.every((name) => resources[name] === history.requested[name]);

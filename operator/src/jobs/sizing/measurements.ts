@@ -1,17 +1,18 @@
+import type { PodUsage } from '../../../../common/model/podUsage.ts';
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
-import { min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
-import type { PodUsage } from '../../../../common/model/usageBounds.ts';
+import { fits, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
-import { ALWAYS_READ, type Ceiling, type Reading } from './reportSampler.ts';
+import { killedAtBytes, needOf } from './podSigns.ts';
+import type { Reading } from './reportSampler.ts';
 import { confidenceOf } from './rules/confidence.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
   highestOf,
   measuredMsOf,
   type Peak,
+  SIZED,
   type UseHistory,
   usualUse,
   withRequest,
@@ -40,7 +41,7 @@ export interface Measurements {
   inherited?: { readonly usual: Resources; remainingMs: number } | undefined;
   /** The highest usage at the time when the measurements were last stored. */
   storedPeak?: Peak | undefined;
-  /** The suggestion, cached until its inputs change, because roles read it twice a second. */
+  /** The suggestion, cached until its inputs change, because each status of a role reads it. */
   suggestion?: {
     readonly from: readonly unknown[];
     readonly is: Suggestion | undefined;
@@ -71,19 +72,40 @@ export interface SampleStanding {
   readonly isCurrent: boolean;
 }
 
-/** Records one task, and returns the usage up to which it need not be recorded again. */
+const isPastStart = (
+  { task, nowMs }: Pick<TaskSample, 'task' | 'nowMs'>,
+  startMs: number,
+): boolean => nowMs - (task.startedAtMs ?? nowMs) >= startMs;
+
+export const hasRequests = (resources: Resources, { history }: Measurements): boolean =>
+  SIZED.every((name) => resources[name] === history.requested[name]);
+
+/** True if a task of a service need not be recorded: it is no sample, and raises no peak. */
+export function addsNothing(
+  entry: Measurements | undefined,
+  sample: TaskSample,
+  pace: Pace,
+): boolean {
+  const { task, used, reading, nowMs } = sample;
+  if (entry === undefined || reading.isSample || !hasRequests(task.resources, entry)) return false;
+  if (killedAtBytes(task.pod, nowMs - pace.periodMs) !== undefined) return false;
+  const { peaks, starts } = entry.history;
+  const peak = isPastStart(sample, pace.startMs) ? peaks[0]?.used : starts[0];
+  return used === undefined || fits(needOf(task, used, reading.isFull), peak ?? NO_RESOURCES);
+}
+
 export function recordSample(
   entry: Measurements,
   { task, used, reading, nowMs, isRun, isCurrent }: TaskSample & SampleStanding,
   { periodMs, startMs }: Pace,
-): Ceiling {
+): void {
   const killed = killedAtBytes(task.pod, nowMs - periodMs);
-  if (used === undefined && killed === undefined) return ALWAYS_READ;
+  if (used === undefined && killed === undefined) return;
   if (isCurrent) {
     entry.history = withRequest(entry.history, task.resources);
     entry.runnerBytes = processNamesOf(task.pod).length === 0 ? 0 : RUNNER_NEEDS.mem;
   }
-  const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= startMs;
+  const isSteady = isRun || isPastStart({ task, nowMs }, startMs);
   entry.history = withUse(
     entry.history,
     {
@@ -93,14 +115,6 @@ export function recordSample(
       isSample: isRun || reading.isSample,
     },
     { nowMs, periodMs },
-  );
-  if (isRun) return ALWAYS_READ;
-  const peak = entry.history.peaks[0]?.used ?? {};
-  // The startup phase may be over by the next report.
-  return ceilingOf(
-    task,
-    isSteady ? peak : min(peak, entry.history.starts[0] ?? {}),
-    reading.isFull,
   );
 }
 

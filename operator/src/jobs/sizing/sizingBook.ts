@@ -1,8 +1,8 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { PodUsage } from '../../../../common/model/podUsage.ts';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
-import type { PodUsage } from '../../../../common/model/usageBounds.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type {
   AgentReportAnswer,
@@ -16,6 +16,7 @@ import { AutoscalerBook } from './autoscalerBook.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 import { GuestSizing } from './guestSizing.ts';
 import {
+  addsNothing,
   exceedsStoredPeak,
   inheritedFrom,
   type JobSizing,
@@ -28,14 +29,7 @@ import {
   sureSavesOf,
   usualOf,
 } from './measurements.ts';
-import {
-  ALWAYS_SENT,
-  type Ceiling,
-  fractionOf,
-  type Reading,
-  ReportSampler,
-  type UsageReport,
-} from './reportSampler.ts';
+import { fractionOf, ReportSampler } from './reportSampler.ts';
 import { FIRST_SUGGESTION_PERIODS } from './rules/confidence.ts';
 import { highestOf, measuredMsOf, PERIODS, type UseHistory } from './rules/useHistory.ts';
 import {
@@ -133,9 +127,7 @@ export class SizingBook {
   /** Returns the answer to a node's report. A node that lends memory needs one after each sample. */
   reportAnswerFor(node: string): AgentReportAnswer | undefined {
     const memory = this.#memoryOn(node);
-    if (memory !== undefined) return { memory };
-    const pause = this.#sampler.pauseOf(node, this.#options.clock.monotonicMs());
-    return pause && { pause };
+    return memory && { memory };
   }
 
   /** Returns how a node's memory is shared; undefined if the node does not lend memory. */
@@ -156,43 +148,32 @@ export class SizingBook {
 
   /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
   observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
-    const report = { node, pods, nodeMillis };
-    this.#sampler.maybeRead(report, this.#options.clock.monotonicMs(), (reading, ceilings) =>
-      this.#read(report, reading, ceilings),
-    );
-  }
-
-  #read({ node, pods }: UsageReport, reading: Reading, ceilings: Map<string, Ceiling>): void {
     const { world, clock } = this.#options;
-    this.#sinceMs ??= clock.nowMs();
+    const reading = this.#sampler.read({ node, pods, nodeMillis }, clock.monotonicMs());
+    const nowMs = clock.nowMs();
+    this.#sinceMs ??= nowMs;
     const usage = new Map(pods.map((pod) => [pod.uid, pod]));
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
-      const { uid = '' } = pod.metadata;
-      if (ceilings.has(uid)) continue;
       const task = chargedTaskOf(pod);
-      // Their usage decides which borrowers are evicted.
-      if (task?.tier === 'revocable') ceilings.set(uid, ALWAYS_SENT);
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task?.jobKey === undefined || task.tier === 'revocable') continue;
-      const used = usage.get(uid);
-      const sample = { task, used, reading, nowMs: clock.nowMs() };
+      const used = usage.get(pod.metadata.uid ?? '');
+      const sample = { task, used, reading, nowMs };
       if (pod.guest !== undefined) {
-        ceilings.set(uid, this.guests.record(sample));
+        this.guests.record(sample);
         continue;
       }
+      // The entry of a run has the key of its CronJob, so a run is always recorded.
+      if (addsNothing(this.#entries.get(task.jobKey), sample, this.#pace)) continue;
       const subject = this.#subjectOf(task.jobKey);
       if (subject === undefined) continue;
       const entry = this.#entryOf(subject);
       if (used !== undefined) this.#passTime(entry, subject, task);
       seen.set(subject.key, subject);
-      ceilings.set(
-        uid,
-        recordSample(entry, { ...sample, ...standingIn(subject, task) }, this.#pace),
-      );
+      recordSample(entry, { ...sample, ...standingIn(subject, task) }, this.#pace);
     }
-    const nowMs = clock.monotonicMs();
-    for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
+    for (const subject of seen.values()) this.#maybeReport(subject, clock.monotonicMs());
   }
 
   /**

@@ -6,11 +6,11 @@ import { attributesOf } from '../../capacity/agents.ts';
 import { reservesResources } from '../../reservations/operationRecords.ts';
 import { forEachInSteps, mapInSteps } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
-import { totalsOf, type ViewInput } from '../../views/gatherViews.ts';
+import type { ViewInput } from '../../views/gatherViews.ts';
 import { type AgentSources, viewedAgents } from './gatherAgents.ts';
 import { viewedExecutors } from './gatherExecutors.ts';
 import { type FrameworkSources, frameworksWithoutTasks, withTasks } from './gatherFrameworks.ts';
-import { viewedRoles } from './gatherRoles.ts';
+import { knownRoles, viewedRoles } from './gatherRoles.ts';
 import { type SentStates, viewedTasks } from './gatherTasks.ts';
 import { taskIndexSteps } from './taskIndex.ts';
 import type {
@@ -32,7 +32,8 @@ export interface ClusterViewInput extends ViewInput, AgentSources, FrameworkSour
 
 /**
  * Builds the view of the cluster in Mesos's terms from the caches and the state in memory. The first
- * step takes the lists of Pods, agents, frameworks and offers, so that they describe one moment.
+ * step takes the lists of Pods, agents, frameworks, roles and offers, so that they describe one
+ * moment.
  */
 export function* gatherClusterView(
   input: ClusterViewInput,
@@ -44,7 +45,8 @@ export function* gatherClusterView(
     (each) => agent === undefined || each.id === agent,
   );
   const registered = frameworksWithoutTasks(input);
-  const totals = withoutRoles ? undefined : yield* totalsOf(input);
+  const rows = withoutRoles ? [] : knownRoles(input, registered);
+  yield;
   const tasks = yield* tasksOf(pods, input);
   const frameworks = yield* withTasks(registered, yield* taskIndexSteps(tasks));
   const allWindows = yield* mapInSteps(world.maintenanceWindows.list(), (window) =>
@@ -57,7 +59,7 @@ export function* gatherClusterView(
     frameworks,
     tasks,
     executors: yield* viewedExecutors(pods),
-    roles: totals ? yield* viewedRoles(input, totals, frameworks, plan?.shares ?? []) : [],
+    roles: withoutRoles ? [] : viewedRoles(world, rows, frameworks, plan?.shares ?? []),
     windows: windows.toSorted((left, right) => left.startMs - right.startMs),
     inverseAnswers: input.inverseAnswers,
     ...(input.counts === undefined ? {} : { counts: input.counts }),

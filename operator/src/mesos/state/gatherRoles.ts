@@ -4,36 +4,36 @@ import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleShare } from '../../allocator/types.ts';
 import { quotaAsked, quotaShown, roleTableOf } from '../../capacity/roleTable.ts';
+import type { RoleView } from '../../capacity/roleView.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
-import { roleRows, type Totals, type ViewInput } from '../../views/gatherViews.ts';
+import { roleViews, shownRoles, type ViewInput } from '../../views/gatherViews.ts';
 import type { ViewedFramework, ViewedRole } from './types.ts';
 
 /**
- * Returns all roles that have an object, a framework or resources, and their ancestors. Amounts
- * include sub-roles.
+ * Returns all roles that have an object, a framework or resources, and their ancestors.
  * Source: Mesos `src/master/master.cpp`, `Master::knownRoles` and `RoleResourceBreakdown`.
  */
-export function* viewedRoles(
-  { world, gathered, usage }: ViewInput,
-  totals: Totals,
+export function knownRoles(
+  { sizing: _sizing, shares: _shares, ...input }: ViewInput,
+  frameworks: readonly Pick<ViewedFramework, 'completed' | 'roles'>[],
+): readonly RoleView[] {
+  const named = [
+    ...shownRoles(input),
+    ...input.totals.reserved.keys(),
+    ...frameworks.flatMap(({ completed, roles }) => (completed ? [] : roles)),
+  ];
+  return roleViews(input, new Set(named.flatMap((role) => pathAndAncestors(role))));
+}
+
+/** Describes the known roles in Mesos's terms. Amounts include sub-roles. */
+export function viewedRoles(
+  world: ViewInput['world'],
+  rows: readonly RoleView[],
   frameworks: readonly ViewedFramework[],
   shares: readonly RoleShare[],
-): Generator<void, readonly ViewedRole[]> {
+): readonly ViewedRole[] {
   const table = roleTableOf(world.roles.list(), world.quotas.list());
   const live = frameworks.filter((framework) => !framework.completed);
-  const named = new Set<string>([
-    ...table.specs.map((spec) => spec.path),
-    ...totals.ofJobs.map((job) => job.role),
-    ...gathered.snapshot.agents.flatMap((agent) =>
-      agent.reservations.map((reservation) => reservation.role),
-    ),
-    ...live.flatMap((framework) => framework.roles),
-  ]);
-  const rows = yield* roleRows(
-    { world, gathered, usage },
-    totals,
-    [...named].flatMap((role) => pathAndAncestors(role)),
-  );
   const treeSums = withSubRoles(rows);
   const sorterShares = new Map<string, number>(
     shares.map((share) => [share.role, share.dominantSharePpm]),

@@ -9,8 +9,11 @@ import type {
   AgentReservation,
   Allocation,
   AllocatorAgent,
+  ClusterTotals,
+  RoleSpec,
 } from '../../allocator/types.ts';
 import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
+import { countTotals, NO_FACTS, needSameSums, totalsAfter } from '../../capacity/clusterTotals.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
 import { allocationsOn, openHoldsNow } from '../../capacity/snapshot.ts';
@@ -71,6 +74,9 @@ export class AgentCache {
   #nextChangeMs = Number.POSITIVE_INFINITY;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #version = 0;
+  #totals = countTotals([], []);
+  /** The agents that changed since `#totals`, with the facts that it counts. */
+  readonly #counted = new Map<AgentId, AgentFacts>();
   readonly #followers = new Set<(agent: AgentId) => void>();
 
   constructor(sources: AgentCacheSources) {
@@ -153,6 +159,23 @@ export class AgentCache {
       if (this.#invalid.delete(agent)) this.#read(agent);
       yield;
     }
+  }
+
+  /** Brings all records up to date, without a break. */
+  update(): void {
+    this.detectChanges();
+    for (const _ of this.refresh());
+  }
+
+  /** Returns the sums over all records. It reads only those that changed since the last call. */
+  totals(roles: readonly RoleSpec[]): ClusterTotals {
+    const factsOf = (agent: AgentId) => this.#records.get(agent)?.facts ?? NO_FACTS;
+    const changes = Array.from(this.#counted, ([id, before]) => [before, factsOf(id)] as const);
+    this.#totals = needSameSums(this.#totals.consumption.roles, roles)
+      ? totalsAfter(this.#totals, changes, roles)
+      : countTotals(Array.from(this.#records.keys(), factsOf), roles);
+    this.#counted.clear();
+    return this.#totals;
   }
 
   /** Agents whose facts changed since the last call. */
@@ -284,9 +307,12 @@ export class AgentCache {
     const before = this.#records.get(agent);
     const now = this.#readNow(agent, isOnlyOffers ? before?.ledger : undefined);
     this.#notify(agent);
+    const counted = this.#counted.get(agent) ?? before?.facts ?? NO_FACTS;
     const isGone = now.facts.agent === undefined && now.facts.allocations.length === 0;
     if (isGone && now.ledger.podCount.size === 0) {
       if (this.#records.delete(agent)) this.#changed.add(agent);
+      if (counted === NO_FACTS) this.#counted.delete(agent);
+      else this.#counted.set(agent, counted);
       this.#version += 1;
       return;
     }
@@ -296,7 +322,9 @@ export class AgentCache {
     if (facts === before?.facts && ledger === before.ledger) return;
     this.#version += 1;
     this.#records.set(agent, { facts, ledger });
-    if (facts !== before?.facts) this.#changed.add(agent);
+    if (facts === before?.facts) return;
+    this.#changed.add(agent);
+    this.#counted.set(agent, counted);
   }
 
   /** Notifies the followers. They must read the record later, because it is not complete yet. */
@@ -446,4 +474,3 @@ function isSameLedger(before: Ledger, now: Ledger): boolean {
 }
 
 const NO_AGENTS: ReadonlySet<string> = new Set();
-const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };

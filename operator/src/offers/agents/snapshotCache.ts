@@ -6,10 +6,12 @@ import type {
   AllocatorAgent,
   AllocatorFramework,
   AllocatorSnapshot,
+  ClusterTotals,
   RoleSpec,
   SnapshotSums,
 } from '../../allocator/types.ts';
-import { AgentSums, isTaken, roomBeside } from '../../capacity/agentSums.ts';
+import { isTaken, roomBeside } from '../../capacity/agentRoom.ts';
+import { type AgentChange, totalsAfter } from '../../capacity/clusterTotals.ts';
 import { yieldsToHolds } from '../../capacity/hold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
@@ -22,7 +24,6 @@ import type { AgentCache, AgentRecord } from './agentCache.ts';
  */
 export class SnapshotCache {
   readonly #cache: AgentCache;
-  readonly #sums = new AgentSums();
   readonly #changed = new Set<AgentId>();
   #rows = rowsOf([], []);
   #known: { readonly version: number; readonly of: GatheredSnapshot } | undefined;
@@ -42,8 +43,7 @@ export class SnapshotCache {
    */
   now(roles: readonly RoleSpec[], frameworks: readonly AllocatorFramework[]): GatheredSnapshot {
     const cache = this.#cache;
-    cache.detectChanges();
-    for (const _ of cache.refresh());
+    cache.update();
     const known = this.#known?.version === cache.version ? this.#known.of : undefined;
     if (known?.snapshot.roles === roles && equalJson(known.snapshot.frameworks, frameworks))
       return known;
@@ -57,7 +57,7 @@ export class SnapshotCache {
         ...Array.from(assumed.values(), taskViewOf),
       ],
       ledger: known?.ledger ?? joinLedgers(rows.ledgers),
-      snapshot: this.#snapshotOf(rows, { roles, frameworks }),
+      snapshot: this.#snapshotOf(rows, cache.totals(roles), frameworks),
     };
     this.#known = { version: cache.version, of };
     return of;
@@ -81,14 +81,15 @@ export class SnapshotCache {
 
   #snapshotOf(
     rows: Rows,
-    policies: Pick<AllocatorSnapshot, 'roles' | 'frameworks'>,
+    totals: ClusterTotals,
+    frameworks: readonly AllocatorFramework[],
   ): AllocatorSnapshot {
     const { facts, agents, positions } = rows;
     const allocations = lazy(() => concat(facts.map((agentFacts) => agentFacts.allocations)));
     const { holds } = this.#cache;
     const sums: SnapshotSums = {
-      withoutHolds: () => this.#snapshotOf(withoutHolds(rows, holds), policies),
-      totals: lazy(() => this.#sums.of(facts, policies.roles)),
+      withoutHolds: () => this.#snapshotOf(...withoutHolds(rows, totals, holds), frameworks),
+      totals: () => totals,
       roomOn(agent) {
         const here = facts[positions.get(agent.id) ?? -1];
         return here?.agent === agent
@@ -96,7 +97,7 @@ export class SnapshotCache {
           : roomBeside(agent, here?.allocations.filter(isTaken) ?? []);
       },
     };
-    const { roles, frameworks } = policies;
+    const { roles } = totals.consumption;
     const snapshot = withGetters({ roles, frameworks, agents, filters: [] }, { allocations });
     return Object.defineProperty(snapshot, 'sums', { value: sums });
   }
@@ -132,15 +133,21 @@ function agentsOf(facts: readonly AgentFacts[], former: Agents): Agents {
   return isSame ? former : agents;
 }
 
-function withoutHolds(rows: Rows, holds: AgentCache['holds']): Rows {
+function withoutHolds(
+  rows: Rows,
+  totals: ClusterTotals,
+  holds: AgentCache['holds'],
+): [Rows, ClusterTotals] {
   const facts = rows.facts.slice();
+  const changes: AgentChange[] = [];
   for (const agent of holds.keys()) {
     const at = rows.positions.get(agent) ?? -1;
     const held = facts[at];
-    if (held !== undefined)
-      facts[at] = { ...held, allocations: held.allocations.filter(({ kind }) => kind !== 'hold') };
+    if (held === undefined) continue;
+    facts[at] = { ...held, allocations: held.allocations.filter(({ kind }) => kind !== 'hold') };
+    changes.push([held, facts[at]]);
   }
-  return { ...rows, facts };
+  return [{ ...rows, facts }, totalsAfter(totals, changes)];
 }
 
 const roomOf = memoize(({ agent, allocations }: PresentFacts) =>

@@ -1,4 +1,5 @@
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { taskChanges } from '../../capacity/taskChanges.ts';
 import type { Watch } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
@@ -32,8 +33,8 @@ export class ChangedAgents {
       cancel = this.#changed.size === 0 ? undefined : this.#clock.setTimer(BATCH_MS, release);
     };
     const { pods, nodes } = this.#world;
-    const unsubscribe = pods.subscribeToChanges(({ object }) => {
-      const name = agentOfPod(object) ?? '';
+    const unsubscribe = taskChanges(pods, 'room').subscribeToChanges(({ before, after }) => {
+      const name = (after && agentOfPod(after)) ?? (before && agentOfPod(before)) ?? '';
       if (nodes.size <= BURST || nodes.get({ name }) === undefined) return;
       this.#changed.add(name);
       cancel ??= this.#clock.setTimer(BATCH_MS, release);

@@ -1,24 +1,23 @@
 import { expect, test } from '@jest/globals';
 import { amountsFromMesos } from '../../../../common/schema/mesos/resource.ts';
 import { QUOTAS, type QuotaObject, ROLES } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { OperatorWorld } from '../../../../test/support/operatorWorld.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { templateFault } from '../../jobs/shared/templateFault.ts';
 import { needsOf } from '../../tasks/shortTemplate.ts';
-import { createQuotaController } from './quotaController.ts';
 
 const KUBE = 'nvidia.com/gpu';
 
 async function judged(spec: object) {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
-  const { world, kube } = all;
+  const { world } = all;
   all.node('node-1', { cpu: '4', [KUBE]: '8' });
   all.make(ROLES, 'ml', { path: 'ml' });
   all.make(QUOTAS, 'ml', { role: 'ml', ...spec });
-  const figures = { shares: () => undefined, consumed: () => new Map() };
-  await createQuotaController({ world, kube, clock, ...figures }).reconcile('ml');
+  await new ControllersByHand(all, clock).reconcile('quota', 'ml');
   const { status } = all.api.get(QUOTAS, { name: 'ml' }) as QuotaObject;
   return {
     role: roleTableOf(world.roles.list(), world.quotas.list()).specs.at(-1),

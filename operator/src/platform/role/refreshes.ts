@@ -22,21 +22,10 @@ export interface RefreshOptions {
 export const REFRESH_MS = 5_000;
 /** Maximum average of status updates per second. With many roles, the intervals grow. */
 const CHECKS_PER_SECOND = 20;
-/** Maximum number of Pods that are added up per second. With many Pods, the intervals grow too. */
-const PODS_PER_SECOND = 2_000;
 
-/** Maximum age of the cached totals that all statuses share. */
-export const FIGURES_MS = 500;
-
-/** Returns the interval at which the status of each Role and Quota is refreshed. */
-export function refreshMs(statuses: number, pods: number): number {
-  const seconds = Math.max(statuses / CHECKS_PER_SECOND, pods / PODS_PER_SECOND);
-  return Math.max(REFRESH_MS, seconds * 1000);
-}
-
-export const nextRefresh = ({ roles, quotas, pods }: World): WorkResult => ({
+export const nextRefresh = ({ roles, quotas }: World): WorkResult => ({
   kind: 'requeueAfter',
-  delayMs: refreshMs(roles.size + quotas.size, pods.size),
+  delayMs: Math.max(REFRESH_MS, (1000 * (roles.size + quotas.size)) / CHECKS_PER_SECOND),
 });
 
 /** Queues edited objects in their own lane, which takes turns with the periodic refreshes. */

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
@@ -12,6 +13,7 @@ import {
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { liveCapacity } from '../../capacity/agents.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { RoleView } from '../../capacity/roleView.ts';
 import { FairKeys } from '../../runtime/fairKeys.ts';
@@ -51,8 +53,16 @@ const tools = () => ({
   clock: all.api.clock,
   shares: () => undefined,
 });
-const roleController = () => createRoleController({ ...tools(), roleViews: () => views });
-const quotaController = () => createQuotaController({ ...tools(), consumed: () => consumed });
+const roleController = () =>
+  createRoleController({
+    ...tools(),
+    roleViews: (root) => views.filter(({ role }) => isWithin(role, root)),
+  });
+const totals = () => ({
+  consumption: { roles: [], consumed },
+  liveCapacity: liveCapacity(all.world, new Set()),
+});
+const quotaController = () => createQuotaController({ ...tools(), totals });
 const reconcile = async (key: string): Promise<void> => {
   const [kind, name = ''] = key.split('/');
   await (kind === 'Role' ? roleController() : quotaController()).reconcile(name);
@@ -404,51 +414,30 @@ test('an edited Quota does not wait for the refreshes of all others', async () =
   expect([queue.shift(), queue.shift()]).toEqual(['a', 'c']);
 });
 
-test('with 100,000 Pods, tasks are added up again after 30 s, or for a role that has changed', async () => {
-  const clock = new FakeClock();
+test('in a large cluster, statuses show a task and a node that have only just changed', async () => {
   jest.spyOn(all.world.pods, 'size', 'get').mockReturnValue(100_000);
-  const roleViews = jest.fn(() => views);
-  const { world, kube } = all;
-  const roles = createRoleController({
-    world,
-    kube,
-    clock,
-    roleViews,
-    shares: () => undefined,
-  });
-  const sumsAfter = async (ms: number, role: string): Promise<number> => {
-    await clock.advance(ms);
-    await roles.reconcile(role);
-    return roleViews.mock.calls.length;
-  };
-  all.make(ROLES, 'eng', { path: 'eng' });
-  expect(await sumsAfter(0, 'eng')).toBe(1);
-  all.make(ROLES, 'ops', { path: 'ops' });
-  expect([await sumsAfter(1000, 'eng'), await sumsAfter(0, 'ops')]).toEqual([1, 2]);
-  expect([await sumsAfter(29_000, 'eng'), await sumsAfter(1000, 'eng')]).toEqual([2, 3]);
-});
-
-test('with 5,000 agents, a Quota shows consumption that is at most half a second old', async () => {
-  const clock = new FakeClock();
   jest.spyOn(all.world.nodes, 'size', 'get').mockReturnValue(5_000);
-  const quotas = createQuotaController({ ...tools(), clock, consumed: () => consumed });
-  all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '9' }, force: true });
-  const shownAfter = async (ms: number, cpus: number) => {
-    consumed = new Map([['web', { cpus }]]);
-    await clock.advance(ms);
-    await quotas.reconcile('web');
-    return quotaStatus('web')?.consumed;
+  all.make(ROLES, 'web', { path: 'web' });
+  all.make(QUOTAS, 'web', { role: 'web', guarantees: { cpus: '4' } });
+  const operator = new ControllersByHand(all, all.api.clock);
+  const shown = async () => {
+    for (const name of ['role', 'quota', 'quota']) await operator.reconcile(name, 'web');
+    const { consumed: amounts, conditions } = quotaStatus('web') ?? {};
+    const over = conditions?.find(({ type }) => type === 'OverCommitted');
+    return [roleStatus('web')?.tasks, amounts?.['cpus'], over?.status];
   };
-  expect(await shownAfter(0, 1000)).toEqual({ cpus: '1' });
-  expect(await shownAfter(499, 2000)).toEqual({ cpus: '1' });
-  expect(await shownAfter(1, 2000)).toEqual({ cpus: '2' });
+  expect(await shown()).toEqual([0, '0', 'False']);
+  all.pod(taskPod({ role: 'web/shop' }));
+  all.pod(taskPod({ role: 'webby', instance: 1 }));
+  all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+  expect(await shown()).toEqual([1, '1', 'True']);
 });
 
-test('with 100,000 Pods, the entitlement follows an edited weight without waiting for the next refresh', async () => {
+test('with 1,000 roles, the entitlement follows an edited weight without waiting for the next refresh', async () => {
   const clock = new FakeClock();
   all = new OperatorWorld(clock);
   all.node('node-1', { cpu: '8' });
-  jest.spyOn(all.world.pods, 'size', 'get').mockReturnValue(100_000);
+  jest.spyOn(all.world.roles, 'size', 'get').mockReturnValue(1_000);
   const operator = new ControllersByHand(all, clock);
   const template = { image: 'app:1', resources: { cpus: '1' } };
   for (const role of ['eng', 'ops']) {
@@ -464,6 +453,6 @@ test('with 100,000 Pods, the entitlement follows an edited weight without waitin
   await clock.advance(600);
   all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { weight: 3 } });
   expect(await refresh()).toMatchObject({ delayMs: 5_000 });
-  await clock.advance(5_000);
+  await clock.advance(10_000);
   expect(await refresh()).toMatchObject({ cpus: '6', delayMs: 50_000 });
 });

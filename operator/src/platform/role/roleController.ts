@@ -1,4 +1,3 @@
-import { equalJson } from '../../../../common/model/hash.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
@@ -9,35 +8,24 @@ import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { decideUnlimitedProduction, withShareWarning } from './decideShareWarnings.ts';
-import {
-  editsFirst,
-  FIGURES_MS,
-  nextRefresh,
-  REFRESH_MS,
-  type RefreshOptions,
-} from './refreshes.ts';
+import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
 import { roleStatus } from './roleStatus.ts';
 
 interface RoleControllerOptions extends RefreshOptions {
-  readonly roleViews: () => readonly RoleView[] | Promise<readonly RoleView[]>;
+  /** Returns the views of a role and its sub-roles. */
+  readonly roleViews: (root: string) => readonly RoleView[];
 }
-
-/** Returns views in which the policy of the given role is current. */
-type ViewsFor = (path: string) => Promise<readonly RoleView[]>;
-
-const VIEWS_MS_PER_POD = 0.3;
 
 /** Updates the status of Roles. */
 export function createRoleController(options: RoleControllerOptions): Controller {
   const { world } = options;
-  const viewsFor = recentViews(options);
   return {
     name: 'role',
     ...editsFirst(world.roles),
     async reconcile(name) {
       const role = world.roles.get({ name });
       if (role === undefined || world.roles.isUnreadable({ name })) return { kind: 'awaitChange' };
-      const views = await viewsFor(role.spec.path);
+      const views = options.roleViews(role.spec.path);
       const book = options.shares();
       await writeRole(options, role, { views, book });
       return predatesWeight(world, book, role.spec.path)
@@ -54,32 +42,8 @@ function predatesWeight(world: World, book: ShareBook | undefined, path: string)
   return policyOf(book.roles, path)?.weightMilli !== policyOf(specs, path)?.weightMilli;
 }
 
-const policyOf = (specs: readonly RoleSpec[] | undefined, path: string) =>
-  specs?.find((spec) => spec.path === path);
-
-/** The views add up all tasks, so with many Pods they are reused longer, unless the role has changed. */
-function recentViews({ world, clock, roleViews }: RoleControllerOptions): ViewsFor {
-  let known:
-    | { specs: readonly RoleSpec[]; views: ReturnType<typeof roleViews>; atMs?: number }
-    | undefined;
-  return async (path) => {
-    const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
-    const isCurrent =
-      known?.specs === specs || equalJson(policyOf(known?.specs, path), policyOf(specs, path));
-    const maxAgeMs = Math.max(FIGURES_MS, isCurrent ? world.pods.size * VIEWS_MS_PER_POD : 0);
-    if (
-      known === undefined ||
-      (known.atMs !== undefined && clock.monotonicMs() - known.atMs >= maxAgeMs)
-    )
-      known = { specs, views: roleViews() };
-    const used = known;
-    try {
-      return await used.views;
-    } finally {
-      used.atMs ??= clock.monotonicMs();
-    }
-  };
-}
+const policyOf = (specs: readonly RoleSpec[], path: string) =>
+  specs.find((spec) => spec.path === path);
 
 async function writeRole(
   options: RefreshOptions,

@@ -15,7 +15,6 @@ import { withSubRoles } from '../../capacity/sums.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { rowsWithin } from './rowsWithin.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 
@@ -26,13 +25,14 @@ const ALWAYS_SHOWN: Resources = { cpus: 1, mem: 1 };
 export function roleStatus(
   role: RoleObject,
   figures: {
+    /** The views of the role and its sub-roles. */
     readonly views: readonly RoleView[];
     readonly book: ShareBook | undefined;
     readonly winner: string | undefined;
   },
   nowIso: string,
 ): RoleStatus {
-  const { views, book, winner } = figures;
+  const { views: subtree, book, winner } = figures;
   const generation = role.metadata.generation ?? 0;
   const condition: ConditionValue =
     winner === undefined
@@ -47,7 +47,6 @@ export function roleStatus(
       nowIso,
     }),
   };
-  const subtree = rowsWithin(views, role.spec.path);
   const view = subtree.find((candidate) => candidate.role === role.spec.path);
   if (view === undefined || winner !== undefined) return base;
   const tree = withSubRoles(subtree)(view.role);

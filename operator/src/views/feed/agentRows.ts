@@ -2,23 +2,20 @@ import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/m
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { AGENTS, FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
-import { countSums, offerSums, type Sums } from '../../capacity/sums.ts';
+import { withOffers } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
 import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
-import { readMarked } from './readMarked.ts';
-import type { RunningSums } from './runningSums.ts';
+import { markInTurns, readMarked } from './readMarked.ts';
 
 interface AgentRowsOptions {
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
-  readonly usage: Pick<UsageBoard, 'usedBy'>;
+  readonly usage: Pick<UsageBoard, 'sums'>;
   readonly tables: FeedTables;
-  readonly sums: RunningSums;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
   /** Returns the time at which the tasks of an unreachable agent will be replaced. */
   readonly lostAt: (agent: AgentId) => number | undefined;
@@ -30,12 +27,7 @@ export class AgentRows {
   readonly #marked = new Set<AgentId>();
   /** The offers in the feed, by agent. */
   readonly #offers = new Map<AgentId, ReadonlyMap<OfferId, Offer>>();
-  /** The figures of each agent's tasks, until its next turn. Most changes are only offers. */
-  readonly #ofTasks = new WeakMap<
-    readonly TaskView[],
-    { readonly sums: Sums; readonly guests: number }
-  >();
-  #round: Iterator<AgentId> = [].values();
+  readonly #markNext = markInTurns(this.#marked);
 
   constructor(options: AgentRowsOptions) {
     this.#options = options;
@@ -49,27 +41,9 @@ export class AgentRows {
     return this.#options.allocation.followAgents((agent) => this.#marked.add(agent));
   }
 
-  /**
-   * Marks the next few agents for refresh and yields each agent's tasks. All agents are covered
-   * once every `turns` calls. This is enough, because usage changes constantly and readers do not
-   * need it every second.
-   */
-  *takeTurn(turns: number): Generator<readonly TaskView[], void> {
-    for (let left = Math.ceil(this.#offers.size / turns); left > 0; left -= 1) {
-      const next = this.#round.next();
-      if (next.done === true) {
-        this.#round = this.#offers.keys();
-        break;
-      }
-      this.#marked.add(next.value);
-      const tasks = this.#options.allocation.lastFigures(next.value)?.ledger.tasks ?? [];
-      this.#ofTasks.delete(tasks);
-      yield tasks;
-    }
-  }
-
   /** Updates the rows of the marked agents. */
   *refresh(): Generator<void, void> {
+    this.#markNext(this.#offers);
     yield* readMarked(this.#marked, (agent) => this.#read(agent));
   }
 
@@ -82,30 +56,19 @@ export class AgentRows {
       tables.delete('agents', agent);
       return;
     }
-    const { tasks } = figures.ledger;
-    const ofTasks = this.#ofTasks.get(tasks) ?? {
-      sums: countSums(tasks, [], usage),
-      guests: tasks.filter(({ pod }) => pod.guest).length,
-    };
-    this.#ofTasks.set(tasks, ofTasks);
-    const sums = { ...ofTasks.sums, offered: countSums([], figures.offers).offered };
-    const guests = ofTasks.guests || undefined;
+    const sums = withOffers(usage.sums().agents.of(agent), figures.offers);
+    const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
     const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent), guests };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }
 
   #readOffers(agent: AgentId, offers: readonly Offer[]): void {
-    const { clock, tables, sums } = this.#options;
+    const { clock, tables } = this.#options;
     const former = this.#offers.get(agent) ?? new Map<OfferId, Offer>();
     const now = new Map(offers.map((offer) => [offer.id, offer] as const));
-    for (const [id, offer] of former) {
-      if (now.has(id)) continue;
-      sums.add(offer, offerSums(offer), -1);
-      tables.delete('offers', id);
-    }
+    for (const id of former.keys()) if (!now.has(id)) tables.delete('offers', id);
     for (const [id, offer] of now) {
       if (former.has(id)) continue;
-      sums.add(offer, offerSums(offer), 1);
       // Convert the offer's monotonic timestamp to wall-clock time.
       const since = clock.nowMs() - Math.round(clock.monotonicMs() - offer.issuedAtMs);
       tables.set('offers', id, { row: offerRow(offer, since), access: this.#accessTo(offer) });

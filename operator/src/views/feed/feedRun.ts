@@ -13,15 +13,17 @@ import { FeedTables } from './feedTables.ts';
 import { FrameworkRows } from './frameworkRows.ts';
 import { JobRows } from './jobRows.ts';
 import { RoleRows } from './roleRows.ts';
-import { RunningSums } from './runningSums.ts';
 import { TaskRows } from './taskRows.ts';
 
 export interface FeedOptions {
   readonly world: World;
-  readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures' | 'snapshot'>;
+  readonly allocation: Pick<
+    AllocationState,
+    'followAgents' | 'lastFigures' | 'totals' | 'offers' | 'offersOf'
+  >;
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly shares: () => ShareBook | undefined;
-  readonly usage: Pick<UsageBoard, 'usedBy'>;
+  readonly usage: Pick<UsageBoard, 'sums'>;
   readonly sizing: Pick<SizingBook, 'guests'>;
   readonly clock: Clock;
   readonly log: Logger;
@@ -33,8 +35,6 @@ export interface FeedOptions {
 
 /** Interval of updates. */
 const EVERY_MS = 1_000;
-/** On a busy thread, the feed gets less time than a scrape and more than the statuses of roles. */
-export const TURN_WEIGHT = 2;
 /** Maximum number of changes published in one batch. */
 const MAX_CHANGES_PER_BATCH = 1_000;
 /**
@@ -42,8 +42,6 @@ const MAX_CHANGES_PER_BATCH = 1_000;
  * changes costs as much as a full read.
  */
 const CHANGES_KEPT = 10_000;
-/** The usage on each agent is read once in this many updates. */
-const USE_TURNS = 30;
 
 /**
  * Keeps the rows of the feed up to date. Events only mark rows; once a second, all marked rows are
@@ -58,10 +56,6 @@ export class FeedRun {
   readonly #options: FeedOptions;
   readonly #onChanges: (changes: FeedChanges) => void;
   readonly #history = new FeedHistory(CHANGES_KEPT);
-  readonly #tasks: TaskRows;
-  readonly #agents: AgentRows;
-  readonly #jobs: JobRows;
-  /** The row sources, in refresh order: later rows show sums over earlier rows. */
   readonly #parts: readonly {
     readonly follow: () => () => void;
     readonly refresh: () => Generator<void, void>;
@@ -74,22 +68,26 @@ export class FeedRun {
   constructor(options: FeedOptions, onChanges: (changes: FeedChanges) => void) {
     const { world, allocation, shares, usage, clock, config, epoch } = options;
     const { tables } = this;
-    const sums = new RunningSums();
-    const frameworks = new FrameworkRows({ frameworks: world.frameworks, tables, sums });
+    const frameworks = new FrameworkRows({
+      frameworks: world.frameworks,
+      allocation,
+      tables,
+      usage,
+    });
     const ownerOf = (id: string) => frameworks.object(id)?.spec.principal;
     this.#options = options;
     this.#onChanges = onChanges;
     this.id = `${epoch()}.${clock.nowMs().toString(36)}`;
-    this.#tasks = new TaskRows({ pods: world.pods, usage, tables, sums, ownerOf });
+    const tasks = new TaskRows({ pods: world.pods, tables, ownerOf });
     const lostAt = (agent: string): number | undefined => {
       const node = world.nodes.get({ name: agent });
       const sinceMs = node && notReadySinceMs(node);
       return sinceMs === undefined ? undefined : sinceMs + config.lostAfterMs;
     };
-    this.#agents = new AgentRows({ allocation, clock, usage, tables, sums, frameworks, lostAt });
-    const roles = new RoleRows({ world, allocation, shares, clock, tables, sums });
-    this.#jobs = new JobRows({ world, tables, sums, sizing: options.sizing.guests });
-    this.#parts = [this.#tasks, this.#agents, roles, this.#jobs, frameworks];
+    const agents = new AgentRows({ allocation, clock, usage, tables, frameworks, lostAt });
+    const roles = new RoleRows({ world, allocation, shares, clock, tables, usage });
+    const jobs = new JobRows({ world, tables, usage, sizing: options.sizing.guests });
+    this.#parts = [tasks, agents, roles, jobs, frameworks];
     // All parts subscribe before the first read, because a task's access rule depends on its
     // framework.
     this.#stops = this.#parts.map((part) => part.follow());
@@ -123,7 +121,7 @@ export class FeedRun {
   async #pass(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      await inViewSlices(this.#refresh(), clock, TURN_WEIGHT);
+      await inViewSlices(this.#refresh(), clock);
       this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
@@ -134,11 +132,6 @@ export class FeedRun {
   }
 
   *#refresh(): Generator<void, void> {
-    for (const tasks of this.#agents.takeTurn(USE_TURNS)) {
-      for (const task of tasks) this.#tasks.measure(task);
-      for (const task of tasks) this.#jobs.measure(task);
-      yield;
-    }
     for (const part of this.#parts)
       for (const _ of part.refresh()) {
         if (this.#isStopped) return;

@@ -1,20 +1,23 @@
-import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
+import { frameworkId, JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import {
   AGENTS,
   FRAMEWORKS,
   type FrameworkObject,
   frameworkIdOf,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { withOffers } from '../../capacity/sums.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
-import { frameworkRow } from './decideRows.ts';
+import { frameworkRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import { readMarked } from './readMarked.ts';
-import type { RunningSums } from './runningSums.ts';
 
 interface FrameworkRowsOptions {
   readonly frameworks: World['frameworks'];
   readonly tables: FeedTables;
-  readonly sums: RunningSums;
+  readonly usage: Pick<UsageBoard, 'sums'>;
+  readonly allocation: Pick<AllocationState, 'offersOf'>;
 }
 
 /** Updates the rows of frameworks, and finds their objects by framework id. */
@@ -45,21 +48,23 @@ export class FrameworkRows {
     });
   }
 
-  /** Updates the rows of frameworks that are marked or whose sums changed. */
+  /** Updates the rows of all frameworks, which are few and whose usage changes constantly. */
   *refresh(): Generator<void, void> {
-    for (const id of this.#options.sums.frameworks.takeChanged()) this.#marked.add(id);
+    for (const id of [JOBS_FRAMEWORK, ...this.#objects.keys()]) this.#marked.add(id);
     yield* readMarked(this.#marked, (id) => this.#read(id));
   }
 
   #read(id: string): void {
-    const { tables, sums } = this.#options;
+    const { tables, usage, allocation } = this.#options;
+    const offers = [...allocation.offersOf(frameworkId(id))];
+    const sums = withOffers(usage.sums().frameworks.of(id), offers);
     const object = this.#objects.get(id);
-    const isOwn = id === JOBS_FRAMEWORK && sums.frameworks.has(id);
+    const isOwn = id === JOBS_FRAMEWORK && sums.tasks + offers.length > 0;
     if (object === undefined && !isOwn) {
       tables.delete('frameworks', id);
       return;
     }
-    const row = frameworkRow(id, object, sums.frameworks.of(id));
+    const row = frameworkRow(id, object, roundedSums(sums));
     const { metadata, spec } = object ?? {};
     const access = isOwn
       ? { ref: AGENTS }

@@ -3,7 +3,6 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded, ledgerOf } from '../../capacity/ledger.ts';
 import { countSums } from '../../capacity/sums.ts';
-import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isAdmittedGuest } from '../../tasks/shownJob.ts';
@@ -13,16 +12,12 @@ import { MAX_MESSAGE_LENGTH } from './decideRows.ts';
 
 type JobRow = FeedRows['jobs'];
 
-export interface OwnerRow {
-  readonly row: Omit<JobRow, keyof FeedSums>;
-  /** The uid of one Pod that uses resources, if there is any. */
-  readonly liveUid: string | undefined;
-}
+/** The row of an owner without its sums and its sizing. */
+export type OwnerRow = Omit<JobRow, keyof FeedSums | 'guests'> & {
+  readonly guests: Omit<NonNullable<JobRow['guests']>, 'sizing'>;
+};
 
-interface Sources {
-  readonly world: Pick<World, 'pods' | 'podSets'>;
-  readonly sizing: Pick<GuestSizing, 'statusOf'>;
-}
+type Sources = Pick<World, 'pods' | 'podSets'>;
 
 /** Maximum number of PodSets, and of roles, that a row lists. */
 const MAX_LISTED = 16;
@@ -31,15 +26,14 @@ const MAX_LISTED = 16;
  * Builds the row of the guests of one owner; undefined if it has none. Role, tier and priority are
  * taken from its newest Pod.
  */
-export function gatherOwnerRow({ world, sizing }: Sources, key: string): OwnerRow | undefined {
+export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefined {
   const pods = world.pods.byIndex('guestOwner', key);
   const newest = pods.length === 0 ? undefined : pods.reduce(newerOf).guest;
   if (newest === undefined) return undefined;
   const gated = gatedGuests(world, pods);
   const sets = setsOf(world, parseJobKey(key).namespace, [...gated, ...pods]);
   const sinceMs = gated.reduce((first, pod) => Math.min(first, pod.sinceMs ?? first), Infinity);
-  const live = liveTasksOf(pods);
-  const row = {
+  return {
     job: key,
     role: newest.role,
     tier: newest.tier,
@@ -55,10 +49,8 @@ export function gatherOwnerRow({ world, sizing }: Sources, key: string): OwnerRo
       sets: sets.map(({ metadata }) => metadata.name),
       fault: faultOf(pods, gated),
       roles: rolesOf(pods),
-      sizing: sizing.statusOf(live),
     },
   };
-  return { row, liveUid: live[0]?.pod.metadata.uid };
 }
 
 const newerOf = (left: Pod, right: Pod): Pod =>
@@ -66,11 +58,7 @@ const newerOf = (left: Pod, right: Pod): Pod =>
 
 const liveTasksOf = (pods: readonly Pod[]): readonly TaskView[] => ledgerOf(pods, []).tasks;
 
-const setsOf = (
-  { podSets }: Sources['world'],
-  namespace: string,
-  pods: readonly Pick<Pod, 'guest'>[],
-) =>
+const setsOf = ({ podSets }: Sources, namespace: string, pods: readonly Pick<Pod, 'guest'>[]) =>
   [...new Set(pods.map(({ guest }) => guest?.set ?? ''))]
     .flatMap((name) => podSets.get({ namespace, name }) ?? [])
     .slice(0, MAX_LISTED);

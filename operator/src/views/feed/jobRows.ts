@@ -6,22 +6,23 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import { taskChanges } from '../../capacity/taskChanges.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import { GuestSizing } from '../../jobs/sizing/guestSizing.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
-import { ownerKeyOfPod } from '../../tasks/shownJob.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
-import { adhocJobRow, cronJobRow, serviceJobRow } from './decideRows.ts';
+import { ownerKeyOfPod, shownJobOf } from '../../tasks/shownJob.ts';
+import { adhocJobRow, cronJobRow, roundedSums, serviceJobRow } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import { gatherOwnerRow, type OwnerRow } from './gatherOwnerRow.ts';
-import { readMarked } from './readMarked.ts';
-import type { RunningSums } from './runningSums.ts';
+import { markInTurns, readMarked } from './readMarked.ts';
 
 interface JobRowsOptions {
   readonly world: Pick<World, 'serviceJobs' | 'adhocJobs' | 'cronJobs' | 'pods' | 'podSets'>;
   readonly sizing: Pick<GuestSizing, 'statusOf'>;
   readonly tables: FeedTables;
-  readonly sums: RunningSums;
+  readonly usage: Pick<UsageBoard, 'sums'>;
 }
 
 interface JobKind {
@@ -57,6 +58,7 @@ export class JobRows {
   readonly #kinds: ReadonlyMap<string, JobKind>;
   /** Keys (`kind/namespace/name`) of the jobs whose rows need a refresh. */
   readonly #marked = new Set<string>();
+  readonly #markNext = markInTurns(this.#marked);
   /** Pods that existed at startup, and whose owners have not been marked yet. */
   #unread: Iterable<Pod> = [];
   /** Kept, because a row is read from all Pods of its owner, and mostly only its sums change. */
@@ -83,23 +85,27 @@ export class JobRows {
         this.#marked.add(`${kind}/${namespace}/${name}`),
       ),
     );
-    stops.push(...this.#followGuests());
+    stops.push(...this.#followPods());
     return () => {
       for (const stop of stops) stop();
     };
   }
 
-  #followGuests(): readonly (() => void)[] {
+  #followPods(): readonly (() => void)[] {
     const { pods, podSets } = this.#options.world;
     this.#unread = pods.list().values();
     return [
+      taskChanges(pods, 'charge').subscribeToChanges(({ before, after }) => {
+        for (const task of [before && liveTaskOf(before), after && liveTaskOf(after)])
+          this.#mark(task && shownJobOf(task));
+      }),
       pods.subscribeToChanges((event) => {
         if (event.kind === 'modified') this.#markOwnerOf(event.previous);
         this.#markOwnerOf(event.object);
       }),
       podSets.subscribeToChanges(({ object: { metadata, spec } }) => {
         const { namespace = '', name } = metadata;
-        this.#marked.add(ownerKeyOf(namespace, spec.owner));
+        this.#mark(ownerKeyOf(namespace, spec.owner));
         // The members of a gang may have different owners.
         for (const pod of pods.byIndex('podSet', podSetKeyOf(namespace, name)))
           this.#markOwnerOf(pod);
@@ -107,46 +113,43 @@ export class JobRows {
     ];
   }
 
-  /** Call it for each live task in turn. The sizing of each owner is then read once in a round. */
-  measure({ pod }: TaskView): void {
-    const key = ownerKeyOfPod(pod);
-    if (key !== undefined && this.#owners.get(key)?.liveUid === pod.metadata.uid)
-      this.#marked.add(key);
-  }
-
   #markOwnerOf(pod: Pod): void {
-    const key = ownerKeyOfPod(pod);
-    if (key !== undefined) this.#marked.add(key);
+    this.#mark(ownerKeyOfPod(pod));
   }
 
-  /** Updates the rows of jobs that are marked or whose sums changed. */
+  #mark(key: string | undefined): void {
+    if (key === undefined) return;
+    this.#marked.add(key);
+    this.#owners.delete(key);
+  }
+
+  /** Updates the rows of jobs that are marked or whose usage is due. */
   *refresh(): Generator<void, void> {
     for (const pod of this.#unread) {
       this.#markOwnerOf(pod);
       yield;
     }
-    const summed = new Set(this.#options.sums.jobs.takeChanged());
-    yield* readMarked(this.#marked, (key) => {
-      summed.delete(key);
-      this.#owners.delete(key);
-      this.#read(key);
-    });
-    yield* readMarked(summed, (key) => this.#read(key));
+    this.#markNext(this.#options.usage.sums().jobs);
+    yield* readMarked(this.#marked, (key) => this.#read(key));
   }
 
-  #ownerRow(key: string): FeedRows['jobs'] | undefined {
-    const owner = this.#owners.get(key) ?? gatherOwnerRow(this.#options, key);
+  #ownerRow(key: string, sums: FeedSums): FeedRows['jobs'] | undefined {
+    const owner = this.#owners.get(key) ?? gatherOwnerRow(this.#options.world, key);
     if (owner === undefined) return undefined;
     this.#owners.set(key, owner);
-    return { ...owner.row, ...this.#options.sums.jobs.of(key) };
+    return {
+      ...owner,
+      ...sums,
+      guests: { ...owner.guests, sizing: this.#options.sizing.statusOf(key) },
+    };
   }
 
   #read(key: string): void {
-    const { tables, sums } = this.#options;
+    const { tables, usage } = this.#options;
+    const sums = roundedSums(usage.sums().jobs.of(key));
     const { kind, namespace, name } = parseJobKey(key);
     const of = this.#kinds.get(kind);
-    const row =
-      of === undefined ? this.#ownerRow(key) : of.row({ namespace, name }, sums.jobs.of(key));
+    const row = of === undefined ? this.#ownerRow(key, sums) : of.row({ namespace, name }, sums);
     if (row === undefined) tables.delete('jobs', key);
     else tables.set('jobs', key, { row, access: { ref: of?.ref ?? PODS, namespace } });
   }

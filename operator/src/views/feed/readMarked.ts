@@ -20,3 +20,15 @@ export function* readMarked<Key, Value>(
     yield;
   }
 }
+
+/** Usage changes with every report, and readers do not need it every second. */
+const USAGE_TURNS = 30;
+
+/** Returns a function that marks the next few keys, and so each key once in `USAGE_TURNS` calls. */
+export function markInTurns<Key>(marked: Set<Key>): (rows: ReadonlyMap<Key, unknown>) => void {
+  let round: Key[] = [];
+  return (rows) => {
+    if (round.length === 0) round = [...rows.keys()];
+    for (const key of round.splice(0, Math.ceil(rows.size / USAGE_TURNS))) marked.add(key);
+  };
+}

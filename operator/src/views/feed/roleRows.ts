@@ -1,29 +1,34 @@
 import { rolePath } from '../../../../common/model/ids.ts';
-import { sumOf } from '../../../../common/model/resources.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
-import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
-import type { RoleSpec } from '../../allocator/types.ts';
-import { DEFAULT_ROLE, type RoleTable, roleTableOf } from '../../capacity/roleTable.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
+import { withOffers } from '../../capacity/sums.ts';
+import { taskChanges } from '../../capacity/taskChanges.ts';
+import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import type { Offer } from '../../offers/types.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { decideRoleRow, type SchedulerFigures } from './decideRoleRow.ts';
+import { roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import { readMarked } from './readMarked.ts';
-import type { RunningSums } from './runningSums.ts';
 
 interface RoleRowsOptions {
-  readonly world: Pick<World, 'roles' | 'quotas'>;
-  readonly allocation: Pick<AllocationState, 'snapshot'>;
+  readonly world: Pick<World, 'roles' | 'quotas' | 'pods'>;
+  readonly allocation: Pick<AllocationState, 'totals' | 'offers'>;
   readonly shares: () => ShareBook | undefined;
   readonly clock: Clock;
   readonly tables: FeedTables;
-  readonly sums: RunningSums;
+  readonly usage: Pick<UsageBoard, 'sums'>;
 }
 
-/** Entitlement and headroom change with other roles, so all rows are read again at this interval. */
+/** Usage, entitlement and headroom change without an event of the role, so all rows are read again at this interval. */
 const FIGURES_MS = 5_000;
 
 /** Updates the rows of roles that have an object, a quota, tasks or offers. */
@@ -31,15 +36,15 @@ export class RoleRows {
   readonly #options: RoleRowsOptions;
   readonly #marked = new Set<string>([DEFAULT_ROLE]);
   readonly #shown = new Set<string>();
-  readonly #figures: () => SchedulerFigures;
-  #table: RoleTable | undefined;
-  #specs: ReadonlyMap<string, RoleSpec> = new Map();
+  readonly #book: () => ShareBook | undefined;
+  /** The offers of the last refresh, by role and including sub-roles. */
+  #offers = new Map<string, Offer[]>();
 
   constructor(options: RoleRowsOptions) {
     this.#options = options;
-    this.#figures = rememberFor(options.clock, FIGURES_MS, () => {
+    this.#book = rememberFor(options.clock, FIGURES_MS, () => {
       for (const path of this.#shown) this.#marked.add(path);
-      return gatherFigures(options);
+      return options.shares();
     });
   }
 
@@ -48,8 +53,13 @@ export class RoleRows {
    * that unsubscribes.
    */
   follow(): () => void {
-    const { roles, quotas } = this.#options.world;
+    const { roles, quotas, pods } = this.#options.world;
+    for (const path of this.#options.usage.sums().subtrees.keys()) this.#marked.add(path);
     const stops = [
+      taskChanges(pods, 'charge').subscribeToChanges(({ before, after }) => {
+        for (const task of [before && liveTaskOf(before), after && liveTaskOf(after)])
+          for (const path of task ? pathAndAncestors(task.role) : []) this.#marked.add(path);
+      }),
       roles.subscribe(({ object }) => this.#marked.add(object.spec.path)),
       quotas.subscribe(({ object }) => this.#marked.add(object.spec.role)),
     ];
@@ -58,44 +68,34 @@ export class RoleRows {
     };
   }
 
-  /** Updates the rows of roles that are marked or whose sums changed. */
+  /** Updates the rows of roles that are marked or have offers. */
   *refresh(): Generator<void, void> {
-    for (const path of this.#options.sums.roles.takeChanged()) this.#marked.add(path);
-    const figures = this.#figures();
+    const { allocation } = this.#options;
+    const offers = new Map<string, Offer[]>();
+    for (const offer of allocation.offers())
+      for (const path of pathAndAncestors(offer.role)) entryOf(offers, path, () => []).push(offer);
+    for (const path of [...this.#offers.keys(), ...offers.keys()]) this.#marked.add(path);
+    this.#offers = offers;
+    const { total, consumption } = allocation.totals();
+    const figures = { total, consumed: consumption.consumed, book: this.#book() };
     yield;
     yield* readMarked(this.#marked, (path) => this.#read(path, figures));
   }
 
   #read(path: string, figures: SchedulerFigures): void {
-    const { tables, sums } = this.#options;
-    const table = this.#tableNow();
-    const specs = this.#specs;
-    if (!specs.has(path) && !sums.roles.has(path)) {
+    const { world, tables, usage } = this.#options;
+    const table = roleTableOf(world.roles.list(), world.quotas.list());
+    const specs = specsByPath(table.specs);
+    const sums = withOffers(usage.sums().subtrees.of(path), this.#offers.get(path));
+    if (!specs.has(path) && sums.tasks === 0 && !this.#offers.has(path)) {
       this.#shown.delete(path);
       tables.delete('roles', path);
       return;
     }
     const role = rolePath(path);
     const objects = { object: table.roleOf.get(role), quota: table.quotaOf.get(role) };
-    const row = decideRoleRow(path, { ...figures, ...objects, specs }, sums.roles.of(path));
+    const row = decideRoleRow(path, { ...figures, ...objects, specs }, roundedSums(sums));
     this.#shown.add(path);
     tables.set('roles', path, { row, access: { ref: ROLES } });
   }
-
-  #tableNow(): RoleTable {
-    const { roles, quotas } = this.#options.world;
-    const table = roleTableOf(roles.list(), quotas.list());
-    if (table !== this.#table) this.#specs = new Map(table.specs.map((spec) => [spec.path, spec]));
-    this.#table = table;
-    return table;
-  }
-}
-
-function gatherFigures({ allocation, shares }: RoleRowsOptions): SchedulerFigures {
-  const { snapshot } = allocation.snapshot();
-  return {
-    total: sumOf(snapshot.agents.map((agent) => agent.total)),
-    consumed: consumptionWithoutOffers(snapshot).consumed,
-    book: shares(),
-  };
 }

@@ -8,8 +8,6 @@ import { tooManyRequests } from '../../routes/guard.ts';
 
 /** Maximum number of requests that wait behind one read. */
 export const MAX_WAITING_READS = 100;
-/** Less than the weight of a scrape, on which alerts depend. */
-const READ_WEIGHT = 2;
 
 export interface Reader {
   readonly principal: Principal;
@@ -39,8 +37,7 @@ export class ReadQueue {
     const key = `${name} ${principal.name}`;
     const queue = entryOf(this.#queues, key, () => new Semaphore(1));
     if (queue.waiting >= MAX_WAITING_READS) return tooManyRequests(response);
-    const run: Reader['run'] = (steps) =>
-      inViewSlices(whileOpen(response, steps), this.#clock, READ_WEIGHT);
+    const run: Reader['run'] = (steps) => inViewSlices(whileOpen(response, steps), this.#clock);
     const release = await queue.acquire();
     try {
       await read({ principal, response, run });

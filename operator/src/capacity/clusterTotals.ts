@@ -1,0 +1,137 @@
+import { TIERS } from '../../../common/model/job.ts';
+import { add, isEmpty, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { backingOf } from '../allocator/backing.ts';
+import { lendsGuarantees } from '../allocator/keptGuarantees.ts';
+import { consumptionOf } from '../allocator/quotaCheck.ts';
+import { RoleSums } from '../allocator/roleSums.ts';
+import { hasTierLimits } from '../allocator/tierCheck.ts';
+import type { AgentFacts, ClusterTotals, RoleSpec, TierAmounts } from '../allocator/types.ts';
+import { freeOn, isTaken, roomBeside } from './agentRoom.ts';
+
+export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
+
+export type AgentChange = readonly [before: AgentFacts, after: AgentFacts];
+
+/** Adds up all agents. */
+export const countTotals = (
+  facts: readonly AgentFacts[],
+  roles: readonly RoleSpec[],
+): ClusterTotals =>
+  totalsAdded(
+    facts.map((after) => [NO_FACTS, after]),
+    roles,
+  );
+
+/** Some sums exist only if a role needs them. If this is false, all agents must be added up again. */
+export const needSameSums = (left: readonly RoleSpec[], right: readonly RoleSpec[]): boolean =>
+  left === right || [lendsGuarantees, hasTierLimits].every((needs) => needs(left) === needs(right));
+
+/** Returns the totals after some agents have changed. `totals` stays as it is. */
+export function totalsAfter(
+  totals: ClusterTotals,
+  changes: readonly AgentChange[],
+  roles = totals.consumption.roles,
+): ClusterTotals {
+  if (changes.length === 0 && roles === totals.consumption.roles) return totals;
+  const less = totalsAdded(
+    changes.map(([before, after]) => [after, before]),
+    roles,
+  );
+  const more = totalsAdded(changes, roles);
+  const terms = <T>(partOf: (of: ClusterTotals) => T) => [totals, less, more].map(partOf);
+  const { preemptible, tierUse } = more.consumption;
+  return {
+    consumption: {
+      roles,
+      consumed: byRole(
+        terms((of) => of.consumption.consumed),
+        exchange,
+      ),
+      ...(preemptible && {
+        preemptible: byRole(
+          terms((of) => of.consumption.preemptible),
+          exchange,
+        ),
+      }),
+      ...(tierUse && {
+        tierUse: byRole(
+          terms((of) => of.consumption.tierUse),
+          exchangeTiers,
+        ),
+      }),
+    },
+    free: {
+      untainted: exchange(terms((of) => of.free.untainted)) ?? {},
+      tainted: exchange(terms((of) => of.free.tainted)) ?? {},
+    },
+    total: exchange(terms((of) => of.total)) ?? {},
+    liveCapacity: exchange(terms((of) => of.liveCapacity)) ?? {},
+    reserved: byRole(
+      terms((of) => of.reserved),
+      exchange,
+    ),
+  };
+}
+
+/** Without reservations and holds, what a task consumes does not depend on the other tasks. */
+const isAdditive = ({ agent, allocations }: AgentFacts): boolean =>
+  agent?.reservations.length === 0 && allocations.every(({ kind }) => kind !== 'hold');
+
+/**
+ * Adds up the agents after their changes. The consumption leaves out the tasks that stayed. Their
+ * roles then keep the same sums, so that what was derived from those is not computed again.
+ */
+function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]): ClusterTotals {
+  const allocations = changes.flatMap(([before, after]) => {
+    const isComparable = before.agent === after.agent && isAdditive(before) && isAdditive(after);
+    const stayed = isComparable ? before.allocations : [];
+    return after.allocations.filter((each) => isTaken(each) && !stayed.includes(each));
+  });
+  const takenOn = new Map(
+    changes.map(([, after]) => [after.agent, after.allocations.filter(isTaken)]),
+  );
+  const agents = changes.flatMap(([, { agent }]) => agent ?? []);
+  const live = agents.filter((agent) => backingOf(agent) !== 'none');
+  const reserved = new RoleSums();
+  for (const { reservations } of agents)
+    for (const { role, resources } of reservations) reserved.add(role, resources);
+  return {
+    consumption: consumptionOf({ agents, allocations, roles, frameworks: [], filters: [] }),
+    free: freeOn(agents, (agent) => roomBeside(agent, takenOn.get(agent) ?? [])),
+    total: sumOf(agents.map((agent) => agent.total)),
+    liveCapacity: sumOf(live.map((agent) => agent.allocatable ?? agent.total)),
+    reserved: reserved.withSubRoles(),
+  };
+}
+
+/** A sum, the part that leaves it, and the part that joins it. */
+type Terms<T> = readonly (T | undefined)[];
+
+function byRole<T>(
+  [sums = new Map(), less, more]: Terms<ReadonlyMap<string, T>>,
+  combine: (terms: Terms<T>) => T | undefined,
+): ReadonlyMap<string, T> {
+  const roles = new Set([...(less?.keys() ?? []), ...(more?.keys() ?? [])]);
+  if (roles.size === 0) return sums;
+  const result = new Map(sums);
+  for (const role of roles) {
+    const sum = combine([sums.get(role), less?.get(role), more?.get(role)]);
+    if (sum === undefined) result.delete(role);
+    else result.set(role, sum);
+  }
+  return result;
+}
+
+/** Returns undefined if nothing is left. */
+function exchange([sum = {}, less = {}, more = {}]: Terms<Resources>): Resources | undefined {
+  const result = subtract(add(sum, more), less);
+  return isEmpty(result) ? undefined : result;
+}
+
+function exchangeTiers(terms: Terms<TierAmounts>): TierAmounts | undefined {
+  const entries = TIERS.flatMap((tier) => {
+    const amounts = exchange(terms.map((term) => term?.[tier]));
+    return amounts === undefined ? [] : [[tier, amounts] as const];
+  });
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
