@@ -32,8 +32,8 @@ interface Call {
 
 /** Serves the in-memory API server to an operator in another process, with pages and watches. */
 export class ApiFront {
-  /** Requests to write, also refused ones and dry runs. `statuses` counts those for jobs' statuses. */
-  readonly counts = { writes: 0, statuses: 0 };
+  /** Requests to write, also refused ones and dry runs, by resource: `pods`, `roles/status`. */
+  readonly writes: { [resource: string]: number } = {};
   readonly #api: FakeApiServer;
   /** The lists whose last page has not been read. */
   readonly #lists = new Map<string, ListPage<KubeObject>>();
@@ -77,8 +77,8 @@ export class ApiFront {
 
   #write(call: Call, { method, headers }: IncomingMessage, body: KubeObject): string {
     const [api, { ref, key, query, subresource }] = [this.#api, call];
-    this.counts.writes += 1;
-    if (subresource === 'status' && ref.kind.endsWith('Job')) this.counts.statuses += 1;
+    const resource = subresource === undefined ? ref.plural : `${ref.plural}/${subresource}`;
+    this.writes[resource] = (this.writes[resource] ?? 0) + 1;
     const options = {
       ...query,
       by: 'operator',

@@ -14,7 +14,7 @@ interface Obstacle {
 
 const OBSTACLES: readonly Obstacle[] = [
   { spec: (team) => jobSpec(team, LARGEST_AGENT_CPUS + 1), reason: /even when empty/ },
-  { spec: () => jobSpec(LIMITED, 2), reason: /limit 1\b/ },
+  { spec: () => jobSpec(LIMITED, 2), reason: /limit of role|is at its limit/ },
   {
     spec: (team, index) => ({
       ...jobSpec(team, 2),

@@ -15,20 +15,24 @@ function waits() {
   successors.vacate(guest, 110);
   successors.vacate(guest, 120);
   successors.vacate(jobSlot('spread-2', 0), 130);
-  successors.fill(jobSlot('plain-1', 0), 140);
-  successors.fill(guest, 150);
-  successors.fill(jobSlot('spread-2', 1), 160);
-  successors.fill(jobSlot('spread-2', 0), 210);
+  successors.occupy(jobSlot('plain-1', 0), 140);
+  successors.occupy(guest, 150);
+  successors.occupy(jobSlot('spread-2', 1), 160);
+  successors.occupy(jobSlot('spread-2', 0), 210);
   return successors.waits;
 }
 
 test('divides by the successors in the window, and the work of jobs by their instances', () => {
   const window = windowOf(
-    { threadMs: 10, statuses: 1, scans: { allocation: 5, fitChecks: 0 } },
-    { threadMs: 30, statuses: 4, scans: { allocation: 25, fitChecks: 8 } },
+    { threadMs: 10, writes: { 'servicejobs/status': 1 }, scans: { allocation: 5, fitChecks: 0 } },
+    {
+      threadMs: 30,
+      writes: { 'servicejobs/status': 4, 'pods/status': 5 },
+      scans: { allocation: 25, fitChecks: 8 },
+    },
   );
   const { figures } = costsOf(window, waits());
-  expect(figures).toMatchObject({ threadMs: 10, statuses: 3, agentsScanned: 14 });
+  expect(figures).toMatchObject({ threadMs: 10, statuses: 3, writes: 4, agentsScanned: 14 });
 });
 
 test('omits a figure that the operator does not count, or that has no successor to divide by', () => {

@@ -7,8 +7,7 @@ import { JOB_SORTS, OWNERS, type Wait } from './successors.ts';
 export type Sample = Reading &
   Load['counts'] & {
     readonly atMs: number;
-    readonly writes: number;
-    readonly statuses: number;
+    readonly writes: { readonly [resource: string]: number };
     readonly ownProcessorMs: number;
   };
 
@@ -22,34 +21,43 @@ export const ratio = (part: number | undefined, whole: number | undefined): numb
 const isWithin = ([before, after]: Window, atMs: number | undefined): boolean =>
   atMs !== undefined && atMs >= before.atMs && atMs < after.atMs;
 
-function increase([before, after]: Window, name: Exclude<keyof Sample, 'scans'>) {
+function increase([before, after]: Window, name: Exclude<keyof Sample, 'scans' | 'writes'>) {
   const value = after[name];
   return value === undefined ? undefined : value - (before[name] ?? 0);
 }
 
+type Parts = readonly (readonly [name: string, count: number])[];
+
+const increases = ([before, after]: Window, name: 'scans' | 'writes'): Parts =>
+  Object.entries(after[name] ?? {}).map(([part, count]) => [
+    part,
+    count - (before[name]?.[part] ?? 0),
+  ]);
+
+const total = (parts: Parts): number => parts.reduce((sum, [, count]) => sum + count, 0);
+
 /** Divides the work in the window by the successors that were created in it. */
 export function costsOf(window: Window, waits: readonly Wait[]) {
-  const [before, after] = window;
+  const [, after] = window;
   const tasks = waits.filter(({ untilMs }) => isWithin(window, untilMs));
   const instances = tasks.filter(({ owner }) => JOB_SORTS.some((sort) => sort === owner));
-  const scans = Object.entries(after.scans ?? {}).map(
-    ([name, count]) => [name, count - (before.scans?.[name] ?? 0)] as const,
-  );
-  const scanned = after.scans && scans.reduce((sum, [, count]) => sum + count, 0);
+  const [scans, writes] = [increases(window, 'scans'), increases(window, 'writes')];
+  const statuses = writes.filter(([resource]) => resource.endsWith('jobs/status'));
+  const perTask = (parts: Parts) =>
+    Object.fromEntries(parts.map(([name, count]) => [name, ratio(count, tasks.length)]));
   return {
     figures: {
       threadMs: ratio(increase(window, 'threadMs'), tasks.length),
-      agentsScanned: ratio(scanned, tasks.length),
+      agentsScanned: ratio(after.scans && total(scans), tasks.length),
       reconciles: ratio(increase(window, 'reconciles'), instances.length),
-      statuses: ratio(increase(window, 'statuses'), instances.length),
+      statuses: ratio(total(statuses), instances.length),
       allocatedMb: ratio(increase(window, 'allocatedMb'), tasks.length),
       offers: ratio(increase(window, 'offers'), tasks.length),
-      writes: ratio(increase(window, 'writes'), tasks.length),
+      writes: ratio(total(writes), tasks.length),
       longestStepMs: round(after.longestStepMs, 0),
     },
-    agentsScannedBy: Object.fromEntries(
-      scans.map(([name, count]) => [name, ratio(count, tasks.length)]),
-    ),
+    agentsScannedBy: perTask(scans),
+    writesBy: perTask(writes),
   };
 }
 

@@ -42,7 +42,11 @@ export class Jobs {
     return jobs.filter(({ metadata }) => metadata.name.startsWith(prefix));
   }
 
+  /** Stops the urgent jobs that run. They would use up the room that their victims need. */
   addUrgent(team: string): void {
+    for (const { metadata, status } of this.named('urgent'))
+      if (status?.counts?.running)
+        this.#api.patch(SERVICE_JOBS, metadata, 'merge', { spec: { instances: 0 } });
     make(this.#api, SERVICE_JOBS, `urgent-${this.#serial++}`, preemptorOf(team));
   }
 

@@ -31,6 +31,8 @@ export const UPDATED_PER_CHANGE = 1 / 20;
 const SHORT_PER_CHANGE = 1 / 40;
 /** The default time for which an update watches a new instance. */
 const WATCH_MS = 10_000;
+/** More would overflow the queue of the operator's listener. */
+const MAX_HANDSHAKES = 400;
 const MAX_FAULTS = 10;
 
 /** Everything that happens to the operator during a run. */
@@ -81,6 +83,8 @@ export class Load {
     const reporting = new Set<string>();
     eachAgent(USAGE_MS, async (name) => {
       if (reporting.has(name) || !this.#isReporting) return;
+      if (!connections.has(name) && connections.size - this.connected.size >= MAX_HANDSHAKES)
+        return;
       reporting.add(name);
       const connection = connections.get(name) ?? new CallPool(this.#target, 1);
       connections.set(name, connection);

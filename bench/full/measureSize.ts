@@ -74,15 +74,18 @@ export async function measureSize(size: Size) {
   await checkWork(run, rates.perSecond);
   const catchUpSeconds = await until('the last successors', load, () => successors.isComplete);
   const placementMs = catchUpSeconds === undefined ? undefined : await measurePlacements(run);
-  if (!load.jobs.named('hopeless').every(hasTrueReason))
-    load.faults.add('a waiting job lacks its reason');
+  const unexplained = load.jobs.named('hopeless').find((job) => !hasTrueReason(job));
+  if (unexplained !== undefined)
+    load.faults.add(
+      `${unexplained.metadata.name} lacks its reason: ${unexplained.status?.pending?.summary ?? 'no report'}`,
+    );
   const reasonMs = load.jobs.reasonDelaysMs.map((ms) => round(ms, 0));
   const endToSuccessorMs = delaysOf(window, successors.waits, performance.now());
   const longestFeedDelayMs = round(load.feedDelay.longestMs, 0);
   const { faults, liveHeapMb, warnings } = await stopOperator(run);
   const restart = size.skipRestart ? undefined : await measureRestart(run);
   endRun(run);
-  const { figures, agentsScannedBy } = costsOf(window, successors.waits);
+  const { figures, ...parts } = costsOf(window, successors.waits);
   return {
     agents: size.agents,
     figures: {
@@ -92,7 +95,7 @@ export async function measureSize(size: Size) {
       successorP99Ms: endToSuccessorMs.all?.p99,
       longestReasonMs: Math.max(...reasonMs),
     },
-    agentsScannedBy,
+    ...parts,
     placementMs,
     reasonMs,
     endToSuccessorMs,
@@ -121,7 +124,9 @@ async function checkWork({ size, load }: Run, perSecond: ReturnType<typeof rates
     const served = waits.filter(({ fromMs, untilMs }) => untilMs !== undefined || fromMs > dueMs);
     if (served.length < ENOUGH * waits.length) load.faults.add(`tasks were not replaced: ${owner}`);
   }
-  const unplaced = load.jobs.named('urgent').filter(({ status }) => !status?.counts?.running);
+  const unplaced = load.jobs
+    .named('urgent')
+    .filter(({ spec, status }) => spec.instances !== 0 && !status?.counts?.running);
   const checks = {
     'too few changes': perSecond.replaced >= ENOUGH * Math.max(perSecond.ended, size.changes / 2),
     'too few usage samples': perSecond.samples >= (ENOUGH * size.agents * 1000) / USAGE_MS,

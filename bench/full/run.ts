@@ -28,6 +28,9 @@ export type Run = Awaited<ReturnType<typeof startUnderLoad>>;
 const START_PATIENCE_MS = 600_000;
 /** After this time a run notes a fault and goes on, so that an overloaded operator has figures. */
 export const PATIENCE_MS = 30_000;
+const CONNECT_PATIENCE_MS = 90_000;
+/** Time for the first offers to the frameworks, and for the feed's snapshot. */
+const GREETING_MS_PER_AGENT = 1;
 const POLL_MS = 250;
 
 /** Seeds a cluster, starts the operator, and warms it up under the load. */
@@ -47,10 +50,16 @@ export async function startUnderLoad(size: Size) {
   const operator = new OperatorProcess(place);
   await untilLeading(load);
   step('warming up');
-  if (!size.bare) await load.connectClients();
   load.connectAgents();
-  await until('a report of every agent', load, () => load.connected.size === agents);
+  await until(
+    'a report of every agent',
+    load,
+    () => load.connected.size === agents,
+    CONNECT_PATIENCE_MS,
+  );
   step('all agents have reported');
+  if (!size.bare) await load.connectClients();
+  await sleep(agents * GREETING_MS_PER_AGENT);
   load.startChanges(size.changes);
   if (!size.bare) load.startJobs(size.changes);
   if (!size.bare && !size.mesosReads) load.startRounds();
@@ -62,10 +71,15 @@ export async function startUnderLoad(size: Size) {
 }
 
 /** Returns the seconds until `isDone`. If that takes too long, notes a fault instead. */
-export async function until(what: string, { faults }: Load, isDone: () => boolean) {
+export async function until(
+  what: string,
+  { faults }: Load,
+  isDone: () => boolean,
+  patienceMs = PATIENCE_MS,
+) {
   const fromMs = performance.now();
   for (; !isDone(); await sleep(POLL_MS)) {
-    if (performance.now() - fromMs < PATIENCE_MS) continue;
+    if (performance.now() - fromMs < patienceMs) continue;
     faults.add(`timed out waiting for ${what}`);
     return undefined;
   }
@@ -91,7 +105,7 @@ export async function sampleRounds({ size, operator, front, load }: Run): Promis
     const reading = await operator.ask('read');
     const { user, system } = process.cpuUsage();
     const own = { atMs: performance.now(), ownProcessorMs: (user + system) / 1000 };
-    return { ...reading, ...front.counts, ...load.counts, ...own };
+    return { ...reading, writes: { ...front.writes }, ...load.counts, ...own };
   };
   const before = await sample();
   await sleep(size.rounds * ROUND_MS);

@@ -49,7 +49,7 @@ export class Successors {
   }
 
   /** Ends the slot's oldest wait. A Pod that follows no end is no successor. */
-  fill({ key }: Slot, nowMs: number): void {
+  occupy({ key }: Slot, nowMs: number): void {
     const [wait, ...later] = this.#open.get(key) ?? [];
     if (wait === undefined) return;
     if (later.length === 0) this.#open.delete(key);

@@ -89,7 +89,7 @@ export class Tasks {
     const slot = slotOf(pod);
     const [filled, fills] = [fillsSlot(former, slot.owner), fillsSlot(current, slot.owner)];
     if (!fills) this.#queue.delete(metadata.uid);
-    if (fills && !filled) this.successors.fill(slot, performance.now());
+    if (fills && !filled) this.successors.occupy(slot, performance.now());
     if (filled && !fills && slot.owner !== 'short') this.successors.vacate(slot, performance.now());
     const hasFailed = status?.containerStatuses?.[0]?.state?.terminated?.exitCode === 1;
     if (type === 'deleted' && slot.owner === 'plain' && hasFailed) this.isReleasing = true;
