@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JournalPage } from '../../common/ports/journal.ts';
-import { median, round } from '../statistics.ts';
+import { quantile, round } from '../statistics.ts';
 import { timeByActivity, withSourceFiles } from './activities.ts';
 import { hasTrueReason } from './backlog.ts';
 import { costsOf, delaysOf, ratesOf, ratio } from './figures.ts';
@@ -149,13 +149,11 @@ async function isJournalCurrent(load: Load): Promise<boolean> {
 }
 
 /**
- * Ends plain and spread tasks in turns, one at a time. Returns for each sort the median processor
- * time of the main thread from the end until the successor exists.
+ * Ends plain and spread tasks in turns, one at a time. Returns for each sort the processor time
+ * of the main thread from the end until the successor exists.
  */
 async function measurePlacements({ operator, load, step }: Run) {
   step('placing single tasks');
-  // The time of the reports would count on both sides, and bring the ratio closer to 1.
-  load.stopReports();
   const costsMs = { plain: [] as number[], spread: [] as number[] };
   const timeout = sleep(2 * PATIENCE_MS, false);
   for (let turn = 0; turn < 2 * PLACEMENTS; turn += 1) {
@@ -172,7 +170,9 @@ async function measurePlacements({ operator, load, step }: Run) {
     }
     costsMs[owner].push((await operator.ask('threadMs')) - fromMs);
   }
-  return { plain: round(median(costsMs.plain)), spread: round(median(costsMs.spread)) };
+  // Other work of the operator only adds time, so the cheaper samples are the truer ones.
+  const lowerQuartile = (samples: readonly number[]) => round(quantile(samples, 0.25));
+  return { plain: lowerQuartile(costsMs.plain), spread: lowerQuartile(costsMs.spread) };
 }
 
 async function writeProfile({ operator, size }: Run, path: string) {
