@@ -26,9 +26,13 @@ export function prepare<T extends KubeObject>(ref: ResourceRef, parsed: unknown)
   const metadata = object?.['metadata'] as { [key: string]: unknown } | null | undefined;
   if (object === null || metadata === null || typeof metadata !== 'object')
     throw new KubeApiError('unavailable', `the reply for ${ref.plural} has no metadata`);
-  const writer = ref.group === GROUP ? specWriterOf(metadata['managedFields']) : undefined;
-  if (writer !== undefined) Object.defineProperty(metadata, WRITTEN_BY, { value: writer });
-  delete metadata['managedFields'];
+  if ('managedFields' in metadata) {
+    // `delete` would turn the metadata into a hash table, which takes 700 bytes more for each Pod.
+    const { managedFields, ...kept } = metadata;
+    const writer = ref.group === GROUP ? specWriterOf(managedFields) : undefined;
+    if (writer !== undefined) Object.defineProperty(kept, WRITTEN_BY, { value: writer });
+    object['metadata'] = kept;
+  }
   object['apiVersion'] ??= apiVersionOf(ref);
   object['kind'] ??= ref.kind;
   return object as unknown as T;
