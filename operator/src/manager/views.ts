@@ -2,6 +2,7 @@ import { frameworkId } from '../../../common/model/ids.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
+import { inEveryTurn } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
@@ -9,7 +10,6 @@ import {
   agentViewSteps,
   agentViews,
   frameworkAccesses,
-  inViewSlices,
   jobViewSteps,
   jobViews,
   liveFrameworks,
@@ -39,7 +39,7 @@ export interface ViewedParts {
 export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
-  const run = <T>(steps: Generator<void, T>) => inViewSlices(steps, clock);
+  const run = <T>(steps: Generator<void, T>) => inEveryTurn(steps, clock);
   const health = () =>
     [watches.world, parts.controllers.allocation.totals().consumption, clock.nowMs()] as const;
   return {

@@ -31,6 +31,13 @@ export async function inSlices<T>(
 export const nextSlice = (clock: Clock, weight?: number): Promise<void> =>
   new Promise((resolve) => turnBudgetOf(clock).wait(resolve, weight));
 
+/**
+ * Like `inSlices`, but does not queue with background work. Use it for scrapes and the console,
+ * which are needed most when the controllers are behind.
+ */
+export const inEveryTurn = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
+  inSlices(steps, { clock, sliceMs: 10, restMs: 1 });
+
 /** Runs all steps without a break. */
 export function atOnce<T>(steps: Generator<void, T>): T {
   for (;;) {

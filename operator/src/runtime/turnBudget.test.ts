@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
-import { inSlices, mapInSteps, nextSlice } from './inSlices.ts';
+import { inEveryTurn, inSlices, mapInSteps, nextSlice } from './inSlices.ts';
 import { turnBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
@@ -67,6 +67,12 @@ async function turnsBeside(otherWorkMs: number, walk = plainWalk) {
 
 test('queues and walks take turns, and together work for 4 ms in each', async () => {
   expect((await turnsBeside(0)).turns).toEqual(['aabb', 'wwaa', 'bbww', 'aabb', 'wwaa']);
+});
+
+test('a scrape gets a slice of every turn, so that an overloaded operator can be observed', async () => {
+  const scrape: Walk = (clock, step) => inEveryTurn(mapInSteps('w'.repeat(500), step), clock);
+  for (const turn of (await turnsBeside(200, scrape)).turns)
+    expect(turn).toMatch(/^(?=.*[ab]).*w{10}/);
 });
 
 test('they share half of the time by weight when other work makes the turns long', async () => {

@@ -37,7 +37,7 @@ export interface ViewInput {
 
 const SLICE_MS = 4;
 
-/** Runs the steps of a view without blocking other work. */
+/** Runs a view that reads every task as background work. */
 export const inViewSlices = <T>(steps: Generator<void, T>, clock: Clock): Promise<T> =>
   inSlices(steps, { clock, sliceMs: SLICE_MS });
 

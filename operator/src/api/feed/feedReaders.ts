@@ -7,10 +7,10 @@ import type { AccessScope, Principal } from '../../../../common/ports/access.ts'
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { inEveryTurn } from '../../runtime/inSlices.ts';
 import type { Feed } from '../../views/feed/feed.ts';
 import { FeedChanges } from '../../views/feed/feedChanges.ts';
 import type { FeedRun } from '../../views/feed/feedRun.ts';
-import { inViewSlices } from '../../views/gatherViews.ts';
 import type { StoredRecord } from '../streams/storedRecord.ts';
 import { type StreamReader, StreamReaders } from '../streams/streamReaders.ts';
 import { positionRecord, recordsOf, revisionAt, snapshotSteps } from './feedRecords.ts';
@@ -155,7 +155,7 @@ export class FeedReaders {
       const missed = run.changesSince(known.revision);
       if (missed !== undefined) return { records: known.records, missed };
     }
-    const records = inViewSlices(snapshotSteps(run, visibility), this.#options.clock);
+    const records = inEveryTurn(snapshotSteps(run, visibility), this.#options.clock);
     this.#snapshots.set(key, { revision: run.revision, records }, SNAPSHOT_MS);
     return { records, missed: new FeedChanges() };
   }

@@ -4,9 +4,9 @@ import { notReadySinceMs } from '../../capacity/notReadySinceMs.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { inEveryTurn } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import { inViewSlices } from '../gatherViews.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
@@ -121,7 +121,7 @@ export class FeedRun {
   async #pass(): Promise<void> {
     const { clock, log } = this.#options;
     try {
-      await inViewSlices(this.#refresh(), clock);
+      await inEveryTurn(this.#refresh(), clock);
       this.#publishChanges();
     } catch (error) {
       // The object with the error is skipped; the others stay marked.
