@@ -13,6 +13,8 @@ const NO_TALLIES: readonly Tally[] = [];
 /** A Pod with its usage. The row stays the same object through all versions of the Pod. */
 export class PodRow {
   pod: Pod;
+  /** Undefined once the row has left its table. */
+  uid: string | undefined;
   #isMeasured = false;
   #cpuMillis = 0;
   #memoryBytes = 0;
@@ -21,6 +23,7 @@ export class PodRow {
 
   constructor(pod: Pod) {
     this.pod = pod;
+    this.uid = pod.metadata.uid;
   }
 
   get used(): Resources | undefined {
@@ -76,7 +79,7 @@ export class TaskTable {
 
   /** Starts again from these Pods. Their usage returns with the next reports. */
   rebuild(pods: readonly Pod[]): void {
-    this.#rows.clear();
+    for (const row of this.#rows.values()) this.#remove(row);
     this.#sums = new TaskSums();
     for (const after of pods) this.#apply({ before: undefined, after });
   }
@@ -85,12 +88,17 @@ export class TaskTable {
     return this.#rows.get(uid);
   }
 
+  #remove(row: PodRow): void {
+    this.#rows.delete(row.uid);
+    row.uid = undefined;
+  }
+
   #apply({ before, after }: PodChange): void {
     const known = before && this.#rows.get(before.metadata.uid);
     const isRecounted = changesCharge({ before: known?.pod, after });
     if (isRecounted) known?.countIn(this.sums, -1);
     if (after === undefined) {
-      this.#rows.delete(before?.metadata.uid);
+      if (known !== undefined) this.#remove(known);
       return;
     }
     const row = known ?? new PodRow(after);

@@ -2,6 +2,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { PodUsage } from '../../../common/model/podUsage.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
+import { taskTableOf } from './taskTable.ts';
 import { UsageBoard } from './usage.ts';
 
 let clock: FakeClock;
@@ -74,4 +75,10 @@ test('with more than 10,000 nodes, the node with the oldest report is dropped', 
   board.report('node-1', [pod('a', 2)]);
   for (let index = 0; index < 9_999; index += 1) board.report(`n${index}`, []);
   expect([usedBy('a')?.['cpus'], usedBy('far')]).toEqual([2, undefined]);
+});
+test('usage returns with the next report after the table was rebuilt', () => {
+  board.report('node-1', [pod('a', 1)]);
+  taskTableOf(all.world.pods).rebuild(all.world.pods.list());
+  board.report('node-1', [pod('a', 2)]);
+  expect(board.sums().roles.of('web').used).toMatchObject({ cpus: 2 });
 });

@@ -12,8 +12,8 @@ const MAX_NODES = 10_000;
 
 interface NodeReport {
   readonly atMs: number;
-  /** The rows that have their usage from this report. */
-  rows: readonly PodRow[];
+  /** The row of each reported Pod, if the Pod is cached and on this node. */
+  rows: readonly (PodRow | undefined)[];
 }
 
 /**
@@ -40,13 +40,12 @@ export class UsageBoard {
    * usage, including processes outside Pods.
    */
   report(node: string, pods: readonly PodUsage[], nodeMillis?: number): void {
-    const rows: PodRow[] = [];
-    for (const usage of pods) {
-      const row = this.#table.row(usage.uid);
-      if (row?.pod.spec.nodeName !== node) continue;
-      row.measure(usage);
-      rows.push(row);
-    }
+    const former = this.#reports.get(node)?.rows ?? [];
+    // Most reports list the same Pods as the last one, and so need no lookup in the large table.
+    const rows = pods.map(({ uid }, at) =>
+      former[at]?.uid === uid ? former[at] : this.#rowOn(node, uid),
+    );
+    for (const [at, row] of rows.entries()) row?.measure(pods[at]);
     this.#drop(node, rows);
     if (this.#reports.size >= MAX_NODES) this.#drop(this.#reports.keys().next().value ?? '', []);
     this.#reports.set(node, { atMs: this.#clock.monotonicMs(), rows });
@@ -71,10 +70,15 @@ export class UsageBoard {
     return report && this.#clock.monotonicMs() - report.atMs;
   }
 
+  #rowOn(node: string, uid: string): PodRow | undefined {
+    const row = this.#table.row(uid);
+    return row?.pod.spec.nodeName === node ? row : undefined;
+  }
+
   /** Forgets a node's report, and the usage of its Pods other than `kept`. */
-  #drop(node: string, kept: readonly PodRow[]): void {
+  #drop(node: string, kept: NodeReport['rows']): void {
     for (const [at, row] of this.#reports.get(node)?.rows.entries() ?? [])
-      if (row !== kept[at] && !kept.includes(row)) row.measure(undefined);
+      if (row !== kept[at] && !kept.includes(row)) row?.measure(undefined);
     this.#reports.delete(node);
   }
 
@@ -84,7 +88,7 @@ export class UsageBoard {
     for (const report of this.#reports.values()) {
       this.#validUntilMs = report.atMs + MAX_AGE_MS;
       if (nowMs <= this.#validUntilMs) return;
-      for (const row of report.rows) row.measure(undefined);
+      for (const row of report.rows) row?.measure(undefined);
       report.rows = [];
     }
     this.#validUntilMs = nowMs + MAX_AGE_MS;

@@ -1,19 +1,15 @@
-import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { NamespacedKey } from '../../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { NO_RESOURCES, type Resources, times } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { Channel } from '../../runtime/controller.ts';
 import type { World } from '../../runtime/world.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { type GuestRecord, sizingMapOf } from './guestRecords.ts';
 import { GuestSizes } from './guestSizes.ts';
 import {
-  addsNothing,
   exceedsStoredPeak,
-  hasRequests,
   inheritedFrom,
   type JobSizing,
   type Measurements,
@@ -25,6 +21,7 @@ import {
   type TaskSample,
   usualOf,
 } from './measurements.ts';
+import { type Ceiling, NEVER_READ } from './reportSampler.ts';
 import { type GuestSeries, guestSeriesOf } from './rules/guestSeries.ts';
 import {
   EMPTY_HISTORY,
@@ -32,6 +29,7 @@ import {
   joinHistories,
   measuredMsOf,
   PERIODS,
+  SIZED,
   withRequest,
   withTime,
 } from './rules/useHistory.ts';
@@ -93,18 +91,17 @@ export class GuestSizing {
     this.#contextOf = contextOf;
   }
 
-  record(sample: TaskSample): void {
+  /** Records one guest, and returns the usage up to which it need not be recorded again. */
+  record(sample: TaskSample): Ceiling {
     const { task, used } = sample;
-    const series = seriesOf(task);
-    if (series === undefined) return;
-    const known = this.#entries.get(series.key);
-    if (!series.isRun && addsNothing(known, sample, this.#pace)) return;
-    const entry = used ? this.#passTime(series) : known;
-    if (entry === undefined) return;
+    const series = guestSeriesOf(task.pod);
+    const entry = series && (used ? this.#passTime(series) : this.#entries.get(series.key));
+    if (series === undefined || entry === undefined) return NEVER_READ;
     const isCurrent = used !== undefined && this.#noteNewest(entry, task);
-    recordSample(entry, { ...sample, isRun: series.isRun, isCurrent }, this.#pace);
+    const ceiling = recordSample(entry, { ...sample, isRun: series.isRun, isCurrent }, this.#pace);
     const isFirst = !this.#storedMaps.has(entry.map);
     if (isFirst || exceedsStoredPeak(entry, this.#pace.periodMs)) this.dueMaps.send(entry.map);
+    return ceiling;
   }
 
   /** Returns the content of a ConfigMap, and counts it as stored. The caller retries the write. */
@@ -227,7 +224,7 @@ export class GuestSizing {
     return this.#pods
       .byIndex('guestOwner', ownerKeyOf(metadata.namespace ?? '', guest.owner))
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
-      .filter((other) => !other.terminal && seriesOf(other) !== undefined)
+      .filter((other) => !other.terminal && guestSeriesOf(other.pod) !== undefined)
       .reduce((newest, other) => (other.createdAtMs > newest.createdAtMs ? other : newest), task);
   }
 }
@@ -240,10 +237,5 @@ const newEntry = (series: GuestSeries, seenMs: number): Entry => ({
   seenAtMs: 0,
 });
 
-/** Cached, because every usage report asks again. */
-const knownSeries = attached<Pod, GuestSeries | undefined>();
-
-function seriesOf({ pod }: TaskView): GuestSeries | undefined {
-  if (!knownSeries.has(pod)) knownSeries.set(pod, guestSeriesOf(pod));
-  return knownSeries.get(pod);
-}
+const hasRequests = (resources: Resources, { history }: Entry): boolean =>
+  SIZED.every((name) => resources[name] === history.requested[name]);

@@ -1,18 +1,17 @@
 import type { PodUsage } from '../../../../common/model/podUsage.ts';
 import { processNamesOf } from '../../../../common/model/processes/runnerLayout.ts';
-import { fits, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+import { min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { RUNNER_NEEDS } from '../../tasks/runnerPod.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { killedAtBytes, needOf } from './podSigns.ts';
-import type { Reading } from './reportSampler.ts';
+import { ceilingOf, killedAtBytes, needOf } from './podSigns.ts';
+import { ALWAYS_READ, type Ceiling, type Reading } from './reportSampler.ts';
 import { confidenceOf } from './rules/confidence.ts';
 import { decideSuggestion, type Suggestion } from './rules/rightSizing.ts';
 import {
   highestOf,
   measuredMsOf,
   type Peak,
-  SIZED,
   type UseHistory,
   usualUse,
   withRequest,
@@ -72,40 +71,19 @@ export interface SampleStanding {
   readonly isCurrent: boolean;
 }
 
-const isPastStart = (
-  { task, nowMs }: Pick<TaskSample, 'task' | 'nowMs'>,
-  startMs: number,
-): boolean => nowMs - (task.startedAtMs ?? nowMs) >= startMs;
-
-export const hasRequests = (resources: Resources, { history }: Measurements): boolean =>
-  SIZED.every((name) => resources[name] === history.requested[name]);
-
-/** True if a task of a service need not be recorded: it is no sample, and raises no peak. */
-export function addsNothing(
-  entry: Measurements | undefined,
-  sample: TaskSample,
-  pace: Pace,
-): boolean {
-  const { task, used, reading, nowMs } = sample;
-  if (entry === undefined || reading.isSample || !hasRequests(task.resources, entry)) return false;
-  if (killedAtBytes(task.pod, nowMs - pace.periodMs) !== undefined) return false;
-  const { peaks, starts } = entry.history;
-  const peak = isPastStart(sample, pace.startMs) ? peaks[0]?.used : starts[0];
-  return used === undefined || fits(needOf(task, used, reading.isFull), peak ?? NO_RESOURCES);
-}
-
+/** Records one task, and returns the usage up to which it need not be recorded again. */
 export function recordSample(
   entry: Measurements,
   { task, used, reading, nowMs, isRun, isCurrent }: TaskSample & SampleStanding,
   { periodMs, startMs }: Pace,
-): void {
+): Ceiling {
   const killed = killedAtBytes(task.pod, nowMs - periodMs);
-  if (used === undefined && killed === undefined) return;
+  if (used === undefined && killed === undefined) return ALWAYS_READ;
   if (isCurrent) {
     entry.history = withRequest(entry.history, task.resources);
     entry.runnerBytes = processNamesOf(task.pod).length === 0 ? 0 : RUNNER_NEEDS.mem;
   }
-  const isSteady = isRun || isPastStart({ task, nowMs }, startMs);
+  const isSteady = isRun || nowMs - (task.startedAtMs ?? nowMs) >= startMs;
   entry.history = withUse(
     entry.history,
     {
@@ -115,6 +93,14 @@ export function recordSample(
       isSample: isRun || reading.isSample,
     },
     { nowMs, periodMs },
+  );
+  if (isRun) return ALWAYS_READ;
+  const peak = entry.history.peaks[0]?.used ?? {};
+  // The startup phase may be over by the next report.
+  return ceilingOf(
+    task,
+    isSteady ? peak : min(peak, entry.history.starts[0] ?? {}),
+    reading.isFull,
   );
 }
 

@@ -6,16 +6,14 @@ import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { resourcesFromKube } from '../../../../common/schema/quantity.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { Ceiling } from './reportSampler.ts';
 
 /**
  * Returns the Pod's highest memory usage at the time of an OOM kill. Considers only kills since
  * `sinceMs`, and returns undefined if there were none. Containers that ran alongside the killed
  * container are assumed to use their full requests.
  */
-export const killedAtBytes = (pod: Pod, sinceMs: number): number | undefined =>
-  signsOf(pod).wasKilled ? highestKill(pod, sinceMs) : undefined;
-
-function highestKill(pod: Pod, sinceMs: number): number | undefined {
+export function killedAtBytes(pod: Pod, sinceMs: number): number | undefined {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   let highest: number | undefined;
   for (const { name, state, lastState } of [...containerStatuses, ...initContainerStatuses]) {
@@ -55,9 +53,16 @@ const bytesOf = (amounts: Parameters<typeof resourcesFromKube>[0]): number | und
 /** Above this share of its limit, a container counts as throttled. */
 const THROTTLE_THRESHOLD = 0.95;
 
+/** The usage from which a CPU limit of the Pod or of a container may have throttled it. */
+function throttledFromMillis(pod: Pod): number {
+  let limit = lowestLimits.get(pod);
+  if (limit === undefined) lowestLimits.set(pod, (limit = lowestCpuLimit(pod)));
+  return THROTTLE_THRESHOLD * limit;
+}
+
 /** True when a CPU limit of the Pod or of a container may have throttled it. */
 export const mayBeThrottled = (pod: Pod, usedMillis: number): boolean =>
-  usedMillis >= THROTTLE_THRESHOLD * signsOf(pod).cpuLimit;
+  usedMillis >= throttledFromMillis(pod);
 
 /**
  * A full node divides its CPU by requests, so a task that uses little of its request is delayed
@@ -79,17 +84,20 @@ export function needOf(
   };
 }
 
-/** Cached, because every usage report asks again. Objects are immutable. */
-const signs = attached<Pod, { readonly cpuLimit: number; readonly wasKilled: boolean }>();
-
-function signsOf(pod: Pod) {
-  let known = signs.get(pod);
-  if (known === undefined) {
-    known = { cpuLimit: lowestCpuLimit(pod), wasKilled: highestKill(pod, 0) !== undefined };
-    signs.set(pod, known);
-  }
-  return known;
+/** The highest usage at which a task needs no more than `peak`. */
+export function ceilingOf(
+  { pod, resources }: TaskView,
+  { cpus = 0, mem = 0 }: Resources,
+  isNodeFull: boolean,
+): Ceiling {
+  const coversRequest = cpus >= (resources['cpus'] ?? 0);
+  const unthrottled = Math.ceil(throttledFromMillis(pod)) - 1;
+  const delayed = isNodeFull ? Math.floor(cpus / FULL_NODE_FACTOR) : cpus;
+  return { cpuMillis: coversRequest ? cpus : Math.min(delayed, unthrottled), memoryBytes: mem };
 }
+
+/** Cached, because every usage report asks again. Objects are immutable. */
+const lowestLimits = attached<Pod, number>();
 
 const lowestCpuLimit = ({ spec }: Pod): number =>
   Math.min(

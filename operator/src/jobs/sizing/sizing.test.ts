@@ -472,9 +472,9 @@ describe('between two samples', () => {
     book.observe('node-1', used);
     expect(reads).toHaveBeenCalledTimes(1);
   });
-  test('a report below the peaks reads no job', async () => {
+  test('a report below the peaks reads no Pods', async () => {
     const pod = await sampled();
-    const reads = jest.spyOn(all.world.serviceJobs, 'get');
+    const reads = jest.spyOn(all.world.pods, 'byIndex');
     report(pod, { cpus: 90 });
     expect(reads).not.toHaveBeenCalled();
   });

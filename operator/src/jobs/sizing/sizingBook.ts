@@ -16,7 +16,6 @@ import { AutoscalerBook } from './autoscalerBook.ts';
 import { decideMemoryShares } from './decideMemoryShares.ts';
 import { GuestSizing } from './guestSizing.ts';
 import {
-  addsNothing,
   exceedsStoredPeak,
   inheritedFrom,
   type JobSizing,
@@ -29,7 +28,13 @@ import {
   sureSavesOf,
   usualOf,
 } from './measurements.ts';
-import { fractionOf, ReportSampler } from './reportSampler.ts';
+import {
+  type Ceiling,
+  fractionOf,
+  type Reading,
+  ReportSampler,
+  type UsageReport,
+} from './reportSampler.ts';
 import { FIRST_SUGGESTION_PERIODS } from './rules/confidence.ts';
 import { highestOf, measuredMsOf, PERIODS, type UseHistory } from './rules/useHistory.ts';
 import {
@@ -148,32 +153,41 @@ export class SizingBook {
 
   /** Adds a node agent's report. `nodeMillis` is the node's total CPU usage. */
   observe(node: string, pods: readonly PodUsage[], nodeMillis = 0): void {
+    const report = { node, pods, nodeMillis };
+    this.#sampler.maybeRead(report, this.#options.clock.monotonicMs(), (reading, ceilings) =>
+      this.#read(report, reading, ceilings),
+    );
+  }
+
+  #read({ node, pods }: UsageReport, reading: Reading, ceilings: Map<string, Ceiling>): void {
     const { world, clock } = this.#options;
-    const reading = this.#sampler.read({ node, pods, nodeMillis }, clock.monotonicMs());
-    const nowMs = clock.nowMs();
-    this.#sinceMs ??= nowMs;
+    this.#sinceMs ??= clock.nowMs();
     const usage = new Map(pods.map((pod) => [pod.uid, pod]));
     const seen = new Map<string, Subject>();
     for (const pod of world.pods.byIndex('node', node)) {
+      const { uid = '' } = pod.metadata;
+      if (ceilings.has(uid)) continue;
       const task = chargedTaskOf(pod);
       // Revocable tasks request no resources that could be freed for other tasks.
       if (task?.jobKey === undefined || task.tier === 'revocable') continue;
-      const used = usage.get(pod.metadata.uid ?? '');
-      const sample = { task, used, reading, nowMs };
+      const used = usage.get(uid);
+      const sample = { task, used, reading, nowMs: clock.nowMs() };
       if (pod.guest !== undefined) {
-        this.guests.record(sample);
+        ceilings.set(uid, this.guests.record(sample));
         continue;
       }
-      // The entry of a run has the key of its CronJob, so a run is always recorded.
-      if (addsNothing(this.#entries.get(task.jobKey), sample, this.#pace)) continue;
       const subject = this.#subjectOf(task.jobKey);
       if (subject === undefined) continue;
       const entry = this.#entryOf(subject);
       if (used !== undefined) this.#passTime(entry, subject, task);
       seen.set(subject.key, subject);
-      recordSample(entry, { ...sample, ...standingIn(subject, task) }, this.#pace);
+      ceilings.set(
+        uid,
+        recordSample(entry, { ...sample, ...standingIn(subject, task) }, this.#pace),
+      );
     }
-    for (const subject of seen.values()) this.#maybeReport(subject, clock.monotonicMs());
+    const nowMs = clock.monotonicMs();
+    for (const subject of seen.values()) this.#maybeReport(subject, nowMs);
   }
 
   /**
