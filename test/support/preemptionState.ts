@@ -15,6 +15,7 @@ import { VictimOrder } from '../../operator/src/placement/preemption/victimOrder
 import { quotaUseOf } from '../../operator/src/placement/quotaChecks.ts';
 import { seenPodOf } from '../../operator/src/placement/seenPod.ts';
 import type { TaskView } from '../../operator/src/tasks/taskView.ts';
+import { recountingCluster } from './placement/handCluster.ts';
 
 /** An agent whose attributes are also the labels of its node. */
 export const agentWith = (
@@ -135,12 +136,5 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
 function seenCluster({ agents, tasks }: ClusterSetting): SeenCluster {
   const nodes = agents.map(({ id, attributes }) => ({ name: id, labels: attributes, taints: [] }));
   const pods = tasks.map(({ pod }) => seenPodOf(pod));
-  return {
-    node: (name) => nodes.find((node) => node.name === name),
-    nodes: () => nodes,
-    pods: () => pods,
-    podsOn: (name) => pods.filter(({ node }) => node === name),
-    podsThatAvoid: () => pods.filter(({ placement }) => placement.podAntiAffinity.length > 0),
-    labelsOfNamespace: () => ({}),
-  };
+  return recountingCluster(nodes, pods);
 }

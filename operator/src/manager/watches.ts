@@ -31,7 +31,6 @@ import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts'
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
 import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts';
-import { AVOIDING, isAvoiding } from '../placement/gather/seenCluster.ts';
 import { cachedService } from '../platform/stage/gatherStage.ts';
 import { Cache, type CacheOptions, type Unreadable } from '../runtime/cache.ts';
 import { ChangeCauses } from '../runtime/changeCauses.ts';
@@ -319,7 +318,6 @@ export const POD_INDEXERS = {
       claim === undefined ? [] : [`${metadata.namespace}/${claim.claimName}`],
     ) ?? [],
   [WITH_PORTS]: (pod: Pod) => (mayHavePorts(pod) ? valuesOf(agentOfPod(pod)) : []),
-  [AVOIDING]: (pod: Pod) => (isAvoiding(pod) ? [AVOIDING] : []),
   [TERMINATING]: (pod: Pod) => (pod.metadata.deletionTimestamp === undefined ? [] : [TERMINATING]),
   [UNSCHEDULABLE]: (pod: Pod) => (isUnschedulable(pod) ? [UNSCHEDULABLE] : []),
   [STAND_INS]: standInKeysOf,

@@ -1,5 +1,4 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { lazy } from '../../../common/model/memo.ts';
 import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
 import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
@@ -7,9 +6,9 @@ import { brokenConstraint } from './constraints.ts';
 import { checksReading, type FitContext, failedCheck } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { selects, selectsAll } from './podRules/labelSelector.ts';
-import { selectsNode } from './podRules/nodeSelector.ts';
-import { termMatchesPod } from './podRules/podAffinity.ts';
+import { termMatchesPod } from './podRules/podCounter.ts';
 import type { SeenCluster } from './podRules/seen.ts';
+import { topologyOf } from './podRules/spreading.ts';
 
 const OF_AGENT = checksReading('agent');
 
@@ -117,14 +116,8 @@ export function roomWhenEmpty(
 
 /** Whether an existing Pod matches the selector of one of the affinity or spread rules. */
 const hasMatchingPod = ({ namespace, podAffinity, spread }: PodPlacement, cluster: SeenCluster) =>
-  podAffinity.length + spread.length > 0 &&
-  cluster
-    .pods()
-    .some(
-      ({ placement: pod }) =>
-        podAffinity.some((term) => termMatchesPod(term, pod, cluster)) ||
-        (pod.namespace === namespace && spread.some((rule) => selects(rule.selector, pod.labels))),
-    );
+  podAffinity.some((term) => cluster.hasPodMatching(term)) ||
+  spread.some((rule) => cluster.hasPodMatching({ ...rule, namespaces: [namespace] }));
 
 /**
  * Returns a function that counts how many tasks the given agents can run under the limits on
@@ -149,7 +142,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   const spreads = placement.spread
     .filter(({ selector }) => selector && !selectsAll(selector))
     .filter(({ selector }) => selects(selector, placement.labels))
-    .map((rule) => ({ rule, domains: lazy(() => domainsOf(rule, placement, cluster)) }));
+    .map((rule) => ({ rule, domains: domainsOf(rule, placement, cluster) }));
   const affinity = placement.podAffinity.every(selectsItself) ? placement.podAffinity : [];
   const gangKey = group.gang?.topologyKey;
 
@@ -175,14 +168,10 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
 
 const labelOf = (topologyKey: string) => (room: AgentRoom) => room.labels[topologyKey];
 
-/** Returns the topology domains among which a spread rule balances Pods. Ignores taints. */
+/** Counts the topology domains among which a spread rule balances Pods. Ignores taints. */
 function domainsOf(rule: SpreadRule, placement: PodPlacement, cluster?: SeenCluster) {
-  const nodes = (cluster?.nodes() ?? []).filter(
-    (node) =>
-      placement.spread.every(({ topologyKey }) => node.labels[topologyKey] !== undefined) &&
-      (!rule.honorsAffinity || selectsNode(placement, node)),
-  );
-  return new Set(nodes.map(({ labels }) => labels[rule.topologyKey]));
+  const topology = topologyOf({ ...rule, honorsTaints: false }, placement.spread, placement);
+  return cluster?.countDomains(topology) ?? 0;
 }
 
 interface SpreadInput {
@@ -193,19 +182,18 @@ interface SpreadInput {
 
 /** Returns a spread rule's limit: the tasks that fit in the smallest domain, plus `maxSkew`. */
 function spreadLimit(
-  { rule, domains }: { readonly rule: SpreadRule; readonly domains: () => ReadonlySet<unknown> },
+  { rule, domains }: { readonly rule: SpreadRule; readonly domains: number },
   { rooms, fixed, isAlone }: SpreadInput,
 ): DomainLimit {
   const domainOf = labelOf(rule.topologyKey);
-  if (rule.minDomains > 1 && domains().size < rule.minDomains)
-    return { domainOf, tasks: rule.maxSkew };
+  if (rule.minDomains > 1 && domains < rule.minDomains) return { domainOf, tasks: rule.maxSkew };
   // The limit depends on the number of Pods in the smallest domain. Apply no limit if that number
   // is unknown: other matching Pods may raise it, or a taint may exclude the domain from the rule.
   if (!isAlone || rule.honorsTaints) return { domainOf, tasks: Number.POSITIVE_INFINITY };
   const usable = [...Map.groupBy(rooms, domainOf).values()];
   const smallest = usable.reduce(
     (least, inDomain) => Math.min(least, countWithinLimits(inDomain, fixed)),
-    usable.length < domains().size ? 0 : Number.POSITIVE_INFINITY,
+    usable.length < domains ? 0 : Number.POSITIVE_INFINITY,
   );
   return { domainOf, tasks: smallest + rule.maxSkew };
 }

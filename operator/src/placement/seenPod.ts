@@ -6,17 +6,16 @@ import type { SeenPod } from './podRules/seen.ts';
 
 const pods = attached<Pod, SeenPod>();
 
-/**
- * Converts a Pod to the form that the placement rules read. The result is cached per Pod object.
- */
+/** Converts a Pod to the form that the placement rules read. */
+export const readSeenPod = (pod: Pod): SeenPod => ({
+  node: agentOfPod(pod) ?? '',
+  leaving: pod.metadata.deletionTimestamp !== undefined,
+  placement: readPlacement(pod, pod.metadata.namespace ?? ''),
+});
+
+/** Like `readSeenPod`, but keeps the result for as long as the Pod object lives. */
 export function seenPodOf(pod: Pod): SeenPod {
-  const known = pods.get(pod);
-  if (known !== undefined) return known;
-  const made = {
-    node: agentOfPod(pod) ?? '',
-    leaving: pod.metadata.deletionTimestamp !== undefined,
-    placement: readPlacement(pod, pod.metadata.namespace ?? ''),
-  };
-  pods.set(pod, made);
-  return made;
+  const seen = pods.get(pod) ?? readSeenPod(pod);
+  pods.set(pod, seen);
+  return seen;
 }

@@ -219,8 +219,16 @@ export const FAULTS: readonly Fault[] = [
     name: 'oneSidedAntiAffinity',
     bug: 'the anti-affinity of running Pods does not keep a new task away',
     file: 'placement/podRules/podAffinity.ts',
-    text: 'pod.podAntiAffinity.length === 0',
-    replacement: 'this.#placement.podAntiAffinity.length === 0',
+    text: 'return shared === undefined',
+    replacement: 'return shared === undefined || podAntiAffinity.length === 0',
+    scenario: 'untidy',
+  },
+  {
+    name: 'deletedPodStillCounts',
+    bug: 'the counts for topology spread and affinity keep the former version of a Pod',
+    file: 'placement/gather/podCounts.ts',
+    text: 'addToDomains(counts, counted, -1);',
+    replacement: '',
     scenario: 'untidy',
   },
   {

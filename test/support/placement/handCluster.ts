@@ -3,7 +3,15 @@ import {
   type PodLike,
   readPlacement,
 } from '../../../operator/src/placement/podRules/placementOf.ts';
-import type { SeenCluster, SeenPod } from '../../../operator/src/placement/podRules/seen.ts';
+import { termMatchesPod } from '../../../operator/src/placement/podRules/podCounter.ts';
+import type {
+  DomainCounts,
+  SeenCluster,
+  SeenNode,
+  SeenPod,
+} from '../../../operator/src/placement/podRules/seen.ts';
+import { countDomainsAmong } from '../../../operator/src/placement/podRules/spreading.ts';
+import { addToDomains } from '../../../operator/src/placement/podRules/topologyCounts.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -44,13 +52,33 @@ export function handCluster(
   namespaces: HandNamespaces = {},
 ): SeenCluster {
   const seenNodes = nodes.map(({ name, labels = {}, taints = [] }) => ({ name, labels, taints }));
-  const seenPods = pods.map(seenOf);
-  return {
-    node: (name) => seenNodes.find((seen) => seen.name === name),
-    nodes: () => seenNodes,
-    pods: () => seenPods,
-    podsOn: (name) => seenPods.filter(({ node }) => node === name),
-    podsThatAvoid: () => seenPods.filter(({ placement }) => placement.podAntiAffinity.length > 0),
-    labelsOfNamespace: (name) => namespaces[name] ?? {},
+  return recountingCluster(seenNodes, pods.map(seenOf), (name) => namespaces[name] ?? {});
+}
+
+/** A cluster that answers each question by reading all nodes and Pods. It uses no index. */
+export function recountingCluster(
+  nodes: readonly SeenNode[],
+  pods: readonly SeenPod[],
+  labelsOfNamespace: SeenCluster['labelsOfNamespace'] = () => ({}),
+): SeenCluster {
+  const byName = new Map(nodes.map((node) => [node.name, node]));
+  const cluster: SeenCluster = {
+    node: (name) => byName.get(name),
+    countDomains: (topology) => countDomainsAmong(nodes, topology),
+    countPods(counter) {
+      const counts: DomainCounts = new Map();
+      for (const pod of pods) {
+        const node = byName.get(pod.node);
+        if (node === undefined) continue;
+        addToDomains(counts, { node, topologyKeys: counter.topologyKeysOf(pod, node, cluster) }, 1);
+      }
+      return counts;
+    },
+    hasPodMatching: (term) =>
+      pods.some(({ placement }) => termMatchesPod(term, placement, cluster)),
+    podsOn: (name) => pods.filter(({ node }) => node === name),
+    hasPodThatAvoids: () => pods.some(({ placement }) => placement.podAntiAffinity.length > 0),
+    labelsOfNamespace,
   };
+  return cluster;
 }

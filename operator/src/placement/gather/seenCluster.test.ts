@@ -34,10 +34,8 @@ test('every Pod counts for placement from launch until it ends, including foreig
     podOn('node-1', 'foreign'),
   ];
   const cluster = new CachedCluster(all.world, () => coming);
-  expect(appsOf(cluster.pods())).toEqual(new Set(['coming', 'foreign', 'shy', undefined]));
   expect(appsOf(cluster.podsOn('node-1'))).toEqual(new Set(['foreign', 'shy']));
   expect(appsOf(cluster.podsOn('node-2'))).toEqual(new Set(['coming', undefined]));
-  expect(appsOf(cluster.podsThatAvoid())).toEqual(new Set(['coming', 'shy']));
 });
 
 test('a namespace has the labels of its Namespace object, and always a label with its own name', () => {
@@ -54,7 +52,7 @@ test('a namespace has the labels of its Namespace object, and always a label wit
 test('a lost task counts for placement only if its node is ready again', () => {
   const all = new OperatorWorld(new FakeClock());
   all.pod(taskPod({ status: RUNNING, annotations: { [ANNOTATION.lost]: 'true' } }));
-  expect(new CachedCluster(all.world, () => []).pods()).toHaveLength(0);
+  expect(new CachedCluster(all.world, () => []).podsOn('node-1')).toHaveLength(0);
   all.node('node-1', { cpu: '4' });
-  expect(new CachedCluster(all.world, () => []).pods()).toHaveLength(1);
+  expect(new CachedCluster(all.world, () => []).podsOn('node-1')).toHaveLength(1);
 });

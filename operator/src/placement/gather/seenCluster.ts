@@ -1,5 +1,8 @@
 import { attached } from '../../../../common/model/attached.ts';
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import type { PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
@@ -9,30 +12,31 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { TERMINATING } from '../../tasks/terminating.ts';
-import type { SeenCluster, SeenNode, SeenPod } from '../podRules/seen.ts';
+import { ANY, lookupsFor, termMatchesPod } from '../podRules/podCounter.ts';
+import type {
+  DomainCounts,
+  PodCounter,
+  PodLookup,
+  SeenCluster,
+  SeenNode,
+  SeenPod,
+  Topology,
+} from '../podRules/seen.ts';
+import { countDomainsAmong } from '../podRules/spreading.ts';
+import { addToDomains } from '../podRules/topologyCounts.ts';
 import { decideScarceDevices, type ScarceDevices } from '../scarceDevices.ts';
-import { seenPodOf } from '../seenPod.ts';
-
-/**
- * The name of the cache index that lists the Pods with required anti-affinity. The same string is
- * the index's only key.
- */
-export const AVOIDING = 'avoiding';
-
-/** True for a Pod with required anti-affinity. */
-export const isAvoiding = ({ spec }: Pod): boolean =>
-  (spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length ?? 0) > 0;
+import { readSeenPod, seenPodOf } from '../seenPod.ts';
+import { type Counted, isAvoiding, PodCounts } from './podCounts.ts';
 
 type Caches = Pick<World, 'nodes' | 'pods' | 'namespaces'>;
 
-/** Presents the operator's caches to the placement rules. Each list is built on first use. */
+/** Presents the operator's caches to the placement rules. Create one for each decision. */
 export class CachedCluster implements SeenCluster {
   readonly #world: Caches;
   readonly #assumed: () => Iterable<Pod>;
   #comingTo: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
-  #pods: readonly SeenPod[] | undefined;
   #lost: readonly SeenPod[] | undefined;
-  #avoiding: readonly SeenPod[] | undefined;
+  #hasAvoiding: boolean | undefined;
 
   /** `assumed` returns the Pods that are being created and may not be in the cache yet. */
   constructor(world: Caches, assumed: () => Iterable<Pod>) {
@@ -45,27 +49,44 @@ export class CachedCluster implements SeenCluster {
     return node === undefined ? undefined : seenNodeOf(node);
   }
 
-  nodes(): readonly SeenNode[] {
-    return this.#world.nodes.list().map(seenNodeOf);
+  countDomains(topology: Topology): number {
+    return entryOf(sharedCountsOf(this.#world).domains, JSON.stringify(topology), () =>
+      countDomainsAmong(this.#world.nodes.list().map(seenNodeOf), topology),
+    );
   }
 
-  pods(): readonly SeenPod[] {
-    this.#pods ??= this.#seen([...this.#world.pods.list(), ...this.#notCached(this.#assumed())]);
-    return this.#pods;
+  countPods(counter: PodCounter): DomainCounts {
+    const counts = sharedCountsOf(this.#world).pods.read(counter);
+    for (const pod of this.#assumed()) {
+      const counted = this.countedAt(counter, pod, seenPodOf);
+      if (counted !== undefined && !this.#isCached(pod)) addToDomains(counts, counted, 1);
+    }
+    return counts;
+  }
+
+  /** Returns where a Pod counts, or undefined if it does not. */
+  countedAt(counter: PodCounter, pod: Pod, read = readSeenPod): Counted | undefined {
+    const node = this.#isPresent(pod) ? this.node(agentOfPod(pod) ?? '') : undefined;
+    if (node === undefined) return undefined;
+    const topologyKeys = counter.topologyKeysOf(read(pod), node, this);
+    return topologyKeys.length === 0 ? undefined : { topologyKeys, node };
+  }
+
+  hasPodMatching(term: PodTerm): boolean {
+    return this.#hasPod(lookupsFor(term), ({ metadata: { namespace = '', labels = {} } }) =>
+      termMatchesPod(term, { namespace, labels }, this),
+    );
   }
 
   podsOn(node: string): readonly SeenPod[] {
     this.#comingTo ??= Map.groupBy(this.#assumed(), agentOfPod);
-    const coming = this.#notCached(this.#comingTo.get(node) ?? []);
-    return this.#seen([...this.#world.pods.byIndex('node', node), ...coming]);
+    const coming = this.#comingTo.get(node)?.filter((pod) => !this.#isCached(pod)) ?? [];
+    const pods = [...this.#world.pods.byIndex('node', node), ...coming];
+    return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
   }
 
-  podsThatAvoid(): readonly SeenPod[] {
-    this.#avoiding ??= this.#seen([
-      ...this.#world.pods.byIndex(AVOIDING, AVOIDING),
-      ...this.#notCached([...this.#assumed()].filter(isAvoiding)),
-    ]);
-    return this.#avoiding;
+  hasPodThatAvoids(): boolean {
+    return (this.#hasAvoiding ??= this.#hasPod([{ index: 'avoids', values: [ANY] }], isAvoiding));
   }
 
   lostPods(): readonly SeenPod[] {
@@ -77,16 +98,11 @@ export class CachedCluster implements SeenCluster {
   }
 
   scarceDevices(): ScarceDevices {
-    const all = this.#world.nodes.list();
-    const last = scarce.get(this.#world.nodes);
-    const found =
-      last && haveSameCapacity(last.all, all)
-        ? last.found
-        : decideScarceDevices(
-            all.map((node) => ({ name: node.metadata.name, capacity: nodeCapacity(node) })),
-          );
-    scarce.set(this.#world.nodes, { all, found });
-    return found;
+    return (sharedCountsOf(this.#world).scarce ??= decideScarceDevices(
+      this.#world.nodes
+        .list()
+        .map((node) => ({ name: node.metadata.name, capacity: nodeCapacity(node) })),
+    ));
   }
 
   /**
@@ -98,8 +114,10 @@ export class CachedCluster implements SeenCluster {
     return { ...labels, 'kubernetes.io/metadata.name': name };
   }
 
-  #seen(pods: readonly Pod[]): readonly SeenPod[] {
-    return pods.filter((pod) => this.#isPresent(pod)).map(seenPodOf);
+  #hasPod(lookups: readonly PodLookup[], matches: (pod: Pod) => boolean): boolean {
+    const counts = (pod: Pod): boolean => matches(pod) && this.#isPresent(pod);
+    for (const pod of sharedCountsOf(this.#world).pods.find(lookups)) if (counts(pod)) return true;
+    return [...this.#assumed()].some((pod) => counts(pod) && !this.#isCached(pod));
   }
 
   /**
@@ -115,28 +133,57 @@ export class CachedCluster implements SeenCluster {
     return node !== undefined && isNodeReady(node);
   }
 
-  #notCached(assumed: Iterable<Pod>): readonly Pod[] {
-    return [...assumed].filter((pod) => {
-      const { name, namespace = '' } = pod.metadata;
-      const known = this.#world.pods.get({ name, namespace });
-      return known === undefined || launchKeyOf(known) !== launchKeyOf(pod);
-    });
+  #isCached(pod: Pod): boolean {
+    const { name, namespace = '' } = pod.metadata;
+    const known = this.#world.pods.get({ name, namespace });
+    return known !== undefined && launchKeyOf(known) === launchKeyOf(pod);
   }
 }
 
-/**
- * Caches the scarce devices, such as GPUs. An entry stays valid until a node's capacity changes.
- * The cache compares capacities instead of Node objects, because heartbeats replace some Node
- * object every few milliseconds.
- */
-const scarce = new WeakMap<Caches['nodes'], { all: readonly Node[]; found: ScarceDevices }>();
-
-function haveSameCapacity(before: readonly Node[], now: readonly Node[]): boolean {
-  const figuresOf = (node?: Node) => node && [node.metadata.name, nodeCapacity(node)];
-  const isSame = (node: Node, at: number): boolean =>
-    node === before[at] || equalJson(figuresOf(node), figuresOf(before[at]));
-  return before === now || (before.length === now.length && now.every(isSame));
+/** The counts that all decisions share. They follow the events of the caches. */
+interface SharedCounts {
+  readonly pods: PodCounts;
+  /** The number of domains of each `Topology`, keyed by its JSON. */
+  readonly domains: Map<string, number>;
+  scarce: ScarceDevices | undefined;
 }
+
+const MAX_TOPOLOGIES = 10_000;
+const sharedCounts = new WeakMap<Caches['pods'], SharedCounts>();
+
+export function sharedCountsOf(world: Caches): SharedCounts {
+  let shared = sharedCounts.get(world.pods);
+  if (shared === undefined) sharedCounts.set(world.pods, (shared = followCaches(world)));
+  return shared;
+}
+
+function followCaches(world: Caches): SharedCounts {
+  const cluster = new CachedCluster(world, () => []);
+  const pods = new PodCounts({
+    allPods: () => world.pods.list(),
+    countedAt: (counter, pod) => cluster.countedAt(counter, pod),
+  });
+  const shared: SharedCounts = { pods, domains: new BoundedMap(MAX_TOPOLOGIES), scarce: undefined };
+  // `track` replays the stored objects. That costs little here, because nothing is counted yet.
+  world.pods.track((before, after) => {
+    if (before !== undefined) pods.remove(before);
+    if (after !== undefined) pods.put(after);
+  });
+  world.nodes.track((before, after) => {
+    if (differ(before, after, nodeCapacity)) shared.scarce = undefined;
+    if (!differ(before, after, (node) => [seenNodeOf(node), isNodeReady(node)])) return;
+    shared.domains.clear();
+    const name = (after ?? before)?.metadata.name ?? '';
+    for (const pod of world.pods.byIndex('node', name)) pods.put(pod);
+  });
+  world.namespaces.track((before, after) => {
+    if (differ(before, after, ({ metadata }) => metadata.labels)) pods.dropTallies();
+  });
+  return shared;
+}
+
+const differ = <T>(before: T | undefined, after: T | undefined, partOf: (object: T) => unknown) =>
+  before === undefined || after === undefined || !equalJson(partOf(before), partOf(after));
 
 /** Caches the `SeenNode` of each Node. Node objects never change, so an entry stays valid. */
 const nodes = attached<Node, SeenNode>();

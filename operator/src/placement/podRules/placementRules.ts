@@ -50,7 +50,7 @@ export class PlacementRules {
     this.#ports = hostPorts.length === 0 ? undefined : new HostPorts(placement, cluster);
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
     const hasTerms = podAffinity.length + podAntiAffinity.length > 0;
-    if (hasTerms || cluster.podsThatAvoid().length + lostPodsFor(placement, cluster).length > 0)
+    if (hasTerms || cluster.hasPodThatAvoids() || lostPodsFor(placement, cluster).length > 0)
       this.#affinity = new PodAffinity(placement, cluster);
   }
 

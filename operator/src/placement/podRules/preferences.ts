@@ -1,7 +1,7 @@
 import type { PodPlacement, PodTerm, Weighted } from '../../../../common/model/podPlacement.ts';
 import { countUntoleratedSoftTaints } from '../../../../common/model/taints.ts';
 import { matchesNode } from './nodeSelector.ts';
-import { termMatchesPod } from './podAffinity.ts';
+import { matchingAll } from './podCounter.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { Spreading } from './spreading.ts';
 import { TopologyCounts } from './topologyCounts.ts';
@@ -24,7 +24,6 @@ const SPREAD_POINTS = 20;
  */
 export class Preferences {
   readonly #placement: PodPlacement;
-  readonly #cluster: SeenCluster;
   readonly #spreading: Spreading | undefined;
   /**
    * The preferred Pod affinity terms, each with the counts of the Pods that match it. An
@@ -34,11 +33,12 @@ export class Preferences {
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
     this.#placement = placement;
-    this.#cluster = cluster;
     const { pods, spread } = placement.preferred;
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
-    this.#podTerms = pods.map((weighted) => ({ ...weighted, counts: new TopologyCounts() }));
-    for (const pod of pods.length === 0 ? [] : cluster.pods()) this.#count(pod, 1);
+    this.#podTerms = pods.map((weighted) => ({
+      ...weighted,
+      counts: new TopologyCounts(matchingAll([weighted.term]), cluster),
+    }));
   }
 
   /** True if the score depends on other Pods, so that `podPoints` can differ from 0. */
@@ -49,7 +49,7 @@ export class Preferences {
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
     this.#spreading?.change(pod, by);
-    this.#count(pod, by);
+    for (const { counts } of this.#podTerms) counts.change(pod, by);
   }
 
   /** Returns the part of the score that comes from node affinity and taints. */
@@ -66,12 +66,5 @@ export class Preferences {
     for (const { counts, weight, term } of this.#podTerms)
       if (counts.at(term.topologyKey, node) > 0) points += weight;
     return points - SPREAD_POINTS * (this.#spreading?.countAt(node) ?? 0);
-  }
-
-  #count({ node: name, placement }: SeenPod, by: 1 | -1): void {
-    const node = this.#podTerms.length === 0 ? undefined : this.#cluster.node(name);
-    if (node === undefined) return;
-    for (const { counts, term } of this.#podTerms)
-      if (termMatchesPod(term, placement, this.#cluster)) counts.change(term.topologyKey, node, by);
   }
 }

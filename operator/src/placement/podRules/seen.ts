@@ -1,4 +1,4 @@
-import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
+import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
 import type { ScarceDevices } from '../scarceDevices.ts';
 
@@ -27,15 +27,51 @@ export interface SeenPod {
   readonly placement: PodPlacement;
 }
 
-/** The view of the cluster that the placement rules need. */
+/** Finds the Pods that an index lists under one of the values. */
+export interface PodLookup {
+  readonly index: 'all' | 'namespace' | 'avoids' | `label ${string}`;
+  readonly values: readonly string[];
+}
+
+/** Defines which Pods a rule counts, and in which topologies. */
+export interface PodCounter {
+  /** Counters whose shapes have the same JSON must count alike, because they share their counts. */
+  readonly shape: unknown;
+  /** Each lookup alone finds all Pods that count. There is at least one. */
+  readonly lookups: readonly PodLookup[];
+  /** Returns the topology keys under which a Pod on this node counts. */
+  topologyKeysOf(pod: SeenPod, node: SeenNode, cluster: Namespaces): readonly string[];
+}
+
+/** Numbers of Pods by topology key and domain. It has no zeros and no empty maps. */
+export type DomainCounts = Map<string, Map<string, number>>;
+
+/** The nodes over whose domains a spread constraint balances Pods. */
+export interface Topology {
+  readonly topologyKey: string;
+  /** The labels that a node must have: the topology keys of all of the Pod's constraints. */
+  readonly neededKeys: readonly string[];
+  /** Unset if the constraint ignores node selectors and node affinity. */
+  readonly selection: Pick<PodPlacement, 'nodeSelector' | 'nodeAffinity'> | undefined;
+  /** Unset if the constraint ignores taints. */
+  readonly tolerations: PodPlacement['tolerations'] | undefined;
+}
+
+export type Namespaces = Pick<SeenCluster, 'labelsOfNamespace'>;
+
+/**
+ * The view of the cluster that the placement rules need. Its Pods are those that are assigned to a
+ * node and have not ended. It offers no list of all Pods or nodes, which no task can afford to read.
+ */
 export interface SeenCluster {
   node(name: string): SeenNode | undefined;
-  nodes(): readonly SeenNode[];
-  /** Returns all Pods that are assigned to a node and have not ended. */
-  pods(): readonly SeenPod[];
+  countDomains(topology: Topology): number;
+  /** The result belongs to the caller, and does not follow later changes of the cluster. */
+  countPods(counter: PodCounter): DomainCounts;
+  hasPodMatching(term: PodTerm): boolean;
   podsOn(node: string): readonly SeenPod[];
-  /** Returns the Pods that have required anti-affinity. */
-  podsThatAvoid(): readonly SeenPod[];
+  /** True if any Pod has required anti-affinity. */
+  hasPodThatAvoids(): boolean;
   /** Returns the Pods whose node was lost. The other methods do not return these Pods. */
   lostPods?(): readonly SeenPod[];
   /** Returns each node's scarce devices, such as GPUs. Default: no device is scarce. */

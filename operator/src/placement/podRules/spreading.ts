@@ -3,7 +3,9 @@ import { untolerated } from '../../../../common/model/taints.ts';
 import type { Veto } from '../vetoes.ts';
 import { selects, selectsAll } from './labelSelector.ts';
 import { selectsNode } from './nodeSelector.ts';
-import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
+import { lookupsFor } from './podCounter.ts';
+import type { PodCounter, SeenCluster, SeenNode, SeenPod, Topology } from './seen.ts';
+import { TopologyCounts } from './topologyCounts.ts';
 
 /**
  * Checks the topology spread constraints of a Pod that is to be placed.
@@ -15,13 +17,10 @@ export class Spreading {
 
   constructor(placement: PodPlacement, rules: readonly SpreadRule[], cluster: SeenCluster) {
     this.#placement = placement;
-    this.#rules = rules.map((rule) => new CountedRule(rule, placement));
-    for (const node of cluster.nodes()) {
-      // Ignore a node unless it has the `topologyKey` label of every constraint.
-      if (rules.some(({ topologyKey }) => node.labels[topologyKey] === undefined)) continue;
-      for (const rule of this.#rules) rule.admit(node);
-    }
-    for (const pod of cluster.pods()) this.change(pod, 1);
+    this.#rules = rules.map(
+      (rule) =>
+        new CountedRule({ rule, placement, topology: topologyOf(rule, rules, placement) }, cluster),
+    );
   }
 
   /**
@@ -29,7 +28,6 @@ export class Spreading {
    * (`by` = -1).
    */
   change(pod: SeenPod, by: 1 | -1): void {
-    if (pod.leaving || pod.placement.namespace !== this.#placement.namespace) return;
     for (const rule of this.#rules) rule.change(pod, by);
   }
 
@@ -58,54 +56,81 @@ export class Spreading {
   }
 }
 
+/** Returns the topology of `rule`, which is one of the Pod's `rules`. */
+export const topologyOf = (
+  { topologyKey, honorsAffinity, honorsTaints }: SpreadRule,
+  rules: readonly SpreadRule[],
+  { nodeSelector, nodeAffinity, tolerations }: PodPlacement,
+): Topology => ({
+  topologyKey,
+  neededKeys: rules.map((rule) => rule.topologyKey),
+  selection: honorsAffinity ? { nodeSelector, ...(nodeAffinity && { nodeAffinity }) } : undefined,
+  tolerations: honorsTaints ? tolerations : undefined,
+});
+
+const includesNode = ({ neededKeys, selection, tolerations }: Topology, node: SeenNode): boolean =>
+  neededKeys.every((key) => node.labels[key] !== undefined) &&
+  (selection === undefined || selectsNode(selection, node)) &&
+  (tolerations === undefined || untolerated(tolerations, node.taints) === undefined);
+
+export function countDomainsAmong(nodes: readonly SeenNode[], topology: Topology): number {
+  const included = nodes.filter((node) => includesNode(topology, node));
+  return new Set(included.map(({ labels }) => labels[topology.topologyKey])).size;
+}
+
+interface Constraint {
+  readonly rule: SpreadRule;
+  readonly placement: PodPlacement;
+  readonly topology: Topology;
+}
+
+function counterOf({ rule, placement: { namespace }, topology }: Constraint): PodCounter {
+  // As in kube-scheduler, an empty selector counts no Pods for spreading.
+  const selector = rule.selector && selectsAll(rule.selector) ? undefined : rule.selector;
+  const keys = [rule.topologyKey];
+  return {
+    shape: ['spread', namespace, selector, topology],
+    lookups: lookupsFor({ selector, namespaces: selector === undefined ? [] : [namespace] }),
+    topologyKeysOf: ({ leaving, placement: pod }, node) => {
+      const isSelected = !leaving && pod.namespace === namespace && selects(selector, pod.labels);
+      return isSelected && includesNode(topology, node) ? keys : [];
+    },
+  };
+}
+
 class CountedRule {
   readonly topologyKey: string;
   readonly #rule: SpreadRule;
-  readonly #placement: PodPlacement;
-  /** Maps a node's name to its topology domain. Omits the nodes that the constraint ignores. */
-  readonly #domains = new Map<string, string>();
-  readonly #counts = new Map<string, number>();
+  /** 1 if the Pod that is to be placed matches its own selector, otherwise 0. */
+  readonly #own: number;
+  readonly #domains: number;
+  readonly #counts: TopologyCounts;
   #least: number | undefined;
 
-  constructor(rule: SpreadRule, placement: PodPlacement) {
+  constructor(constraint: Constraint, cluster: SeenCluster) {
+    const { rule, placement, topology } = constraint;
     this.topologyKey = rule.topologyKey;
     this.#rule = rule;
-    this.#placement = placement;
+    this.#own = selects(rule.selector, placement.labels) ? 1 : 0;
+    this.#domains = cluster.countDomains(topology);
+    this.#counts = new TopologyCounts(counterOf(constraint), cluster);
   }
 
-  admit(node: SeenNode): void {
-    const { honorsAffinity, honorsTaints } = this.#rule;
-    if (honorsAffinity && !selectsNode(this.#placement, node)) return;
-    if (honorsTaints && untolerated(this.#placement.tolerations, node.taints) !== undefined) return;
-    const domain = node.labels[this.topologyKey] as string;
-    this.#domains.set(node.name, domain);
-    if (!this.#counts.has(domain)) this.#counts.set(domain, 0);
-  }
-
-  change({ node, placement: { labels } }: SeenPod, by: 1 | -1): void {
-    const { selector } = this.#rule;
-    const domain = this.#domains.get(node);
-    // As in kube-scheduler, an empty selector counts no Pods for spreading.
-    if (domain === undefined || selector === undefined || selectsAll(selector)) return;
-    if (!selects(selector, labels)) return;
-    this.#counts.set(domain, (this.#counts.get(domain) ?? 0) + by);
-    this.#least = undefined;
+  change(pod: SeenPod, by: 1 | -1): void {
+    if (this.#counts.change(pod, by)) this.#least = undefined;
   }
 
   allows(node: SeenNode): boolean {
     if (node.labels[this.topologyKey] === undefined) return false;
-    const own = selects(this.#rule.selector, this.#placement.labels) ? 1 : 0;
-    return this.countAt(node) + own - this.#minCount() <= this.#rule.maxSkew;
+    return this.countAt(node) + this.#own - this.#minCount() <= this.#rule.maxSkew;
   }
 
-  countAt({ labels }: SeenNode): number {
-    const domain = labels[this.topologyKey];
-    return domain === undefined ? 0 : (this.#counts.get(domain) ?? 0);
+  countAt(node: SeenNode): number {
+    return this.#counts.at(this.topologyKey, node);
   }
 
   #minCount(): number {
-    if (this.#counts.size < this.#rule.minDomains) return 0;
-    this.#least ??= [...this.#counts.values()].reduce((least, count) => Math.min(least, count));
-    return this.#least;
+    if (this.#domains < this.#rule.minDomains) return 0;
+    return (this.#least ??= this.#counts.least(this.topologyKey, this.#domains));
   }
 }

@@ -3,7 +3,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import { selects } from '../podRules/labelSelector.ts';
 import type { PlacementRules } from '../podRules/placementRules.ts';
-import { termMatchesPod } from '../podRules/podAffinity.ts';
+import { termMatchesPod } from '../podRules/podCounter.ts';
 import type { SeenCluster, SeenPod } from '../podRules/seen.ts';
 import { seenPodOf } from '../seenPod.ts';
 

@@ -1,0 +1,83 @@
+import type {
+  LabelSelector,
+  PodPlacement,
+  PodTerm,
+} from '../../../../common/model/podPlacement.ts';
+import { selects } from './labelSelector.ts';
+import type { Namespaces, PodCounter, PodLookup } from './seen.ts';
+
+type Neighbour = Pick<PodPlacement, 'namespace' | 'labels'>;
+type Selection = Omit<PodTerm, 'topologyKey'>;
+
+/**
+ * True if the affinity term selects the Pod.
+ * Source: Kubernetes `AffinityTerm.Matches`.
+ */
+export function termMatchesPod(term: Selection, pod: Neighbour, cluster: Namespaces): boolean {
+  const isInNamespaces =
+    term.namespaces.includes(pod.namespace) ||
+    (term.namespaceSelector !== undefined &&
+      selects(term.namespaceSelector, cluster.labelsOfNamespace(pod.namespace)));
+  return isInNamespaces && selects(term.selector, pod.labels);
+}
+
+/** Stands for every namespace or label in the values of an index. */
+export const ANY = '*';
+
+/** Returns the labels that a selected Pod must have, each with its allowed values. */
+const requiredLabels = ({ matchLabels = {}, matchExpressions = [] }: LabelSelector = {}) => [
+  ...Object.entries(matchLabels).map(([key, value]) => ({ key, values: [value] })),
+  ...matchExpressions.flatMap(({ key, operator, values = [] }) =>
+    operator === 'In' ? { key, values } : [],
+  ),
+];
+
+/** Returns at least one lookup. Each finds all Pods that the term selects, and maybe others. */
+export function lookupsFor(term: Selection): readonly PodLookup[] {
+  const byLabel = requiredLabels(term.selector).map(
+    ({ key, values }): PodLookup => ({ index: `label ${key}`, values }),
+  );
+  if (term.namespaceSelector === undefined)
+    return [...byLabel, { index: 'namespace', values: term.namespaces }];
+  return byLabel.length > 0 ? byLabel : [{ index: 'all', values: [ANY] }];
+}
+
+/** Counts the Pods that match all terms, under the topology key of each term. */
+export function matchingAll(terms: readonly PodTerm[]): PodCounter {
+  const keys = terms.map(({ topologyKey }) => topologyKey);
+  return {
+    shape: ['matching', terms],
+    lookups: terms.flatMap(lookupsFor),
+    topologyKeysOf: ({ placement }, _node, cluster) =>
+      terms.every((term) => termMatchesPod(term, placement, cluster)) ? keys : [],
+  };
+}
+
+/**
+ * Returns the values under which the index `avoids` lists a Pod with these anti-affinity terms:
+ * `ANY`, and for each term its namespaces with one label that it requires.
+ */
+export const avoidedValues = (terms: readonly PodTerm[]): readonly string[] => [
+  ANY,
+  ...terms.flatMap(({ selector, namespaces, namespaceSelector }) => {
+    const [label] = requiredLabels(selector);
+    const labels = label?.values.map((value) => `${label.key}=${value}`) ?? [ANY];
+    return pairs(namespaceSelector === undefined ? namespaces : [ANY], labels);
+  }),
+];
+
+/** Counts the anti-affinity terms of other Pods that select this Pod. */
+export function avoiding({ namespace, labels }: Neighbour): PodCounter {
+  const own = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
+  return {
+    shape: ['avoiding', namespace, labels],
+    lookups: [{ index: 'avoids', values: pairs([namespace, ANY], [...own, ANY]) }],
+    topologyKeysOf: ({ placement }, _node, cluster) =>
+      placement.podAntiAffinity
+        .filter((term) => termMatchesPod(term, { namespace, labels }, cluster))
+        .map(({ topologyKey }) => topologyKey),
+  };
+}
+
+const pairs = (namespaces: readonly string[], labels: readonly string[]): readonly string[] =>
+  namespaces.flatMap((namespace) => labels.map((label) => `${namespace} ${label}`));
