@@ -264,6 +264,8 @@ export interface ClusterTotals {
 export interface SnapshotSums {
   totals(): ClusterTotals;
   readonly roomOn: (agent: AllocatorAgent) => AgentRoom;
+  /** The holds among the snapshot's allocations, in the same order. */
+  holds(): readonly Allocation[];
   withoutHolds(): AllocatorSnapshot;
 }
 

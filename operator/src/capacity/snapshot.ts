@@ -19,10 +19,11 @@ import type {
 } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
-import { isLeaving, taskViewOf } from '../tasks/taskView.ts';
+import { isLeaving } from '../tasks/taskView.ts';
 import { allocatorAgentOf } from './agents.ts';
-import { type Hold, type HoldTarget, holdKey, isUsable, yieldsToHolds } from './hold.ts';
-import { type Ledger, ledgerOf } from './ledger.ts';
+import { heldPodsOf } from './heldPods.ts';
+import { type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
+import { isLaunchCached, type Ledger, ledgerOf, liveTaskOf } from './ledger.ts';
 import { roleTableOf } from './roleTable.ts';
 
 export interface SnapshotInput {
@@ -100,15 +101,14 @@ export function openHolds<Target extends HoldTarget>(
   tasks: readonly TaskView[],
 ): readonly Target[] {
   if (holds.length === 0) return holds;
-  const current = tasks.filter((task) => task.state.state !== 'RESTARTING');
-  const keysOf = (some: readonly TaskView[]) =>
-    new Set(some.map(({ jobKey = '', instance }) => holdKey({ jobKey, instance })));
-  const withTask = {
-    anyTask: keysOf(current),
-    stayingTask: keysOf(current.filter((task) => !isLeaving(task))),
-  };
-  return holds.filter((hold) => !withTask[hold.purpose.endsWith].has(holdKey(hold)));
+  const byJob = Map.groupBy(tasks, ({ jobKey }) => jobKey);
+  return holds.filter((hold) => !byJob.get(hold.jobKey)?.some((task) => endsHold(task, hold)));
 }
+
+const endsHold = (task: TaskView | undefined, { instance, purpose }: HoldTarget): boolean =>
+  task?.instance === instance &&
+  task.state.state !== 'RESTARTING' &&
+  (purpose.endsWith === 'anyTask' || !isLeaving(task));
 
 /**
  * Like `openHolds`, but reads the current Pods of the held instances. `assumed` are Pods
@@ -120,11 +120,12 @@ export function openHoldsNow<Target extends HoldTarget>(
   holds: readonly Target[],
 ): readonly Target[] {
   if (holds.length === 0) return holds;
-  const pods = [...Map.groupBy(holds, (hold) => hold.jobKey)].flatMap(([job, own]) => {
-    const held = new Set(own.map((hold) => hold.instance));
-    return world.pods.byIndex('job', job).filter((pod) => held.has(taskViewOf(pod).instance));
-  });
-  return openHolds(holds, ledgerOf(pods, [...assumed]).tasks);
+  const held = heldPodsOf(world.pods);
+  const coming = [...assumed].filter((pod) => !isLaunchCached(world.pods, pod));
+  return openHolds(
+    holds.filter((hold) => !held.of(hold).some((pod) => endsHold(liveTaskOf(pod), hold))),
+    coming.flatMap((pod) => liveTaskOf(pod) ?? []),
+  );
 }
 
 /** Returns the allocations for all tasks, offers and holds, in that order. */

@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import { type Replaced, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
 import {
   add,
   amountOf,
@@ -63,6 +64,7 @@ export interface QuotaVeto extends Veto {
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
   readonly priority?: number;
+  readonly onlyReclaims?: boolean;
   readonly protectedBy?: string | undefined;
   /**
    * The agent on which the task would run. If unset, only vetoes that apply on every agent are
@@ -126,6 +128,22 @@ function rollbackQuotasAgainst(
   if (kept.length === 0 || needsNoMore(request)) return [];
   const rank = { ...request, priority: request.priority ?? 0 };
   return kept.filter((room) => room.jobUid !== request.jobUid && ruleFor(rank, room) === undefined);
+}
+
+const consumptionsByJob = memoize((_use: QuotaUse) => new Map<string, RoleConsumption>());
+
+/**
+ * Returns the consumption of the roles, including the rollback quotas that a task must not use. They
+ * are added up once for all agents and checks.
+ */
+function consumptionFor(use: QuotaUse, request: QuotaRequest): RoleConsumption {
+  if (use.kept.length === 0 || needsNoMore(request)) return use;
+  const { jobUid, role, tier, priority, onlyReclaims } = request;
+  return entryOf(
+    consumptionsByJob(use),
+    `${jobUid} ${role} ${tier} ${priority} ${onlyReclaims}`,
+    () => withRollbackQuotas(use, rollbackQuotasAgainst(use, request)),
+  );
 }
 
 /** Returns the quota request for one more task on an agent. The task uses reserved room first. */
@@ -192,7 +210,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       // Guarantees never block a successor that needs no more resources than the old task.
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
-      const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
+      const consumption = consumptionFor(use, request);
       const room = { consumption, free, tainted, isPreemptible: mayBorrow(request) };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
       const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
@@ -279,8 +297,7 @@ export function quotaVeto(
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
   return (
     use.kept.length > 0 &&
-    exceededLimits(withRollbackQuotas(use, rollbackQuotasAgainst(use, request)), request).length >
-      0 &&
+    exceededLimits(consumptionFor(use, request), request).length > 0 &&
     exceededLimits(use, request).length === 0
   );
 }
@@ -290,7 +307,7 @@ function limitVeto(
   use: QuotaUse,
   request: QuotaRequest,
 ): QuotaVeto | undefined {
-  const consumption = withRollbackQuotas(use, rollbackQuotasAgainst(use, request));
+  const consumption = consumptionFor(use, request);
   const excesses = exceededLimits(consumption, request);
   const [excess] = excesses;
   if (excess === undefined) return undefined;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
@@ -41,7 +42,7 @@ export const successorAnnotations = ({ agent, resources, revocable, needsVictims
 });
 
 /** Reads a task's successor. Without a valid annotation, it has the task's own agent and size. */
-export function successorOf(task: TaskView): Successor {
+export const successorOf = memoize((task: TaskView): Successor => {
   try {
     const text = task.pod.metadata.annotations?.[ANNOTATION.successor] ?? '';
     const { agent, resources, revocable, needsVictims } = Stored.parse(JSON.parse(text));
@@ -54,4 +55,4 @@ export function successorOf(task: TaskView): Successor {
   } catch {
     return { agent: task.agent, resources: task.resources, revocable: task.revocable };
   }
-}
+});

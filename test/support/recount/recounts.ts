@@ -3,12 +3,16 @@ import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
 import { recountTaskSums } from './recountTaskSums.ts';
+import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
+import { recountUpdates } from './recountUpdates.ts';
 
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
   recountTaskSums,
   recountTotals,
+  recountTopologies,
+  recountUpdates,
 ];
 
 /** Returns a function that runs all checks of an operator, and throws at the first difference. */

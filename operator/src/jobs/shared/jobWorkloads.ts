@@ -76,12 +76,18 @@ export class JobWorkloads implements WorkloadSource {
   readonly #pending = new Map<string, readonly JobDemand[]>();
   /** The existing jobs that this process has reconciled. */
   readonly #reconciled = new Set<string>();
+  /** A job keeps its `Workload` object until the job or its pending instances change. */
+  readonly #workloads = new Map<string, Workload>();
   version = 0;
 
   constructor(options: JobWorkloadsOptions) {
     this.#options = options;
     for (const kind of JOB_KINDS) {
       const jobs: CacheReader<JobObject> = options.world[KINDS[kind].cache];
+      jobs.track((before) => {
+        const { namespace = '', name = '' } = before?.metadata ?? {};
+        this.#workloads.delete(jobKeyOf(kind, namespace, name));
+      });
       jobs.subscribe((event) => {
         if (event.kind === 'modified' && standingOf(event.object) !== standingOf(event.previous))
           this.version += 1;
@@ -92,15 +98,20 @@ export class JobWorkloads implements WorkloadSource {
   }
 
   setPending(jobKey: string, pending: readonly JobDemand[]): void {
+    this.#workloads.delete(jobKey);
     if (findJob(this.#options.world, jobKey) !== undefined) this.#reconciled.add(jobKey);
     if (pending.length === 0) this.#pending.delete(jobKey);
     else this.#pending.set(jobKey, pending);
   }
 
   get(jobKey: string): Workload | undefined {
+    const known = this.#workloads.get(jobKey);
+    if (known !== undefined) return known;
     const { kind } = parseJobKey(jobKey);
     const job = findJob(this.#options.world, jobKey);
-    return job !== undefined && isJobKind(kind) ? this.#workloadOf(kind, job) : undefined;
+    if (job !== undefined && isJobKind(kind))
+      this.#workloads.set(jobKey, this.#workloadOf(kind, job));
+    return this.#workloads.get(jobKey);
   }
 
   preempting(): readonly Workload[] {

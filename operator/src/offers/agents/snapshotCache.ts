@@ -88,6 +88,7 @@ export class SnapshotCache {
     const allocations = lazy(() => concat(facts.map((agentFacts) => agentFacts.allocations)));
     const { holds } = this.#cache;
     const sums: SnapshotSums = {
+      holds: lazy(() => holdsAmong(rows, holds)),
       withoutHolds: () => this.#snapshotOf(...withoutHolds(rows, totals, holds), frameworks),
       totals: () => totals,
       roomOn(agent) {
@@ -132,6 +133,11 @@ function agentsOf(facts: readonly AgentFacts[], former: Agents): Agents {
     agents.length === former.length && agents.every((agent, at) => agent === former[at]);
   return isSame ? former : agents;
 }
+
+const holdsAmong = ({ positions, facts }: Rows, holds: AgentCache['holds']) =>
+  Array.from(holds.keys(), (agent) => positions.get(agent) ?? -1)
+    .sort((left, right) => left - right)
+    .flatMap((at) => facts[at]?.allocations.filter(({ kind }) => kind === 'hold') ?? []);
 
 function withoutHolds(
   rows: Rows,

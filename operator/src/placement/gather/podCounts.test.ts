@@ -196,10 +196,9 @@ test('a known shape reads neither its Pods nor the nodes, and a new shape reads 
   writeNode(4);
   write(world.pods, podOf(spreadPod('b', 9)));
   expect(rulesOf('b').podFault('n9')).toEqual({ code: 'TopologySpread', detail: 'zone' });
-  // One Pod shows that anti-affinity is in use.
-  expect([...read]).toEqual(['a-0']);
+  expect([...read]).toEqual([]);
   expect(rulesOf('c').podFault('n9')).toBeUndefined();
-  expect([...read].filter((name) => !name.startsWith('c-'))).toEqual(['a-0']);
+  expect([...read].map((name) => name[0]).join('')).toBe('ccccccccc');
 });
 
 test('a victim that ends during a decision is subtracted only once', () => {

@@ -30,7 +30,7 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Allocation } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { allocationsOn } from '../../capacity/snapshot.ts';
+import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { agentsById, clusterFigures } from '../../placement/clusterFigures.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
@@ -74,11 +74,7 @@ export function roomForUpdate(
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
-  const owed = quotaOwedToOthers(
-    sources.world,
-    current.snapshot().snapshot.allocations,
-    group.jobKey,
-  );
+  const owed = quotaOwedToOthers(sources.world, holdsIn(current.snapshot()), group.jobKey);
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
     for (const transfer of owed) simulation.transferQuota(transfer);
@@ -149,8 +145,8 @@ const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
  * That room counts in the role's share, so the share may not cover a successor as well.
  */
 function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: Replacement) {
-  const { allocations } = sources.currentSnapshot().snapshot;
-  const own = allocations.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
+  const holds = holdsIn(sources.currentSnapshot());
+  const own = holds.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
   return own.length > leaving.length + owed;
 }
 
@@ -175,9 +171,7 @@ export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
   { former, target, isRestoring, isOverdue }: Templates,
 ): boolean {
-  const own = sources
-    .snapshot()
-    .snapshot.allocations.filter(({ heldFor }) => heldFor === target.jobKey);
+  const own = holdsIn(sources.snapshot()).filter(({ heldFor }) => heldFor === target.jobKey);
   const hasRoom = (group: TaskGroup): boolean => {
     const holds = new Set(group === target ? own.slice(0, 1) : own);
     const simulation = simulateWithout(sources, target, { victims: [], holds });
@@ -202,13 +196,17 @@ interface LeftOut {
   readonly holds?: ReadonlySet<Allocation>;
 }
 
+const holdsIn = ({ snapshot }: GatheredSnapshot): readonly Allocation[] =>
+  snapshot.sums?.holds() ?? snapshot.allocations.filter(({ kind }) => kind === 'hold');
+
 const isCountedHold = (allocation: Allocation, { holds }: LeftOut): boolean =>
   allocation.kind === 'hold' && !allocation.yieldsToHolds && holds?.has(allocation) !== true;
 
 function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: LeftOut): Simulation {
-  const { snapshot, ledger } = sources.snapshot();
+  const gathered = sources.snapshot();
+  const { snapshot, ledger } = gathered;
   const podSlots = slotsWithout(sources, leftOut);
-  const allHolds = snapshot.allocations.filter(({ kind }) => kind === 'hold');
+  const allHolds = holdsIn(gathered);
   const holds = allHolds.filter((hold) => isCountedHold(hold, leftOut));
   if (leftOut.victims.length === 0 && holds.length === allHolds.length)
     return simulate(sources, group, snapshot, { podSlots });

@@ -1,3 +1,4 @@
+import { attached } from '../../../../common/model/attached.ts';
 import type { Replaced } from '../../../../common/model/job.ts';
 import {
   fits,
@@ -48,6 +49,9 @@ export interface Decided {
 /** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
 type ReservedForOthers = (victims: readonly TaskView[], hold: HoldTarget) => Resources;
 
+/** A request keeps its hold object while its verdict stays, so readers can skip unchanged holds. */
+const lastHolds = attached<HoldRequest, Decided & { readonly key: string; readonly hold: Hold }>();
+
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
   readonly #requests = new Map<string, HoldRequest>();
@@ -78,9 +82,16 @@ export class HoldBook {
    * second request for the same instance is ignored and returns undefined.
    */
   add(request: HoldRequest): Hold | undefined {
-    if (this.has(request)) return undefined;
-    this.#requests.set(holdKey(request), request);
-    const hold = holdOf(request, this.#verdictOn(request), this.#reservedForOthers);
+    const last = lastHolds.get(request);
+    const key = last?.key ?? holdKey(request);
+    if (this.#requests.has(key)) return undefined;
+    this.#requests.set(key, request);
+    const verdict = this.#verdictOn(request);
+    const isSame = last?.state === verdict.state && last.deferred === verdict.deferred;
+    const hold = isSame ? last.hold : holdOf(request, verdict, this.#reservedForOthers);
+    // The room that victims of other roles free depends on the agent's reservations too.
+    if (!isSame && request.victims.every(({ role }) => role === request.role))
+      lastHolds.set(request, { ...verdict, key, hold });
     if (hold.state !== 'idle') this.#holds.push(hold);
     return hold;
   }

@@ -20,6 +20,7 @@
  * starts in the state that `purpose.unchecked` names. A hold also loses its verdict if its source
  * stops requesting it for a while, because other tasks may be offered its quota meanwhile.
  */
+import { attached } from '../../../../common/model/attached.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -43,7 +44,7 @@ export interface HoldsOptions {
   readonly workloads: Workloads;
   readonly allocation: () => Pick<
     AllocationState,
-    'agent' | 'lastFigures' | 'snapshot' | 'unspent'
+    'agent' | 'followAgents' | 'lastFigures' | 'snapshot' | 'unspent'
   >;
 }
 
@@ -197,5 +198,11 @@ export class Holds {
   }
 }
 
-const verdictKey = (target: HoldTarget): string =>
-  `${target.purpose.source} ${holdKey(target)}@${target.agent}`;
+const verdictKeys = attached<HoldTarget, string>();
+
+function verdictKey(target: HoldTarget): string {
+  let key = verdictKeys.get(target);
+  if (key === undefined)
+    verdictKeys.set(target, (key = `${target.purpose.source} ${holdKey(target)}@${target.agent}`));
+  return key;
+}

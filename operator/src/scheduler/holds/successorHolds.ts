@@ -1,4 +1,4 @@
-import { lazy } from '../../../../common/model/memo.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
@@ -25,6 +25,7 @@ import {
   Replacements,
 } from './replacements.ts';
 import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
+import { SuccessorReviews } from './successorReviews.ts';
 
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
@@ -67,6 +68,10 @@ export function agentTakingSuccessors(
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
 
+const demandsByInstance = memoize(
+  (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
+);
+
 /** The room that a guest has left to its successor. */
 export interface Vacancy
   extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable' | 'heir'> {
@@ -77,7 +82,7 @@ interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
-  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent'>;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'followAgents'>;
 }
 
 /**
@@ -90,60 +95,102 @@ interface Options {
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
   readonly #replacements: Replacements;
+  readonly #reviews: SuccessorReviews;
 
   constructor(options: Options) {
     this.#options = options;
     this.#replacements = new Replacements(options);
+    this.#reviews = new SuccessorReviews(options);
   }
 
   inherit(): void {
     this.#replacements.inherit();
+    this.#reviews.clear();
   }
 
-  /** Adds the successors' holds to `book`. The cost depends only on the number of updates. */
+  /** Adds the successors' holds to `book`. Only those with a changed input are decided again. */
   addTo(book: HoldBook): void {
+    const { workloads, clock } = this.#options;
     const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
-    const victims = lazy(() => openVictimsOf(this.#options.workloads.preempting()));
+    if (byJob.size === 0) return;
+    const victims = openVictimsOf(workloads.preempting());
+    const nowMs = clock.monotonicMs();
     for (const [jobKey, replacements] of byJob) {
-      const workload = this.#options.workloads.get(jobKey);
-      const pending = new Map(workload?.pending.map((demand) => [demand.task.instance, demand]));
+      const workload = workloads.get(jobKey);
       for (const replacement of replacements) {
-        const { old, successor } = replacement;
-        const { instance } = old;
-        const live = this.#liveTask(replacement);
-        if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
-        replacement.dueMs = pending.get(instance)?.notBeforeMs ?? replacement.dueMs;
-        this.#noteClaim(replacement, pending.get(instance));
-        // If the old task is also the victim of a preemption, the preemptor gets its room and
-        // quota.
-        const isVictim = victims().has(old.pod.metadata.uid);
-        replacement.hasLapsed ||= isVictim;
-        const isGuest = old.pod.guest !== undefined;
-        if ((isVictim && isGuest) || this.#isOver(replacement, workload, pending.get(instance))) {
-          this.release({ jobKey, instance });
-          continue;
-        }
-        // Prefer the size of the pending task. The job's template may have changed again since the
-        // update stopped the old task.
-        const { resources, revocable } = pending.get(instance)?.task.group ?? successor;
-        const { role, tier } = workload ?? old;
-        const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
-        const ending = live === undefined ? [] : [live];
-        const quota = replacement.isPresumed ? undefined : replacedBy({ role, tier }, old);
-        const keepsQuota = this.#keepsQuota(replacement, pending.get(instance));
-        const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
-        const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
-        const request = this.#requestOf(whole, replacement, keepsQuota);
-        replacement.isRoomless = request === undefined;
-        if (request === undefined || !isWhole(request)) replacement.hasGap = true;
-        if (live === undefined && (request === undefined || holdsNothing(request)))
-          replacement.hasLapsed = true;
+        const isVictim = victims.has(replacement.old.pod.metadata.uid);
+        const known = isVictim ? undefined : this.#reviews.current(replacement, workload, nowMs);
+        const request = known ? known.request : this.#review(replacement, workload, isVictim);
         if (request !== undefined) book.add(request);
-        // The guest has ended, and there is no room to hold for its successor. End the hold, so
-        // that other tasks get any room that becomes free later.
-        else if (isGuest && live === undefined) this.release({ jobKey, instance });
       }
     }
+  }
+
+  /** Pairs each request that `addTo` would reuse with a new decision. It changes nothing. */
+  *recount(): Generator<readonly [HoldRequest | undefined, HoldRequest | undefined | 'over']> {
+    const { workloads, clock } = this.#options;
+    for (const replacement of this.#replacements.byInstance.values()) {
+      const workload = workloads.get(replacement.jobKey);
+      const known = this.#reviews.current(replacement, workload, clock.monotonicMs());
+      if (known) yield [known.request, this.#advance({ ...replacement }, workload, false)];
+    }
+  }
+
+  #review(replacement: Replacement, workload: Workload | undefined, isVictim: boolean) {
+    const { jobKey, old, stoppedMs, hasGap, hasLapsed } = replacement;
+    const isSlow = this.#options.clock.monotonicMs() - stoppedMs >= MAX_STOPPING_MS;
+    this.#reviews.drop(replacement);
+    const request = this.#advance(replacement, workload, isVictim);
+    if (request === 'over') {
+      this.release({ jobKey, instance: old.instance });
+      return undefined;
+    }
+    const { endedMs } = replacement;
+    const stoppingUntilMs = isSlow ? Number.POSITIVE_INFINITY : stoppedMs + MAX_STOPPING_MS;
+    const untilMs = endedMs === undefined ? stoppingUntilMs : endedMs + MAX_VACANT_MS;
+    // A gap or lapse that has just begun changes the next decision. The hold of a guest depends on
+    // its owner's other Pods too, so it is decided each time.
+    const isSettled = hasGap === replacement.hasGap && hasLapsed === replacement.hasLapsed;
+    if (isSettled && old.pod.guest === undefined)
+      this.#reviews.keep(replacement, { request, workload, untilMs });
+    return request;
+  }
+
+  /** Records the progress of a replacement in it, and returns the hold that it needs now. */
+  #advance(
+    replacement: Replacement,
+    workload: Workload | undefined,
+    isVictim: boolean,
+  ): HoldRequest | undefined | 'over' {
+    const { jobKey, old, successor } = replacement;
+    const { instance } = old;
+    const pending = workload && demandsByInstance(workload.pending).get(instance);
+    const live = this.#liveTask(replacement);
+    if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
+    replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
+    this.#noteClaim(replacement, pending);
+    // If the old task is also the victim of a preemption, the preemptor gets its room and quota.
+    replacement.hasLapsed ||= isVictim;
+    const isGuest = old.pod.guest !== undefined;
+    if ((isVictim && isGuest) || this.#isOver(replacement, workload, pending)) return 'over';
+    // Prefer the size of the pending task. The job's template may have changed again since the
+    // update stopped the old task.
+    const { resources, revocable } = pending?.task.group ?? successor;
+    const { role, tier } = workload ?? old;
+    const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
+    const ending = live === undefined ? [] : [live];
+    const quota = replacement.isPresumed ? undefined : replacedBy({ role, tier }, old);
+    const keepsQuota = this.#keepsQuota(replacement, pending);
+    const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
+    const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
+    const request = this.#requestOf(whole, replacement, keepsQuota);
+    replacement.isRoomless = request === undefined;
+    if (request === undefined || !isWhole(request)) replacement.hasGap = true;
+    if (live === undefined && (request === undefined || holdsNothing(request)))
+      replacement.hasLapsed = true;
+    // If the guest has ended and there is no room to hold for its successor, end the hold. Other
+    // tasks then get any room that becomes free later.
+    return request === undefined && isGuest && live === undefined ? 'over' : request;
   }
 
   /** Returns a PodSet's holds in the format of its status, or undefined if there are no holds. */

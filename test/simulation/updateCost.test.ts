@@ -1,0 +1,54 @@
+import { expect, test } from '@jest/globals';
+import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { rollbackQuotasIn } from '../../operator/src/capacity/rollbackQuota.ts';
+import { FakeClock } from '../support/fakeClock.ts';
+import { OperatorWorld } from '../support/operatorWorld.ts';
+import { pretendKubelet } from '../support/pretendKubelet.ts';
+import { startOperatorIn } from '../support/testOperator.ts';
+
+/** Three jobs with a node each. Two are being updated, and their old tasks stop very slowly. */
+async function twoSlowUpdates() {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  pretendKubelet({
+    api: all.api,
+    stepsOf: () => [{ afterMs: 0, ready: true }],
+    stopMsOf: ({ metadata }) => (metadata.name.startsWith('quick') ? 1_000 : 25_000),
+  });
+  all.make(ROLES, 'eng', { path: 'eng' });
+  all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '3' } });
+  const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
+  for (const name of ['quick', 'slow-a', 'slow-b']) {
+    all.node(`node-${name}`, { cpu: '1', memory: '1Gi', pods: '10' });
+    all.make(SERVICE_JOBS, name, { role: 'eng', instances: 1, template });
+  }
+  const { world, controllers } = (await startOperatorIn(all.api, clock)).parts();
+  await clock.advance(20_000);
+  const update = (name: string) =>
+    all.api.patch(SERVICE_JOBS, { name, namespace: 'apps' }, 'merge', {
+      spec: { template: { image: 'app:2' } },
+    });
+  for (const name of ['slow-a', 'slow-b']) update(name);
+  await clock.advance(12_000);
+  const holds = () => controllers.loop.state.unspent(controllers.holds.list());
+  return { clock, world, update, holds };
+}
+
+test("the steps of one update leave the other updates' holds untouched", async () => {
+  const { clock, world, update, holds } = await twoSlowUpdates();
+  const before = holds();
+  update('quick');
+  await clock.advance(5_000);
+  expect(world.pods.list().map(({ spec }) => spec.containers[0]?.image)).toContain('app:2');
+  expect(holds().map((hold) => before.includes(hold))).toEqual([true, true]);
+});
+
+test('the holds and rollback quotas of running updates are listed without reading a Pod', async () => {
+  const { world, holds } = await twoSlowUpdates();
+  holds();
+  const refuse = () => {
+    throw new Error('Pods were read');
+  };
+  Object.assign(world.pods, { get: refuse, list: refuse, byIndex: refuse });
+  expect([holds().length, rollbackQuotasIn(world)]).toEqual([2, []]);
+});

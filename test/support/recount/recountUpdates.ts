@@ -1,0 +1,63 @@
+import { equalJson } from '../../../common/model/hash.ts';
+import { isEmpty, shortfall, sumOf } from '../../../common/model/resources.ts';
+import { isWithin } from '../../../common/model/rolePaths.ts';
+import { parseResources } from '../../../common/schema/quantity.ts';
+import { heldPodsOf } from '../../../operator/src/capacity/heldPods.ts';
+import { holdKey } from '../../../operator/src/capacity/hold.ts';
+import { roleTableOf } from '../../../operator/src/capacity/roleTable.ts';
+import { rollbackQuotasIn } from '../../../operator/src/capacity/rollbackQuota.ts';
+import type { World } from '../../../operator/src/runtime/world.ts';
+import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
+import type { Recount } from './recount.ts';
+
+/** Recounts the room of updates: the successors' holds, their Pods, and the rollback quotas. */
+export const recountUpdates: Recount = ({ world, controllers }) => {
+  let checked: readonly unknown[] = [];
+  return ({ hasPodChange }) => {
+    for (const [kept, decided] of controllers.holds.successors.recount())
+      if (!equalJson(kept, decided))
+        return `the hold of ${kept ? holdKey(kept) : 'a successor without room'} is outdated`;
+    const lists = [world.serviceJobs.list(), world.roles.list(), world.quotas.list()];
+    if (!hasPodChange && lists.every((list, at) => list === checked[at])) return undefined;
+    checked = lists;
+    return wrongHeldPods(world) ?? wrongRollbackQuotas(world);
+  };
+};
+
+function wrongHeldPods({ pods }: World): string | undefined {
+  for (const [jobKey, byInstance] of heldPodsOf(pods).byJob) {
+    const actual = pods.byIndex('job', jobKey);
+    const isComplete = actual.every((pod) =>
+      byInstance.get(taskViewOf(pod).instance)?.includes(pod),
+    );
+    if (!isComplete || [...byInstance.values()].flat().length !== actual.length)
+      return `the Pods by instance of ${jobKey} differ from the cache`;
+  }
+  return undefined;
+}
+
+function wrongRollbackQuotas(world: World): string | undefined {
+  const hasQuota = (role: string): boolean =>
+    roleTableOf(world.roles.list(), world.quotas.list()).specs.some(
+      ({ path, limits, guarantees }) =>
+        isWithin(role, path) && (Object.keys(limits).length > 0 || !isEmpty(guarantees)),
+    );
+  const recounted = world.serviceJobs.list().flatMap(({ metadata, spec, status }) => {
+    const { held, state, finishedAt } = status?.update ?? {};
+    if (!held || finishedAt || state === 'FAILED' || state === 'ABORTED') return [];
+    if (metadata.deletionTimestamp !== undefined || !hasQuota(spec.role)) return [];
+    const { uid: jobUid = '', namespace, name } = metadata;
+    const { role, tier = 'preemptible', priority = 0 } = spec;
+    const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+    const used = sumOf(tasks.filter((task) => !task.terminal).map((task) => task.resources));
+    const resources = shortfall(parseResources(held), used);
+    const job = `${namespace}/${name}`;
+    return isEmpty(resources) ? [] : { jobUid, job, role, tier, priority, resources };
+  });
+  const [kept, expected] = [rollbackQuotasIn(world), recounted].map((quotas) =>
+    Object.fromEntries(quotas.map((quota) => [quota.jobUid, quota])),
+  );
+  return equalJson(kept, expected)
+    ? undefined
+    : `the rollback quotas are ${JSON.stringify(kept)}, but a recount gives ${JSON.stringify(expected)}`;
+}
