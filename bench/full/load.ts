@@ -44,7 +44,7 @@ export class Load {
   /** The agents of which the operator has taken a report. */
   readonly connected = new Set<string>();
   readonly feedDelay = new FeedDelay();
-  longestScrapeMs = 0;
+  readonly #scrapes: { readonly fromMs: number; untilMs?: number }[] = [];
   readonly #api: FakeApiServer;
   readonly #teams: readonly string[];
   readonly #target: Target;
@@ -66,6 +66,12 @@ export class Load {
       if (ref === PODS && type === 'added' && slotOf(object as Pod).owner === 'plain')
         this.feedDelay.expect(object.metadata.name);
     });
+  }
+
+  /** Includes a scrape that has not ended yet. */
+  get longestScrapeMs(): number {
+    const nowMs = performance.now();
+    return Math.max(0, ...this.#scrapes.map(({ fromMs, untilMs = nowMs }) => untilMs - fromMs));
   }
 
   /** Connects the frameworks and the console. */
@@ -212,9 +218,10 @@ export class Load {
   }
 
   async #scrape(): Promise<void> {
-    const fromMs = performance.now();
+    const scrape = { fromMs: performance.now() };
+    this.#scrapes.push(scrape);
     await this.text('/metrics');
-    this.longestScrapeMs = Math.max(this.longestScrapeMs, performance.now() - fromMs);
+    Object.assign(scrape, { untilMs: performance.now() });
   }
 
   async #whatIf(team: string): Promise<void> {

@@ -74,14 +74,9 @@ export async function measureSize(size: Size) {
   await checkWork(run, rates.perSecond);
   const catchUpSeconds = await until('the last successors', load, () => successors.isComplete);
   const placementMs = catchUpSeconds === undefined ? undefined : await measurePlacements(run);
-  const unexplained = load.jobs.named('hopeless').find((job) => !hasTrueReason(job));
-  if (unexplained !== undefined)
-    load.faults.add(
-      `${unexplained.metadata.name} lacks its reason: ${unexplained.status?.pending?.summary ?? 'no report'}`,
-    );
   const reasonMs = load.jobs.reasonDelaysMs.map((ms) => round(ms, 0));
   const endToSuccessorMs = delaysOf(window, successors.waits, performance.now());
-  const longestFeedDelayMs = round(load.feedDelay.longestMs, 0);
+  const readers = checkReaders(load);
   const { faults, liveHeapMb, warnings } = await stopOperator(run);
   const restart = size.skipRestart ? undefined : await measureRestart(run);
   endRun(run);
@@ -102,8 +97,7 @@ export async function measureSize(size: Size) {
     ...rates,
     operator: {
       longestPauseMs: round(window[1].longestPauseMs, 0),
-      longestScrapeMs: round(load.longestScrapeMs, 0),
-      longestFeedDelayMs,
+      ...readers,
       peakMb: round(window[1].peakMb, 0),
       liveHeapMb,
       warnings,
@@ -134,11 +128,22 @@ async function checkWork({ size, load }: Run, perSecond: ReturnType<typeof rates
       perSecond.updated >= (UPDATED_PER_CHANGE * size.changes) / 2,
     // The last one may still be preempting.
     'urgent jobs do not run': unplaced.length <= 1,
-    'a scrape would time out': load.longestScrapeMs < SCRAPE_TIMEOUT_MS,
-    'the feed is behind': load.feedDelay.longestMs < 2 * ROUND_MS,
     'the journal is behind': await isJournalCurrent(load).catch(() => false),
   };
   for (const [fault, holds] of Object.entries(checks)) if (!holds) load.faults.add(fault);
+}
+
+/** Notes a fault for each reader that was served too late, and returns the longest delays. */
+function checkReaders({ jobs, faults, feedDelay, longestScrapeMs }: Load) {
+  const job = jobs.named('hopeless').find((waiting) => !hasTrueReason(waiting));
+  const summary = job?.status?.pending?.summary ?? 'no report';
+  if (job !== undefined) faults.add(`${job.metadata.name} lacks its reason: ${summary}`);
+  if (longestScrapeMs >= SCRAPE_TIMEOUT_MS) faults.add('a scrape would time out');
+  if (feedDelay.longestMs >= 2 * ROUND_MS) faults.add('the feed is behind');
+  return {
+    longestScrapeMs: round(longestScrapeMs, 0),
+    longestFeedDelayMs: round(feedDelay.longestMs, 0),
+  };
 }
 
 async function isJournalCurrent(load: Load): Promise<boolean> {
