@@ -36,6 +36,7 @@ const LEASE_SECONDS = '60';
 async function measure(flags: Flags): Promise<object> {
   report(`starts a cluster with ${flags.nodes} nodes`);
   const all = await OperatorCluster.start({
+    chart: true,
     fakeNodes: flags.nodes,
     relaysWatches: true,
     ...QUIET_NODES,

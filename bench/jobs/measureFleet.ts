@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
 import { cpuMsOf, nonOperatorShare } from '../launch/cpuClock.ts';
-import { readRequests, writesIn } from '../launch/operatorRequests.ts';
+import { readRequests, requestsPerTask, writesIn } from '../launch/operatorRequests.ts';
 import { round } from '../statistics.ts';
 import type { JobFleet } from './jobFleet.ts';
 import { measured, memoryOf, type Phase } from './phase.ts';
@@ -21,10 +21,13 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
   const start = await measured(fleet, dir, 'start');
   await sleep(WATCH_MS);
   await fleet.untilIdle();
+  const beforeUpdate = await readRequests(fleet.operator.metricsUrl);
   const update = await measured(fleet, dir, 'update');
   const { peakMb } = memoryOf(fleet.operator.process.pid);
   await sleep(WATCH_MS);
   await fleet.untilIdle();
+  // The last statuses and events of an update follow the start of its last Pod.
+  const afterUpdate = await readRequests(fleet.operator.metricsUrl);
   const restart = await restarted(fleet);
   const pods = await fleet.pods();
   const deletion = await measured(fleet, dir, 'delete');
@@ -39,7 +42,7 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
     rawPerSecond: round(fleet.instances / raw.start.seconds),
     ...ratios(({ seconds }) => seconds),
     limits: ratios(({ seconds, cpu }) => seconds * nonOperatorShare(cpu)),
-    updateWrites: round(writesIn(new Map(Object.entries(update.requests)))),
+    updateWrites: round((writesIn(afterUpdate) - writesIn(beforeUpdate)) / fleet.instances),
     updateCoresMedian: update.operatorCores,
     rssMb: peakMb,
     restartReadySeconds: restart.seconds,
@@ -55,7 +58,11 @@ export async function measureFleet(fleet: JobFleet, all: OperatorCluster) {
       raw: raw.start.cpu,
       rawDeletion: raw.deletion.cpu,
     },
-    requests: { start: start.requests, update: update.requests, deletion: deletion.requests },
+    requests: {
+      start: start.requests,
+      update: requestsPerTask(beforeUpdate, afterUpdate, fleet.instances),
+      deletion: deletion.requests,
+    },
     server: { start: start.server, update: update.server, deletion: deletion.server },
   };
 }

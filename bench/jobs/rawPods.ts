@@ -7,7 +7,14 @@ import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
 import { MAX_DELETE_BATCH } from '../../operator/src/tasks/stopOrphans.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { report } from '../harness.ts';
-import { copyOf, countOf, firstPending, type PodObject, podPath } from '../launch/benchPods.ts';
+import {
+  copyOf,
+  countOf,
+  firstPending,
+  type PodObject,
+  podPath,
+  withOtherKeys,
+} from '../launch/benchPods.ts';
 import { cpuPerTask, readCpu } from '../launch/cpuClock.ts';
 import { REST_MS } from '../launch/operatorRequests.ts';
 import { until, untilNone } from '../launch/until.ts';
@@ -28,7 +35,7 @@ export async function prepareRaw(all: OperatorCluster): Promise<void> {
 }
 
 /**
- * Measures how long Kubernetes alone takes to start the same Pods. The Pods have no owner or
+ * Measures how long the cluster takes to start the same Pods. The Pods have no owner or
  * finalizer. Uses the same request concurrency as the operator, which must have been stopped.
  */
 export async function measureRawStart(
@@ -38,7 +45,7 @@ export async function measureRawStart(
 ): Promise<RawPhase> {
   await all.cluster.compactEtcd();
   const copies = pods.map(({ metadata, spec }) =>
-    copyOf({ metadata: { ...metadata, finalizers: [] }, spec }, RAW, true),
+    copyOf(withOtherKeys({ metadata: { ...metadata, finalizers: [] }, spec }), RAW, true),
   );
   return await timed(all, { what: 'start', count: pods.length }, async () => {
     await createAll(asking.access, podPath(RAW), copies, CONCURRENT_CREATIONS);
@@ -58,7 +65,7 @@ export async function measureRaw(
   const deletion = await timed(all, { what: 'deletion', count }, async () => {
     const remove = (labelSelector: string): Promise<void> =>
       all.kube.deleteAll(PODS, { namespace: RAW, labelSelector, resourceVersion: '0' });
-    await tryEach(selectorsOf(pods), remove, CONCURRENT_CREATIONS);
+    await tryEach(withOtherKeys(selectorsOf(pods)), remove, CONCURRENT_CREATIONS);
     await until('raw deleted', count, async () => count - (await countOf(fleet.asking, RAW)));
   });
   return { start, deletion };

@@ -85,6 +85,10 @@ export async function podsOf(
   return pods;
 }
 
+/** Renames Mezzo's keys. A Pod keeps its size, but neither operator nor policies take it for a task. */
+export const withOtherKeys = <T>(value: T): T =>
+  JSON.parse(JSON.stringify(value).replaceAll('mezzo.dev/', 'bench.dev/')) as T;
+
 /**
  * Copies a Pod to another namespace, without its owner. If `isPlaced` is false, the copy has no
  * node, so kube-scheduler picks a node.

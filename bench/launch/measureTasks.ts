@@ -25,6 +25,7 @@ export async function measureTasks(setup: TaskSetup): Promise<object> {
   const { nodes, tasks, warmUp, onlyMezzo } = setup;
   report(`starts a cluster with ${nodes} nodes`);
   const all = await OperatorCluster.start({
+    chart: true,
     fakeNodes: nodes,
     allocatable: ALLOCATABLE,
     ...QUIET_NODES,

@@ -6,7 +6,7 @@ import type { ManagedProcess } from '../../local-cluster/support/managedProcess.
 import { CONCURRENT_CREATIONS } from '../../operator/src/tasks/launcher.ts';
 import type { OperatorCluster } from '../../test/integration/operator/operatorCluster.ts';
 import { CONTAINER_HEAP, NODE_FLAGS } from '../harness.ts';
-import { copyOf, firstPod, type PodObject, podPath } from './benchPods.ts';
+import { copyOf, firstPod, podPath, withOtherKeys } from './benchPods.ts';
 import { LaunchingFramework, PER_OFFER } from './launchTasks.ts';
 import { MAX_RESTS_AT_FIRST } from './legs.ts';
 import { requestsWhenIdle } from './operatorRequests.ts';
@@ -57,10 +57,7 @@ export async function copyingLeg(
   const agent = new Agent({ keepAlive: true });
   const task = await firstPod({ access, agent }, TASK_NAMESPACE);
   if (task === undefined) throw new Error('Mezzo has launched no Pod to copy');
-  // The copies have the same size, but the operator must not take them for its tasks.
-  const model = JSON.parse(
-    JSON.stringify(task).replaceAll('mezzo.dev/', 'bench.dev/'),
-  ) as PodObject;
+  const model = withOtherKeys(task);
   const create = async (index: number): Promise<void> => {
     const nodeName = `mezzo-fake-${(Math.floor(index / PER_OFFER) % nodes) + 1}`;
     const metadata = { ...model.metadata, name: `${model.metadata.name}-${index}` };
