@@ -101,7 +101,14 @@ const finalize = (finalizers: readonly string[], at: string | null) => ({
   metadata: { finalizers, annotations: { [UNTRACKED]: at } },
 });
 
+const TASK = {
+  labels: { 'mezzo.dev/framework': 'mezzo' },
+  annotations: { 'mezzo.dev/role-path': 'web' },
+};
+
 const PODS_BY_STATE = {
+  task: { metadata: TASK },
+  systemTask: { namespace: 'kube-extra', metadata: TASK },
   gated: { spec: { schedulingGates: [OURS, THEIRS] } },
   released: { namespace: 'plain', metadata: RECORD },
   running: { namespace: 'plain', metadata: RECORD, spec: { nodeName: 'node-1' } },
@@ -188,6 +195,10 @@ describe('the admission policies', () => {
     ['tracks', 'older', "only remove a Job's finalizer", finalize([TRACKING], null)],
     ['untracks', 'countedOfJob', "only remove a Job's finalizer", finalize([], 'now')],
     ['frees', 'olderOfJob', "only remove a Job's finalizer", finalize([], 'now')],
+    ['nominates and labels', 'gated', 'only record', { ...NOMINATE, ...label('a', 'b') }],
+    ['records but does not release', 'gated', 'only record', { metadata: RECORD }],
+    ['unlabels', 'task', 'only task Pods', label('mezzo.dev/framework', null)],
+    ['annotates', 'systemTask', 'tasks may not run', annotate('other')],
     ['nominates', 'gated', ALLOWED, NOMINATE],
     ['nominates', 'released', ALLOWED, NOMINATE],
     ['releases', 'gated', ALLOWED, RELEASE],
@@ -285,6 +296,64 @@ describe('the admission policies', () => {
 
   test('the platform team may remove the gate', () =>
     check('gated', ALLOWED, (pod) => patch(pod, UNGATE, dryRunAs('platform'))));
+});
+
+describe('a frequent write reaches no validation, which would cost the API server more', () => {
+  const REACHED = 'reached the validations';
+  const traced = async (state: State) =>
+    patch(await create(PODS_BY_STATE[state]), label('traced', 'true'));
+
+  /** Each policy gets a twin that refuses all matching writes to a traced Pod. */
+  beforeAll(async () => {
+    const apiVersion = 'admissionregistration.k8s.io/v1';
+    const kind = 'ValidatingAdmissionPolicy';
+    const { items: policies } = JSON.parse(await cluster.kubectl(['get', kind, '-o=json'])) as {
+      items: Manifest[];
+    };
+    const validations = [
+      { expression: "!('traced' in oldObject.metadata.?labels.orValue({}))", message: REACHED },
+    ];
+    const matchResources = { objectSelector: { matchLabels: { traced: 'true' } } };
+    const items = policies
+      .filter(({ spec }) => !('paramKind' in spec))
+      .flatMap(({ metadata, spec }) => {
+        const twin = { apiVersion, metadata: { name: `${metadata.name}-twin` } };
+        const binding = {
+          policyName: twin.metadata.name,
+          matchResources,
+          validationActions: ['Deny'],
+        };
+        return [
+          { ...twin, kind, spec: { ...spec, validations } },
+          { ...twin, kind: `${kind}Binding`, spec: binding },
+        ];
+      });
+    await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
+    // task-pods is the last policy for Pods.
+    const task = await traced('task');
+    await eventually(async () =>
+      expect(await verdict(patch(task, NOMINATE, dryRunAs(OPERATOR)))).toContain(REACHED),
+    );
+  }, 60_000);
+
+  // The tests of the uninstall hook need a cluster without tasks and traced Pods.
+  afterAll(async () => {
+    for (const selector of ['traced', 'mezzo.dev/framework'])
+      await cluster.kubectl(['delete', 'pods', '--all-namespaces', `--selector=${selector}`]);
+  }, 60_000);
+
+  test.each<[string, State, object]>([
+    ['the operator annotates a task', 'task', annotate('mezzo.dev/intent')],
+    ['the operator nominates a guest', 'gated', NOMINATE],
+    ['the operator releases a guest', 'gated', RELEASE],
+  ])('%s', async (_name, state, body) => {
+    expect(await verdict(patch(await traced(state), body, dryRunAs(OPERATOR)))).toBe(ALLOWED);
+  });
+
+  test('the operator deletes a task', async () => {
+    const key = keyOf(await traced('task'));
+    expect(await verdict(admin.delete(PODS, key, dryRunAs(OPERATOR)))).toBe(ALLOWED);
+  });
 });
 
 describe('without an operator', () => {

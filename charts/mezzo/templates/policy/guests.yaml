@@ -4,11 +4,21 @@
 {{- $old := printf "dyn(%s)" (index . 1) -}}
 {{ $new }}.all(k, k in {{ index . 2 }} || k in {{ $old }}) && {{ $old }}.all(k, k in {{ index . 2 }} || (k in {{ $new }} && {{ $new }}[k] == {{ $old }}[k]))
 {{- end -}}
+{{- /* CEL: the metadata is unchanged except for three lists of keys: fields, labels and annotations. */ -}}
+{{- define "mezzo.guests.keepsMetadata" -}}
+{{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" (index . 0)) }} &&
+{{ include "mezzo.equalExcept" (list "object.metadata.?labels.orValue({})" "oldObject.metadata.?labels.orValue({})" (index . 1)) }} &&
+{{ include "mezzo.equalExcept" (list "object.metadata.?annotations.orValue({})" "oldObject.metadata.?annotations.orValue({})" (index . 2)) }}
+{{- end -}}
 {{- if .Values.admissionPolicy.enabled }}
 {{- $cluster := include "mezzo.clusterName" . -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $isAccount := printf "request.userInfo.username == 'system:serviceaccount:%s:%%s'" .Release.Namespace -}}
 {{- $isOperator := printf $isAccount (include "mezzo.operator.serviceAccount" .) -}}
+{{- $ownMetadata := "['labels', 'annotations', 'generation', 'managedFields']" -}}
+{{- $onlyNominates := include "mezzo.equalExcept" (list "object.status" "oldObject.status" "['nominatedNodeName']") -}}
+{{- $keepsOtherGates := "oldObject.spec.?schedulingGates.orValue([]).all(g, g.name == 'mezzo.dev/admission' || g in object.spec.?schedulingGates.orValue([]))" -}}
+{{- $onlyUngates := printf "%s && %s" (include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates']")) $keepsOtherGates -}}
 # Restricts what operator and watchdog write to the Pods of other controllers: the nomination, the release, and the finalizer by
 # which a Job would count an eviction as a failure. The policy task-pods checks all other writes of the operator.
 apiVersion: admissionregistration.k8s.io/v1
@@ -30,6 +40,14 @@ spec:
       expression: >-
         {{ $isOperator }} ? {{ include "mezzo.guests.isUpdate" . }} :
         {{ with include "mezzo.watchdog.serviceAccount" . }}{{ printf $isAccount . }}{{ else }}false{{ end }}
+    # The nomination and the release of a gated Pod, which has no node, pass every validation. They skip them, as in task-pods.
+    - name: not-routine
+      expression: >-
+        !({{ $isOperator }} && {{ include "mezzo.guests.isGated" "oldObject" }} && {{ include "mezzo.isInScope" . }} &&
+        (request.?subResource.orValue('') == 'status' ?
+        {{ $onlyNominates }} && {{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" "['managedFields']") }} :
+        !{{ include "mezzo.guests.isGated" "object" }} && {{ $onlyUngates }} &&
+        {{- include "mezzo.guests.keepsMetadata" (list $ownMetadata "['mezzo.dev/admitted']" (include "mezzo.guests.record" .)) | nindent 8 }}))
   variables:
     # A write of the status cannot change the spec, and other writes cannot change the status. Both can change the metadata.
     - name: isStatus
@@ -55,15 +73,14 @@ spec:
         (oldObject.spec.?schedulerName.orValue('') != 'default-scheduler' ||
         oldObject.status.?conditions.orValue([]).exists(c, c.?reason.orValue('') in ['Unschedulable', 'SchedulerError']))
     - name: ownMetadata
-      expression: "['labels', 'annotations', 'generation', 'managedFields'] + (variables.isTracking ? ['finalizers'] : [])"
+      expression: "{{ $ownMetadata }} + (variables.isTracking ? ['finalizers'] : [])"
     - name: ownLabels
       expression: "variables.isRelease ? ['mezzo.dev/admitted'] : []"
     - name: ownAnnotations
       expression: "variables.isRelease ? {{ include "mezzo.guests.record" . }} : variables.isTracking ? ['mezzo.dev/untracked-at'] : []"
   validations:
     - expression: >-
-        variables.freesStandIn || !request.namespace.startsWith('kube-') && request.namespace != '{{ .Release.Namespace }}'
-        {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }}
+        variables.freesStandIn || {{ include "mezzo.isInScope" . }}
       reason: Forbidden
       message: Mezzo may not release Pods in its own namespace, in kube-* namespaces or outside the chart value operator.watchNamespaces
     - expression: variables.isTracking || oldObject.spec.?nodeName.orValue('') == ''
@@ -78,18 +95,15 @@ spec:
       reason: Forbidden
       message: Mezzo may only remove a Job's finalizer from a Pod that it may evict, and restore it
     - expression: >-
-        variables.isStatus || {{ include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates']") }} &&
-        oldObject.spec.?schedulingGates.orValue([]).all(g, g.name == 'mezzo.dev/admission' || g in object.spec.?schedulingGates.orValue([]))
+        variables.isStatus || {{ $onlyUngates }}
       reason: Forbidden
       message: in the spec of another controller's Pod, Mezzo may only remove the gate mezzo.dev/admission
     - expression: >-
-        {{ include "mezzo.equalExcept" (list "object.metadata" "oldObject.metadata" "variables.ownMetadata") }} &&
-        {{ include "mezzo.equalExcept" (list "object.metadata.?labels.orValue({})" "oldObject.metadata.?labels.orValue({})" "variables.ownLabels") }} &&
-        {{ include "mezzo.equalExcept" (list "object.metadata.?annotations.orValue({})" "oldObject.metadata.?annotations.orValue({})" "variables.ownAnnotations") }}
+        {{- include "mezzo.guests.keepsMetadata" (list "variables.ownMetadata" "variables.ownLabels" "variables.ownAnnotations") | nindent 8 }}
       reason: Forbidden
       message: in the metadata of another controller's Pod, Mezzo may only record the release
     - expression: >-
-        !variables.isStatus || {{ include "mezzo.equalExcept" (list "object.status" "oldObject.status" "['nominatedNodeName']") }}
+        !variables.isStatus || {{ $onlyNominates }}
       reason: Forbidden
       message: in the status of another controller's Pod, Mezzo may only write nominatedNodeName
     - expression: >-

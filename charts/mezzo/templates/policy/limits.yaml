@@ -22,8 +22,7 @@
 {{- $cluster := include "mezzo.clusterName" . -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $isAdmitted := "namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true'" -}}
-{{- $isInScope := printf "!request.namespace.startsWith('kube-') && request.namespace != '%s'" .Release.Namespace -}}
-{{- with .Values.operator.watchNamespaces }}{{ $isInScope = printf "%s && request.namespace in %s" $isInScope (toJson .) }}{{ end -}}
+{{- $isInScope := include "mezzo.isInScope" . -}}
 # Keeps users from giving their Pods what exempts a Pod from limits.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

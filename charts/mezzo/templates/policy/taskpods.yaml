@@ -3,6 +3,8 @@
 {{- /* Whether the operator has one of the privileges in the namespace of the Pod: a list of names. */ -}}
 {{- $isGiven := "(variables.ofJob && %s.exists(p, authorizer.group('mezzo.dev').resource('taskprivileges').name(p).namespace(request.namespace).check('use').allowed()))" -}}
 {{- $unless := ", unless the chart value rbac.taskPrivileges gives %s to the jobs of their namespace" -}}
+{{- $images := "(%[1]s.spec.containers + %[1]s.spec.?initContainers.orValue([])).map(c, c.image)" -}}
+{{- $isJudged := printf "request.operation == 'CREATE' || (request.operation == 'UPDATE' && %s != %s)" (printf $images "object") (printf $images "oldObject") -}}
 {{- $orNeverRuns := ternary " || variables.standIn" " || variables.standIn || variables.placeholder" (empty (include "mezzo.placeholders" .)) -}}
 # Restricts the operator's account: even if the operator is compromised, it can create no Pod with access to its node, and change no
 # Pod that is neither a task nor a guest. Jobs with a podTemplate may have more privileges where the platform team has granted them
@@ -32,6 +34,12 @@ spec:
       expression: >-
         !(request.operation == 'CREATE' && request.?dryRun.orValue(false) && request.?name.orValue('') == 'mezzo-gate-probe'
         {{- with .Values.operator.watchNamespaces }} && request.namespace in {{ toJson . }}{{ end }})
+    # Most changes and deletions of tasks pass every validation, so they skip them. A new rule for such writes must narrow this
+    # condition. The API server may convert the Pod once for all match conditions, and three more times if they hold.
+    - name: not-routine
+      expression: >-
+        !(request.?subResource.orValue('') == '' && !({{ $isJudged }}) && {{ include "mezzo.isInScope" . }} &&
+        [object, oldObject].all(pod, pod == null || 'mezzo.dev/framework' in pod.metadata.?labels.orValue({})))
   variables:
     - name: pod
       expression: "request.operation == 'DELETE' ? oldObject : object"
@@ -70,9 +78,7 @@ spec:
         {{- range .Values.admissionPolicy.meshImages }}.filter(c, !c.image.matches('^{{ replace "." "[.]" . }}([:@]|$)')){{ end }}
     # A Pod is checked when it is created. Of the fields checked here only its images can change later.
     - name: isJudged
-      expression: >-
-        request.operation == 'CREATE' || (request.operation == 'UPDATE' && variables.containers.map(c, c.image) !=
-        (oldObject.spec.containers + oldObject.spec.?initContainers.orValue([])).map(c, c.image))
+      expression: {{ $isJudged }}
   validations:
     - expression: "'mezzo.dev/framework' in variables.pod.metadata.?labels.orValue({}) || variables.folderPod{{ $orNeverRuns }}"
       reason: Forbidden
