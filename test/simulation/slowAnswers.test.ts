@@ -25,9 +25,11 @@ test('many jobs are reconciled concurrently when the API server is slow', async 
     return await update(ref, object, options);
   };
   const template = { image: 'app:1', resources: { cpus: '10m', mem: '16Mi' } };
-  for (let job = 0; job < 40; job++)
+  for (let job = 0; job < 60; job++)
     world.all.make(SERVICE_JOBS, `job-${job}`, { role: 'eng', instances: 1, template });
   world.operator('one', client);
   await world.clock.advance(20_000);
-  expect(most).toBe(24);
+  // The workers for changes of jobs, and some of those for their instances.
+  expect(most).toBeGreaterThanOrEqual(24);
+  expect(most).toBeLessThanOrEqual(40);
 });

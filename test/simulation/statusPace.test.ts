@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
+import { isoTime } from '../../common/model/timestamps.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
-import { directClient } from '../support/fakeApi/directTransport.ts';
-import { KEY, Shop } from './shop.ts';
+import { ended } from '../support/operatorWorld.ts';
+import { imageOf, KEY, Shop } from './shop.ts';
 
 test('a rolling update makes few status writes, and the counts in status are never more than one second out of date', async () => {
   const shop = new Shop();
@@ -29,40 +31,113 @@ test('a rolling update makes few status writes, and the counts in status are nev
   expect(oldestMs).toBeLessThanOrEqual(1_000);
 });
 
-/** Returns a cluster with many running jobs, and a function that counts their status writes. */
-async function manyJobs(count: number, instances: number) {
-  const shop = new Shop({ instances: 0 });
+const TEMPLATE = { image: 'good:1', resources: { cpus: '10m', mem: '16Mi' } };
+/** With this many changing jobs, every status waits as long as it may. */
+const MANY = 55;
+
+/** Returns a cluster with the running job `shop` and many others. */
+async function manyJobs(instances: number, shopInstances = 0) {
+  const shop = new Shop({ instances: shopInstances });
   const { api } = shop.all;
   shop.all.node('node-3', { cpu: '64', memory: '64Gi', pods: '1000' });
-  const names = Array.from({ length: count }, (_, index) => `job-${index}`);
-  const template = { image: 'good:1', resources: { cpus: '10m', mem: '16Mi' } };
-  for (const name of names) shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template });
+  const names = Array.from({ length: MANY }, (_, index) => `job-${index}`);
+  for (const name of names)
+    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template: TEMPLATE });
   const jobs = () =>
-    names.map((name) => api.get(SERVICE_JOBS, { ...KEY, name }) as ServiceJobObject);
-  let writes = 0;
-  api.onCommit(({ ref }) => {
-    if (ref.plural === SERVICE_JOBS.plural) writes += 1;
-  });
-  await shop.until('started', () => jobs().every(({ status }) => status?.revisions?.[0]?.good));
-  return { shop, names, jobs, writesPerJob: () => writes / count };
+    names.map((name) => api.peek(SERVICE_JOBS, { ...KEY, name }) as ServiceJobObject);
+  await shop.until('started', () =>
+    jobs().every(({ status }) => (instances === 0 ? status : status?.revisions?.[0]?.good)),
+  );
+  const changeAll = (spec: object): void => {
+    for (const name of names) api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', { spec });
+  };
+  return { shop, jobs, changeAll };
 }
 
-test('while many jobs are updated, each instance costs one status write', async () => {
-  const instances = 2;
-  const { shop, names, jobs, writesPerJob } = await manyJobs(55, instances);
-  // Queued, ready, and the revision is good.
-  expect(writesPerJob()).toBeCloseTo(3, 0);
-  const change = { spec: { template: { image: 'good:2' } } };
-  for (const name of names)
-    await directClient(shop.all.api).patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
-  const before = writesPerJob();
-  await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
-  expect(writesPerJob() - before).toBeCloseTo(instances + 1, 0);
+/** Returns a job beside many that keep changing, and the operator's writes for that job. */
+async function busyCluster(instances: number) {
+  const { shop, changeAll } = await manyJobs(0, instances);
+  const edit = (priority: number): void => {
+    changeAll({ priority });
+    shop.clock.setTimer(25_000, () => edit(priority + 1));
+  };
+  edit(1);
+  await shop.untilRolledOut('good:1');
+  const writes: string[] = [];
+  shop.refusal = (what) => {
+    if (!/^(get|list|watch) /.test(what) && what.includes('shop')) writes.push(what);
+    return undefined;
+  };
+  return { shop, writes };
+}
+
+test('in a busy cluster, an updated instance costs four writes of Pods and a share of a status', async () => {
+  const instances = 40;
+  const { shop, writes } = await busyCluster(instances);
+  const shownMs = [shop.clock.nowMs()];
+  shop.all.api.onCommit(({ change }) => {
+    if (change.object.metadata.name === KEY.name) shownMs.push(shop.clock.nowMs());
+  });
+  shop.change({ image: 'good:2' });
+  await shop.until('updated', shop.state('ROLLED_FORWARD'), 600_000);
+  expect(writes.length / instances).toBeGreaterThan(4);
+  expect(writes.length / instances).toBeLessThanOrEqual(4.5);
+  // The next change comes after a watch of 10 s at the latest, and waits 30 s.
+  expect(Math.max(...shownMs.map((ms, at) => ms - (shownMs[at - 1] ?? ms)))).toBeLessThanOrEqual(
+    40_000,
+  );
 });
 
-test('with an overloaded API server, instances wait for their update before they are stopped', async () => {
-  const instances = 2;
-  const { shop, names, jobs, writesPerJob } = await manyJobs(55, instances);
+test('a new leader continues an update whose last stop only the Pod records', async () => {
+  const { shop } = await busyCluster(4);
+  shop.stopMs.set('good:1', 3_000);
+  shop.change({ image: 'good:2' });
+  await shop.until(
+    'the second stop',
+    () =>
+      shop.images[0] === 'good:2' && shop.live.some(({ metadata }) => metadata.deletionTimestamp),
+  );
+  expect(shop.job.status?.update?.replaced).toBe('0');
+  shop.replaceOperator('two');
+  // A pause leaves an instance that the update has not stopped with its former template.
+  shop.change({ update: { paused: true } });
+  await shop.until('the successor', () => shop.ready().length === 4);
+  expect(shop.images).toEqual(['good:2', 'good:2', 'good:1', 'good:1']);
+  expect(shop.fewestReady).toBe(3);
+});
+
+test('an update whose status waits stops no instance after a pause that its plan did not know', async () => {
+  const { shop } = await busyCluster(4);
+  shop.refusal = (what) => {
+    if (what.startsWith('get servicejobs')) shop.change({ update: { paused: true } });
+    return undefined;
+  };
+  shop.change({ image: 'good:2' });
+  await shop.until('paused', shop.state('ROLL_FORWARD_PAUSED'));
+  await shop.clock.advance(5_000);
+  expect(shop.images).toEqual(['good:2', 'good:1', 'good:1', 'good:1']);
+});
+
+test.each<[string, (shop: Shop, pod: Pod) => unknown]>([
+  ['nothing else happens', () => undefined],
+  ['its Pod is deleted', (shop, pod) => shop.all.api.delete(PODS, pod.metadata)],
+  ['the operator is killed', (shop) => shop.replaceOperator('two')],
+])('in a busy cluster, a failure is recorded before its Pod is gone if %s', async (_what, act) => {
+  const { shop, writes } = await busyCluster(4);
+  const pod = shop.live[2] as Pod;
+  const { name } = pod.metadata;
+  const nowMs = shop.clock.nowMs();
+  shop.all.report(name, ended(1, isoTime(nowMs), isoTime(nowMs - 600_000)));
+  await shop.until('the successor', () => shop.live.length === 4);
+  expect(shop.job.status?.recentFailures).toBeUndefined();
+  expect(writes.filter((what) => what.startsWith('create events'))).toHaveLength(1);
+  act(shop, pod);
+  await shop.until('released', () => shop.all.api.peek(PODS, pod.metadata) === undefined);
+  expect(shop.job.status?.recentFailures).toMatchObject([{ pod: name }]);
+});
+
+test('with an overloaded API server, updates stop few instances ahead, and a new job passes them', async () => {
+  const { shop, jobs, changeAll } = await manyJobs(2);
   let maxStopped = 0;
   shop.all.api.onCommit(() => {
     const stopped = [...shop.all.api.all(PODS)].filter(
@@ -71,10 +146,12 @@ test('with an overloaded API server, instances wait for their update before they
     maxStopped = Math.max(maxStopped, stopped.length);
   });
   shop.callMs = 40;
-  const change = { spec: { template: { image: 'good:2' } } };
-  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
-  const before = writesPerJob();
+  changeAll({ template: { image: 'good:2' } });
+  const having = (image: string) => shop.live.filter((pod) => imageOf(pod) === image).length;
+  await shop.until('the second steps', () => having('good:1') < MANY - 5);
+  shop.all.make(SERVICE_JOBS, 'new', { role: 'eng', template: { ...TEMPLATE, image: 'good:3' } });
+  await shop.until('the new job', () => having('good:3') === 1);
+  expect(having('good:1')).toBeGreaterThan(MANY / 2);
   await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
-  expect(maxStopped).toBeLessThan(names.length / 2);
-  expect(writesPerJob() - before).toBeCloseTo(instances + 1, 0);
+  expect(maxStopped).toBeLessThan(MANY / 2);
 });

@@ -1,7 +1,9 @@
 import type { PriorityClasses } from '../../../common/model/job.ts';
+import { Semaphore } from '../../../common/system/semaphore.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import type { Channel, Controller } from '../runtime/controller.ts';
+import type { Controller } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
+import { CONCURRENT_CREATIONS } from '../tasks/launcher.ts';
 import { ProbeResults } from '../tasks/probeResults.ts';
 import type { RunnerSource } from '../tasks/runnerPod.ts';
 import { createAdhocJobController } from './adhoc/adhocJobController.ts';
@@ -10,14 +12,15 @@ import type { PreparationOptions } from './service/prepareServiceJobs.ts';
 import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
 import { PodTrials } from './shared/podTrials.ts';
-import { RestartTurns } from './shared/restartTurns.ts';
 import { StatusPace } from './shared/statusPace.ts';
 
 interface Options
-  extends Omit<JobContext, 'snapshot' | 'currentSnapshot' | 'pace' | 'turns' | 'trials' | 'probes'>,
+  extends Omit<
+      JobContext,
+      'snapshot' | 'currentSnapshot' | 'pace' | 'restarts' | 'trials' | 'probes'
+    >,
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
-  readonly jobChanges: Channel;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   readonly clusterPicksUser?: boolean | undefined;
@@ -37,13 +40,13 @@ export function createJobControllers(options: Options): readonly Controller[] {
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
     currentSnapshot: () => allocation.snapshot(),
     pace: new StatusPace(clock),
-    turns: new RestartTurns(clock, jobChanges.send),
+    restarts: new Semaphore(CONCURRENT_CREATIONS),
     trials,
     probes: new ProbeResults(kube, clock),
   };
   return [
-    createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
-    createAdhocJobController(context),
+    ...createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
+    ...createAdhocJobController(context),
     createCronJobController({ world, kube, clock, recorder, sizing, jobChanges, trials }),
   ];
 }

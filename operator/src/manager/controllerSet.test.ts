@@ -266,6 +266,7 @@ test('enqueues nothing after the watches are stopped', () => {
 test('the queues keep the names that metrics and dashboards use', () => {
   expect(operator.set.controllers.map(({ name }) => name).toSorted()).toEqual([
     'adhocJob',
+    'adhocJobInstances',
     'agent',
     'cronJob',
     'guestSizing',
@@ -278,6 +279,8 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'role',
     'schedulerVictim',
     'serviceJob',
+    'serviceJobInstances',
+    'serviceJobUpdate',
     'stage',
     'standIn',
     'takeBack',

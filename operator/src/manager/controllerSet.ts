@@ -97,6 +97,7 @@ export interface ControllerSetOptions {
 
 /** The controllers of one process, wired to each other. Nothing runs until it is started. */
 export interface ControllerSet {
+  readonly jobs: Pick<JobWorkloads, 'memory'>;
   readonly controllers: readonly Controller[];
   readonly loop: AllocationLoop;
   readonly scheduling: Scheduling;
@@ -152,7 +153,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     coming: (jobUid?: string) => launcher.coming(jobUid),
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
   };
-  const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput };
+  const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
   return {
     ...parts,
     loop,

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import {
   ADHOC_JOBS,
@@ -11,7 +12,10 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../test/support/controllers.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
-import { OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { silentLog } from '../../../test/support/frameworkHarness.ts';
+import { NO_METRICS, OperatorWorld } from '../../../test/support/operatorWorld.ts';
+import { atOnce } from '../runtime/inSlices.ts';
+import { ControllerQueues } from './controllerQueues.ts';
 
 const JOB = { role: 'absent', template: { image: 'app:1', resources: { cpus: '1' } } };
 const WINDOW = { mode: 'Freeze', start: '2026-06-01T00:00:00Z', durationSeconds: 60 };
@@ -34,15 +38,16 @@ test.each<[controller: string, key: string, ref: ResourceRef, spec: object]>([
     const lastType = (): string | undefined =>
       ([...all.api.all(ref)][0] as ServiceJobObject).status?.conditions?.at(-1)?.type;
     const startMs = clock.nowMs();
-    let result = await operator.reconcile(controller, key);
-    while (
-      lastType() === 'Reconciling' &&
-      result.kind === 'requeueAfter' &&
-      clock.nowMs() < startMs + 60_000
-    ) {
-      await clock.advance(result.delayMs);
-      result = await operator.reconcile(controller, key);
-    }
+    const ports = { clock, rng: createSeededRng('stalls'), log: silentLog, metrics: NO_METRICS };
+    const queues = new ControllerQueues(
+      operator.set.controllers.filter(({ name }) => name.startsWith(controller)),
+      ports,
+    );
+    await operator.reconcile(controller, key);
+    atOnce(queues.fill());
+    queues.start();
+    while (lastType() === 'Reconciling' && clock.nowMs() < startMs + 60_000)
+      await clock.advance(100);
     expect([lastType(), clock.nowMs() - startMs]).toEqual(['Stalled', 30_000]);
   },
 );

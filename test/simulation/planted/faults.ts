@@ -433,6 +433,14 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'faults',
   },
   {
+    name: 'startingSlotIsClosed',
+    bug: 'a steady job counts an instance as running as soon as it has a Pod',
+    file: 'jobs/shared/openSlots.ts',
+    text: "newest?.state.state !== 'RUNNING' ||",
+    replacement: 'newest?.terminal !== false ||',
+    scenario: 'faults',
+  },
+  {
     name: 'finishedIsForgotten',
     bug: 'an instance counts as finished only while its Pod exists',
     file: 'jobs/shared/rules/jobSlots.ts',

@@ -2,6 +2,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
+import { recountOpenSlots } from './recountOpenSlots.ts';
 import { recountTaskSums } from './recountTaskSums.ts';
 import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
@@ -13,6 +14,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTotals,
   recountTopologies,
   recountUpdates,
+  recountOpenSlots,
 ];
 
 /** Returns a function that runs all checks of an operator, and throws at the first difference. */

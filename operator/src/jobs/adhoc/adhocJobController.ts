@@ -16,7 +16,7 @@ interface AdhocJobReads extends Prepared {
 }
 
 /** Runs each instance of an AdhocJob to completion, and deletes the job when it expires. */
-export function createAdhocJobController(context: JobContext): Controller {
+export function createAdhocJobController(context: JobContext): readonly Controller[] {
   const { world } = context;
   const services = new ServiceReconciler('AdhocJob', context);
   return createJobController<AdhocJobObject, AdhocJobReads>({

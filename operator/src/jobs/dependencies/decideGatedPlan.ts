@@ -2,21 +2,15 @@ import { isPassedOver } from '../../../../common/model/dependencies/linkedJob.ts
 import { desiredInstances } from '../../../../common/model/desiredInstances.ts';
 import { isProgressCondition } from '../../../../common/model/progress.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import type {
-  AdhocJobObject,
-  JobObject,
-  ServiceJobObject,
-} from '../../../../common/schema/mezzoKinds.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
-import type { JobFacts, JobPlan } from '../shared/types.ts';
+import type { JobFacts, JobPlan, JobStatus as Status } from '../shared/types.ts';
 import { SKIP_CAUSE } from './rules/attempts.ts';
 import { isGated } from './rules/cycle.ts';
 import { decideGate, type Gate, WAITING } from './rules/gate.ts';
 import type { Neighbours } from './rules/neighbours.ts';
 
-/** The status of a job of either kind. */
-type Status = NonNullable<AdhocJobObject['status']> & NonNullable<ServiceJobObject['status']>;
 type Facts = JobFacts<JobObject['spec'], Status>;
 
 /**

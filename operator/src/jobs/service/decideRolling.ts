@@ -225,8 +225,7 @@ function replaceNext(
       (task) =>
         chosen.has(task.instance) && !task.deleting && task.templateHash !== facts.templateHash,
     ),
-    // Record the chosen instances before stopping any. Once a Pod is gone, nothing else shows that
-    // the update stopped its instance.
+    // Once a Pod is gone, nothing else shows that the update stopped its instance.
     status: {
       ...status,
       ...absencesStatus({

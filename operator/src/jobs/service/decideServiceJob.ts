@@ -4,13 +4,14 @@ import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import { successorAnnotations } from '../../tasks/successor.ts';
-import { countStates, decideCommon } from '../shared/decideCommon.ts';
+import { type CommonPlan, countStates, decideCommon } from '../shared/decideCommon.ts';
 import type { DemandSlot, KillOrder } from '../shared/types.ts';
 import { isQueued, type WaitingInstances } from '../shared/whyWaiting.ts';
 import { whyBlocked } from '../state/decideState.ts';
 import { askedHashOf, fallsBackAtMs, isUnderWay, ownUpdate } from './currentUpdate.ts';
 import { decideReadyCondition } from './decideReadyCondition.ts';
 import { decideRolling, type RollingPlan } from './decideRolling.ts';
+import { decideSteady } from './decideSteady.ts';
 import { decideUnmoved } from './decideUnmoved.ts';
 import { extraForDrain } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
@@ -32,7 +33,7 @@ export function decideServiceJob(facts: ServiceJobFacts): ServiceJobPlan {
   if (unmoved.size === 0) return decidePlan(facts);
   const { templateHash } = facts;
   const tasks = facts.tasks.map((task) => (unmoved.has(task) ? { ...task, templateHash } : task));
-  return { ...decidePlan({ ...facts, tasks }), relabels: [...unmoved] };
+  return { ...decidePlan({ ...facts, tasks }), relabels: [...unmoved], steady: undefined };
 }
 
 function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
@@ -61,15 +62,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     slots: common.slots.pending,
     blocked: common.blocked ?? whyBlocked(facts.state, common.slots.pending),
   };
-  const throttled = waiting.slots.filter((slot) => slot.notBeforeMs !== undefined).length;
-  const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
-  const counts = {
-    desired,
-    ...countStates(common.live, common.slots.vacating),
-    pending: waiting.slots.length - throttled,
-    throttled,
-    updated: common.live.filter((task) => task.templateHash === updatedHash).length,
-  };
+  const counts = countsOf(facts, common);
   const condition = decideReadyCondition(facts, {
     counts,
     live: common.live,
@@ -91,7 +84,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     instances,
     restedAt,
     waiting,
-    replicas: common.live.length,
+    replicas: common.live.length + (facts.part?.others ?? 0),
     update: withRefusal(facts, rolling.status),
     isProven: rolling.isProven,
   });
@@ -108,9 +101,25 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     releases: common.releases,
     demand: startable(forRolling, withProbation(forRolling, common.demand), { numbers, rolling }),
     successors: rolling.successors,
+    steady: decideSteady(facts, status, instances),
     condition,
     isQueued: isQueued(facts, waiting),
     wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
+  };
+}
+
+function countsOf(facts: ServiceJobFacts, { live, slots }: CommonPlan) {
+  const { others = 0 } = facts.part ?? {};
+  const states = countStates(live, slots.vacating);
+  const throttled = slots.pending.filter((slot) => slot.notBeforeMs !== undefined).length;
+  const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);
+  return {
+    desired: facts.spec.instances ?? 1,
+    ...states,
+    running: states.running + others,
+    pending: slots.pending.length - throttled,
+    throttled,
+    updated: live.filter((task) => task.templateHash === updatedHash).length + others,
   };
 }
 
@@ -187,9 +196,15 @@ function startable(
   if (update === undefined || !isUnderWay(update) || givenUp(facts).size > 0) return recorded;
   const { own } = numbers;
   const ownDemand = recorded.filter(({ task }) => own.has(task.instance));
+  // An extra instance that left the queue would forget the refusal on which these restarts rest.
+  const unstopped = new Set(
+    facts.defersRestarts ? rolling.restart.map((task) => task.instance) : [],
+  );
   const mustWait =
     ownDemand.some(({ notBeforeMs }) => notBeforeMs === undefined) ||
-    [...decodeIndexRanges(update.replaced ?? '')].some((instance) => own.has(instance)) ||
+    [...decodeIndexRanges(update.replaced ?? '')].some(
+      (instance) => own.has(instance) && !unstopped.has(instance),
+    ) ||
     update.updatedInstances >= (stepLimit(facts) ?? Number.POSITIVE_INFINITY);
   return mustWait ? ownDemand : recorded;
 }

@@ -17,10 +17,10 @@ import { stepLimit } from './updateSteps.ts';
  * ready. `forDrain` is the number of extra instances that a drain needs.
  */
 export function decideJobNumbers(facts: ServiceJobFacts, forDrain: number): JobNumbers {
-  const { spec, status, tasks, templateHash, perAgent } = facts;
+  const { spec, status, tasks, templateHash, perAgent, part } = facts;
   const { instances: desired = 1 } = spec;
-  if (perAgent !== undefined || spec.strictNumbers === true) {
-    const instances = perAgent?.numbers ?? firstNumbers(desired);
+  if ((part ?? perAgent) !== undefined || spec.strictNumbers === true) {
+    const instances = part?.instances ?? perAgent?.numbers ?? firstNumbers(desired);
     return { own: new Set(instances), instances, surge: 0 };
   }
   const live = tasks.filter((task) => !task.terminal);

@@ -3,12 +3,12 @@ import { isSameButConfig, revisionHashOf } from '../../../../common/model/templa
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { lastCrashOf } from '../../tasks/crashes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { newestTasks } from '../shared/decideSlotPlan.ts';
 import { isReturning, ownUpdate, watchMsOf } from './currentUpdate.ts';
 import { troubleOf } from './lostImage.ts';
 import { decideUpdateVerdict, isOverBudget } from './rules/updateVerdict.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 import { attemptOf, deadlineMsOf, decideUnproven, isWorking, startedBy } from './updateAttempts.ts';
-import { newestTasks } from './updateInstances.ts';
 import { configChange, FIX_CONFIG } from './updateMessages.ts';
 
 export interface Judgement {

@@ -46,9 +46,9 @@ export function prepareServiceJobs(
   const reader = new ConfigReader({ kube, clock, jobs: world.serviceJobs });
   const gate = new StepGate({ webhook, clock, allowed: updateWebhooks, onAnswer });
   return {
-    prepare: async (key, stored) => {
+    prepare: async (key, stored, part) => {
       const stepAnswer = gate.answerFor(key, stored);
-      const live = tasksOf(world, stored.metadata.uid ?? '').filter((task) => !task.terminal);
+      const live = tasksOf(world, stored.metadata.uid ?? '', part).filter((task) => !task.terminal);
       const sources = { kube, revisions, reader };
       const { job, config, templates, samePodHashes, refusal } = await readTemplates(
         sources,

@@ -2,8 +2,8 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { newestTasks } from '../shared/decideSlotPlan.ts';
 import type { SharedFacts } from './types.ts';
-import { newestTasks } from './updateInstances.ts';
 
 /** The back-off after the first stop of an instance. It doubles with each further stop. */
 const FIRST_BACK_OFF_MS = 10_000;

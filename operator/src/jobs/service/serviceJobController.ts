@@ -8,6 +8,7 @@ import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import { Channel, type Controller, watch } from '../../runtime/controller.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
+import { USER_BUDGETS } from '../../tasks/rules/jobBudget.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
 import { deleteBudget } from '../budget/deleteBudget.ts';
 import { decideGatedPlan } from '../dependencies/decideGatedPlan.ts';
@@ -36,7 +37,7 @@ import { NO_SUCCESSORS, type ServiceJobPlan, type SharedFacts } from './types.ts
 export function createServiceJobController(
   context: JobContext,
   preparation: PreparationOptions,
-): Controller {
+): readonly Controller[] {
   const { world } = context;
   const webhookAnswers = new Channel();
   const observers = { readiness: new ReadinessWatch(context.clock), stops: new RepeatedStops() };
@@ -62,8 +63,8 @@ export function createServiceJobController(
       ),
       watchBudgets(world),
     ],
-    prepare: async (key, job) => {
-      const reads = await prepare(key, job);
+    prepare: async (key, job, part) => {
+      const reads = await prepare(key, job, part);
       const state = await claims.reconcile(job);
       return state === undefined ? reads : { ...reads, state, waiting: state.waiting };
     },
@@ -79,7 +80,15 @@ export function createServiceJobController(
         ...gated,
         successors: room,
       });
-      return { ...withDiscoverable(gated, facts, reads?.discoverable), victims: room.victims };
+      // A user's budget may select single Pods, so the job's own budget depends on all of them.
+      const isTied =
+        job.spec.sla && world.budgets.byIndex(USER_BUDGETS, facts.namespace).length > 0;
+      const steady = isTied ? undefined : gated.steady;
+      return {
+        ...withDiscoverable(gated, facts, reads?.discoverable),
+        victims: room.victims,
+        steady,
+      };
     },
     mayRestart: async (facts, plan) => {
       if (await context.preemption.mayEvict(plan.victims ?? [])) return true;

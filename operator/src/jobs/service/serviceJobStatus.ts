@@ -56,7 +56,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     ...(revisions === undefined ? {} : { revisions }),
     ...(facts.config === undefined ? {} : { config: facts.config.followed }),
     counts: decided.counts,
-    numbers: encodeIndexRanges(decided.instances),
+    numbers: facts.part ? kept.numbers : encodeIndexRanges(decided.instances),
     ...(restedAt === undefined ? {} : { restedAt }),
     ...(failures === undefined ? {} : { recentFailures: failures }),
     ...(update === undefined ? {} : { update }),

@@ -1,5 +1,6 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { newestTasks } from '../shared/decideSlotPlan.ts';
 import { hasWorked, isIdleGang, isStopped, isStoppedByAgents, ownUpdate } from './currentUpdate.ts';
 import { maxExtraInstances, mayStopFirst } from './extraInstances.ts';
 import { givenUp } from './slowStops.ts';
@@ -88,14 +89,4 @@ function startsNew(
     (replaced.has(instance) && facts.withoutRoom?.has(instance) !== true) ||
     newest.get(instance)?.templateHash === facts.templateHash ||
     (waiting.has(instance) && !behind.has(instance) && !fallsBack(instance));
-}
-
-/** The newest task of each instance. */
-export function newestTasks(tasks: readonly TaskView[]): ReadonlyMap<number, TaskView> {
-  const newest = new Map<number, TaskView>();
-  for (const task of tasks) {
-    const known = newest.get(task.instance);
-    if (known === undefined || task.generation > known.generation) newest.set(task.instance, task);
-  }
-  return newest;
 }

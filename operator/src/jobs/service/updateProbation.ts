@@ -1,6 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { newestTasks } from '../shared/decideSlotPlan.ts';
 import type { DemandSlot } from '../shared/types.ts';
 import { hasWorked, isIdleGang, isRollback, isStopped, ownUpdate } from './currentUpdate.ts';
 import type { Probation } from './rules/jobUpdate.ts';
@@ -8,7 +9,6 @@ import { hasLostAgent } from './rules/lostAgents.ts';
 import { hasExited, hasFailedBefore } from './rules/readiness.ts';
 import type { ServiceJobFacts } from './types.ts';
 import { startedBy } from './updateAttempts.ts';
-import { newestTasks } from './updateInstances.ts';
 import { agentsStatus } from './updateStatus.ts';
 
 /** Returns the probation of the target template; undefined unless the former one is the safer one. */

@@ -15,6 +15,7 @@ import { isStarting } from './isStarting.ts';
 import { type PodTrials, refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, templateHashOf } from './revision.ts';
 import { tryTemplate } from './tryTemplate.ts';
+import type { JobPart } from './types.ts';
 
 type Template = Pick<Revision, 'hash' | 'spec'>;
 
@@ -24,6 +25,7 @@ interface CheckOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly trials: PodTrials;
+  readonly part?: JobPart | undefined;
 }
 
 /** Results of checking one template against the API server. */
@@ -49,7 +51,7 @@ export async function checkTemplates<Reads extends Prepared>(
     return { ...prepared, ...(await check(options, job, target)) };
   const { former, ...templates } = prepared.templates;
   const formerChecks = await check(options, job, former);
-  const result = isRunByAll(options.world, job, target)
+  const result = isRunByAll(options, job, target)
     ? await check(options, job, target)
     : (unrecorded ?? (await checkUpdate(options, job, target)));
   if ('reason' in result)
@@ -74,13 +76,17 @@ export async function checkTemplates<Reads extends Prepared>(
  * True once the update has replaced all tasks. From then on, a refusal must not restore the former
  * template.
  */
-function isRunByAll(world: World, { metadata }: JobObject, { hash }: Template): boolean {
-  const live = tasksOf(world, metadata.uid ?? '').filter((task) => !task.terminal);
+function isRunByAll(
+  { world, part }: CheckOptions,
+  { metadata }: JobObject,
+  { hash }: Template,
+): boolean {
+  const live = tasksOf(world, metadata.uid ?? '', part).filter((task) => !task.terminal);
   return live.length > 0 && live.every((task) => task.templateHash === hash);
 }
 
 async function check(options: CheckOptions, job: JobObject, template: Template): Promise<Checks> {
-  const starts = isStarting(options.world, job, template.hash);
+  const starts = isStarting(options, job, template.hash);
   const trial = await tryTemplate(options, job, template);
   const spec = withAdmittedDevices(withoutClaimedVolumes(template.spec, job), trial);
   const claims = await gatherClaims(options, job.metadata.namespace ?? '', spec, starts);

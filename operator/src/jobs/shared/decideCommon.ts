@@ -15,7 +15,7 @@ import {
 } from '../../tasks/rules/podState.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
-import { demandOf, slotPodOf } from './decideSlotPlan.ts';
+import { demandOf, newestTasks, slotPodOf } from './decideSlotPlan.ts';
 import { DEFAULT_BACKOFF } from './rules/flapping.ts';
 import { decideSlots, type KillWhy, type SlotsDecision } from './rules/jobSlots.ts';
 import type { RestartPolicy, SlotsInput } from './rules/slots.ts';
@@ -268,12 +268,7 @@ export function unreadyReason(live: readonly TaskView[], vacating = 0): Reason {
 export function findProblemTask(tasks: readonly TaskView[]): TaskView | undefined {
   const stuck = tasks.find((task) => !task.terminal && STUCK_REASONS.has(task.state.reason));
   if (stuck !== undefined) return stuck;
-  const newest = new Map<number, TaskView>();
-  for (const task of tasks) {
-    const known = newest.get(task.instance);
-    if (known === undefined || task.generation > known.generation) newest.set(task.instance, task);
-  }
-  return [...newest.values()]
+  return [...newestTasks(tasks).values()]
     .filter((task) => task.state.state === 'FAILED' || wasRefused(task))
     .toSorted(byEnd)
     .at(-1);

@@ -75,3 +75,13 @@ export function demandOf(
     notBeforeMs: slot.notBeforeMs,
   };
 }
+
+/** The newest task of each instance. */
+export function newestTasks(tasks: readonly TaskView[]): ReadonlyMap<number, TaskView> {
+  const newest = new Map<number, TaskView>();
+  for (const task of tasks) {
+    const known = newest.get(task.instance);
+    if (known === undefined || task.generation > known.generation) newest.set(task.instance, task);
+  }
+  return newest;
+}

@@ -33,8 +33,9 @@ import { groupOf } from './groupOf.ts';
 import { isLeftToScheduler } from './leftToScheduler.ts';
 import { refusalBy, type Trial } from './podTrials.ts';
 import { type Revision, type RevisionSpec, templateHashOf } from './revision.ts';
-import type { JobFacts, JobTemplate } from './types.ts';
+import type { JobFacts, JobPart, JobStatus, JobTemplate } from './types.ts';
 import { uidHashOf } from './uidHashOf.ts';
+import { withStoppedInstances } from './unwritten.ts';
 
 export interface GatherOptions {
   readonly world: World;
@@ -85,6 +86,8 @@ export interface Prepared {
     | { readonly claims: ClaimsVerdict; readonly notes: readonly string[] }
     | undefined;
   readonly probes?: ProbeReport;
+  /** Set if only some of the job's slots are decided. */
+  readonly part?: JobPart | undefined;
 }
 
 /** Reads everything the decision about one job needs. */
@@ -95,7 +98,7 @@ export function gatherJob<T extends JobObject>(
   prepared: Prepared = {},
 ): JobFacts<T['spec'], NonNullable<T['status']>> {
   const { world, snapshot, nowMs, isOverloaded } = options;
-  const { templates, claims, formerClaims, trial, formerTrial, refusal } = prepared;
+  const { templates, claims, formerClaims, trial, formerTrial, refusal, part } = prepared;
   const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
   const formerAnywhere =
     templates?.former &&
@@ -105,11 +108,11 @@ export function gatherJob<T extends JobObject>(
   const anywhere = withClaims(unclaimed, claims);
   const own = prepared.waiting?.claims;
   const stopping = object.metadata.deletionTimestamp !== undefined;
-  const tasks = tasksOf(options.world, anywhere.jobUid)
+  const tasks = tasksOf(options.world, anywhere.jobUid, part)
     // A deletion with `--cascade=orphan` has taken the owner from the other Pods.
     .filter(({ pod }) => !stopping || ownerOf(pod) !== undefined)
     .map((task) => withProbeResult(task, prepared.probes));
-  const status = (object.status ?? {}) as NonNullable<T['status']>;
+  const status = withStoppedInstances(object.status ?? {}, tasks) as NonNullable<T['status']>;
   const late = comingOf(options.lateCreates, anywhere.jobUid);
   const placed = withComing(tasks, late.coming);
   const domain = gatherDomain(options.world, object.spec, placed, nowMs);
@@ -141,7 +144,7 @@ export function gatherJob<T extends JobObject>(
   const report = () => withNotes(recentReport(cluster, waiting), prepared.waiting?.notes);
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
   const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
-  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed);
+  const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
   return {
     kind,
     key: group.jobKey,
@@ -206,10 +209,10 @@ const isRunning = ({ metadata, status = {} }: JobObject): boolean =>
  * True if instances may be pending.
  * `placed`: the job's tasks, including tasks whose Pods are being created.
  */
-function lacksTasks(job: JobObject, placed: readonly TaskView[]): boolean {
+function lacksTasks(job: JobObject, placed: readonly TaskView[], part?: JobPart): boolean {
   const hasEnded = job.status !== undefined && 'result' in job.status;
   const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
-  return !hasEnded && live.size < instancesOf(job);
+  return !hasEnded && live.size < (part?.instances.length ?? instancesOf(job));
 }
 
 /**
@@ -224,8 +227,8 @@ function waitingGroupOf(
   return behind === undefined || state.startsWith('ROLLING') ? group : (former?.group ?? group);
 }
 
-const isUpdating = ({ status = {} }: JobObject): boolean =>
-  'update' in status && status.update !== undefined && status.update.finishedAt === undefined;
+export const isUpdating = ({ status = {} }: { readonly status?: JobStatus | undefined }): boolean =>
+  status.update !== undefined && status.update.finishedAt === undefined;
 
 /** Returns the number of instances currently wanted, including extra instances. */
 function instancesOf({ spec, status = {} }: JobObject): number {
@@ -280,6 +283,6 @@ const templateOf = (
   ...boundLater(spec, trial),
 });
 
-export function tasksOf(world: World, jobUid: string): readonly TaskView[] {
-  return world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+export function tasksOf(world: World, jobUid: string, part?: JobPart): readonly TaskView[] {
+  return part?.tasks ?? world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
 }

@@ -1,7 +1,8 @@
-import { type JobKind } from '../../../../common/model/job.ts';
+import type { JobKind } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Semaphore } from '../../../../common/system/semaphore.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import type { Source, Watch } from '../../runtime/controller.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -12,9 +13,8 @@ import type { ProbeResults } from '../../tasks/probeResults.ts';
 import { type GatherOptions, type Prepared } from './gatherJob.ts';
 import type { JobWorkloads } from './jobWorkloads.ts';
 import type { PodTrials } from './podTrials.ts';
-import type { RestartTurns } from './restartTurns.ts';
 import type { StatusPace } from './statusPace.ts';
-import type { JobFacts, JobPlan } from './types.ts';
+import type { JobFacts, JobPart, JobPlan } from './types.ts';
 
 /** Dependencies shared by the ServiceJob and AdhocJob controllers. */
 export interface JobContext {
@@ -31,7 +31,11 @@ export interface JobContext {
   readonly retentionMs: number;
   readonly lateCreates: GatherOptions['lateCreates'];
   readonly pace: StatusPace;
-  readonly turns: RestartTurns;
+  /**
+   * Lets updates stop as many tasks concurrently as can be created. A stop takes two writes and a
+   * creation one, so a slow API server replaces instances faster than it stops them.
+   */
+  readonly restarts: Semaphore;
   readonly trials: PodTrials;
   readonly probes: ProbeResults;
   /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */
@@ -56,7 +60,7 @@ export interface JobControllerOptions<T extends JobObject, Reads extends Prepare
    * Updates the objects that belong to the job, and reads from those objects the data for the
    * decision.
    */
-  readonly prepare?: (key: string, object: T) => Promise<Reads>;
+  readonly prepare?: (key: string, object: T, part?: JobPart) => Promise<Reads>;
   /** Called before the restarts of a plan with victims begin. If it returns false, none begins. */
   readonly mayRestart?: (
     facts: FactsOf<T>,

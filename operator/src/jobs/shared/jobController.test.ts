@@ -107,7 +107,7 @@ test('scaling a job records an event with the old and new instance counts', asyn
   ]);
 });
 
-test('instances replaced by an update are recorded as a single event with a count', async () => {
+test('instances replaced by an update are reported in a single event', async () => {
   const clock = new FakeClock();
   const all = new OperatorWorld(clock);
   const operator = new ControllersByHand(all, clock);
@@ -122,11 +122,10 @@ test('instances replaced by an update are recorded as a single event with a coun
   const key = { name: 'shop', namespace: 'apps' };
   all.api.patch(SERVICE_JOBS, key, 'merge', { spec: { template: { image: 'app:2' } } });
   await operator.reconcile('serviceJob', 'apps/shop');
-  const killed = operator.events.lines.filter((line) => line.includes('TaskKilled'));
-  expect(killed).toHaveLength(2);
-  expect(new Set(killed)).toEqual(
-    new Set(['shop: Normal TaskKilled: killed an instance to replace it: its template changed']),
+  expect([...all.api.all(PODS)].filter(({ metadata }) => metadata.deletionTimestamp)).toHaveLength(
+    2,
   );
+  expect(operator.events.lines).toEqual([expect.stringContaining('shop: Normal Updating: ')]);
 });
 
 test('stopping a deleted job takes one API write per task and one bulk deletion, and leaves Pod removal to the kubelets', async () => {
@@ -272,12 +271,18 @@ test('refreshes the pending report after one second, then at growing intervals',
   all.node('node-1', { cpu: '1', memory: '8Gi', pods: '20' });
   const template = { image: 'app:1', resources: { cpus: '2', mem: '64Mi' } };
   all.make(SERVICE_JOBS, 'shop', { role: 'web', template });
-  const delays: unknown[] = [];
-  for (const passedMs of [0, 4_000, 60_000]) {
+  const { keys } = operator.watch();
+  const delays: number[] = [];
+  for (const passedMs of [0, 3_000, 60_000]) {
     await clock.advance(passedMs);
-    delays.push(await operator.reconcile('serviceJob', 'apps/shop'));
+    await operator.reconcile('serviceJob', 'apps/shop');
+    const fromMs = clock.nowMs();
+    keys.length = 0;
+    while (!keys.includes('serviceJobInstances apps/shop') && clock.nowMs() < fromMs + 20_000)
+      await clock.advance(500);
+    delays.push(clock.nowMs() - fromMs);
   }
-  expect(delays).toMatchObject([{ delayMs: 1_000 }, { delayMs: 4_000 }, { delayMs: 10_000 }]);
+  expect(delays).toEqual([1_000, 4_000, 10_000]);
 });
 
 test('tracks how long an instance has been pending, even before the status is written', async () => {

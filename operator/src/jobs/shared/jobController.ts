@@ -1,91 +1,111 @@
-import type { JobFault } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { parseKey } from '../../../../common/model/keys.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Controller } from '../../runtime/controller.ts';
+import type { Controller, Watch } from '../../runtime/controller.ts';
 import { refusalReason } from '../../runtime/explainRefusal.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
-import type { WorkResult } from '../../runtime/workQueue.ts';
 import { adoptTasks } from './adoptTasks.ts';
 import { decideOrphan } from './decideOrphan.ts';
 import { type Prepared } from './gatherJob.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import { setPending } from './jobDemand.ts';
-import { watchJobKeys, watchJobs } from './jobWatches.ts';
+import { type Cause, JobQueues } from './jobQueues.ts';
+import { isLeaving, jobOfKind, watchJobKeys, watchJobs } from './jobWatches.ts';
 import { isOrphaning, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
-import { queueLaneOf } from './queueLane.ts';
-import { nextCheck, reconcileJob } from './reconcileJob.ts';
-
-interface PermissionFailure {
-  /** Uid of the job, or undefined if the job was deleted. */
-  readonly uid: string | undefined;
-  readonly fault: JobFault;
-}
+import { type Reconcile, reconcileJob } from './reconcileJob.ts';
+import { STATUS_GAP_MS } from './statusPace.ts';
 
 /**
- * Jobs that are reconciled at once. A reconcile mostly waits for its writes, so with fewer, hundreds
- * of updates would delay other jobs. With more, writes could time out in the client's queue: each
- * reconcile may add `CONCURRENT_STOPS` to it.
- */
-const CONCURRENCY = 24;
-
-/**
- * Creates the controller for one kind of job. It gathers facts, decides on a plan and applies it.
+ * Creates the controllers for one kind of job. They gather facts, decide on a plan and apply it.
  * Keys are `namespace/name`.
  */
 export function createJobController<T extends JobObject, Reads extends Prepared>(
   options: JobControllerOptions<T, Reads>,
-): Controller {
-  const { world, kind, cache, jobChanges, otherWatches = [] } = options;
-  /** Jobs whose last reconcile failed because a permission was missing, by key. */
-  const forbidden = new Map<string, PermissionFailure>();
-  return {
-    name: options.name,
-    watches: [...watchJobs(world, kind, cache), watchJobKeys(jobChanges, kind), ...otherWatches],
-    concurrency: CONCURRENCY,
-    groupOf(key) {
-      const named = parseKey(key);
-      return `${named.namespace}/${queueLaneOf(cache.get(named), options.clock.nowMs())}`;
-    },
-    async reconcile(key) {
-      const { namespace, name } = parseKey(key);
-      const uid = cache.get({ namespace, name })?.metadata.uid;
-      const known = forbidden.get(key);
-      // A fault of a deleted job with the same name does not apply to the current job.
-      const reportedFault = known?.uid === uid ? known?.fault : undefined;
-      try {
-        const result = await reconcileKey(options, key, reportedFault);
-        forbidden.delete(key);
-        return reportedFault === undefined ? result : REQUEUE_NOW;
-      } catch (error) {
-        if (!isKubeError(error, 'forbidden')) throw error;
-        const fault = { reason: 'Forbidden', message: refusalReason(error.message) } as const;
-        forbidden.set(key, { uid, fault });
-        // The next pass reports the fault on the job. After that, the queue decides when to retry.
-        if (reportedFault === undefined) return REQUEUE_NOW;
-        throw error;
-      }
-    },
+): readonly Controller[] {
+  const { world, name, kind, cache, jobChanges, otherWatches = [] } = options;
+  const { memory } = options.workloads;
+  const queues: JobQueues = new JobQueues(options.clock, (key, cause) =>
+    reconcile(options, { key, cause, queues }),
+  );
+  /** A new leader's first look at an unchanged job must not delay the jobs that are new. */
+  const firstCause = (key: string): Cause => {
+    const job = cache.get(parseKey(key));
+    return job && job.status?.observedGeneration === job.metadata.generation ? 'instances' : 'job';
   };
+  const wakes =
+    (cause: Cause) =>
+    (watch: Watch): Watch =>
+    () =>
+      watch((key) => queues.add(key, memory.has(`${kind}/${key}`) ? cause : firstCause(key)));
+  const watchPods: Watch = (enqueue) =>
+    world.pods.subscribe((event) => {
+      const former = event.kind === 'modified' ? event.previous : undefined;
+      const [key = former && jobOfKind(kind, former)[0]] = jobOfKind(kind, event.object);
+      if (key === undefined || (isLeaving(event) && !cache.get(parseKey(key)))) return;
+      const { slots, isExpected } = memory.get(`${kind}/${key}`) ?? {};
+      slots?.see(event);
+      if (isExpected?.(event) === true) queues.addAfter(key, 'instances', STATUS_GAP_MS);
+      else enqueue(key);
+    });
+  return [
+    queues.controller(name, 'instances'),
+    ...(kind === 'ServiceJob' ? [queues.controller(name, 'step')] : []),
+    // The watches start last, because they feed all the queues.
+    queues.controller(name, 'job', [
+      ...[...watchJobs(world, cache), ...otherWatches].map(wakes('job')),
+      ...[watchPods, watchJobKeys(jobChanges, kind)].map(wakes('instances')),
+    ]),
+  ];
 }
 
-const REQUEUE_NOW: WorkResult = { kind: 'requeueAfter', delayMs: 1 };
+/** Decides only the open slots of a steady job, and any other job as a whole. */
+async function reconcile<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  { key, cause, queues }: Pick<Reconcile, 'key' | 'cause' | 'queues'>,
+): Promise<void> {
+  const jobKey = `${options.kind}/${key}`;
+  const object = options.cache.get(parseKey(key));
+  const known = options.workloads.memory.get(jobKey);
+  const uid = object?.metadata.uid;
+  // The memory of a deleted job with the same name does not apply to the current job.
+  const memory = known !== undefined && known.uid === uid ? known : { uid };
+  options.workloads.memory.set(jobKey, memory);
+  const { slots, forbidden } = memory;
+  const run = { key, cause, queues, memory };
+  try {
+    const isPartial =
+      object && slots && cause !== 'job' && !options.cache.isUnreadable(object.metadata);
+    if (!(isPartial && (await reconcileJob(options, object, { ...run, slots }))))
+      await reconcileKey(options, run);
+    memory.forbidden = undefined;
+    if (object === undefined) options.workloads.memory.delete(jobKey);
+  } catch (error) {
+    memory.slots = memory.isExpected = undefined;
+    if (!isKubeError(error, 'forbidden')) throw error;
+    memory.forbidden = { reason: 'Forbidden', message: refusalReason(error.message) };
+    // The next pass reports the fault on the job. After that, the queue decides when to retry.
+    if (forbidden !== undefined) throw error;
+  }
+  if (memory.forbidden !== forbidden) queues.addAfter(key, cause, 0);
+}
 
+/** Decides a whole job, and stops the tasks of deleted jobs with its name. */
 async function reconcileKey<T extends JobObject>(
   options: JobControllerOptions<T>,
-  key: string,
-  forbidden: JobFault | undefined,
-): Promise<WorkResult> {
+  run: Reconcile,
+): Promise<void> {
+  const { key, memory, queues } = run;
   const { namespace, name } = parseKey(key);
   const jobKey = jobKeyOf(options.kind, namespace, name);
   const object = options.cache.get({ namespace, name });
+  memory.slots = memory.isExpected = undefined;
   if (options.cache.isUnreadable({ namespace, name }) || isOrphaning(object)) {
     // The job still exists: its Pods keep running, and nothing is started or stopped until it can
     // be read or is gone.
     setPending(options, jobKey, []);
     if (object !== undefined) await options.orphan?.(object);
-    return { kind: 'awaitChange' };
+    return;
   }
   // Stopping the tasks of a deleted job may take long or fail. Meanwhile the job must not start
   // more tasks.
@@ -94,12 +114,9 @@ async function reconcileKey<T extends JobObject>(
     options.workloads.setPending(jobKey, []);
     options.forget?.(key);
     options.pace.forget(jobKey);
-    options.turns.end(jobKey);
   }
   const orphans = orphanedTasks(options, jobKey, object);
   const isSettled = orphans.every((task) => decideOrphan(task, options.clock.nowMs()) === 'leave');
-  const checkMs = isSettled ? undefined : options.clock.nowMs() + ORPHAN_CHECK_MS;
-  let result = nextCheck(options, checkMs);
   let kept: string | undefined;
   const steps = [
     async () => {
@@ -114,18 +131,12 @@ async function reconcileKey<T extends JobObject>(
         (await adoptTasks(options.kube, object, orphanedTasks(options, jobKey, object)))
       )
         return;
-      result = sooner(result, await reconcileJob(options, object, forbidden, kept));
+      await reconcileJob(options, object, { ...run, kept });
     },
   ];
   await tryEach(steps, (step) => step());
-  return result;
-}
-
-/** Returns the result that requeues sooner, with the `restMs` of `right`. */
-function sooner(left: WorkResult, right: WorkResult): WorkResult {
-  if (left.kind === 'awaitChange') return right;
-  const isLeft = right.kind === 'awaitChange' || left.delayMs < right.delayMs;
-  return isLeft ? { ...left, restMs: right.restMs ?? 0 } : right;
+  if (memory.slots && orphanedTasks(options, jobKey, object).length > 0) memory.slots = undefined;
+  if (!isSettled) queues.addAfter(key, 'instances', ORPHAN_CHECK_MS);
 }
 
 /** Interval at which a deleted job's Pods are checked. */

@@ -1,6 +1,5 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
-import { parseKey } from '../../../../common/model/keys.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { CronJobObject, JobObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -16,16 +15,11 @@ import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { isCreatedByMezzo, taskViewOf } from '../../tasks/taskView.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
 import { isLeftToKubelet } from './decideOrphan.ts';
-import { isFiguresOnly } from './statusPace.ts';
+import { isFiguresOnly } from './decideStatusDelay.ts';
 
-/** Watches the jobs of one kind, their Pods, and the roles and quotas that limit them. */
-export const watchJobs = (world: World, kind: JobKind, jobs: CacheReader<JobObject>): Watch[] => [
+/** Watches the jobs of one kind, and the roles and quotas that limit them. */
+export const watchJobs = (world: World, jobs: CacheReader<JobObject>): Watch[] => [
   watch(jobs, (event) => (isFiguresUpdate(event) ? [] : ownKey(event))),
-  watch(world.pods, (event) =>
-    jobOfKind(kind, event.object).filter(
-      (key) => !isLeaving(event) || jobs.get(parseKey(key)) !== undefined,
-    ),
-  ),
   ...watchRoles(world, jobs, ({ spec }) => spec.role),
   ...watchGangRoom(
     world,
@@ -141,5 +135,5 @@ const withoutStatus = ({ metadata, spec }: JobObject): object => ({
  * True for a Pod change that a deleted job can ignore. A deleted job's Pods can cause thousands of
  * such changes, and jobs are reconciled periodically anyway.
  */
-const isLeaving = ({ kind, object }: CacheEvent<Pod>): boolean =>
+export const isLeaving = ({ kind, object }: CacheEvent<Pod>): boolean =>
   kind === 'deleted' || (kind === 'modified' && isLeftToKubelet(taskViewOf(object)));

@@ -24,6 +24,7 @@ import { withScaleDownHints } from '../../tasks/scaleDownHints.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { deadlineOf } from './decideRunTime.ts';
+import type { JobMemory } from './jobMemory.ts';
 
 /** A pending instance of a job. */
 export interface JobDemand extends Demand {
@@ -72,6 +73,8 @@ export function findJob(world: World, jobKey: string): JobObject | undefined {
  */
 export class JobWorkloads implements WorkloadSource {
   readonly kinds = JOB_KINDS;
+  /** The job controllers keep their memory here, by job key. */
+  readonly memory = new Map<string, JobMemory>();
   readonly #options: JobWorkloadsOptions;
   readonly #pending = new Map<string, readonly JobDemand[]>();
   /** The existing jobs that this process has reconciled. */

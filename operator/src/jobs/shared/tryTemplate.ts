@@ -11,11 +11,13 @@ import { hasEnded, isStarting } from './isStarting.ts';
 import { jobOwner } from './jobOwner.ts';
 import type { PodTrials, Trial } from './podTrials.ts';
 import type { Revision } from './revision.ts';
+import type { JobPart } from './types.ts';
 
 interface TryOptions {
   readonly kind: JobKind;
   readonly world: World;
   readonly trials: PodTrials;
+  readonly part?: JobPart | undefined;
 }
 
 /**
@@ -29,7 +31,7 @@ export async function tryTemplate(
   stored: ServiceJobObject | AdhocJobObject,
   template: Pick<Revision, 'hash' | 'spec'>,
 ): Promise<Trial | undefined> {
-  const starts = isStarting(options.world, stored, template.hash);
+  const starts = isStarting(options, stored, template.hash);
   if (!starts && (hasEnded(stored) || !mayDropFields(template.spec, stored))) return undefined;
   const trial = await trialOf(options, stored, template);
   // A refusal is not a fault if the job needs no new Pod.

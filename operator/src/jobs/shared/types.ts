@@ -1,4 +1,5 @@
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Closure } from '../../capacity/allowance.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
@@ -14,6 +15,28 @@ export interface JobTemplate extends ClaimStarts {
   readonly hash: string;
   readonly group: TaskGroup;
   readonly spec: RevisionSpec;
+}
+
+/** The status of a job of either kind. */
+export type JobStatus = NonNullable<AdhocJobObject['status']> &
+  NonNullable<ServiceJobObject['status']>;
+
+/** The slots of a steady job that one decision covers. */
+export interface JobPart {
+  readonly instances: readonly number[];
+  readonly tasks: readonly TaskView[];
+  /** The number of the job's other instances. All of them are ready, with the job's template. */
+  readonly others: number;
+}
+
+/** A job whose slots can be decided separately: see `decideSteady`. */
+export interface SteadyJob {
+  /** The instances that the plan covers. */
+  readonly instances: readonly number[];
+  /** A ready task that is in every part, where it stands for those that are left out. */
+  readonly sample: TaskView;
+  /** The names of the Pods in `status.recentFailures`, which may not be written yet. */
+  readonly failed: readonly string[];
 }
 
 /** The inputs to the decision about a job of either kind. */
@@ -33,8 +56,11 @@ export interface JobFacts<Spec, Status> extends ClaimStarts {
   readonly templateHash: string;
   /** The previous template, while instances are being updated to another template. */
   readonly former?: JobTemplate;
-  /** Every Pod of this job, dead ones included. */
+  /** Every Pod of this job or of `part`, dead ones included. */
   readonly tasks: readonly TaskView[];
+  readonly part?: JobPart | undefined;
+  /** True if the restarts of the plan do not begin: the update's next step decides them again. */
+  readonly defersRestarts?: boolean;
   readonly gang?: GangPlan;
   /** Set if the job has the role `*`, and its namespace has roles of its own. */
   readonly closure?: Closure | undefined;
@@ -105,5 +131,6 @@ export interface JobPlan<Status> {
   readonly isQueued: boolean;
   /** True if the job is to be deleted, because its time to live has expired. */
   readonly isExpired?: boolean;
+  readonly steady?: SteadyJob | undefined;
   readonly wakeAtMs: number | undefined;
 }

@@ -1,8 +1,12 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import { decideStatusDelay, MAX_DELAY_MS } from './decideStatusDelay.ts';
 import type { JobControllerOptions } from './jobContext.ts';
+import type { JobMemory } from './jobMemory.ts';
 import { recordDropped } from './recordDropped.ts';
-import type { JobPlan } from './types.ts';
+import type { JobFacts, JobPlan, JobStatus } from './types.ts';
+import { isRecordAtRisk } from './unwritten.ts';
 
 /** Reasons that are normal; events with any other reason are warnings. */
 const NORMAL_REASONS: ReadonlySet<string> = new Set([
@@ -27,35 +31,37 @@ const NORMAL_REASONS: ReadonlySet<string> = new Set([
  */
 export async function updateJobStatus<T extends JobObject>(
   options: JobControllerOptions<T>,
-  object: T,
-  jobKey: string,
-  { status, condition, isQueued }: JobPlan<NonNullable<T['status']>>,
+  { object, facts, memory }: { object: T; facts: JobFacts<unknown, unknown>; memory: JobMemory },
+  plan: JobPlan<JobStatus>,
 ): Promise<number | undefined> {
   const { pace, kube, ref, recorder } = options;
-  const before = object.status?.conditions?.find(({ type }) => type === condition.type);
+  const { status, condition, isQueued } = plan;
+  const stored: JobStatus = object.status ?? {};
+  const before = stored.conditions?.find(({ type }) => type === condition.type);
   // It also counts as a new reason when instances that were waiting for an offer turn out not to
   // fit.
-  const isStuck = pace.wasQueued(jobKey) && !isQueued && status.pending !== undefined;
+  const isStuck = memory.isQueued === true && !isQueued && status.pending !== undefined;
   const isNew = before?.reason !== condition.reason || isStuck;
-  const isNormal = NORMAL_REASONS.has(condition.reason);
-  const waitMs = isNew && !isNormal ? 0 : pace.waitMs(jobKey, object.status, status, isQueued);
+  const type = NORMAL_REASONS.has(condition.reason) ? 'Normal' : 'Warning';
+  const warns = isNew && type === 'Warning';
+  const change =
+    (warns && !isQueued) || isRecordAtRisk(stored, plan, facts.tasks)
+      ? 'record'
+      : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
+  const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
+  if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
+  // Instances that wait only for their next offer need no event.
+  const isNews = isNew && waitMs === 0 && !(isQueued && condition.reason === 'InstancesPending');
+  if ((warns || isNews) && memory.warned !== condition.reason)
+    recorder.event(object, type, condition.reason, condition.message);
+  memory.warned = warns && waitMs > 0 ? condition.reason : undefined;
+  memory.isWaitOver = waitMs > 0 && (memory.isWaitOver === true || status.pending === undefined);
   if (waitMs > 0) return options.clock.nowMs() + waitMs;
-  const written = await writeStatus<JobObject>(kube, ref, object, status);
-  if (written !== object) pace.written(jobKey);
-  pace.setQueued(jobKey, isQueued);
-  const [from, to] = [object.status, status].map(desiredBy);
+  pace.forget(facts.key);
+  memory.isQueued = isQueued;
+  const [from, to] = [stored.counts?.desired, status.counts?.desired];
   if (from !== undefined && to !== undefined && from !== to)
     recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
   recordDropped(recorder, object, status);
-  // Instances that wait only for their next offer need no event.
-  if (isNew && !(isQueued && condition.reason === 'InstancesPending'))
-    recorder.event(object, isNormal ? 'Normal' : 'Warning', condition.reason, condition.message);
   return undefined;
 }
-
-interface StatusWithCounts {
-  readonly counts?: { readonly desired?: number | undefined } | undefined;
-}
-
-const desiredBy = (status: StatusWithCounts | undefined): number | undefined =>
-  status?.counts?.desired;

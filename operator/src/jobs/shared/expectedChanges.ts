@@ -1,0 +1,69 @@
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { CacheEvent } from '../../runtime/cache.ts';
+import { isUnbound } from '../../tasks/agentOfPod.ts';
+import { lastCrashOf } from '../../tasks/crashes.ts';
+import { isLingering } from '../../tasks/program.ts';
+import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isUpdating } from './gatherJob.ts';
+import type { JobFacts, JobPlan, JobStatus } from './types.ts';
+
+/**
+ * Returns a test for the Pod changes that merely follow from a plan. They change the job's counts,
+ * and call for no action. The last creation, start or finish is not among them: it changes the job's
+ * state. Call the test once for each change.
+ */
+export function expectedChanges(
+  { kind, tasks, starts }: JobFacts<unknown, unknown>,
+  { status, demand, kills, releases }: JobPlan<JobStatus>,
+): (event: CacheEvent<Pod>) => boolean {
+  const live = tasks.filter(({ terminal }) => !terminal);
+  // The first task starts a job's run time, and with `starts` each task admits the next.
+  if (live.length === 0 || starts !== undefined) return () => false;
+  const occupied = new Set(live.map(({ instance }) => instance));
+  return testFor({
+    starting: new Set([
+      ...demand.map(({ task }) => task.podName),
+      ...live.filter(isOnItsWay).map(nameOf),
+    ]),
+    stopped: new Set(kills.flatMap(({ task, leavesFirst }) => (leavesFirst ? [] : nameOf(task)))),
+    released: new Set(releases.filter(({ instance }) => occupied.has(instance)).map(nameOf)),
+    creating: demand.length,
+    finishing: kind === 'AdhocJob' && status.pending === undefined ? live.length : 0,
+    isWatched: isUpdating({ status }),
+  });
+}
+
+interface Expected {
+  readonly starting: Set<string>;
+  readonly stopped: ReadonlySet<string>;
+  readonly released: ReadonlySet<string>;
+  creating: number;
+  /** The number of tasks that may finish without making way for another instance. */
+  finishing: number;
+  /** True if an update measures how long each task has been ready. */
+  readonly isWatched: boolean;
+}
+
+const testFor = (expected: Expected) => (event: CacheEvent<Pod>) => {
+  const { starting, stopped, released, isWatched } = expected;
+  const task = taskViewOf(event.object);
+  const name = nameOf(task);
+  if (released.has(name)) return task.terminal;
+  if (event.kind === 'deleted') return false;
+  if (event.kind === 'added' && --expected.creating <= 0) return false;
+  if (stopped.has(name)) return !task.terminal;
+  if (task.state.state === 'FINISHED')
+    return --expected.finishing > 0 && !task.deleting && !isLingering(task.pod);
+  if (task.state.state === 'RUNNING')
+    return !isWatched && starting.delete(name) && starting.size > 0;
+  return starting.has(name) && isOnItsWay(task);
+};
+
+const nameOf = ({ pod }: TaskView): string => pod.metadata.name;
+
+const isOnItsWay = ({ pod, state: { state, reason } }: TaskView): boolean =>
+  (state === 'ASSIGNED' || state === 'STARTING') &&
+  !STUCK_REASONS.has(reason) &&
+  !isUnbound(pod) &&
+  lastCrashOf(pod) === undefined;

@@ -1,0 +1,97 @@
+import { expect, jest, test } from '@jest/globals';
+import { createSeededRng } from '../../../../common/model/seededRng.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { silentLog } from '../../../../test/support/frameworkHarness.ts';
+import {
+  ended,
+  NO_METRICS,
+  OperatorWorld,
+  RUNNING,
+} from '../../../../test/support/operatorWorld.ts';
+import { ControllerQueues } from '../../manager/controllerQueues.ts';
+import { atOnce } from '../../runtime/inSlices.ts';
+
+const SPEC = { role: '*', template: { image: 'app:1', resources: { cpus: '10m', mem: '16Mi' } } };
+const KEY = { namespace: 'apps', name: 'shop' };
+
+/** Runs the controllers of jobs. The test plays the kubelet. */
+function jobWorld(seed: (all: OperatorWorld) => unknown) {
+  const clock = new FakeClock();
+  const all = new OperatorWorld(clock);
+  all.node('node-1', { cpu: '64', memory: '64Gi', pods: '1000' });
+  seed(all);
+  const { controllers } = new ControllersByHand(all, clock).set;
+  const ports = { clock, rng: createSeededRng('jobs'), log: silentLog, metrics: NO_METRICS };
+  const queues = new ControllerQueues(
+    controllers.filter(({ name }) => name.includes('Job')),
+    ports,
+  );
+  const reads = jest.spyOn(all.world.pods, 'byIndex');
+  atOnce(queues.fill());
+  queues.start();
+  return {
+    clock,
+    all,
+    /** Returns the jobs that were decided as a whole since the last call. Each looks for orphans. */
+    decided() {
+      const keys = reads.mock.calls.flatMap(([index, key]) => (index === 'job' ? key : []));
+      reads.mockClear();
+      return keys;
+    },
+    async reportEach(phase: string, status: typeof RUNNING) {
+      await clock.advance(500);
+      for (const pod of all.world.pods.list()) {
+        if (pod.status?.phase !== phase) continue;
+        all.report(pod.metadata.name, status);
+        await clock.advance(10);
+      }
+    },
+  };
+}
+
+test('an instance is replaced, reported and released without a decision about its whole job', async () => {
+  const world = jobWorld((all) => all.make(SERVICE_JOBS, KEY.name, { ...SPEC, instances: 50 }));
+  const { all, clock } = world;
+  const counts = () => all.world.serviceJobs.get(KEY)?.status?.counts;
+  await world.reportEach('Pending', RUNNING);
+  await clock.advance(600_000);
+  expect(world.decided()).not.toEqual([]);
+  for (const { metadata } of all.world.pods.list().slice(10, 20)) {
+    all.report(metadata.name, ended(1, isoTime(clock.nowMs())));
+    await clock.advance(1_000);
+    expect(counts()).toMatchObject({ running: 49, assigned: 1, updated: 50 });
+    await world.reportEach('Pending', RUNNING);
+    expect(counts()).toMatchObject({ running: 50, assigned: 0 });
+  }
+  expect([...all.api.all(PODS)]).toHaveLength(60);
+  await clock.advance(120_000);
+  expect([...all.api.all(PODS)]).toHaveLength(50);
+  expect(world.decided()).toEqual([]);
+});
+
+test('a job is not decided for each task that starts or finishes, but at once for the last', async () => {
+  const world = jobWorld((all) => all.make(ADHOC_JOBS, KEY.name, { ...SPEC, instances: 100 }));
+  await world.reportEach('Pending', RUNNING);
+  await world.reportEach('Running', ended(0));
+  expect(world.all.world.adhocJobs.get(KEY)?.status?.result).toBe('Succeeded');
+  expect(world.decided().length).toBeLessThan(20);
+});
+
+test('a new job does not wait for the jobs that a new leader has inherited', async () => {
+  const world = jobWorld((all) => {
+    for (let at = 0; at < 100; at += 1) {
+      const { metadata } = all.make(SERVICE_JOBS, `job-${at}`, { ...SPEC, instances: 0 });
+      const status = { observedGeneration: 1 };
+      all.api.patch(SERVICE_JOBS, metadata, 'merge', { status }, { subresource: 'status' });
+    }
+    all.make(SERVICE_JOBS, KEY.name, SPEC);
+  });
+  await world.clock.advance(0);
+  const order = [...new Set(world.decided())];
+  expect(order).toHaveLength(101);
+  expect(order.slice(0, 25)).toContain('ServiceJob/apps/shop');
+});

@@ -1,0 +1,89 @@
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { Semaphore } from '../../../../common/system/semaphore.ts';
+import type { Controller, Watch } from '../../runtime/controller.ts';
+
+/**
+ * The causes for which a job is reconciled. Each has its own workers, so that neither a new job nor
+ * a stopped instance waits behind updates that are about to stop further instances. A reconcile
+ * mostly waits for its writes. With more workers, these could time out in the client's queue.
+ */
+const CAUSES = {
+  /** The job has changed, or something that it depends on. */
+  job: { suffix: '', concurrency: 16 },
+  /** One of the job's instances has changed, or has something due. */
+  instances: { suffix: 'Instances', concurrency: 24 },
+  /** An update takes its next step. */
+  step: { suffix: 'Update', concurrency: 8 },
+} as const;
+
+export type Cause = keyof typeof CAUSES;
+
+/** Reconciles the jobs of one kind. Guarantees: no job is reconciled by two workers at once. */
+export class JobQueues {
+  readonly #clock: Clock;
+  readonly #reconcile: (key: string, cause: Cause) => Promise<void>;
+  readonly #queues = new Map<Cause, (key: string) => void>();
+  /** The jobs that are being reconciled, and the causes that wait for that to end. */
+  readonly #running = new Map<string, { lock: Semaphore; waiting: Set<Cause> }>();
+  readonly #timers = new Map<string, { readonly dueMs: number; readonly cancel: CancelTimer }>();
+
+  constructor(clock: Clock, reconcile: (key: string, cause: Cause) => Promise<void>) {
+    this.#clock = clock;
+    this.#reconcile = reconcile;
+  }
+
+  controller(name: string, cause: Cause, watches: readonly Watch[] = []): Controller {
+    const { suffix, concurrency } = CAUSES[cause];
+    const connect: Watch = (enqueue) => {
+      this.#queues.set(cause, enqueue);
+      return () => {
+        this.#queues.delete(cause);
+        for (const key of this.#timers.keys()) this.#cancel(key);
+      };
+    };
+    return {
+      name: name + suffix,
+      concurrency,
+      watches: [connect, ...watches],
+      reconcile: (key) => this.#run(key, cause).then(() => ({ kind: 'awaitChange' })),
+    };
+  }
+
+  add(key: string, cause: Cause): void {
+    const waiting = this.#running.get(key)?.waiting;
+    if (waiting === undefined) this.#queues.get(cause)?.(key);
+    else waiting.add(cause);
+  }
+
+  /** A job has one timer: the earliest that was asked for since its last reconcile began. */
+  addAfter(key: string, cause: Cause, delayMs: number): void {
+    const dueMs = this.#clock.monotonicMs() + delayMs;
+    if (!this.#queues.has(cause) || dueMs >= (this.#timers.get(key)?.dueMs ?? Infinity)) return;
+    this.#cancel(key);
+    const cancel = this.#clock.setTimer(Math.max(delayMs, 1), () => {
+      this.#timers.delete(key);
+      this.add(key, cause);
+    });
+    this.#timers.set(key, { dueMs, cancel });
+  }
+
+  #cancel(key: string): void {
+    this.#timers.get(key)?.cancel();
+    this.#timers.delete(key);
+  }
+
+  async #run(key: string, cause: Cause): Promise<void> {
+    const job = this.#running.get(key) ?? { lock: new Semaphore(1), waiting: new Set<Cause>() };
+    this.#running.set(key, job);
+    const release = await job.lock.acquire();
+    this.#cancel(key);
+    // Every reconcile decides the instances that have changed so far.
+    job.waiting.delete('instances');
+    job.waiting.delete(cause);
+    await this.#reconcile(key, cause).finally(() => {
+      if (job.lock.waiting > 0) return release();
+      this.#running.delete(key);
+      for (const next of job.waiting) this.add(key, next);
+    });
+  }
+}
