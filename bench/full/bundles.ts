@@ -21,6 +21,7 @@ interface Scan {
  */
 const SCANS: { readonly [name: string]: Scan } = {
   allocation: { opening: /^ +isExhausted\(\w+\) \{/gm },
+  rooms: { opening: /^ +#mayFitOn\(\w+\) \{/gm, isOptional: true },
   fitChecks: { opening: /^function failedCheck\d*\(.*\) \{/gm },
   victimSearch: {
     opening: /^function screenAgents\d*\(.*\b(agents\d*)\b.*\) \{/gm,

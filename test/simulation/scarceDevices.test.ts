@@ -6,12 +6,9 @@ const GPUS = { 'nvidia.com/gpu': '2' };
 const mixed = (plain: number, withGpus: number) =>
   new QueueWorld({ a: {}, b: {} }).nodes('cpu', plain).nodes('gpu', withGpus, GPUS);
 
-describe.each([
-  { offers: 'together', sliceMs: 8 },
-  { offers: 'one by one', sliceMs: 0 },
-])('when offers arrive $offers, work without GPUs', ({ sliceMs }) => {
+describe('work without GPUs', () => {
   test('of two roles leaves all GPUs usable', async () => {
-    const world = await mixed(6, 2).start({ sliceMs });
+    const world = await mixed(6, 2).start();
     world.service('web', 'a', 8);
     world.batch('crunch', 'b', 4);
     await world.untilStarts(12, 3_000);
@@ -21,7 +18,7 @@ describe.each([
   });
 
   test('gets the GPU nodes without delay, and by share, once the others are full', async () => {
-    const world = await mixed(2, 4).start({ sliceMs });
+    const world = await mixed(2, 4).start();
     world.batch('first', 'a', 20);
     world.batch('second', 'b', 20);
     await world.untilStarts(12, 500);
@@ -29,7 +26,7 @@ describe.each([
   });
 });
 
-test('a large job keeps off GPU nodes although a limit caps its offers', async () => {
+test('a large job keeps off GPU nodes under a limit', async () => {
   const world = mixed(2, 20);
   world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '3' } });
   await world.start();
@@ -47,14 +44,6 @@ test('a preferred node affinity wins', async () => {
   world.batch('near', 'a', 1, { podTemplate: { spec: { affinity, containers } } });
   await world.untilStarts(1, 500);
   expect(world.agentsOf('near')).toEqual(['gpu-1']);
-});
-
-test('a task takes a GPU node if the better node is never offered', async () => {
-  // The tiny node has too little for any offer, and enough for the task.
-  const world = await mixed(0, 1).nodes('tiny', 1, { cpu: '5m', memory: '16Mi' }).start();
-  world.batch('small', 'a', 1, taskOf(0, { cpus: '5m' }));
-  await world.untilStarts(1, 2_500);
-  expect(world.agentsOf('small')).toEqual(['gpu-1']);
 });
 
 test.each([

@@ -5,7 +5,7 @@ import { ZONE } from '../../operator/src/placement/jobPlaces.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
 import { Shop } from './shop.ts';
 
-/** Starts a job without instances, whose role has a limit that fits into the offer of one node. */
+/** Starts a job without instances, whose role has a limit that fits on one node. */
 async function limitedShop(nodes: number, cpus: number): Promise<Shop> {
   const shop = new Shop({ instances: 0 });
   for (let number = 3; number <= nodes; number++)
@@ -24,13 +24,13 @@ const nodesOf = (shop: Shop): readonly string[] =>
   shop.live.map(({ spec }) => spec.nodeName ?? '').toSorted();
 
 describe('the instances of a service', () => {
-  test('spread evenly although the offers of a cycle arrive one by one', async () => {
+  test('spread evenly', async () => {
     const shop = new Shop();
     await shop.until('all are placed', () => shop.live.length === 4, 1_000);
     expect(nodesOf(shop)).toEqual(['node-1', 'node-1', 'node-2', 'node-2']);
   });
 
-  test('spread although a limit lets their role be offered one agent at a time', async () => {
+  test('spread although the limit of their role fits on one agent', async () => {
     const shop = await limitedShop(3, 3);
     await scale(shop, 3);
     expect(nodesOf(shop)).toEqual(['node-1', 'node-2', 'node-3']);
@@ -81,20 +81,20 @@ describe('the instances of a service', () => {
     expect(nodesOf(shop)).toEqual(['node-1', 'node-1']);
   });
 
-  test('share an agent after two seconds if the better one is never offered', async () => {
+  test('use an agent that is too small for any offer', async () => {
     const shop = new Shop({ instances: 0 });
     // Too little memory for any offer, and enough for a task.
     shop.all.node('node-3', { cpu: '5m', memory: '16Mi', pods: '110' });
     shop.change({ template: { image: 'good:1', resources: { cpus: '5m', mem: '16Mi' } } });
     await shop.clock.advance(1_000);
-    await scale(shop, 3, 2_500);
-    expect(nodesOf(shop)).not.toContain('node-3');
+    await scale(shop, 3);
+    expect(nodesOf(shop)).toContain('node-3');
   });
 
-  test('start in one cycle if they are many', async () => {
+  test('spread under a limit if they are many', async () => {
     const shop = await limitedShop(2, 3);
     shop.change({ template: { image: 'good:1', resources: { cpus: '100m', mem: '16Mi' } } });
     await scale(shop, 21);
-    expect(new Set(nodesOf(shop)).size).toBe(1);
+    expect(new Set(nodesOf(shop)).size).toBe(2);
   });
 });

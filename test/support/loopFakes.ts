@@ -35,8 +35,7 @@ export class Member implements FrameworkCallbacks {
 
 /** A launcher whose launches the test completes manually. */
 export class HandLauncher implements Launcher {
-  queued = 0;
-  readonly waiting = (): number => this.queued;
+  readonly waiting = (): number => 0;
   readonly open: { readonly launch: Launch; readonly done: (result: LaunchResult) => void }[] = [];
   launch(launch: Launch, done: (result: LaunchResult) => void): void {
     this.open.push({ launch, done });

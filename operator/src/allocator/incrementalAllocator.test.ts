@@ -29,23 +29,26 @@ function agentNamed(name: string) {
   return { id: agentId(name), total, allocatable: total, hasGpus: false, ...open };
 }
 
-test('a run under quotas visits no agent if nothing changed since a run without offers', () => {
-  const allocator = new IncrementalAllocator(OPTIONS);
-  const limits = { cpus: 1000 };
-  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits }]);
-  const addAgent = (name: string): void =>
+test('a change makes other agents due only if it frees quota for which they were withheld', () => {
+  const core = new Core(engineOptionsOf(OPTIONS));
+  const allocator = new IncrementalAllocator(OPTIONS, core);
+  const visit = jest.spyOn(core.cycle, 'visit');
+  const empty = (name: string): void =>
     allocator.setAgent(agentId(name), { agent: agentNamed(name), allocations: [] });
-  for (let at = 0; at < 50; at += 1) addAgent(`node-${at}`);
-  // Each step visits one agent, so a run over all agents needs more than 20 steps.
-  const visitsAll = (): boolean => {
-    const run = allocator.begin({ nowMs: 0, seed: 1 });
-    const isShort = run.step(20);
-    run.step(1000);
-    return !isShort;
+  const visits = (): number => {
+    visit.mockClear();
+    allocator.begin({ nowMs: 0, seed: 1 }).step(1000);
+    return visit.mock.calls.length;
   };
-  expect([visitsAll(), visitsAll()]).toEqual([true, false]);
-  addAgent('new');
-  expect(visitsAll()).toBe(true);
+  allocator.setFramework(SPARK);
+  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits: { cpus: 50_000 } }]);
+  for (let at = 0; at < 50; at += 1) setTask(allocator, agentNamed(`full-${at}`), 1000);
+  for (const name of ['a', 'b', 'c']) empty(name);
+  expect([visits(), visits(), visits()]).toEqual([53, 3, 0]);
+  empty('d');
+  expect(visits()).toBe(1);
+  empty('full-0');
+  expect(visits()).toBe(5);
 });
 
 test('a decline frees the offer without reading the allocations of the agent', () => {
@@ -68,13 +71,6 @@ test('a decline frees the offer without reading the allocations of the agent', (
   offered();
   reads = 0;
   expect([offered(), reads]).toEqual([[{ cpus: 1000 }], 0]);
-});
-
-test('a run under quotas does not visit full agents', () => {
-  const allocator = new IncrementalAllocator(OPTIONS);
-  allocator.setRoles([{ path: WEB, weightMilli: 1000, guarantees: {}, limits: { cpus: 1000 } }]);
-  for (let at = 0; at < 50; at += 1) setTask(allocator, agentNamed(`node-${at}`), 1000);
-  expect(allocator.begin({ nowMs: 0, seed: 1 }).step(20)).toBe(true);
 });
 
 test('a filter saves the draft of an offer again after a task was replaced', () => {

@@ -19,8 +19,10 @@ import { enterPastUse } from './engine/enterPastUse.ts';
 import { admitRole, dropRole, putRole } from './engine/enterRole.ts';
 import { Loans } from './engine/loans.ts';
 import { engineOptionsOf } from './engine/options.ts';
-import { Run } from './engine/run.ts';
+import { findDue, Run } from './engine/run.ts';
+import { leaveIdleRoles, takeTurns } from './engine/turns.ts';
 import { lendsGuarantees } from './keptGuarantees.ts';
+import { Rooms } from './rooms.ts';
 import { type ShareTree, shareTreeOf } from './shareTree.ts';
 import type {
   AgentFacts,
@@ -33,6 +35,7 @@ import type {
   PlannedOffer,
   RoleSpec,
   RunOptions,
+  TurnOptions,
 } from './types.ts';
 import { sumOfGuarantees } from './unmetGuarantees.ts';
 
@@ -67,9 +70,9 @@ const NOTHING: AgentFacts = { agent: undefined, allocations: [] };
  * Outside this folder, only `test/support` may import the engine.
  *
  * A run normally visits only the agents that changed. It visits all agents after a change to a
- * framework, role or filter. While any quota is set, it visits all agents after any change,
- * because every agent counts against quotas.
- * Guarantees: after a run without `demands`, `allocate` would offer nothing more for the same facts.
+ * framework, role or filter. `QuotaWaits` adds the agents that a quota has withheld.
+ * Mezzo's own scheduler gets no offers: it reads `rooms`, and places its tasks in `takeTurns`.
+ * Guarantees: after a run without offers, `allocate` would offer nothing for the same facts.
  * The same facts, order and seeds give the same plans.
  * Assumes: a run's offers stay outstanding until `setAgent` replaces them; nothing is changed
  * during a run.
@@ -89,8 +92,6 @@ export class IncrementalAllocator {
   #running: Run | undefined;
   #plan: AllocationPlan | undefined;
   #revision = 0;
-  /** True if the last run made no offer, and no agent, framework or filter has changed since. */
-  #isSettled = false;
 
   /** Tests pass `core` in order to inspect the engine's state. */
   constructor(
@@ -107,8 +108,8 @@ export class IncrementalAllocator {
   setAgent(id: AgentId, facts: AgentFacts): void {
     this.#assertNotRunning();
     this.#revision += 1;
-    this.#isSettled = false;
     const core = this.#core;
+    core.ledger.quota.maxKept = this.#loans?.maxKept();
     const row = core.ledger.agents.find(id);
     if (row !== undefined && facts === this.#beforeOffers[row]) {
       endOffers(core, row);
@@ -242,7 +243,6 @@ export class IncrementalAllocator {
 
   setFramework(framework: AllocatorFramework): void {
     this.#assertNotRunning();
-    this.#isSettled = false;
     const before = this.#frameworks.get(framework.id);
     this.#frameworks.set(framework.id, framework);
     putFramework(this.#core, framework);
@@ -251,7 +251,6 @@ export class IncrementalAllocator {
 
   removeFramework(id: FrameworkId): void {
     this.#assertNotRunning();
-    this.#isSettled = false;
     this.#frameworks.delete(id);
     dropFramework(this.#core, id);
   }
@@ -262,7 +261,6 @@ export class IncrementalAllocator {
    */
   refuse(filter: OfferFilter): void {
     this.#assertNotRunning();
-    this.#isSettled = false;
     enterFilter(this.#core, filter);
   }
 
@@ -341,21 +339,37 @@ export class IncrementalAllocator {
     return shareTreeOf(this.#core.ledger);
   }
 
+  /**
+   * Returns the free room as Mezzo's own scheduler sees it. `pending` are the roles in which the
+   * scheduler has pending tasks.
+   */
+  rooms(pending: ReadonlySet<RolePath>): Rooms {
+    this.#assertNotRunning();
+    const { ledger } = this.#core;
+    leaveIdleRoles(this.#core, pending);
+    if (ledger.quota.guaranteed.size > 0) ledger.refreshHeadroom();
+    return new Rooms(this.#core);
+  }
+
+  /**
+   * Gives turns to the scheduler, and to the frameworks that rank before it. The callbacks must
+   * enter each task and offer with `setAgent`. Returns false if the scheduler stopped early.
+   */
+  takeTurns(options: TurnOptions): boolean {
+    this.#assertNotRunning();
+    findDue(this.#core, options.nowMs);
+    return takeTurns(this.#core, options);
+  }
+
   /** Starts a run over the agents that are due; nothing may be changed until it is complete. */
   begin(options: RunOptions): AllocationRun {
     this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;
-    const hasExpiry = (this.nextExpiryMs() ?? Number.POSITIVE_INFINITY) <= options.nowMs;
-    if (core.ledger.isBoundByQuotas && (!this.#isSettled || hasExpiry)) core.dueAll();
-    this.#isSettled = true;
     core.ledger.quota.maxKept = this.#loans?.maxKept();
     let taken = 0;
     const all: PlannedOffer[] = [];
-    const run = new Run(core, options, (offer) => {
-      this.#isSettled = false;
-      all.push(offer);
-    });
+    const run = new Run(core, options, (offer) => all.push(offer));
     this.#running = run;
     return {
       step: (steps) => {

@@ -10,8 +10,6 @@ export interface ShareNode {
   /** The tasks, offers and holds of the subtree, including revocable resources. */
   readonly allocated: Resources;
   readonly guarantees: Resources;
-  /** True if the node and its siblings are drawn at random instead of ordered by share. */
-  readonly isDrawn: boolean;
 }
 
 /** The figures by which the allocator orders roles. */
@@ -32,7 +30,6 @@ export function shareTreeOf({ roles, quota, totals, space }: Ledger): ShareTree 
     guarantees: quota.guaranteed.has(row)
       ? space.write(quota.guarantee.data, row * space.stride)
       : {},
-    isDrawn: roles.isRandom[roles.parent[row] as number] === 1,
   });
   return {
     total: space.write(counted, 0),

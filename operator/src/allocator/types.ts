@@ -136,23 +136,24 @@ export interface AllocatorFramework {
   readonly tolerations?: readonly RoleToleration[];
 }
 
-/** The offers that Mezzo's own scheduler can use in one role. Its holds are offered regardless. */
-export interface RoleDemand {
-  /** An agent must have this much free, counting revocable resources. */
-  readonly smallest: Resources;
-  /** If set, an agent must also match `anyOf`, or be part of a sample. */
-  readonly only?: {
-    readonly anyOf: readonly { readonly attribute: string; readonly values: readonly string[] }[];
-    /** A run offers `count` agents that have `size` free, and the next run continues. */
-    readonly samples: readonly { readonly size: Resources; readonly count: number }[];
-  };
-}
+export type RunOptions = Pick<AllocateOptions, 'nowMs' | 'seed'>;
 
-/** A role without an entry has no waiting tasks, although it may not be suppressed yet. */
-export type RoleDemands = ReadonlyMap<RolePath, RoleDemand>;
-
-export interface RunOptions extends Pick<AllocateOptions, 'nowMs' | 'seed'> {
-  readonly demands?: RoleDemands | undefined;
+export interface TurnOptions extends RunOptions {
+  /** The roles in which Mezzo's own scheduler has tasks to try. */
+  readonly roles: readonly RolePath[];
+  /**
+   * Asks the scheduler to place one task of the role, and to charge it. `claim` is set if the role
+   * has this turn because of a guarantee, and says what is unmet. `stop` ends all turns.
+   */
+  readonly ask: (role: RolePath, claim: Resources | undefined) => 'placed' | 'none' | 'stop';
+  /** True while the scheduler wants no turn in the role beyond its guarantee. Never true for all. */
+  readonly defers: (role: RolePath) => boolean;
+  readonly onOffer: (offer: PlannedOffer) => void;
+  /**
+   * The agents that earlier turns of the cycle have offered to each client. None is offered twice,
+   * so a framework that declines without a filter cannot take all turns.
+   */
+  readonly offered: Map<string, Set<string>>;
 }
 
 /**

@@ -267,7 +267,6 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     ...options,
     loop,
     workloads: combineWorkloads(ownSources),
-    holds: () => holds.list(),
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
   });

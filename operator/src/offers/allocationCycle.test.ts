@@ -118,21 +118,6 @@ test('an offer cannot be accepted once a hold on another agent has taken its quo
   expect([offer?.resources['cpus'], outcome.kind]).toEqual([4000, 'invalidOffers']);
 });
 
-test('an offer waits for up to 250 ms while Pods are queued in the launcher', async () => {
-  const [clock, member, launcher] = [new FakeClock(), new Member(), new HandLauncher()];
-  const all = new OperatorWorld(clock);
-  all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
-  launcher.queued = 1_000;
-  const loop = pausingLoop(all, clock, [], launcher);
-  loop.start();
-  await clock.advance(1);
-  loop.scheduling.register(FRAMEWORK, member);
-  await clock.advance(249);
-  expect(member.offers).toHaveLength(0);
-  await clock.advance(1);
-  expect(member.offers).toHaveLength(1);
-});
-
 test.each([
   ['is held for a job', {}, 'refused'],
   ['is held for a job that may not start yet', { state: 'waiting' as const }, 'refused'],

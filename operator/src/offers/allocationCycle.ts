@@ -17,6 +17,7 @@ import type { CycleParts } from './cycleParts.ts';
 import { decideRescinds, mayShiftShares, newestFirst, type Rescind } from './decideRescinds.ts';
 import type { LedgerChanges } from './ledgerUpdater.ts';
 import { offersToMeetLimits } from './rescindRules.ts';
+import { SchedulerTurns } from './schedulerTurns.ts';
 
 type Holds = CycleParts['agentCache']['holds'];
 
@@ -24,10 +25,12 @@ type Holds = CycleParts['agentCache']['holds'];
 const RUN_STEPS = 64;
 /** Number of changed agents that are processed together. */
 const AGENT_BATCH_SIZE = 500;
+/** Maximum number of rounds in a cycle, so that a stream of new tasks cannot keep it from ending. */
+const MAX_ROUNDS = 100;
 
 /**
- * Runs allocation cycles: updates the ledger, rescinds offers that are no longer valid, and offers
- * free resources.
+ * Runs allocation cycles: updates the ledger, rescinds offers that are no longer valid, lets
+ * Mezzo's own scheduler place its tasks, and offers the remaining free resources.
  *
  * A cycle may pause at every `yield`. During a pause, an accept or decline still ends its offer
  * immediately, while every other change waits for the next cycle. An offer is not sent if its
@@ -36,12 +39,14 @@ const AGENT_BATCH_SIZE = 500;
  */
 export class AllocationCycle {
   readonly #parts: CycleParts;
+  readonly #turns: SchedulerTurns;
   #number = 0;
   #unavailable: ReadonlyMap<string, Unavailability> = new Map();
   #offered = 0;
 
   constructor(parts: CycleParts) {
     this.#parts = parts;
+    this.#turns = new SchedulerTurns(parts);
   }
 
   /** Number of cycles since the process started. */
@@ -55,22 +60,51 @@ export class AllocationCycle {
   }
 
   *run(startedMs: number): Generator<void, void> {
-    const { options, outstanding, agentCache, updater, inverse, admitted } = this.#parts;
+    const { options, outstanding, inverse } = this.#parts;
+    this.#number += 1;
+    this.#offered = 0;
     this.#expire(startedMs);
+    yield* this.#update();
+    yield* this.#place();
+    yield* this.#offer();
+    const unavailable = this.#unavailable;
+    inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()), options.notices?.());
+    options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));
+  }
+
+  /** Brings the ledger up to date, and rescinds the offers that the changes have made harmful. */
+  *#update(): Generator<void, void> {
+    const { options, agentCache, updater, admitted } = this.#parts;
     const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
     const firstHolds = agentCache.holds;
     yield* agentCache.refresh();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
+    const read = this.#turns.takeRead();
     yield* updater.update(changes);
     const holds = this.#enterHoldsSince(firstHolds, changes);
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
     this.#enterHoldsSince(holds, changes);
     endCheck();
-    yield* this.#offer(unavailable);
-    inverse.refresh(unavailable, () => this.#holdersOn(unavailable.keys()), options.notices?.());
-    options.metrics.oldestOffer(Math.max(0, startedMs - outstanding.oldestAtMs()));
+    this.#turns.wake(new Set([...read, ...changes.agents.keys()]));
+  }
+
+  /**
+   * Runs the scheduler's rounds. Nothing can be rescinded from a launch, so each round first enters
+   * what has changed during the pauses, and does not pause itself.
+   */
+  *#place(): Generator<void, void> {
+    const { options, scheduler } = this.#parts;
+    const cycle = { number: this.#number, offered: new Map() };
+    for (let round = 0; round < MAX_ROUNDS; round++) {
+      if (scheduler?.hasWork(cycle.number) !== true || !options.mayAct()) return;
+      atOnce(this.#update());
+      const { isComplete, issued } = this.#turns.round(cycle, (offer) => this.#issue([offer]));
+      this.#send(issued);
+      if (isComplete) return;
+      yield;
+    }
   }
 
   /**
@@ -133,7 +167,7 @@ export class AllocationCycle {
       yield;
     }
     if (changes.formerSpecs !== undefined && this.#mayRescindAfter(changes.formerSpecs)) {
-      const { snapshot } = this.#parts.snapshot();
+      const snapshot = this.#withScheduler(this.#parts.snapshot().snapshot);
       const before = { ...snapshot, roles: changes.formerSpecs };
       const offers = outstanding.all();
       yield* this.#rescind(decideRescinds({ snapshot, before, offers, unavailable, mode }));
@@ -157,6 +191,14 @@ export class AllocationCycle {
     const agents = new Set(rescinds.map((rescind) => rescind.offer.agent));
     for (const agent of agents) agentCache.freshRecord(agent);
     yield* updater.updateAgents(agents, { agents: new Map(), formerSpecs: undefined });
+  }
+
+  /** A role that gains weight can use rescinded room if Mezzo's own scheduler waits in it, too. */
+  #withScheduler(snapshot: AllocatorSnapshot): AllocatorSnapshot {
+    const roles = [...(this.#parts.scheduler?.roles() ?? [])];
+    const capabilities = { revocable: true, gpu: true };
+    const own = { id: JOBS_FRAMEWORK, roles, suppressedRoles: [], active: true, capabilities };
+    return { ...snapshot, frameworks: [...snapshot.frameworks, own] };
   }
 
   /** Whether a change of policies needs the rules that read every task of the cluster. */
@@ -189,23 +231,24 @@ export class AllocationCycle {
     };
   }
 
-  *#offer(unavailable: ReadonlyMap<string, Unavailability>): Generator<void, void> {
-    const { options, updater, connected } = this.#parts;
-    this.#number += 1;
-    this.#offered = 0;
-    const demands = connected.callbacks(JOBS_FRAMEWORK)?.demands?.();
-    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number, demands });
+  *#offer(): Generator<void, void> {
+    const { options, updater } = this.#parts;
+    const run = updater.begin({ nowMs: options.clock.nowMs(), seed: this.#number });
     const steps = options.sliceMs === 0 ? 1 : RUN_STEPS;
     for (let isDone = false; !isDone; ) {
       isDone = run.step(steps);
-      const planned = run.take();
-      if (planned.length > 0) this.#issue(planned.toSorted(compareOffers), unavailable);
+      const planned = run.take().toSorted(compareOffers);
+      if (planned.length > 0) {
+        const issued = this.#issue(planned);
+        updater.confirmOffers(planned, issued);
+        this.#send(issued);
+      }
       if (!isDone) yield;
     }
   }
 
-  #issue(planned: readonly PlannedOffer[], unavailable: ReadonlyMap<string, Unavailability>): void {
-    const { options, connected, outstanding, updater } = this.#parts;
+  #issue(planned: readonly PlannedOffer[]): readonly OutstandingOffer[] {
+    const { options, connected, outstanding } = this.#parts;
     const mayAct = options.mayAct();
     const holds = lazy(() =>
       openHoldsNow(options.world, options.launcher.assumed(), options.holds()),
@@ -214,11 +257,14 @@ export class AllocationCycle {
       .filter((offer) => isEmpty(offer.fromHold) || isStillHeld(offer, holds()))
       .filter((offer) => mayAct && connected.wants(offer.framework, offer.role))
       .map((offer) => {
-        const unavailability = unavailable.get(offer.agent);
+        const unavailability = this.#unavailable.get(offer.agent);
         return unavailability === undefined ? offer : { ...offer, unavailability };
       });
-    const issued = outstanding.issue(offers);
-    updater.confirmOffers(planned, issued);
+    return outstanding.issue(offers);
+  }
+
+  #send(issued: readonly OutstandingOffer[]): void {
+    const { options, connected } = this.#parts;
     this.#offered += issued.length;
     for (const [framework, own] of Map.groupBy(issued, (offer) => offer.framework)) {
       options.metrics.offer('sent', framework, own.length);

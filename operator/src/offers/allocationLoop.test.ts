@@ -2,7 +2,6 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import {
   agentId,
   frameworkId,
-  JOBS_FRAMEWORK,
   type OfferId,
   offerId,
   type RolePath,
@@ -754,7 +753,8 @@ test('makes no offers after stop', async () => {
 });
 
 describe('held room that was declined', () => {
-  const hold: Hold = { ...VIP_HOLD, state: 'waiting' };
+  const hold: Hold = { ...VIP_HOLD, framework: F };
+  const waiting: Hold = { ...hold, state: 'waiting' };
   const change = (next: readonly Hold[]) => (): void => {
     holds = [...next];
     loop.trigger();
@@ -763,11 +763,15 @@ describe('held room that was declined', () => {
   test.each([
     { when: 'a hold appears', first: [], act: change([hold]) },
     { when: 'it grows', act: change([{ ...hold, resources: { cpus: 3500 } }]) },
-    { when: 'it becomes usable', act: change([{ ...hold, state: 'usable' }]) },
-    { when: 'the hold ends', act: change([]) },
-    { when: 'the hold ends without an event', act: () => holds.pop(), withinMs: 1_010 },
-    { when: 'its role is nudged', act: () => loop.offerHolds(WEB) },
-    { when: 'its role is revived', act: () => loop.scheduling.revive(JOBS_FRAMEWORK, [WEB]) },
+    { when: 'it becomes usable', first: [waiting], act: change([hold]) },
+    { when: 'the hold ends', first: [waiting], act: change([]) },
+    {
+      when: 'the hold ends without an event',
+      first: [waiting],
+      act: () => holds.pop(),
+      withinMs: 1_010,
+    },
+    { when: 'its role is revived', act: () => loop.scheduling.revive(F, [WEB]) },
     {
       when: 'a Pod on its agent changes',
       act: () => {
@@ -777,9 +781,9 @@ describe('held room that was declined', () => {
     },
   ])('is not offered again until $when', async ({ first = [hold], act, withinMs = 10 }) => {
     holds = [...first];
-    const jobs = join(JOBS_FRAMEWORK);
+    const jobs = join(F);
     await clock.advance(10);
-    loop.scheduling.decline(JOBS_FRAMEWORK, idsOf(jobs), 60_000);
+    loop.scheduling.decline(F, idsOf(jobs), 60_000);
     await clock.advance(2_500);
     expect(jobs.offers).toHaveLength(1);
     act();

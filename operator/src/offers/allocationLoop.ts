@@ -1,15 +1,16 @@
-import type { OfferId, RolePath } from '../../../common/model/ids.ts';
+import type { OfferId } from '../../../common/model/ids.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import { AllocationCycle } from './allocationCycle.ts';
 import { AllocationState } from './allocationState.ts';
 import { CyclePacer } from './cyclePacer.ts';
 import { CycleParts } from './cycleParts.ts';
 import { FrameworkCalls } from './frameworkCalls.ts';
+import type { OwnScheduler } from './ownScheduler.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 import type { Scheduling } from './types.ts';
 
-/** Maximum time between cycles while room is held, because a hold can end without an event. */
-const HOLD_CHECK_MS = 1_000;
+/** Maximum time between cycles while a hold, or a task's obstacle, can end without an event. */
+const RECHECK_MS = 1_000;
 
 /** Runs allocation cycles between `start` and `stop`. */
 export class AllocationLoop {
@@ -34,7 +35,6 @@ export class AllocationLoop {
       begin: (startedMs) => (mayAct() ? this.#cycle.run(startedMs) : undefined),
       onDone: (busyMs) => metrics.allocationCycle(busyMs, this.#cycle.offered),
       untilNextMs: () => this.#untilNextExpiry(),
-      queuedPods: () => options.launcher.waiting(),
     });
   }
 
@@ -57,9 +57,9 @@ export class AllocationLoop {
     if (ids.length > 0) this.trigger();
   }
 
-  /** Offers the room that is held for a role again, even if the job scheduler has declined it. */
-  offerHolds(role: RolePath): void {
-    if (this.#parts.holdWatch.nudge(role)) this.trigger();
+  /** Lets the cycles give turns to Mezzo's own scheduler. */
+  serve(scheduler: OwnScheduler): void {
+    this.#parts.scheduler = scheduler;
   }
 
   /** Number of cycles since the process started. */
@@ -80,10 +80,11 @@ export class AllocationLoop {
   /** Time until the next filter, back-off or offer expires, capped at `safetyNetMs`. */
   #untilNextExpiry(): number {
     const { clock, safetyNetMs, offerTimeoutMs } = this.#parts.options;
+    const { holdWatch, scheduler } = this.#parts;
     const monotonicMs = this.#parts.nowMs();
     const untilMs = Math.min(
       safetyNetMs,
-      this.#parts.holdWatch.hasHolds ? HOLD_CHECK_MS : safetyNetMs,
+      holdWatch.hasHolds || scheduler?.hasWork(this.#cycle.count + 1) ? RECHECK_MS : safetyNetMs,
       (this.#parts.updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,

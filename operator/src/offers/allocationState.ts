@@ -1,4 +1,9 @@
-import { type AgentId, agentId, type FrameworkId } from '../../../common/model/ids.ts';
+import {
+  type AgentId,
+  agentId,
+  type FrameworkId,
+  JOBS_FRAMEWORK,
+} from '../../../common/model/ids.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
 import type { ShareTree } from '../allocator/shareTree.ts';
@@ -17,7 +22,7 @@ import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
-import { decideOfferReasons, type RoleReasons } from './decideOfferReasons.ts';
+import { decideOfferReasons, ownReasons, type RoleReasons } from './decideOfferReasons.ts';
 import type { OfferAnswers } from './offerAnswers.ts';
 import type { Offer } from './types.ts';
 
@@ -151,6 +156,8 @@ export class AllocationState {
    * not connected. Scans every agent.
    */
   whyNoOffers(framework: FrameworkId): readonly RoleReasons[] | undefined {
+    if (framework === JOBS_FRAMEWORK)
+      return [...(this.#parts.scheduler?.roles() ?? [])].map(ownReasons);
     const known = this.#parts.connected.rolesFor(framework);
     if (known === undefined) return undefined;
     const nowMs = this.#parts.options.clock.nowMs();

@@ -1,4 +1,4 @@
-import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
+import { type FrameworkId, type RolePath } from '../../../common/model/ids.ts';
 import type { FrameworkTier, Tier } from '../../../common/model/job.ts';
 import { ANY_DEVICE } from '../../../common/model/taints.ts';
 import type { AllocatorFramework, RoleToleration } from '../allocator/types.ts';
@@ -17,7 +17,7 @@ const TIERS_OF_FRAMEWORKS = {
 interface ConnectedFramework {
   registration: FrameworkRegistration;
   readonly callbacks: FrameworkCallbacks;
-  /** The roles of the registration. Mezzo's own scheduler may have thousands. */
+  /** The roles of the registration. */
   subscribed: ReadonlySet<RolePath>;
   suppressed: Set<RolePath>;
   /** Subscribed roles that the framework may not use at the moment. */
@@ -155,8 +155,7 @@ export class ConnectedFrameworks {
     const found = this.#connected.get(id);
     if (found === undefined) return undefined;
     const { registration, suppressed } = found;
-    // Mezzo's own scheduler tolerates only the devices that its pending tasks request.
-    const seesDevices = registration.capabilities.gpu && id !== JOBS_FRAMEWORK;
+    const seesDevices = registration.capabilities.gpu;
     const tolerations = seesDevices ? [...found.tolerations, ANY_DEVICE] : found.tolerations;
     return {
       id,
@@ -164,7 +163,7 @@ export class ConnectedFrameworks {
       suppressedRoles: [...suppressed],
       active: !isBackedOff,
       capabilities: registration.capabilities,
-      ...(id === JOBS_FRAMEWORK ? {} : { tiers: TIERS_OF_FRAMEWORKS[found.tier] }),
+      tiers: TIERS_OF_FRAMEWORKS[found.tier],
       ...(registration.minAllocatableByRole === undefined
         ? {}
         : { minAllocatableByRole: registration.minAllocatableByRole }),

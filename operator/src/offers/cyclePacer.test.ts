@@ -2,12 +2,8 @@ import { expect, test } from '@jest/globals';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { CyclePacer } from './cyclePacer.ts';
 
-test.each([
-  { queued: 0, apartMs: 10 },
-  { queued: 20, apartMs: 10 },
-  { queued: 200, apartMs: 100 },
-  { queued: 50_000, apartMs: 250 },
-])('cycles are $apartMs ms apart while $queued Pods are queued', async ({ queued, apartMs }) => {
+test('cycles that trigger each other are one batch interval apart', async () => {
+  const apartMs = 10;
   const clock = new FakeClock();
   const startsMs: number[] = [];
   const pacer = new CyclePacer({
@@ -20,18 +16,13 @@ test.each([
     },
     onDone: () => undefined,
     untilNextMs: () => 1000,
-    queuedPods: () => queued,
   });
   pacer.start();
   await clock.advance(1 + 2 * apartMs);
   expect(startsMs.map((atMs) => atMs - (startsMs[0] ?? 0))).toEqual([0, apartMs, 2 * apartMs]);
 });
 
-test.each([
-  { otherMs: 6, sliceMs: 4 },
-  { otherMs: 24, sliceMs: 8 },
-  { otherMs: 900, sliceMs: 12 },
-])('after $otherMs ms of other work, a slice lasts $sliceMs ms', ({ otherMs, sliceMs }) => {
+test('a slice has the same length after a long pause', () => {
   let nowMs = 0;
   const timers: (() => void)[] = [];
   const setTimer = (_delayMs: number, fire: () => void) => {
@@ -47,12 +38,11 @@ test.each([
     },
     onDone: () => undefined,
     untilNextMs: () => 1000,
-    queuedPods: () => 0,
   }).start();
   const nextSliceMs = (): number => {
-    const fromMs = (nowMs += otherMs);
+    const fromMs = (nowMs += 900);
     timers.shift()?.();
     return nowMs - fromMs;
   };
-  expect([nextSliceMs(), nextSliceMs()]).toEqual([4, sliceMs]);
+  expect([nextSliceMs(), nextSliceMs()]).toEqual([4, 4]);
 });

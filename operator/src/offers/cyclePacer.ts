@@ -8,23 +8,10 @@ interface CyclePacerOptions extends Pick<SchedulingOptions, 'clock' | 'batchMs' 
   readonly onDone: (busyMs: number) => void;
   /** Returns the time until a cycle must run even if none is requested. */
   readonly untilNextMs: () => number;
-  /** Returns the number of Pods whose creation waits in the launcher. */
-  readonly queuedPods: () => number;
 }
 
 /** Minimum delay before a cycle, so that simultaneous changes share one cycle. */
 const MIN_BATCH_MS = 1;
-/**
- * A task that is placed now starts after the queued Pods, so cycles may be fewer and larger while
- * many are queued. The queue outlasts this pause unless 2,000 Pods are created per second.
- */
-const QUEUE_PAUSE = { perPodMs: 0.5, longestMs: 250 } as const;
-
-/**
- * A slice grows with the pause before it, up to a multiple of `sliceMs`. Otherwise a busy operator
- * would stretch a cycle over seconds, and answer its offers in many small batches.
- */
-const GROWTH = { ofPause: 1 / 3, most: 3 } as const;
 
 /**
  * Decides when cycles run, and runs them in slices, so that other work gets at least half of the
@@ -77,31 +64,26 @@ export class CyclePacer {
   }
 
   /** Runs one slice of the cycle, then yields to the event loop. */
-  #slice(startedMs: number, pausedAtMs = Number.POSITIVE_INFINITY): void {
-    const { clock, sliceMs, batchMs, onDone, untilNextMs, queuedPods } = this.#options;
+  #slice(startedMs: number): void {
+    const { clock, sliceMs, batchMs, onDone, untilNextMs } = this.#options;
     const fromMs = clock.monotonicMs();
-    const lengthMs = Math.min(
-      Math.max(sliceMs, (fromMs - pausedAtMs) * GROWTH.ofPause),
-      sliceMs * GROWTH.most,
-    );
     let isDone = this.#steps === undefined;
     let nowMs = fromMs;
-    while (!isDone && (nowMs === fromMs || nowMs - fromMs < lengthMs)) {
+    while (!isDone && (nowMs === fromMs || nowMs - fromMs < sliceMs)) {
       isDone = this.#steps?.next().done !== false;
       nowMs = clock.monotonicMs();
       if (sliceMs === 0) break;
     }
     this.#busyMs += nowMs - fromMs;
     if (!isDone) {
-      this.#batch = clock.setTimer(0, () => this.#slice(startedMs, nowMs));
+      this.#batch = clock.setTimer(0, () => this.#slice(startedMs));
       return;
     }
     this.#batch = undefined;
     if (this.#steps !== undefined) onDone(this.#busyMs);
     this.#steps = undefined;
-    const queuePauseMs = Math.min(queuedPods() * QUEUE_PAUSE.perPodMs, QUEUE_PAUSE.longestMs);
     // Half of the time is left for other work, including what it has had between the slices.
-    this.#restUntilMs = startedMs + Math.max(batchMs, 2 * this.#busyMs, queuePauseMs);
+    this.#restUntilMs = startedMs + Math.max(batchMs, 2 * this.#busyMs);
     this.#fallbackTimer?.();
     this.#fallbackTimer = clock.setTimer(untilNextMs(), () => this.trigger());
     if (this.#needsRerun) this.trigger();

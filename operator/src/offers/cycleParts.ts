@@ -15,6 +15,7 @@ import { OfferAnswers } from './offerAnswers.ts';
 import { OfferBackOffs } from './offerBackOffs.ts';
 import { Operations } from './operations.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
+import type { OwnScheduler } from './ownScheduler.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 /** The state that allocation cycles, framework calls and readers share. Private to `offers/`. */
@@ -32,6 +33,7 @@ export class CycleParts {
   readonly holdWatch: HoldWatch;
   readonly pastUse: PastUse;
   readonly updater: LedgerUpdater;
+  scheduler: OwnScheduler | undefined;
   readonly #snapshots: SnapshotCache;
   readonly #roles = new WeakMap<readonly RoleSpec[], readonly RoleSpec[]>();
   /** Frameworks that get no offers until their back-off ends. */

@@ -60,6 +60,14 @@ export const CHECK_MESSAGES = {
   NotInLastRun: 'the free resources of % can be offered in the next allocation cycle',
 } as const satisfies Record<HoldBackCheck, string>;
 
+/** Returns the answer for a role in which Mezzo's own scheduler has pending tasks. */
+export const ownReasons = (role: RolePath): RoleReasons => ({
+  role,
+  offers: 0,
+  why: "Mezzo's own scheduler places tasks without offers: status.pending of a job says why it waits",
+  heldBack: [],
+});
+
 /** Returns the reasons for each role, in the order in which the framework named its roles. */
 export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReasons[] {
   const { framework, roles, closed, offers } = input;

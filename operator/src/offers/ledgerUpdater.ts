@@ -1,9 +1,4 @@
-import {
-  type AgentId,
-  type FrameworkId,
-  JOBS_FRAMEWORK,
-  type RolePath,
-} from '../../../common/model/ids.ts';
+import { type AgentId, type FrameworkId, type RolePath } from '../../../common/model/ids.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import {
   type AllocationRun,
@@ -11,11 +6,13 @@ import {
   type OverLimit,
 } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { Rooms } from '../allocator/rooms.ts';
 import type { ShareTree } from '../allocator/shareTree.ts';
 import type {
   AgentFacts,
   AgentReservation,
   AllocateOptions,
+  Allocation,
   AllocationPlan,
   AllocatorFramework,
   AverageUse,
@@ -24,6 +21,7 @@ import type {
   PlannedOffer,
   RoleSpec,
   RunOptions,
+  TurnOptions,
 } from '../allocator/types.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
@@ -164,8 +162,8 @@ export class LedgerUpdater {
       if (step.kind === 'refuse') this.#allocator.refuse(step.filter);
       else this.#allocator.clearRefusals(step.framework, step.roles);
     const { holdWatch, agentCache } = this.#options;
-    for (const { framework = JOBS_FRAMEWORK, role, agent } of holdWatch.takeDue(agentCache.holds))
-      this.#allocator.clearRefusalsOn({ framework, role, agent });
+    for (const { framework, role, agent } of holdWatch.takeDue(agentCache.holds))
+      if (framework !== undefined) this.#allocator.clearRefusalsOn({ framework, role, agent });
   }
 
   *updateAgents(changed: ReadonlySet<AgentId>, changes: LedgerChanges): Generator<void, void> {
@@ -180,13 +178,32 @@ export class LedgerUpdater {
   }
 
   begin(run: RunOptions): AllocationRun {
+    this.#maybeEnterPastUse(run);
+    return this.#allocator.begin(run);
+  }
+
+  rooms(pending: ReadonlySet<RolePath>): Rooms {
+    return this.#allocator.rooms(pending);
+  }
+
+  takeTurns(turns: TurnOptions): boolean {
+    this.#maybeEnterPastUse(turns);
+    return this.#allocator.takeTurns(turns);
+  }
+
+  /** Enters the result of a turn in the ledger. The next update replaces it with the agent's record. */
+  amend(agent: AgentId, change: (before: readonly Allocation[]) => readonly Allocation[]): void {
+    const facts = this.#allocator.factsOf(agent) ?? NOTHING;
+    this.#allocator.setAgent(agent, { ...facts, allocations: change(facts.allocations) });
+    this.#stale.add(agent);
+  }
+
+  #maybeEnterPastUse({ nowMs }: RunOptions): void {
     const { pastUse } = this.#options;
     const intervalMs = (this.#specs?.length ?? 0) * PAST_USE_MS_PER_ROLE;
-    if (pastUse !== undefined && Math.abs(run.nowMs - this.#pastUseAtMs) >= intervalMs) {
-      this.#allocator.setPastUse(pastUse);
-      this.#pastUseAtMs = run.nowMs;
-    }
-    return this.#allocator.begin(run);
+    if (pastUse === undefined || Math.abs(nowMs - this.#pastUseAtMs) < intervalMs) return;
+    this.#allocator.setPastUse(pastUse);
+    this.#pastUseAtMs = nowMs;
   }
 
   /**

@@ -1,4 +1,4 @@
-import { type FrameworkId, JOBS_FRAMEWORK, type RolePath } from '../../../common/model/ids.ts';
+import { type FrameworkId, type RolePath } from '../../../common/model/ids.ts';
 import {
   amountOf,
   fits,
@@ -34,7 +34,6 @@ export class OfferAnswers {
   /** Notes that offers of one agent and role were answered or timed out, with `left` unused. */
   note(offers: readonly Offer[], left: Resources, refuseMs = 0): void {
     const { framework, role } = offers[0] as Offer;
-    if (framework === JOBS_FRAMEWORK) return;
     const answers = this.#entry(framework, role);
     if (offers.some(({ fromHold }) => !isEmpty(fromHold)))
       answers.usedOfHold = subtract(sumOf(offers.map(({ resources }) => resources)), left);
@@ -56,7 +55,6 @@ export class OfferAnswers {
   }
 
   revived(framework: FrameworkId, roles: Iterable<RolePath>): void {
-    if (framework === JOBS_FRAMEWORK) return;
     for (const role of roles)
       Object.assign(this.#entry(framework, role), { unused: [], revivedAtMs: this.#clock.nowMs() });
   }

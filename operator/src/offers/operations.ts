@@ -1,4 +1,4 @@
-import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
@@ -14,7 +14,7 @@ import { planOperation, type ReservationOperation } from '../reservations/planOp
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservations/planVolume.ts';
 import type { World } from '../runtime/world.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
-import type { Launcher } from '../tasks/launcher.ts';
+import type { Launcher, LaunchResult } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedPool } from './acceptedPool.ts';
 import type { AdmittedFit } from './admittedFit.ts';
@@ -42,6 +42,14 @@ interface OperationsOptions
   readonly answers: Pick<OfferAnswers, 'launchFailed'>;
   /** Called when an operation ends. The resources that the operation did not use are then free. */
   readonly onDone: () => void;
+}
+
+interface Place {
+  readonly agent: AgentId;
+  /** The part of the task's resources that comes from reservations and volumes. */
+  readonly reserved: Resources;
+  /** Set if the agent was chosen without knowing how admission changes the Pod. */
+  readonly judge?: AdmittedFit['judge'];
 }
 
 interface OperationResults {
@@ -96,7 +104,6 @@ export class Operations {
   #podSlotsFor(framework: FrameworkId, agent: AgentId): PodSlots {
     const { world, launcher, holdsOn } = this.#options;
     const podSlots = this.podSlots();
-    if (framework === JOBS_FRAMEWORK) return podSlots;
     for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
       if (hold.podSlots > 0 && hold.framework !== framework) podSlots.take(agent);
     return podSlots;
@@ -110,23 +117,34 @@ export class Operations {
   ): LaunchVerdict {
     const taken = room.take(launch);
     if (!taken.ok) return taken.refusal;
-    const isOnlyHere =
-      launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
-    const { priorityClasses } = this.#options;
-    const pod = placedPod({ ...launch, isOnlyHere }, agent, taken.value, priorityClasses);
-    const { task, added, impersonate, instead } = launch;
-    // Mezzo's own scheduler has placed its tasks as admitted, and a joining task creates no Pod.
-    const isJudged = framework !== JOBS_FRAMEWORK && instead === undefined;
-    const judge = isJudged ? this.#options.judge : undefined;
-    this.#options.launcher.launch({ task, pod, added, judge, impersonate, instead }, (result) => {
-      this.#options.metrics.launch(result.kind);
-      const callbacks = this.#options.connected.callbacks(framework);
-      if (result.kind === 'failed') this.#options.answers.launchFailed(framework, launch.resources);
+    const { judge, connected, answers } = this.#options;
+    // A joining task creates no Pod, so admission cannot change it.
+    const place = { agent, reserved: taken.value, ...(launch.instead === undefined && { judge }) };
+    this.start(launch, place, (result) => {
+      const callbacks = connected.callbacks(framework);
+      if (result.kind === 'failed') answers.launchFailed(framework, launch.resources);
       if (result.kind === 'failed') callbacks?.onLaunchFailed(launch.task, result.failure);
       if (result.kind === 'created') callbacks?.onLaunched?.(launch.task);
-      this.#options.onDone();
     });
     return { kind: 'launching', task: launch.task, agent };
+  }
+
+  /** Creates or releases the Pod of a task that has been given its room. */
+  start(
+    launch: LaunchRequest,
+    { agent, reserved, judge }: Place,
+    done: (result: LaunchResult) => void,
+  ): void {
+    const { priorityClasses, launcher, metrics, onDone } = this.#options;
+    const isOnlyHere =
+      launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
+    const pod = placedPod({ ...launch, isOnlyHere }, agent, reserved, priorityClasses);
+    const { task, added, impersonate, instead } = launch;
+    launcher.launch({ task, pod, added, judge, impersonate, instead }, (result) => {
+      metrics.launch(result.kind);
+      done(result);
+      onDone();
+    });
   }
 
   /**

@@ -7,7 +7,7 @@ import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { RoleDemands, RoleToleration } from '../allocator/types.ts';
+import type { RoleToleration } from '../allocator/types.ts';
 import type { PodSlots } from '../capacity/podSlots.ts';
 import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
@@ -15,10 +15,7 @@ import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 
-/**
- * The interface between the allocation cycle and frameworks: the same for Mezzo's own job scheduler
- * and external frameworks.
- */
+/** The interface between the allocation cycle and external frameworks. */
 
 /**
  * Resources of one agent, offered to one framework in one role until the framework answers or the
@@ -52,8 +49,6 @@ export interface FrameworkRegistration {
  */
 export interface FrameworkCallbacks {
   onOffers(offers: readonly Offer[]): void;
-  /** Called before each run, for Mezzo's own scheduler only. */
-  demands?(): RoleDemands;
   /** The offer has ended: rescinded (quota, agent lost, preemption) or timed out. */
   onRescind(offer: OfferId): void;
   /**

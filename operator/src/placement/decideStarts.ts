@@ -1,14 +1,14 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask } from '../../../common/model/job.ts';
-import type { AgentHost } from './fitChecks.ts';
+import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
 import { JobPlaces } from './jobPlaces.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * Predicts where the pending tasks of one group would start if all free resources were offered to
- * them. Returns the agent of each task, and stops at the first task that does not fit.
- * Does not: consider other frameworks that may get the offers first.
+ * Predicts where the pending tasks of one group would start if they had all free resources to
+ * themselves. Returns the agent of each task, and stops at the first task that does not fit.
+ * Does not: consider other roles and frameworks whose turns may come first.
  */
 export function decideStarts(
   simulation: Simulation,
@@ -16,14 +16,20 @@ export function decideStarts(
 ): readonly AgentId[] {
   const group = pending[0]?.group;
   if (group === undefined) return [];
-  // The list of holds is empty, because the simulation's free resources already exclude held room.
-  const ranking = new JobPlaces(simulation, group, []);
+  const [context, checks] = [simulation.contextOf(group), checksReading('resources', 'agent')];
+  const hosts = simulation.hosts.filter(
+    (host) => host.role === group.role && !failedCheck(host, context, checks),
+  );
+  const ranking = new JobPlaces(simulation, group, hosts);
   const isAllowed = (host: AgentHost): boolean =>
     quotaVeto(simulation.quota, requestOn(host, group)) === undefined;
   const agents: AgentId[] = [];
-  for (const task of pending) {
-    const host = ranking.take(task, isAllowed);
+  while (agents.length < pending.length) {
+    const host = ranking.best(isAllowed);
     if (host === undefined) break;
+    simulation.place(group, host);
+    ranking.notePlaced(host.agent.id);
+    ranking.update(host.agent.id, () => host);
     agents.push(host.agent.id);
   }
   return agents;

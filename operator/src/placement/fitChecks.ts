@@ -8,19 +8,14 @@ import type { PlacementRules } from './podRules/placementRules.ts';
 import type { Refusal } from './refusals.ts';
 import { closedVeto, type Veto, type VetoCode } from './vetoes.ts';
 
-/** The resources that one role may use on an agent: an offer, or everything that is free. */
+/** The resources that one role may use on an agent. */
 export interface Host {
   readonly agent: Pick<AllocatorAgent, 'id' | 'schedulable' | 'unschedulableReason' | 'taints'>;
   readonly role: RolePath;
   readonly resources: Resources;
-  /** The part of `resources` that is reserved. Unset if this host is an offer. */
+  /** The part of `resources` that is reserved. */
   readonly reserved?: Resources;
   readonly revocable: Resources;
-  /**
-   * True if these resources are free but not on offer yet. A task that wants them must wait for an
-   * offer.
-   */
-  readonly isUnoffered?: boolean;
 }
 
 /** A `Host` that covers all free resources of an agent. */

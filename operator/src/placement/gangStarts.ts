@@ -11,8 +11,8 @@ export interface GangInput {
 /**
  * Returns the pending tasks, except for the gang members that must not start yet.
  * - The first members of a gang start only in held room, and only after at least `minCount` members
- *   have a usable hold. Offers alone are not enough: each competing role is offered a part of the
- *   free room, so two gangs could both start with too few members.
+ *   have a usable hold. Free room alone is not enough: competing roles take turns,
+ *   so two gangs could both start with too few members.
  * - Once a gang has started, further members start like any other task. But if the gang must stay
  *   in one topology domain, members without a hold wait until that domain is known (`isPinned`).
  * - A task marked `isExpected` never starts. It stands for a Pod that another controller has not

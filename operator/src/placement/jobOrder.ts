@@ -1,6 +1,6 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
-import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
 
 /** The data needed to sort the jobs of a role that has `jobOrder: fair`. */
 export interface JobShares {
@@ -34,43 +34,25 @@ export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   return { task, share, pastShare: shareOf(shares.averageOf(jobUid), shares) };
 }
 
-/**
- * Compares by tier, then priority, then share, then past use. Returns 0 for a tie, which the caller
- * breaks by waiting time.
- */
-export const byShare = (left: Turn, right: Turn): number =>
+/** Orders a role's queue: by tier, then priority, then share, then past use, then waiting time. */
+export const byTurn = (left: Turn, right: Turn): number =>
   TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
   right.task.group.priority - left.task.group.priority ||
   left.share - right.share ||
-  left.pastShare - right.pastShare;
+  left.pastShare - right.pastShare ||
+  byUrgency(left.task, right.task);
 
 /**
- * Reorders the tasks of the roles that have `jobOrder: fair`. Within one tier and priority, the
- * next task always comes from the job with the lowest share. Each task in the list raises its job's
- * share as if it had started. For example, if two equal jobs A and B run no tasks yet, the order is
- * A, B, A, B.
- * Input: `tasks` are sorted by urgency.
- * Guarantees: tasks swap positions only with tasks of the same role.
+ * Orders tasks by tier (production first), then by priority, then by waiting time (longest first).
+ * The Pod name breaks any remaining tie.
  */
-export function inJobOrder(
-  tasks: readonly PendingTask[],
-  shares: JobShares | undefined,
-): readonly PendingTask[] {
-  if (shares === undefined) return tasks;
-  const fair = tasks.filter(({ group }) => shares.isFair(group.role));
-  if (fair.length === 0) return tasks;
-  const jobs = new Map<string, { held: Resources; readonly pastShare: number }>();
-  const turns = fair.map((task): Turn => {
-    const { jobUid, resources, revocable } = task.group;
-    const { held, pastShare } = jobs.get(jobUid) ?? {
-      held: shares.heldBy(jobUid),
-      pastShare: shareOf(shares.averageOf(jobUid), shares),
-    };
-    jobs.set(jobUid, { held: add(add(held, resources), revocable), pastShare });
-    return { task, share: shareOf(held, shares), pastShare };
-  });
-  const byRole = Map.groupBy(turns.sort(byShare).reverse(), ({ task }) => task.group.role);
-  return tasks.map((task) => byRole.get(task.group.role)?.pop()?.task ?? task);
+export function byUrgency(left: PendingTask, right: PendingTask): number {
+  return (
+    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
+    right.group.priority - left.group.priority ||
+    left.sinceMs - right.sinceMs ||
+    (left.podName < right.podName ? -1 : 1)
+  );
 }
 
 /**

@@ -51,11 +51,6 @@ export class RoleOrder {
     );
   }
 
-  /** True if the allocator chooses between the two roles at random instead of by their shares. */
-  isDrawn(left: RolePath, right: RolePath): boolean {
-    return this.#siblingAncestors(left, right)[0]?.isDrawn === true;
-  }
-
   /** Returns the roles where the two paths split: `eng` and `ops` for `eng/a` and `ops/b`. */
   #siblingAncestors(left: RolePath, right: RolePath): readonly (RankedNode | undefined)[] {
     const [lefts, rights] = [this.#pathOf(left), this.#pathOf(right)];

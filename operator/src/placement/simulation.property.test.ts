@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { type AgentId, agentId, offerId, rolePath } from '../../../common/model/ids.ts';
+import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { subtract, sumOf, times } from '../../../common/model/resources.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
@@ -11,7 +11,7 @@ import {
   NODE_NAMES,
 } from '../../../test/support/placement/anyCluster.ts';
 import { handCluster, seenOf } from '../../../test/support/placement/handCluster.ts';
-import { decideMatch } from './decideMatch.ts';
+import { placeOn } from '../../../test/support/placement/placeOn.ts';
 import { decidePendingReport } from './decidePendingReport.ts';
 import { decideStarts } from './decideStarts.ts';
 import type { AgentHost } from './fitChecks.ts';
@@ -105,12 +105,8 @@ function inputOf(given: Case, placed: readonly AgentId[] = []) {
 }
 
 const match = (input: ReturnType<typeof inputOf>, pending: readonly PendingTask[]): AgentId[] => {
-  const offers = input.hosts.map(({ agent: { id }, ...free }) => ({
-    ...free,
-    id: offerId(id),
-    agent: id,
-  }));
-  return decideMatch({ ...input, offers, pending, holds: [] }).map(({ agent }) => agent);
+  const agents = input.hosts.map(({ agent: { id }, ...free }) => ({ ...free, id }));
+  return placeOn({ ...input, agents, pending }).map(({ agent }) => agent);
 };
 
 /** Returns the veto on each agent, and the report. */

@@ -13,5 +13,3 @@ export const keysOf = memoize(({ group: { jobKey }, podName }: PendingTask) => (
 }));
 /** Returns the key that identifies a task in the scheduler: `<workload key>#<Pod name>`. */
 export const taskKey = (task: PendingTask): string => keysOf(task).task;
-/** Extracts the workload's key from a `taskKey`. */
-export const workloadOf = (task: string): string => task.slice(0, task.indexOf('#'));

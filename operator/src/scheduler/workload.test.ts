@@ -177,13 +177,10 @@ function startLeader(sliceMs?: number) {
     allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
   });
   const scheduler = createWorkloadScheduler({
-    agents: () => [],
-    isOffering: () => false,
     jobUse: loop.state.jobUse(),
     shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...shared,
-    scheduling: loop.scheduling,
-    holds: () => holds.list(),
+    loop,
     starts: new StartTimes(shared),
   });
   const preemption = createPreemptionController({

@@ -312,11 +312,11 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'untidy',
   },
   {
-    name: 'asksForAllTasksTogether',
-    bug: 'a role asks only for agents that fit all its waiting sizes together',
-    file: 'scheduler/queue/decideRoleDemand.ts',
-    text: 'min(left, right)',
-    replacement: 'add(left, right)',
+    name: 'overlooksFreeAgents',
+    bug: 'the index of free agents lacks some of them',
+    file: 'allocator/engine/core.ts',
+    text: 'this.freeAgents.touch(agent);',
+    replacement: 'if (agent % 2 === 0) this.freeAgents.touch(agent);',
     scenario: 'untidy',
   },
   {

@@ -61,6 +61,10 @@ export class AgentTable {
     return this.#unplaced.length;
   }
 
+  get size(): number {
+    return this.#byId.size;
+  }
+
   find(id: string): number | undefined {
     return this.#byId.get(id);
   }

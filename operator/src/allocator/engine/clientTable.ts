@@ -16,7 +16,7 @@ export interface FrameworkRecord {
   readonly id: string;
   known: boolean;
   active: boolean;
-  roles: ReadonlySet<string>;
+  roles: Set<string>;
   suppressed: ReadonlySet<string>;
   capabilities: AllocatorFramework['capabilities'];
   /** Tiers that the framework's tasks may use. */

@@ -6,8 +6,10 @@ import type { FrameworkRecord } from './clientTable.ts';
 import type { VectorColumn } from './columns.ts';
 import { ConstraintTable } from './constraintTable.ts';
 import { Cycle } from './cycle.ts';
+import { FreeAgents } from './freeAgents.ts';
 import { Ledger } from './ledger.ts';
 import type { EngineOptions } from './options.ts';
+import { QuotaWaits } from './quotaWaits.ts';
 import { NONE } from './roleTree.ts';
 import { maskOf, REVOCABLE_TIER } from './tierColumns.ts';
 
@@ -20,6 +22,8 @@ export class Core {
   readonly ledger: Ledger;
   readonly constraints: ConstraintTable;
   readonly cycle: Cycle;
+  readonly freeAgents: FreeAgents;
+  readonly quotaWaits: QuotaWaits = new QuotaWaits(this);
   /** Agents that the next run must visit. If `isAllDue` is true, it visits every agent. */
   readonly dueAgents: number[] = [];
   isAllDue = false;
@@ -31,6 +35,7 @@ export class Core {
     this.ledger = new Ledger(options);
     this.constraints = new ConstraintTable(this.ledger.agents);
     this.cycle = new Cycle(this.ledger, this.constraints);
+    this.freeAgents = new FreeAgents(this.ledger);
     this.#read = this.ledger.space.column();
   }
 
@@ -57,6 +62,7 @@ export class Core {
 
   due(agent: number): void {
     const { agents } = this.ledger;
+    this.freeAgents.touch(agent);
     if (agents.due[agent] === 1) return;
     agents.due[agent] = 1;
     this.dueAgents.push(agent);

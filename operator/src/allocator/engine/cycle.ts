@@ -1,8 +1,9 @@
+import type { Resources } from '../../../../common/model/resources.ts';
 import { tolerates } from '../../../../common/model/taints.ts';
+import type { PlannedOffer } from '../types.ts';
 import { Openness } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { ConstraintTable } from './constraintTable.ts';
-import { DemandTable } from './demandTable.ts';
 import { Draft } from './draft.ts';
 import type { Ledger } from './ledger.ts';
 import { PlanBook } from './planBook.ts';
@@ -25,7 +26,6 @@ export type Stage = 'guarantees' | 'rest';
 export class Cycle {
   readonly book: PlanBook;
   readonly draft: Draft;
-  readonly demands: DemandTable;
   readonly #ledger: Ledger;
   readonly #constraints: ConstraintTable;
   readonly #free: VectorColumn;
@@ -37,17 +37,14 @@ export class Cycle {
   #rng: { next(): number } = { next: () => 0 };
   #stage: Stage = 'rest';
   #agent = NONE;
-  /** True if the demands alone decide who wants the current agent: see `#wants`. */
-  #isByDemand = false;
-  /** False in the first stage, and on agents with resources that are exempt from limits. */
-  #skipsRolesAtLimit = false;
+  /** Set while `first` walks the roles. It ends the walk at a client by returning true. */
+  #isChosen: ((client: number) => boolean) | undefined;
 
   constructor(ledger: Ledger, constraints: ConstraintTable) {
     this.#ledger = ledger;
     this.#constraints = constraints;
     this.book = new PlanBook(ledger);
     this.draft = new Draft(ledger);
-    this.demands = new DemandTable(ledger);
     this.#free = ledger.space.column();
     this.#room = ledger.space.column();
     this.#held = ledger.space.column();
@@ -61,20 +58,39 @@ export class Cycle {
     this.book.clear();
   }
 
-  visit(agent: number, stage: Stage): void {
-    const { filters, agents } = this.#ledger;
+  /** Returns true if the agent may have room left that some client has not declined. */
+  visit(agent: number, stage: Stage): boolean {
+    const { filters } = this.#ledger;
     this.#stage = stage;
     this.#agent = agent;
     this.#ledger.refreshClosed();
-    if (this.isExhausted(agent)) return;
+    if (this.isExhausted(agent)) return false;
     filters.refresh(agent);
-    if (!this.demands.isEmpty) {
-      this.#sumFree(agent);
-      this.#skipsRolesAtLimit = stage === 'rest' && !this.#hasMoreThanUnreserved();
-    }
-    this.#isByDemand =
-      !this.demands.isEmpty && agents.holds[agent] === 0 && !this.book.hasAny(agent);
-    if (this.#hasUnblocked()) this.#visitRoles();
+    return filters.someUnblocked(agent) && !this.#visitRoles(this.#hasMoreThanUnreserved());
+  }
+
+  /** Returns the candidate that a visit would serve first, or `NONE`. */
+  first(stage: Stage, isCandidate: (client: number) => boolean): number {
+    let last = NONE;
+    this.#stage = stage;
+    this.#isChosen = (client) => isCandidate((last = client));
+    const isFound = this.#visitRoles(true);
+    this.#isChosen = undefined;
+    return isFound ? last : NONE;
+  }
+
+  /** Returns what guarantees still owe the role of the client that `first` has just returned. */
+  claim(): Resources {
+    return this.#ledger.space.write(this.#claim.data, 0);
+  }
+
+  /** Offers an agent to the client that `first` has just returned, if the client can use it. */
+  offerTo(client: number, agent: number): PlannedOffer | undefined {
+    this.#agent = agent;
+    this.#ledger.filters.refresh(agent);
+    if (this.isExhausted(agent) || !this.#fits(client)) return undefined;
+    this.#grant(client);
+    return this.book.offer(this.book.count - 1);
   }
 
   /**
@@ -101,9 +117,8 @@ export class Cycle {
   }
 
   /** Returns true when the agent has nothing left that any client would accept. */
-  #visitRoles(): boolean {
+  #visitRoles(includesClosed: boolean): boolean {
     const { options, roles } = this.#ledger;
-    const includesClosed = this.#hasMoreThanUnreserved();
     if (options.sorter === 'drf') return this.#walk(ROOT, includesClosed);
     for (const role of randomOrder(roles, this.#rng, includesClosed))
       if (this.#visitRole(role)) return true;
@@ -152,7 +167,6 @@ export class Cycle {
   #enter(row: number, parent: number, includesClosed: boolean): boolean {
     const { roles, quota } = this.#ledger;
     if (roles.isLeaf[row] === 1) return this.#visitRole(parent);
-    if (this.#isByDemand && roles.leaf[row] === NONE && this.demands.isServed(row)) return false;
     if (this.#stage === 'guarantees' && parent === ROOT && !quota.isUnmet(row)) return false;
     if (roles.leaf[row] === NONE) return this.#visitRole(row);
     return this.#walk(row, includesClosed);
@@ -160,7 +174,7 @@ export class Cycle {
 
   /** Offers to the frameworks of one role; returns true when the agent has nothing left. */
   #visitRole(role: number): boolean {
-    const { clients, quota, filters } = this.#ledger;
+    const { clients, quota } = this.#ledger;
     const group = clients.groups[role];
     if (group === undefined || group.size === 0) return false;
     if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
@@ -170,11 +184,8 @@ export class Cycle {
     const agent = this.#agent;
     for (let at = 0; at < group.size; at++) {
       const client = shuffled?.[at] ?? group.at(at);
-      if (filters.blocked.has(agent, client)) continue;
-      if (!this.#wants(client) || !this.isVisible(client, agent)) continue;
-      const isFit =
-        this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
-      if (!isFit) continue;
+      if (this.#isChosen?.(client)) return true;
+      if (this.#isChosen !== undefined || !this.#fits(client)) continue;
       this.#grant(client);
       if (this.isExhausted(agent)) return true;
       if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
@@ -183,19 +194,12 @@ export class Cycle {
     return false;
   }
 
-  /**
-   * Whether the client has a use for the current agent. It always has if room is held for it there,
-   * or if this run has granted it a part of the agent: both parts become one offer.
-   */
-  #wants(client: number, amounts = this.#free.data): boolean {
+  /** Drafts an offer of the current agent. Returns false if the client cannot be offered it. */
+  #fits(client: number): boolean {
     const agent = this.#agent;
-    return (
-      this.demands.isEmpty ||
-      (this.demands.wants(client, agent, amounts) &&
-        !(this.#skipsRolesAtLimit && this.demands.isAtLimit(client))) ||
-      this.book.has(client, agent) ||
-      this.#ledger.hasHold(agent, client)
-    );
+    if (this.#ledger.filters.blocked.has(agent, client) || !this.isVisible(client, agent))
+      return false;
+    return this.#stage === 'guarantees' ? this.#fitGuarantee(client) : this.#fitRest(client);
   }
 
   /** Frameworks of a role have equal weights, so a plain shuffle is enough. */
@@ -241,8 +245,6 @@ export class Cycle {
     if (quota.limited.size > 0) this.capToRoom(client);
     this.capToTiers(client);
     if (quota.guaranteed.size > 0) this.capToHeadroom(client, this.#agent);
-    // The capped offer may be too small for every task, such as memory without any CPU.
-    if (!this.#wants(client, draft.sum.data)) return false;
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 
@@ -321,7 +323,7 @@ export class Cycle {
     const role = clients.role[client] as number;
     quota.heldFrom(role, clients.borrows(client), granted, into);
     if (headroom.isUntainted(agent)) quota.addPending(role, into);
-    headroom.leftOn(agent, granted, into);
+    headroom.leftIn(headroom.rowOf(agent), granted, into);
   }
 
   /** Whether the draft meets the client's minimum offer size. */
@@ -340,8 +342,6 @@ export class Cycle {
     const { stride } = space;
     const agent = this.#agent;
     const { pieces } = this.draft;
-    if (!this.demands.isEmpty && !this.book.has(client, agent))
-      this.demands.countOffer(client, this.#free.data);
     const grant = this.book.grant(client, agent);
     const hasHolds = (ledger.agents.holds[agent] as number) > 0;
     for (let at = 0; at < pieces.count; at++) {
@@ -381,29 +381,6 @@ export class Cycle {
       for (let k = 0; k < stride; k++)
         sum[k] = (sum[k] as number) + Math.max(0, free[pool * stride + k] as number);
     return sum;
-  }
-
-  /**
-   * Whether any eligible client could still be offered something here: it wants the agent, and its
-   * decline filters do not cover all of the agent's free resources.
-   */
-  #hasUnblocked(): boolean {
-    const { clients, filters } = this.#ledger;
-    const { blocked } = filters;
-    const eligible = clients.eligibleBits;
-    const from = this.#agent * blocked.words;
-    for (let word = 0; word < eligible.length; word++) {
-      const isInTable = word < blocked.words && from + word < blocked.data.length;
-      const refused = isInTable ? (blocked.data[from + word] as number) : 0;
-      const served = this.#isByDemand ? (this.demands.servedBits[word] as number) : 0;
-      for (
-        let bits = (eligible[word] as number) & ~(refused | served);
-        bits !== 0;
-        bits &= bits - 1
-      )
-        if (this.#wants(word * 32 + 31 - Math.clz32(bits & -bits))) return true;
-    }
-    return false;
   }
 
   #hasMoreThanUnreserved(): boolean {

@@ -68,7 +68,7 @@ function forgetRefusals(core: Core, record: FrameworkRecord, role: string): void
 }
 
 /** Removes a framework from a role and resets its allocation count there. */
-function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
+export function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
   const client = record.clients.get(role);
   if (client === undefined) return;
   core.ledger.addCount(client, -(core.ledger.clients.shares.count[client] as number));

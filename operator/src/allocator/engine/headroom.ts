@@ -72,6 +72,11 @@ export class Headroom {
     }
   }
 
+  /** Returns the `BACKING_ROW` of an agent's group. */
+  rowOf(agent: number): number {
+    return this.#rowOfAgent[agent] as number;
+  }
+
   isUntainted(agent: number): boolean {
     return this.#rowOfAgent[agent] === BACKING_ROW.untainted;
   }
@@ -81,14 +86,13 @@ export class Headroom {
   }
 
   /**
-   * Computes how much of each resource may be offered on an agent in addition to `granted`. On
-   * entry, `into` holds the unmet guarantees of other roles. A resource is unlimited if the agent's
+   * Computes how much of each resource may be offered in a group in addition to `granted`. On
+   * entry, `into` holds the unmet guarantees of other roles. A resource is unlimited if the
    * group keeps none of it.
    */
-  leftOn(agent: number, granted: Float64Array, into: Float64Array): void {
+  leftIn(row: number, granted: Float64Array, into: Float64Array): void {
     const { stride } = this.#space;
     const free = this.free.data;
-    const row = this.#rowOfAgent[agent] as number;
     for (let k = 0; k < stride; k++) {
       let kept = row === BACKING_ROW.none ? 0 : (into[k] as number);
       if (row === BACKING_ROW.tainted) {

@@ -122,16 +122,6 @@ export class Ledger {
     return row;
   }
 
-  /** Whether room is held for the client on the agent. */
-  hasHold(agent: number, client: number): boolean {
-    const { holdings, agents } = this;
-    if (agents.holds[agent] === 0) return false;
-    let row = agents.firstHolding[agent] as number;
-    while (row !== NONE && (holdings.client[row] !== client || !holdings.held.hasAny(row)))
-      row = holdings.next[row] as number;
-    return row !== NONE;
-  }
-
   /** Moves amounts from free to offered, taking them from the client's hold first. */
   offer(agent: number, holding: number, amounts: Float64Array, base: number): void {
     const { holdings } = this;

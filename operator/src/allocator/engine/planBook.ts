@@ -64,11 +64,6 @@ export class PlanBook {
     return at;
   }
 
-  /** True when the run granted something on an agent. */
-  hasAny(agent: number): boolean {
-    return (this.#latest[agent] ?? NONE) !== NONE;
-  }
-
   /** True when the run granted something to a client on an agent. */
   has(client: number, agent: number): boolean {
     if (agent >= this.#latest.length) return false;

@@ -6,7 +6,6 @@ import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
 import { PREFETCH_BATCH, prefetch } from './prefetch.ts';
-import { NONE } from './roleTree.ts';
 
 /**
  * The phases of a run, in order. Each step runs one preparation phase, visits one agent or makes
@@ -46,11 +45,7 @@ export class Run {
     this.#deliver = deliver;
     this.#rng = createSeededRng(String(options.seed));
     core.ledger.run++;
-    core.ledger.filters.expire(options.nowMs, (agent) => {
-      // Mesos does not reallocate when a filter expires; it waits for its allocation timer.
-      if (core.options.mode === 'mezzo') core.due(agent);
-    });
-    if (core.cycle.demands.start(options.demands)) core.dueAll();
+    findDue(core, options.nowMs);
     this.#seesAll = core.isAllDue;
     core.cycle.start(this.#rng);
   }
@@ -76,8 +71,10 @@ export class Run {
     if (at >= this.#order.length || this.#phase === 'done') return this.#endPhase();
     if (at % PREFETCH_BATCH === 0) prefetch(ledger, this.#order, at);
     const agent = this.#order[at] as number;
-    cycle.visit(agent, this.#phase);
-    if (this.#phase === 'rest' && !this.#seesAll) ledger.filters.sawAgent(agent, ledger.run);
+    const hasRoomLeft = cycle.visit(agent, this.#phase);
+    if (this.#phase !== 'rest') return;
+    if (hasRoomLeft && ledger.isBoundByQuotas) this.#core.quotaWaits.note(agent);
+    if (!this.#seesAll) ledger.filters.sawAgent(agent, ledger.run);
   }
 
   /**
@@ -90,7 +87,6 @@ export class Run {
     switch (phase) {
       case 'candidates':
         this.#candidates = takeDue(core);
-        if (this.#seesAll && ledger.isBoundByQuotas) this.#blankFullAgents();
         // Record this only after expiry: a filter may be removed only if an earlier run has applied
         // it.
         if (this.#seesAll) ledger.filters.seesAll(ledger.run);
@@ -99,10 +95,9 @@ export class Run {
         ledger.clients.shares.rankNames();
         ledger.roles.shares.rankNames();
         ledger.refreshClosed();
-        if (ledger.quota.guaranteed.size > 0) ledger.refreshHeadroom();
         break;
       case 'order':
-        this.#order = this.#inSeededOrder();
+        this.#order = inSeededOrder(this.#core, this.#candidates, this.#rng);
     }
     this.#endPhase();
     if (this.#phase !== 'guarantees') return;
@@ -110,53 +105,55 @@ export class Run {
     else this.#endPhase();
   }
 
-  /**
-   * Under quotas every change makes all agents due, and most of them may be full. Those keep their
-   * place in the shuffle, so that the order of the others does not depend on them.
-   */
-  #blankFullAgents(): void {
-    const rows = this.#candidates;
-    for (let at = 0; at < rows.length; at++)
-      if (this.#core.cycle.isExhausted(rows[at] as number)) rows[at] = NONE;
-  }
-
   #endPhase(): void {
     this.#phase = NEXT_PHASE[this.#phase];
     this.#at = 0;
-    if (this.#phase === 'rest') this.#order = this.#inSeededOrder();
-  }
-
-  #inSeededOrder(): Int32Array {
-    const order = this.#candidates.slice();
-    for (let last = order.length - 1; last > 0; last--) {
-      const other = this.#rng.int(last + 1);
-      const kept = order[last] as number;
-      order[last] = order[other] as number;
-      order[other] = kept;
-    }
-    const agents = filterRows(order, (agent) => agent !== NONE);
-    if (this.#core.options.agentOrder === 'bestFit') orderByFree(this.#core, agents);
-    return agents;
+    if (this.#phase === 'rest')
+      this.#order = inSeededOrder(this.#core, this.#candidates, this.#rng);
+    if (this.#phase === 'offers') this.#core.quotaWaits.read();
   }
 }
 
-/** Takes the rows of all due agents, in order of id. */
+/** Makes the agents due whose filters have expired, and those that a quota no longer withholds. */
+export function findDue(core: Core, nowMs: number): void {
+  const { ledger } = core;
+  ledger.filters.expire(nowMs, (agent) => {
+    // Mesos does not reallocate when a filter expires; it waits for its allocation timer.
+    if (core.options.mode === 'mezzo') core.due(agent);
+  });
+  if (ledger.quota.guaranteed.size > 0) ledger.refreshHeadroom();
+  core.quotaWaits.wake();
+}
+
+export function inSeededOrder(
+  core: Core,
+  rows: Int32Array,
+  rng: { int(bound: number): number },
+): Int32Array {
+  const order = rows.slice();
+  for (let last = order.length - 1; last > 0; last--) {
+    const other = rng.int(last + 1);
+    const kept = order[last] as number;
+    order[last] = order[other] as number;
+    order[other] = kept;
+  }
+  if (core.options.agentOrder === 'bestFit') orderByFree(core, order);
+  return order;
+}
+
+/** Returns the rows of all due agents, in order of id. */
+export function dueRows({ ledger: { agents }, isAllDue, dueAgents }: Core): Int32Array {
+  const isOpen = (agent: number): boolean => agents.open[agent] !== Openness.closed;
+  if (isAllDue) return filterRows(agents.inOrder(), isOpen);
+  const due = dueAgents.filter((agent) => agents.due[agent] === 1 && isOpen(agent));
+  due.sort((left, right) => comparePaths(agents.ids[left] as string, agents.ids[right] as string));
+  // A row is listed twice if its agent was removed, and another agent got the row.
+  return Int32Array.from(due.filter((agent, at) => agent !== due[at - 1]));
+}
+
 function takeDue(core: Core): Int32Array {
   const { agents } = core.ledger;
-  let rows: Int32Array;
-  if (core.isAllDue)
-    rows = filterRows(agents.inOrder(), (agent) => agents.open[agent] !== Openness.closed);
-  else {
-    const due = core.dueAgents.filter((agent) => {
-      const isDue = agents.due[agent] === 1 && agents.open[agent] !== Openness.closed;
-      agents.due[agent] = 0;
-      return isDue;
-    });
-    due.sort((left, right) =>
-      comparePaths(agents.ids[left] as string, agents.ids[right] as string),
-    );
-    rows = Int32Array.from(due);
-  }
+  const rows = dueRows(core);
   for (const agent of core.dueAgents) agents.due[agent] = 0;
   core.dueAgents.length = 0;
   core.isAllDue = false;
@@ -167,7 +164,7 @@ function takeDue(core: Core): Int32Array {
  * Moves the tainted agents to the end. An offer counts towards a guarantee, so a role that was
  * offered a tainted agent first could not claim the untainted capacity that its other tasks need.
  */
-function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array): Int32Array {
+export function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array): Int32Array {
   const tainted = order.filter((agent) => headroom.isTainted(agent));
   if (tainted.length === 0) return order;
   order.set(order.filter((agent) => !headroom.isTainted(agent)));

@@ -172,6 +172,13 @@ export class TierColumns {
     }
   }
 
+  /** Caps `into` at what the live tasks of one tier leave of its limits. */
+  narrowToTier(role: number, tier: number, into: Float64Array): void {
+    for (let row = role; row !== ROOT; row = this.#above(row))
+      for (let k = 0; k < this.#space.stride; k++)
+        into[k] = Math.min(into[k] as number, this.left(row, tier, k));
+  }
+
   /** Charges (1) or credits (−1) revocable amounts of an offer. */
   offerLent(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const { stride } = this.#space;

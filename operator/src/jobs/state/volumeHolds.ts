@@ -11,7 +11,7 @@ import { ledgerOf } from '../../capacity/ledger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { isGuarded } from '../../placement/decideMatch.ts';
+import { isGuarded } from '../../placement/heldQuota.ts';
 import type { World } from '../../runtime/world.ts';
 import type { HoldBook, HoldRequest, HoldSource } from '../../scheduler/holds/holdBook.ts';
 import { agentTakingSuccessors } from '../../scheduler/holds/successorHolds.ts';

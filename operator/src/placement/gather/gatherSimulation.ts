@@ -56,7 +56,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
 }
 
 /**
- * Charges the holds of other workloads to their tiers, as `decideMatch` does. The tier usage in the
+ * Charges the holds of other workloads to their tiers, as `Matcher` does. The tier usage in the
  * allocator's snapshot includes only tasks, not holds.
  */
 function withOtherHoldsInTiers(use: QuotaUse, { snapshot, holder }: SimulationSources): QuotaUse {

@@ -1,6 +1,6 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
+import { byUrgency } from '../../placement/jobOrder.ts';
 
 /**
  * The waiting tasks of one task group. A pass searches for room for these tasks. They all have the

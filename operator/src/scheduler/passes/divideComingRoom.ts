@@ -1,7 +1,7 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { add, sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
+import { byUrgency } from '../../placement/jobOrder.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';

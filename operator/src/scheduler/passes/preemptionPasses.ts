@@ -1,7 +1,7 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
+import { byUrgency } from '../../placement/jobOrder.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';

@@ -9,7 +9,7 @@ import type {
 import type { RoleSpec } from '../../allocator/types.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { roleTableOf, withTopLevelSharing } from '../../capacity/roleTable.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
+import { byUrgency } from '../../placement/jobOrder.ts';
 import {
   decidePreemption,
   type PreemptionPlan,

@@ -1,14 +1,14 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { attributesOf } from '../../capacity/agents.ts';
-import type { MatchInput } from '../../placement/decideMatch.ts';
 import type { GangInput } from '../../placement/gangStarts.ts';
+import type { MatchInput } from '../../placement/matcher.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 
 /**
- * Returns the functions that the scheduler needs to match tasks to offers. They look up an agent's
+ * Returns the functions that the scheduler needs to choose agents. They look up an agent's
  * attributes, the agents that run a job's tasks, and the agents that have refused a job's tasks.
  * Each function reads the caches when it is called. `launching` holds the tasks whose Pods are
  * still being created.

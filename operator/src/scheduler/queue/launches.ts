@@ -1,26 +1,22 @@
-import { type AgentId, JOBS_FRAMEWORK, taskId } from '../../../../common/model/ids.ts';
-import { isWritten, type PendingTask } from '../../../../common/model/job.ts';
+import { type AgentId, taskId } from '../../../../common/model/ids.ts';
+import {
+  isWritten,
+  type PendingTask,
+  type TaskGroup,
+  TIER_RANK,
+} from '../../../../common/model/job.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { LaunchRequest, Offer, Scheduling } from '../../offers/types.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
+import type { LaunchRequest } from '../../offers/types.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { taskKey } from '../taskKey.ts';
 import { NodeNames } from './nodeNames.ts';
 import type { StartTimes } from './startTimes.ts';
 
 export interface LaunchOptions {
-  readonly scheduling: Scheduling;
   readonly clock: Clock;
   readonly starts: StartTimes;
-}
-
-interface Listeners {
-  /** Called when the launch of a task begins or ends. */
-  readonly onChange: (task: PendingTask) => void;
-  /** Called when the number of launches in flight has dropped to `RESUME_AT`. */
-  readonly onResume: () => void;
 }
 
 interface Launch {
@@ -36,23 +32,22 @@ interface Launch {
  * and an urgent task would wait behind all of them.
  */
 const MAX_IN_FLIGHT = 500;
-/** The scheduler requests offers again when only this many launches are still in flight. */
+/** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
 
 /**
- * Launches tasks on offers, and tracks the launches in flight. A launch is *in flight* from the
- * moment its offer is accepted until its Pod is in the cache or the launch has failed.
+ * Tracks the launches in flight. A launch is *in flight* from the moment its task is placed
+ * until its Pod is in the cache or the launch has failed.
  */
 export class Launches {
   readonly nodeNames: NodeNames;
   readonly #options: LaunchOptions;
-  readonly #listeners: Listeners;
   readonly #inFlight = new Map<string, Launch>();
-  #cutOff: PendingTask | undefined;
+  /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
+  #cutOff: TaskGroup | undefined;
 
-  constructor(options: LaunchOptions, listeners: Listeners) {
+  constructor(options: LaunchOptions) {
     this.#options = options;
-    this.#listeners = listeners;
     this.nodeNames = new NodeNames(options.clock);
   }
 
@@ -66,41 +61,20 @@ export class Launches {
     return MAX_IN_FLIGHT - this.#inFlight.size;
   }
 
-  /**
-   * Records where the scheduler stopped on reaching `MAX_IN_FLIGHT`: `task` is the last task that
-   * it placed. `task` is undefined if the scheduler did not reach that limit.
-   */
-  setCutOff(task: PendingTask | undefined): void {
-    this.#cutOff = task;
-  }
-
-  /**
-   * Filters out the untried tasks. The scheduler stops trying tasks when it reaches
-   * `MAX_IN_FLIGHT`. An untried task may fit in free room, so it must not preempt anything yet.
-   */
-  withoutUntried(tasks: readonly PendingTask[]): readonly PendingTask[] {
-    const last = this.#inFlight.size > RESUME_AT ? this.#cutOff : undefined;
-    return last === undefined ? tasks : tasks.filter((task) => byUrgency(task, last) < 0);
-  }
-
-  /** Launches the Pods on the offer. Declines the unused resources for `refuseMs`. */
-  accept(offer: Offer, pods: ReadonlyMap<PendingTask, Pod>, refuseMs: number): void {
-    const { scheduling, starts } = this.#options;
-    const outcome = scheduling.perform(
-      JOBS_FRAMEWORK,
-      [offer.id],
-      Array.from(pods, ([task, pod]) => ({ kind: 'launch', launch: this.#requestFor(task, pod) })),
-      refuseMs,
+  /** True if the group's tasks must wait for launches to end. A higher rank need not wait long. */
+  isCutOff({ tier, priority }: TaskGroup): boolean {
+    const last = this.#cutOff;
+    return (
+      last !== undefined &&
+      (TIER_RANK[tier] - TIER_RANK[last.tier] || priority - last.priority) <= 0
     );
-    if (outcome.kind === 'invalidOffers') return;
-    const tasks = new Map(Array.from(pods.keys(), (task) => [taskKey(task), task]));
-    for (const verdict of outcome.verdicts) {
-      const task = verdict.kind === 'launching' ? tasks.get(verdict.task) : undefined;
-      if (task === undefined) continue;
-      const launch = { task, agent: offer.agent, sinceMs: starts.sinceOf(task) };
-      this.#inFlight.set(taskKey(task), launch);
-      this.#listeners.onChange(task);
-    }
+  }
+
+  /** Begins the launch of a placed task, and returns the request for it. */
+  begin(task: PendingTask, agent: AgentId, pod: Pod): LaunchRequest {
+    this.#inFlight.set(taskKey(task), { task, agent, sinceMs: this.#options.starts.sinceOf(task) });
+    if (this.capacity === 0) this.#cutOff ??= task.group;
+    return this.#requestFor(task, pod);
   }
 
   /** Ends the launch of a task whose Pod now exists, and records how long the task has waited. */
@@ -112,18 +86,14 @@ export class Launches {
 
   /** Ends the launch of a task. Does nothing if the launch is not in flight. */
   end(key: string): void {
-    const launch = this.#inFlight.get(key);
-    if (launch === undefined) return;
-    this.#inFlight.delete(key);
-    this.#listeners.onChange(launch.task);
-    if (this.#inFlight.size === RESUME_AT) this.#listeners.onResume();
+    if (this.#inFlight.delete(key) && this.#inFlight.size === RESUME_AT) this.#cutOff = undefined;
   }
 
   #requestFor(task: PendingTask, built: Pod): LaunchRequest {
     const { resources, revocable, constraints } = task.group;
     const pod = this.nodeNames.fit(built);
     const added = subtract(resources, taskViewOf(pod).resources);
-    // Pin the task to the offered agent if the user wrote constraints in the workload.
+    // Pin the task to the chosen agent if the user wrote constraints in the workload.
     // kube-scheduler may be the one to bind the Pod, and it does not enforce those constraints.
     // Constraints from volume and device claims need no pinning: kube-scheduler enforces them.
     const isOnlyHere = constraints.some(isWritten);

@@ -1,14 +1,11 @@
-import type { RolePath } from '../../../../common/model/ids.ts';
-import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { JobFault, PendingTask } from '../../../../common/model/job.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
-import { addedTo } from './addedTo.ts';
+import { type Line, Lines } from './lines.ts';
 import { QueuePositions } from './queuePositions.ts';
-import { smallerGroups } from './refuseMs.ts';
 import { Rejections } from './rejections.ts';
-import { RoleQueues } from './roleQueues.ts';
 
 interface Options {
   readonly clock: Clock;
@@ -20,23 +17,13 @@ interface Options {
   readonly onBackOffEnd: () => void;
 }
 
-/** Describes how the pending tasks of one workload have changed. */
-interface QueueChange {
-  /** The tasks that are new, or whose requirements have changed. */
-  readonly added: readonly Demand[];
-  /** True if tasks were added, or if the number of tasks has changed. */
-  readonly hasOtherTasks: boolean;
-  /** The roles in which the workload had tasks before the change. */
-  readonly formerRoles: readonly RolePath[];
-}
-
 /**
  * Stores the pending tasks of all workloads, and knows which tasks are ready. A task is *ready* if
  * it is not placed yet and is not in a back-off. A back-off has two possible causes: the workload
  * sets `Demand.notBeforeMs`, or the API server has refused the task's Pod.
  */
 export class PendingQueue {
-  readonly byRole = new RoleQueues();
+  readonly lines = new Lines();
   readonly #options: Options;
   /** The workloads that have pending tasks, by key. */
   readonly #workloads = new Map<string, Workload>();
@@ -51,7 +38,7 @@ export class PendingQueue {
     this.#positions = new QueuePositions({
       clock: options.clock,
       queued: this.#workloads,
-      nextTask: (key) => this.get(key)?.pending.find(this.#isReady())?.task,
+      nextTask: (key) => this.get(key)?.pending.find(this.isReady())?.task,
       shares: options.jobShares,
     });
   }
@@ -61,50 +48,29 @@ export class PendingQueue {
     return this.#workloads.get(key);
   }
 
-  /** Replaces the pending tasks of a workload. Returns undefined if they are unchanged. */
-  set(key: string, workload: Workload | undefined): QueueChange | undefined {
+  /** Replaces the pending tasks of a workload. Returns false if they are unchanged. */
+  set(key: string, workload: Workload | undefined): boolean {
     const before = this.get(key)?.pending;
     const pending = workload?.pending ?? [];
-    const formerGroups = this.byRole.groupsOf(key);
-    // Mark the roles' demand as out of date even if no task has changed. A task needs an agent
-    // again if its Pod was deleted.
-    for (const { role } of formerGroups) this.byRole.touch(role);
-    if (pending === before || (before === undefined && pending.length === 0)) return undefined;
+    // Even if no task has changed, a task needs an agent again if its Pod was deleted.
+    this.lines.wake(this.lines.of(key).filter(({ miss }) => miss === undefined));
+    if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
     else this.#workloads.set(key, workload);
-    this.byRole.set(key, pending);
+    this.lines.set(key, pending);
     this.#rejections.retain(key, pending);
     this.#setTimerFor(pending);
-    const smaller = new Set(smallerGroups(this.byRole.groupsOf(key), formerGroups));
-    const added = addedTo(pending, before ?? [], smaller);
-    const hasOtherTasks = added.length > 0 || pending.length !== before?.length;
-    return { added, hasOtherTasks, formerRoles: formerGroups.map(({ role }) => role) };
+    return true;
   }
 
-  /** Returns all ready tasks, in no particular order. */
-  ready(): readonly PendingTask[] {
-    const ready = this.#all().filter(this.#isReady());
+  /** Returns the ready tasks of the lines that match, in no particular order. */
+  ready(matches: (line: Line) => boolean): readonly PendingTask[] {
+    const ready = this.lines
+      .all()
+      .filter(matches)
+      .flatMap(({ demands }) => demands)
+      .filter(this.isReady());
     return ready.map(({ task }) => task);
-  }
-
-  /**
-   * Returns the first ready task of each workload. If `needsAll` returns true for a workload, all
-   * its ready tasks are included.
-   */
-  readySample(
-    needsAll: (key: string, groups: readonly TaskGroup[]) => boolean,
-  ): readonly PendingTask[] {
-    const isReady = this.#isReady();
-    const tasks: PendingTask[] = [];
-    for (const [key, { pending }] of this.#workloads) {
-      const takesAll = needsAll(key, this.byRole.groupsOf(key));
-      for (const demand of pending) {
-        if (!isReady(demand)) continue;
-        tasks.push(demand.task);
-        if (!takesAll) break;
-      }
-    }
-    return tasks;
   }
 
   positionOf(key: string): number | undefined {
@@ -134,7 +100,8 @@ export class PendingQueue {
     return [...this.#workloads.values()].flatMap((workload) => workload.pending);
   }
 
-  #isReady(): (demand: Demand) => boolean {
+  /** Returns a test of whether a task is ready now. */
+  isReady(): (demand: Demand) => boolean {
     const { clock, isPlaced } = this.#options;
     const nowMs = clock.nowMs();
     return (demand) => !isPlaced(demand.task) && this.#rejections.dueMs(demand) <= nowMs;
@@ -157,6 +124,8 @@ export class PendingQueue {
     this.#timerAtMs = nextMs;
     this.#cancelTimer = clock.setTimer(nextMs - nowMs, () => {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
+      const wasDelayed = (demand: Demand): boolean => this.#rejections.dueMs(demand) >= nextMs;
+      this.lines.wake(this.lines.all().filter((line) => line.demands.some(wasDelayed)));
       onBackOffEnd();
       this.#setTimerFor(this.#all());
     });

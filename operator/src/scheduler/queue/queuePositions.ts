@@ -1,8 +1,7 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { byUrgency } from '../../placement/decideMatch.ts';
-import { byShare, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
+import { byTurn, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 
 /** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
@@ -21,12 +20,9 @@ interface QueueSources {
   readonly shares: () => JobShares;
 }
 
-const byTurn = (left: Turn, right: Turn): number =>
-  byShare(left, right) || byUrgency(left.task, right.task);
-
 /**
  * Computes the position of each waiting workload in its role's queue. The positions follow the
- * order in which `decideMatch` tries to place tasks.
+ * order in which the scheduler tries to place tasks.
  */
 export class QueuePositions {
   readonly #sources: QueueSources;

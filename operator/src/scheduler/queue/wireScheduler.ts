@@ -1,8 +1,6 @@
 import type { Metrics } from '../../../../common/ports/metrics.ts';
-import { lendsGuarantees } from '../../allocator/keptGuarantees.ts';
 import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
-import type { Hold } from '../../capacity/hold.ts';
 import { rollbackQuotasIn, withoutCharged } from '../../capacity/rollbackQuota.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
@@ -17,42 +15,27 @@ import {
 interface Options
   extends Pick<
     WorkloadSchedulerOptions,
-    'world' | 'clock' | 'log' | 'workloads' | 'holds' | 'kube' | 'priorityClasses' | 'onUnusable'
+    'world' | 'clock' | 'log' | 'workloads' | 'kube' | 'priorityClasses' | 'onUnusable'
   > {
   readonly metrics: Metrics;
-  readonly loop: Pick<AllocationLoop, 'scheduling' | 'state' | 'offerHolds'>;
+  readonly loop: Pick<AllocationLoop, 'state' | 'serve' | 'trigger'>;
 }
-
-/**
- * Empties a hold's resources if the hold belongs to an external framework. Offers to this scheduler
- * already exclude those resources, so the scheduler must not subtract them again. The hold itself
- * is kept, because its `guard` stops other tasks from taking the quota that the framework needs.
- */
-const withoutFrameworkRoom = (hold: Hold): Hold =>
-  hold.framework === undefined ? hold : { ...hold, resources: {} };
 
 /** Creates the scheduler. Connects it to the allocation loop and to the start-time metrics. */
 export function wireScheduler(options: Options): WorkloadScheduler {
-  const { world, clock, log, metrics, workloads, holds, kube, priorityClasses, onUnusable } =
-    options;
-  const { scheduling, state: allocation } = options.loop;
+  const { world, clock, log, metrics, workloads, kube, priorityClasses, onUnusable } = options;
+  const { state: allocation } = options.loop;
   const starts = new StartTimes({ clock, metrics });
   world.pods.subscribe((event) => starts.see(event));
   return createWorkloadScheduler({
-    scheduling,
+    loop: options.loop,
     world,
     clock,
     log,
     starts,
-    // `holds()` may still list the hold of an instance that is already placed, because holds come
-    // from a status that is updated later. `unspent` drops those holds.
-    holds: () => allocation.unspent(holds()).map(withoutFrameworkRoom),
     onUnusable,
-    offerHolds: (role) => options.loop.offerHolds(role),
     shareTree: () => allocation.shareTree(),
     jobUse: allocation.jobUse(),
-    agents: () => allocation.agents(),
-    isOffering: () => allocation.isOffering(),
     guarantees: () => guaranteesAtRisk(options),
     kept: (current = []) => {
       const kept = rollbackQuotasIn(world);
@@ -72,8 +55,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
 
 /**
  * Returns the input for `GuaranteeGuard`, or undefined if no launch can endanger a guarantee. A
- * guarantee is in danger only if roles may borrow unused guarantees, or while a task preempts
- * lower-tier tasks of another role.
+ * guarantee is in danger only while a task preempts lower-tier tasks of another role.
  */
 function guaranteesAtRisk({
   world,
@@ -88,6 +70,6 @@ function guaranteesAtRisk({
       .flatMap((record) => liveVictims(world, record))
       .filter((task) => task.role !== role),
   );
-  if (victims.length === 0 && !lendsGuarantees(roles)) return undefined;
-  return { snapshot: () => state.snapshot().snapshot, victims };
+  if (victims.length === 0) return undefined;
+  return { snapshot: state.snapshot().snapshot, victims };
 }

@@ -1,18 +1,20 @@
-import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { frameworkId, rolePath } from '../../../../common/model/ids.ts';
 import type { PlacementConstraint } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
-import type { Toleration } from '../../../../common/model/taints.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
-import { HandScheduling } from '../../../../test/support/handScheduling.ts';
-import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
+import { Member } from '../../../../test/support/loopFakes.ts';
+import { NO_METRICS, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
 import type { Hold } from '../../capacity/hold.ts';
-import { readPlacement } from '../../placement/podRules/placementOf.ts';
+import { AllocationLoop } from '../../offers/allocationLoop.ts';
+import { Matcher } from '../../placement/matcher.ts';
+import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
+import { createLauncher } from '../../tasks/launcher.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { StartTimes } from './startTimes.ts';
@@ -24,12 +26,17 @@ import {
 
 const SHOP = 'Batch/apps/shop';
 const WEB = rolePath('web');
-const SIZE = { cpus: 4000, mem: 2 ** 32 };
 const FORBIDDEN: LaunchFailure = { reason: 'Forbidden', message: 'exceeded quota: pods' };
 
 let clock: FakeClock;
 let all: OperatorWorld;
-let scheduling: HandScheduling;
+let loop: AllocationLoop;
+/** Cycles run only during `cycle()`. */
+let mayAct: boolean;
+/** While set, every launch fails with this. */
+let failure: LaunchFailure | undefined;
+/** While set, each launch waits until its entry is called. */
+let replies: (() => void)[] | undefined;
 let scheduler: WorkloadScheduler;
 let workloads: Map<string, Workload>;
 let rejected: string[];
@@ -40,8 +47,10 @@ let starts: StartTimes;
 beforeEach(() => {
   clock = new FakeClock();
   all = new OperatorWorld(clock);
-  for (const name of ['node-1', 'node-2']) all.node(name, { cpu: '4', memory: '4Gi' });
-  scheduling = new HandScheduling(all.kube, all.world);
+  all.node('node-1', { cpu: '4', memory: '400Gi' });
+  [mayAct, failure, replies] = [false, undefined, undefined];
+  loop = newLoop();
+  loop.start();
   rejected = [];
   holds = [];
   waits = [];
@@ -51,9 +60,51 @@ beforeEach(() => {
   scheduler = newScheduler();
 });
 
+afterEach(() => void jest.restoreAllMocks());
+
+function newLoop(): AllocationLoop {
+  const { world, kube } = all;
+  const shared = {
+    world,
+    kube,
+    clock,
+    log: silentLog,
+    signal: new AbortController().signal,
+    epoch: () => 1,
+  };
+  const launcher = createLauncher({
+    ...shared,
+    observe: () => undefined,
+    cached: () => undefined,
+    retentionMs: 60_000,
+    prepare: (pod) => new Promise((done) => (replies ? replies.push(() => done(pod)) : done(pod))),
+  });
+  return new AllocationLoop({
+    ...shared,
+    launcher: {
+      ...launcher,
+      launch: (launch, done) =>
+        failure ? done({ kind: 'failed', failure }) : launcher.launch(launch, done),
+    },
+    frameworkReservations: createFrameworkReservations(shared),
+    metrics: NO_METRICS,
+    mayAct: () => mayAct,
+    holds: () => holds,
+    reservations: () => new Map(),
+    inMaintenance: () => new Set(),
+    unavailable: () => new Map(),
+    onBackOff: () => undefined,
+    batchMs: 0,
+    sliceMs: 0,
+    safetyNetMs: 5_000,
+    offerTimeoutMs: 60_000,
+    allocate: { minAllocatable: [{ cpus: 10 }], mode: 'mezzo', fairnessExclude: [] },
+  });
+}
+
 const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadScheduler =>
   createWorkloadScheduler({
-    scheduling,
+    loop,
     world: all.world,
     kube: all.kube,
     workloads: {
@@ -65,9 +116,6 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
     clock,
     log: silentLog,
     starts,
-    holds: () => holds,
-    agents: () => [],
-    isOffering: () => false,
     jobUse: { held: () => ({}), average: () => ({}) },
     shareTree: () => ({ total: {}, nodesOf: () => [] }),
     ...more,
@@ -83,8 +131,12 @@ function setPending(key: string, pending: readonly Demand[]): void {
     tier: 'preemptible',
     priority: 0,
     pending,
-    buildPod({ task: { instance } }) {
-      const { spec, ...pod } = taskPod({ job: name, instance });
+    buildPod({ task: { instance, group } }) {
+      const { spec, ...pod } = taskPod({
+        job: name,
+        instance,
+        cpus: `${group.resources['cpus']}m`,
+      });
       const { nodeName: _chosenLater, ...rest } = spec;
       return { ...pod, spec: rest };
     },
@@ -100,9 +152,9 @@ interface Wish {
   readonly job?: string;
   readonly role?: string;
   readonly cpus?: number;
+  readonly priority?: number;
   readonly notBeforeMs?: number;
   readonly hash?: string;
-  readonly tolerations?: readonly Toleration[];
   readonly constraints?: PlacementConstraint[];
 }
 
@@ -115,13 +167,10 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
         jobUid: `uid-${job}`,
         role: rolePath(wish.role ?? 'web'),
         tier: 'preemptible',
-        priority: 0,
+        priority: wish.priority ?? 0,
         resources: { cpus: wish.cpus ?? 1000 },
         revocable: {},
         constraints: wish.constraints ?? [],
-        ...(wish.tolerations === undefined
-          ? {}
-          : { placement: readPlacement({ spec: { tolerations: wish.tolerations } }, 'apps') }),
       },
       instance,
       generation: 0,
@@ -133,25 +182,28 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
   };
 };
 
-const offer = async (role = WEB): Promise<void> => {
-  scheduling.offer(JOBS_FRAMEWORK, { role, resources: SIZE });
-  await clock.settle();
+const cycle = async (): Promise<void> => {
+  mayAct = true;
+  loop.trigger();
+  await clock.advance(1);
+  mayAct = false;
 };
+/** Returns tasks that share one group. */
+function equals(length: number, wish: Wish): Demand[] {
+  const { group } = demand(0, wish).task;
+  return Array.from({ length }, (_, at) => demand(at, wish)).map((each) => ({
+    ...each,
+    task: { ...each.task, group },
+  }));
+}
 const pods = (): string[] => [...all.api.all(PODS)].map((pod) => pod.metadata.name);
 const waiting = (): string[] => scheduler.waiting().map((task) => task.podName);
-const count = (text: string): number =>
-  scheduling.log.filter((line) => line.startsWith(text)).length;
 
 describe('pending tasks', () => {
-  test('registers the framework with the first role and asks for offers', () => {
-    setPending(SHOP, [demand(0)]);
-    expect(scheduling.registrationOf(JOBS_FRAMEWORK)?.roles).toEqual(['web']);
-    expect(scheduling.log.at(-1)).toBe('revive mezzo-jobs [web]');
-  });
   test('creates Pods for placed tasks and removes them from the waiting list', async () => {
     setPending(SHOP, [demand(0), demand(1)]);
     expect(waiting()).toEqual(['shop-0-0', 'shop-1-0']);
-    await offer();
+    await cycle();
     expect(pods()).toEqual(['shop-0-0', 'shop-1-0']);
     expect(waiting()).toEqual([]);
   });
@@ -159,34 +211,11 @@ describe('pending tasks', () => {
     setPending(SHOP, [demand(0)]);
     await clock.advance(3_000);
     setPending(SHOP, [demand(0)]);
-    await offer();
+    await cycle();
     expect(waiting()).toEqual([]);
-    expect(waits).toEqual([3_000]);
-  });
-  test('refuses an offer only briefly if it is large enough for one of the tasks', async () => {
-    const constraints: PlacementConstraint[] = [{ attribute: 'zone', operator: 'Exists' }];
-    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 }), demand(1, { constraints })]);
-    await offer();
-    expect(scheduling.log.at(-1)).toBe('decline 1-1 5000');
+    expect(waits).toEqual([3_001]);
   });
 
-  test('asks for offers again when a task shrinks without a new template', () => {
-    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 })]);
-    const calls = scheduling.log.length;
-    setPending('Batch/apps/shop', [demand(0, { cpus: 9000 })]);
-    expect(scheduling.log.slice(calls)).toEqual([]);
-    setPending('Batch/apps/shop', [demand(0, { cpus: 1000 })]);
-    expect(scheduling.log.slice(calls)).toEqual([expect.stringContaining('revive')]);
-  });
-
-  test('declines offers that are too small in one call, with a long filter', async () => {
-    setPending(SHOP, [demand(0, { cpus: 9000 })]);
-    for (const agent of ['node-1', 'node-2'])
-      scheduling.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
-    await clock.settle();
-    expect(pods()).toEqual([]);
-    expect(scheduling.log.at(-1)).toBe('decline 1-1,1-2 600000');
-  });
   test('does not evaluate the cluster when no task is waiting', async () => {
     let reads = 0;
     scheduler = newScheduler({
@@ -196,26 +225,11 @@ describe('pending tasks', () => {
       },
     });
     setPending(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
-    await offer();
-    expect([reads, scheduling.log.at(-1)]).toEqual([0, 'decline 1-1 5000']);
+    await cycle();
+    expect(reads).toBe(0);
     await clock.advance(30_000);
-    await offer();
+    await cycle();
     expect(reads).toBe(1);
-  });
-  test('revives offers when the demand changes, but not when the same demand is submitted again', () => {
-    setPending(SHOP, [demand(0)]);
-    setPending(SHOP, [demand(0)]);
-    expect(count('revive')).toBe(1);
-    setPending(SHOP, [demand(0), demand(1)]);
-    expect(count('revive')).toBe(2);
-    setPending(SHOP, [demand(0), demand(1, { hash: 'hash-2' })]);
-    expect(count('revive')).toBe(3);
-  });
-  test('does not revive offers when the demand shrinks', () => {
-    setPending(SHOP, [demand(0), demand(1)]);
-    setPending(SHOP, [demand(1)]);
-    setPending(SHOP, []);
-    expect(count('revive')).toBe(1);
   });
   test('drops the tasks of a workload that no longer exists', () => {
     setPending(SHOP, [demand(0)]);
@@ -223,99 +237,70 @@ describe('pending tasks', () => {
     scheduler.sync(SHOP);
     expect(waiting()).toEqual([]);
   });
-  test('suppresses offers for a role with no pending tasks after an offer goes unused', async () => {
-    setPending(SHOP, [demand(0)]);
-    setPending('Batch/apps/batch', [demand(0, { job: 'batch', role: 'batch', cpus: 9000 })]);
-    setPending(SHOP, []);
-    await offer();
-    expect(scheduling.log).toContain('suppress mezzo-jobs [web]');
-  });
-  test('does not launch a task twice while its Pod is being created', async () => {
-    const never = new Promise<never>(() => undefined);
-    const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
-    scheduler = newScheduler({ scheduling: slow });
-    setPending(SHOP, [demand(0)]);
-    for (let round = 0; round < 2; round += 1) {
-      slow.offer(JOBS_FRAMEWORK, { resources: SIZE });
-      await clock.settle();
-    }
-    expect(slow.log.filter((line) => line.startsWith('accept'))).toHaveLength(1);
-    expect(scheduler.waiting()).toEqual([]);
-  });
-  test('launches a large demand in batches, starting the next batch when half of the Pods exist', async () => {
-    const replies: (() => void)[] = [];
-    const create = (...asked: Parameters<KubeApi['create']>): Promise<never> =>
-      new Promise((done) => replies.push(() => done(all.kube.create(...asked) as never)));
-    const slow = new HandScheduling({ ...all.kube, create }, all.world);
-    scheduler = newScheduler({ scheduling: slow });
-    const revives = (): number => slow.log.filter((line) => line.startsWith('revive')).length;
-    const answer = async (some: number): Promise<void> => {
-      for (const reply of replies.splice(0, some)) reply();
-      await clock.settle();
-    };
-    setPending(
-      SHOP,
-      Array.from({ length: 600 }, (_, instance) => demand(instance, { cpus: 1 })),
-    );
-    slow.offer(JOBS_FRAMEWORK, { resources: SIZE });
-    await clock.settle();
-    expect(replies).toHaveLength(500);
-    // These tasks are only queued, so nothing needs to be preempted for them.
-    expect(scheduler.waiting()).toEqual([]);
-    await answer(249);
-    expect(revives()).toBe(1);
-    await answer(1);
-    expect(revives()).toBe(2);
-    slow.offer(JOBS_FRAMEWORK, { resources: SIZE });
-    await clock.settle();
-    expect(replies).toHaveLength(350);
-  });
-  test('a task counts towards a MaxPerValue constraint while its Pod is being created', async () => {
-    const never = new Promise<never>(() => undefined);
-    const slow = new HandScheduling({ ...all.kube, create: () => never }, all.world);
-    scheduler = newScheduler({ scheduling: slow });
-    const constraints = [{ attribute: 'hostname', operator: 'MaxPerValue' as const, limit: 1 }];
-    setPending(SHOP, [demand(0, { constraints }), demand(1, { constraints })]);
-    for (const agent of ['node-1', 'node-1', 'node-2']) {
-      slow.offer(JOBS_FRAMEWORK, { agent, resources: SIZE });
-      await clock.settle();
-    }
-    expect(slow.log.filter((line) => /^(accept|decline)/.test(line))).toEqual([
-      expect.stringContaining('accept 1-1'),
-      expect.stringContaining('decline 1-2'),
-      expect.stringContaining('accept 1-3'),
-    ]);
-  });
   test('launches a task again if its Pod was deleted before the job saw it', async () => {
     setPending(SHOP, [demand(0)]);
-    await offer();
+    await cycle();
     expect(pods()).toEqual(['shop-0-0']);
     const [pod] = all.api.all(PODS);
     const { finalizers: _held, ...metadata } = pod?.metadata ?? { name: '' };
     all.api.update(PODS, { ...pod, metadata });
     all.api.delete(PODS, { name: 'shop-0-0', namespace: 'apps' }, { gracePeriodSeconds: 0 });
-    setPending(SHOP, [demand(0)]);
-    expect(waiting()).toEqual(['shop-0-0']);
+    scheduler.sync(SHOP);
+    await cycle();
+    expect(pods()).toEqual(['shop-0-0']);
   });
-  test('revives offers when the back-off of a delayed task expires', async () => {
+  test('tries a delayed task when its back-off expires', async () => {
     setPending(SHOP, [demand(0, { notBeforeMs: clock.nowMs() + 30_000 })]);
-    await offer();
+    await cycle();
     expect(pods()).toEqual([]);
     expect(waiting()).toEqual([]);
-    const revives = count('revive');
+    mayAct = true;
     await clock.advance(30_000);
-    expect(count('revive')).toBe(revives + 1);
-    expect(waiting()).toEqual(['shop-0-0']);
+    expect(pods()).toEqual(['shop-0-0']);
   });
 });
 
-describe('offers', () => {
-  test('does not answer an offer that has already been rescinded', async () => {
-    setPending(SHOP, [demand(0)]);
-    const { id } = scheduling.offer(JOBS_FRAMEWORK, { resources: SIZE });
-    scheduling.rescind(id);
-    await clock.settle();
-    expect(count('accept')).toBe(0);
+describe('launches in flight', () => {
+  test('are not repeated, and count towards a MaxPerValue constraint', async () => {
+    replies = [];
+    const constraints = [{ attribute: 'hostname', operator: 'MaxPerValue' as const, limit: 1 }];
+    for (const length of [1, 2]) {
+      setPending(SHOP, equals(length, { constraints }));
+      await cycle();
+    }
+    expect([replies.length, waiting()]).toEqual([1, ['shop-1-0']]);
+  });
+  test('stop at 500 until half of the Pods exist, except for a higher rank', async () => {
+    replies = [];
+    const answer = async (some: number) => {
+      for (const reply of replies?.splice(0, some) ?? []) reply();
+      await clock.settle();
+      await cycle();
+      return replies?.length;
+    };
+    setPending(SHOP, equals(600, { cpus: 1 }));
+    expect(await answer(0)).toBe(500);
+    // These tasks are only queued, so nothing needs to be preempted for them.
+    expect(waiting()).toEqual([]);
+    setPending('Batch/apps/vip', [demand(0, { job: 'vip', priority: 1 })]);
+    expect([await answer(249), await answer(2)]).toEqual([252, 350]);
+  });
+});
+
+describe('a task without room', () => {
+  test('is tried for all its equals, and again only when it changes or a minute has passed', async () => {
+    const place = jest.spyOn(Matcher.prototype, 'place');
+    for (const length of [50, 50, 49]) {
+      setPending(SHOP, equals(length, { cpus: 9000 }));
+      await cycle();
+    }
+    expect(place).toHaveBeenCalledTimes(1);
+    await clock.advance(60_000);
+    await cycle();
+    expect(place).toHaveBeenCalledTimes(2);
+    setPending(SHOP, equals(49, { cpus: 3000 }));
+    await cycle();
+    expect(pods()).toEqual(['shop-0-0']);
   });
   test('does not use capacity that is held for another instance', async () => {
     holds = [
@@ -329,68 +314,16 @@ describe('offers', () => {
       },
     ];
     setPending(SHOP, [demand(0)]);
-    await offer();
+    await cycle();
     expect(pods()).toEqual([]);
   });
-  test('reads only one task of a job that is too large for them', async () => {
-    setPending(
-      SHOP,
-      Array.from({ length: 50 }, (_, at) => demand(at, { cpus: 8000 })),
-    );
-    const reads = jest.spyOn(all.world.pods, 'get');
-    await offer();
-    expect(reads).toHaveBeenCalledTimes(1);
-  });
-  test('are not requested for choice in a large cluster while every task has a hold', () => {
-    for (let at = 3; at <= 101; at += 1) all.node(`node-${at}`, { cpu: '4' });
-    holds = [
-      {
-        ...USABLE_HOLD,
-        agent: 'node-1' as never,
-        role: WEB,
-        jobKey: SHOP,
-        instance: 0,
-        resources: SIZE,
-      },
-    ];
-    const register = jest.spyOn(scheduling, 'register');
-    const requested = [[demand(0)], [demand(0), demand(1)]].map((pending) => {
-      setPending(SHOP, pending);
-      return register.mock.lastCall?.[1].demands?.().get(WEB)?.only?.samples[0]?.count;
-    });
-    expect(requested).toEqual([1, 102]);
-  });
-  test('nudge() revives offers for a role only if the role is registered', () => {
-    setPending(SHOP, [demand(0)]);
-    const before = count('revive');
-    scheduler.nudge(WEB);
-    scheduler.nudge(rolePath('nowhere'));
-    expect(count('revive')).toBe(before + 1);
-  });
-});
-
-test('requests tainted agents only while a pending job tolerates their taints', () => {
-  const AI = 'Batch/apps/ai';
-  const gpu: Toleration = { key: 'gpu', operator: 'Exists' };
-  const tolerated = () => scheduling.tolerations.get(JOBS_FRAMEWORK) ?? [];
-  setPending(SHOP, [demand(0)]);
-  expect(tolerated()).toEqual([]);
-  setPending(
-    AI,
-    [0, 1].map((at) => demand(at, { job: 'ai', tolerations: [gpu] })),
-  );
-  expect(tolerated()).toEqual([{ ...gpu, role: 'web' }]);
-  // A new role makes the framework register again.
-  setPending('Batch/apps/db', [demand(0, { job: 'db', role: 'db' })]);
-  expect(tolerated()).toEqual([{ ...gpu, role: 'web' }]);
-  setPending(AI, []);
-  expect(tolerated()).toEqual([]);
 });
 
 describe('a Pod that the API server refuses', () => {
   const refuseOnce = async (): Promise<void> => {
-    scheduling.failNext = FORBIDDEN;
-    await offer();
+    failure = FORBIDDEN;
+    await cycle();
+    failure = undefined;
   };
   test('is reported to its job and retried with growing back-off', async () => {
     setPending(SHOP, [demand(0)]);
@@ -416,7 +349,7 @@ describe('a Pod that the API server refuses', () => {
       await clock.advance(10_000);
     }
     expect(waiting()).toEqual(['shop-0-0']);
-    await offer();
+    await cycle();
     expect(pods()).toEqual(['shop-0-0']);
     expect(waiting()).toEqual(['shop-1-0']);
   });
@@ -424,7 +357,7 @@ describe('a Pod that the API server refuses', () => {
     setPending(SHOP, [demand(0)]);
     await refuseOnce();
     await clock.advance(2_000);
-    await offer();
+    await cycle();
     expect(pods()).toEqual(['shop-0-0']);
     expect(waiting()).toEqual([]);
     expect(scheduler.rejectionOf(SHOP)).toBeUndefined();
@@ -447,34 +380,91 @@ describe('a Pod that the API server refuses', () => {
     const gates = (): readonly number[] =>
       ([...all.api.all(PODS)] as Pod[]).map(({ spec }) => spec.schedulingGates?.length ?? 0);
     setPending(SHOP, [demand(0)]);
-    scheduling.failNext = { ...FORBIDDEN, isForNode: true };
-    await offer();
+    failure = { ...FORBIDDEN, isForNode: true };
+    await cycle();
+    failure = undefined;
     await clock.advance(2_000);
-    await offer();
+    await cycle();
     setPending(SHOP, [demand(1)]);
-    await offer();
+    await cycle();
     expect(gates()).toEqual([1, 1]);
     await clock.advance(10 * 60_000);
     setPending(SHOP, [demand(2)]);
-    await offer();
+    await cycle();
     expect(gates()).toEqual([1, 1, 0]);
   });
   test('does not delay other jobs', async () => {
     setPending(SHOP, [demand(0)]);
     await refuseOnce();
     setPending('Batch/apps/other', [demand(0, { job: 'other' })]);
-    await offer();
+    await cycle();
     expect(pods()).toEqual(['other-0-0']);
     expect(scheduler.rejectionOf('Batch/apps/other')).toBeUndefined();
   });
 });
 
-test('a delayed request for offers leaves out a role that has no tasks any more', async () => {
-  setPending(SHOP, [demand(0, { cpus: 9000 })]);
-  for (let made = 0; made < 200; made += 1) await offer();
-  for (const job of ['brief', 'lasting'])
-    setPending(`Batch/apps/${job}`, [demand(0, { job, role: job })]);
-  setPending('Batch/apps/brief', []);
-  await clock.advance(100);
-  expect(scheduling.log.at(-1)).toBe('revive mezzo-jobs [lasting]');
+describe('beside an external framework', () => {
+  const id = frameworkId('f');
+  const capabilities = { revocable: false, gpu: false };
+  const join = (): Member => {
+    const member = new Member();
+    loop.scheduling.register(
+      { id, roles: [rolePath('batch')], suppressedRoles: [], capabilities },
+      member,
+    );
+    return member;
+  };
+  const decline = () =>
+    loop.scheduling.decline(
+      id,
+      loop.state.offers().map((offer) => offer.id),
+      60_000,
+    );
+
+  test.each([
+    { weight: 1, guarantees: {}, tasks: 16 },
+    { weight: 3, guarantees: {}, tasks: 24 },
+    { weight: 1, guarantees: { cpus: '28' }, tasks: 28 },
+  ])(
+    'a role with weight $weight and guarantees $guarantees gets $tasks of 32 CPUs',
+    async ({ weight, guarantees, tasks }) => {
+      for (let at = 2; at <= 8; at++) all.node(`node-${at}`, { cpu: '4', memory: '400Gi' });
+      all.make(ROLES, 'web', { path: 'web', weight });
+      all.make(QUOTAS, 'web', { role: 'web', guarantees });
+      const { offers } = join();
+      setPending(SHOP, equals(40, {}));
+      await cycle();
+      const offered = offers.reduce((sum, { resources }) => sum + (resources['cpus'] ?? 0), 0);
+      expect([pods().length, offered / 1000]).toEqual([tasks, 32 - tasks]);
+    },
+  );
+
+  test('a task waits for the answer of a framework with a lower share', async () => {
+    all.pod(taskPod({ job: 'old' }));
+    const { offers } = join();
+    setPending(SHOP, [demand(0)]);
+    await cycle();
+    expect([offers.length, waiting()]).toEqual([1, ['shop-0-0']]);
+    decline();
+    await cycle();
+    expect(waiting()).toEqual([]);
+  });
+
+  test.each([
+    { answer: decline, agent: 'node-1' },
+    { answer: () => undefined, agent: 'gpu' },
+  ])(
+    'a task keeps off a GPU for two seconds while another agent is on offer, and gets $agent',
+    async ({ answer, agent }) => {
+      all.node('gpu', { cpu: '4', memory: '4Gi', 'nvidia.com/gpu': '1' });
+      join();
+      await cycle();
+      mayAct = true;
+      setPending(SHOP, [demand(0)]);
+      await clock.advance(1_500);
+      answer();
+      await clock.advance(600);
+      expect([...all.api.all(PODS)]).toMatchObject([{ spec: { nodeName: agent } }]);
+    },
+  );
 });

@@ -4,8 +4,8 @@ import { type PendingTask, TIER_RANK } from '../../../../../common/model/job.ts'
 import { min, sumOf, times } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
-import { byUrgency } from '../../../placement/decideMatch.ts';
 import { isOvertaken } from '../../../placement/gathering/rules.ts';
+import { byUrgency } from '../../../placement/jobOrder.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';

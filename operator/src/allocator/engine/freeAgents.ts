@@ -1,0 +1,88 @@
+import { createSeededRng } from '../../../../common/model/seededRng.ts';
+import { Openness, PoolKind } from './agentTable.ts';
+import type { Ledger } from './ledger.ts';
+import { NONE } from './roleTree.ts';
+
+/** Lists, for each resource, the agents that have some of it free. A search reads no other agent. */
+export class FreeAgents {
+  readonly #ledger: Ledger;
+  readonly #rng = createSeededRng('free agents');
+  readonly #open = new RowSet();
+  readonly #byResource: RowSet[] = [];
+  readonly #changed: number[] = [];
+  readonly #isChanged: boolean[] = [];
+
+  constructor(ledger: Ledger) {
+    this.#ledger = ledger;
+  }
+
+  /** Call it when an agent may have gained room. */
+  touch(agent: number): void {
+    if (this.#isChanged[agent] !== true) this.#changed.push(agent);
+    this.#isChanged[agent] = true;
+  }
+
+  /** Returns the agents that have some of the scarcest resource in `size`, in random order. */
+  drawFor(size: readonly number[]): Iterable<number> {
+    const { agents, space } = this.#ledger;
+    while (this.#byResource.length < space.stride) this.#byResource.push(new RowSet());
+    for (const agent of this.#changed.splice(0)) {
+      this.#isChanged[agent] = false;
+      const isOpen = agents.open[agent] !== Openness.closed;
+      this.#open.set(agent, isOpen);
+      for (const [k, rows] of this.#byResource.entries())
+        rows.set(agent, isOpen && this.amountOn(agent, k, false) > 0);
+    }
+    return this.#byResource
+      .filter((_rows, k) => (size[k] as number) > 0)
+      .reduce((fewest, rows) => (rows.size < fewest.size ? rows : fewest), this.#open)
+      .draw(this.#rng);
+  }
+
+  /** Returns an agent's free amount of resource `k`, including reserved and held room. */
+  amountOn(agent: number, k: number, isRevocable: boolean): number {
+    const { agents, pools, space } = this.#ledger;
+    let sum = 0;
+    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
+      if ((pools.kind[pool] === PoolKind.revocable) === isRevocable)
+        sum += Math.max(0, pools.free.data[pool * space.stride + k] as number);
+      pool = pools.next[pool] as number;
+    }
+    return sum;
+  }
+}
+
+/** A set of rows from which a random sample costs only as much as the sample is large. */
+class RowSet {
+  readonly #rows: number[] = [];
+  readonly #places = new Map<number, number>();
+
+  get size(): number {
+    return this.#rows.length;
+  }
+
+  set(row: number, isMember: boolean): void {
+    const place = this.#places.get(row);
+    if (isMember && place === undefined) this.#put(row, this.size);
+    if (isMember || place === undefined) return;
+    this.#put(this.#rows.at(-1) as number, place);
+    this.#rows.pop();
+    this.#places.delete(row);
+  }
+
+  /** Shuffles as far as the caller reads. The set must not be used otherwise meanwhile. */
+  *draw(rng: { int(bound: number): number }): Generator<number, void> {
+    for (let at = 0; at < this.size; at++) {
+      const other = at + rng.int(this.size - at);
+      const drawn = this.#rows[other] as number;
+      this.#put(this.#rows[at] as number, other);
+      this.#put(drawn, at);
+      yield drawn;
+    }
+  }
+
+  #put(row: number, place: number): void {
+    this.#rows[place] = row;
+    this.#places.set(row, place);
+  }
+}

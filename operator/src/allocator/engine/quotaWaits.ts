@@ -1,0 +1,59 @@
+import { allowanceOf, hasGrown } from './allowance.ts';
+import type { Cycle } from './cycle.ts';
+import type { Ledger } from './ledger.ts';
+
+interface Core {
+  readonly ledger: Ledger;
+  readonly cycle: Cycle;
+  due(agent: number): void;
+}
+
+/**
+ * Remembers the agents that a run left with free room, and the clients that neither took nor
+ * declined that room. A quota may have kept it from them, so these agents are due again when the
+ * allowance of such a client grows. No other agent is visited because of a change elsewhere.
+ */
+export class QuotaWaits {
+  readonly #core: Core;
+  readonly #agents = new Set<number>();
+  /** The allowance of each client when it was last read. It is empty if it is not known. */
+  #clients = new Map<number, readonly number[]>();
+  /** The allowances with which the woken clients begin the next run. */
+  #woken = new Map<number, readonly number[]>();
+  #hasGrown = false;
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** Call it when a run has finished with an agent that still has room. */
+  note(agent: number): void {
+    const { cycle, ledger } = this.#core;
+    ledger.filters.someUnblocked(agent, (client) => {
+      if (!cycle.isVisible(client, agent)) return false;
+      this.#agents.add(agent);
+      if (!this.#clients.has(client)) this.#clients.set(client, this.#woken.get(client) ?? []);
+      return false;
+    });
+  }
+
+  /** Reads the allowances. Call it after each run, whose offers have lowered them. */
+  read(): void {
+    const { ledger } = this.#core;
+    for (const [client, before] of this.#clients) {
+      if (ledger.clients.eligible[client] !== 1) continue;
+      const now = allowanceOf(ledger, client, { borrows: ledger.clients.borrows(client) });
+      this.#hasGrown ||= hasGrown(before, now);
+      this.#clients.set(client, now);
+    }
+  }
+
+  /** Makes the agents due if an allowance has grown. Call it before each run. */
+  wake(): void {
+    this.read();
+    if (!this.#hasGrown) return;
+    for (const agent of this.#agents) this.#core.due(agent);
+    this.#agents.clear();
+    [this.#woken, this.#clients, this.#hasGrown] = [this.#clients, new Map(), false];
+  }
+}

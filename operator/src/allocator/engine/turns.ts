@@ -1,0 +1,107 @@
+import { JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
+import { createSeededRng } from '../../../../common/model/seededRng.ts';
+import type { TurnOptions } from '../types.ts';
+import type { Core } from './core.ts';
+import type { Stage } from './cycle.ts';
+import { leaveRole } from './enterFramework.ts';
+import { NONE } from './roleTree.ts';
+import { dueRows, inSeededOrder, untaintedFirst } from './run.ts';
+
+/** Returns the client of Mezzo's own scheduler in a role. It is eligible only during `takeTurns`. */
+export function ownClient(core: Core, role: RolePath): number {
+  const client = core.clientOf(JOBS_FRAMEWORK, role);
+  const framework = core.ledger.clients.framework[client];
+  if (framework === undefined || framework.roles.has(role)) return client;
+  framework.known = true;
+  framework.capabilities = { revocable: true, gpu: true };
+  framework.roles.add(role);
+  core.refreshHandles(client);
+  return client;
+}
+
+/** Forgets the number of turns in each role in which the scheduler has no pending task. */
+export function leaveIdleRoles(core: Core, pending: ReadonlySet<string>): void {
+  const framework = core.ledger.frameworks.get(JOBS_FRAMEWORK);
+  for (const role of framework?.roles ?? [])
+    if (!pending.has(role) && framework?.roles.delete(role)) leaveRole(core, framework, role);
+}
+
+/**
+ * Serves all clients in the sorter's order for as long as Mezzo's own scheduler has tasks to try:
+ * first those with unmet guarantees, then all. In its turn the scheduler places one task, and an
+ * external framework is offered one due agent. Each turn is charged before the next is chosen.
+ * Output: false if the scheduler stopped early.
+ */
+export function takeTurns(core: Core, options: TurnOptions): boolean {
+  const own = new Set(options.roles.map((role) => ownClient(core, role)));
+  const rng = createSeededRng(String(options.seed));
+  core.cycle.start(rng);
+  for (const client of own) setEligible(core, client, true);
+  const stages: Stage[] = core.ledger.quota.hasUnmet() ? ['guarantees', 'rest'] : ['rest'];
+  const isComplete = stages.every((stage) => {
+    const offerTo = offersIn(core, { ...options, rng });
+    return serve(core, stage, { ...options, own, offerTo });
+  });
+  for (const client of own) setEligible(core, client, false);
+  return isComplete;
+}
+
+interface Clients extends Pick<TurnOptions, 'ask' | 'defers'> {
+  /** The clients of the scheduler that have tasks left to try. */
+  readonly own: Set<number>;
+  readonly offerTo: (client: number) => boolean;
+}
+
+function serve(core: Core, stage: Stage, { own, offerTo, ask, defers }: Clients): boolean {
+  const { cycle, ledger } = core;
+  const passed = new Set<number>();
+  const roleOf = (client: number) => ledger.clients.paths[client] as RolePath;
+  const isCandidate = (client: number): boolean =>
+    !passed.has(client) && !(stage === 'rest' && own.has(client) && defers(roleOf(client)));
+  while (own.size > 0) {
+    const client = cycle.first(stage, isCandidate);
+    if (client === NONE) break;
+    if (!own.has(client)) {
+      if (!offerTo(client)) passed.add(client);
+      continue;
+    }
+    const claim = stage === 'guarantees' ? cycle.claim() : undefined;
+    const answer = ask(roleOf(client), claim);
+    if (answer === 'stop') return false;
+    if (answer === 'placed') ledger.addCount(client, 1);
+    else if (stage === 'guarantees') passed.add(client);
+    else if (own.delete(client)) setEligible(core, client, false);
+  }
+  return true;
+}
+
+/** Returns a function that offers a client the next due agent that it can use, if there is one. */
+function offersIn(
+  core: Core,
+  { rng, offered, onOffer }: TurnOptions & { readonly rng: ReturnType<typeof createSeededRng> },
+): (client: number) => boolean {
+  const { agents, clients } = core.ledger;
+  const cursors = new Map<number, number>();
+  let order: Int32Array | undefined;
+  return (client) => {
+    order ??= untaintedFirst(core, inSeededOrder(core, dueRows(core), rng));
+    const key = `${clients.shares.names[client]} ${clients.paths[client]}`;
+    const before = offered.get(key) ?? new Set();
+    for (let at = cursors.get(client) ?? 0; at < order.length; at++) {
+      const agent = order[at] as number;
+      if (before.has(agents.ids[agent] as string)) continue;
+      const offer = core.cycle.offerTo(client, agent);
+      if (offer === undefined) continue;
+      offered.set(key, before.add(offer.agent));
+      cursors.set(client, at + 1);
+      onOffer(offer);
+      return true;
+    }
+    return false;
+  };
+}
+
+function setEligible({ ledger: { clients, roles } }: Core, client: number, isEligible: boolean) {
+  clients.setEligible(client, isEligible);
+  roles.addEligible(clients.role[client] as number, isEligible ? 1 : -1);
+}

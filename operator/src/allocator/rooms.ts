@@ -1,0 +1,180 @@
+import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import { type TaskGroup, TIERS } from '../../../common/model/job.ts';
+import { add, amountOf, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
+import { type Toleration, tolerates } from '../../../common/model/taints.ts';
+import { Openness, PoolKind } from './engine/agentTable.ts';
+import { allowanceOf, hasGrown, REVOCABLE_ROW, TIER_ROW } from './engine/allowance.ts';
+import type { Core } from './engine/core.ts';
+import { ownClient } from './engine/turns.ts';
+import type { AllocatorAgent } from './types.ts';
+
+type Size = Pick<TaskGroup, 'resources' | 'revocable'>;
+
+/** What one task of Mezzo's own scheduler asks of the allocator. */
+export interface Need extends Size, Pick<TaskGroup, 'role' | 'tier'> {
+  /** True if the task may use the guarantees that other roles lend. */
+  readonly borrows: boolean;
+  readonly tolerations: readonly Toleration[];
+  /** A quick test that lets a search of all agents skip those that can never take the task. */
+  readonly maySuit: (agent: AllocatorAgent) => boolean;
+}
+
+/** The resources of an agent that are free for a role, or held for its tasks. Quotas are ignored. */
+export interface Room extends Size {
+  readonly agent: AllocatorAgent;
+  readonly role: RolePath;
+  /** The part of `resources` that is reserved. */
+  readonly reserved: Resources;
+  /** The part of `resources` that is neither reserved nor held. Only this part needs quota. */
+  readonly open: Resources;
+}
+
+/** Answers the questions of Mezzo's own scheduler from the ledger. Offered room is not free. */
+export class Rooms {
+  readonly #core: Core;
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  get agentCount(): number {
+    return this.#core.ledger.agents.size;
+  }
+
+  /** Returns the most of each resource that one of the agents has free. */
+  largestOn(ids: Iterable<AgentId>): Size {
+    const { ledger, freeAgents } = this.#core;
+    const rows = rowsOf(this.#core, ids);
+    const [resources = {}, revocable = {}] = [false, true].map((isRevocable) => {
+      const amounts = new Float64Array(ledger.space.stride).map((_zero, k) =>
+        rows.reduce((most, row) => Math.max(most, freeAgents.amountOn(row, k, isRevocable)), 0),
+      );
+      return ledger.space.write(amounts, 0);
+    });
+    return { resources, revocable };
+  }
+
+  /** Begins a search for the room of one task. It is valid until the ledger changes. */
+  search(need: Need): RoomSearch {
+    return new RoomSearch(this.#core, need);
+  }
+}
+
+const rowsOf = ({ ledger }: Core, ids: Iterable<AgentId>): readonly number[] =>
+  [...ids].flatMap((id) => ledger.agents.find(id) ?? []);
+
+export class RoomSearch {
+  /** The number of agents that the search has read. */
+  scanned = 0;
+  /** True once a quota has kept the task from an agent with enough room. */
+  isOverQuota = false;
+  readonly #core: Core;
+  readonly #need: Need;
+  readonly #client: number;
+  readonly #size: readonly number[];
+  readonly #revocable: readonly number[];
+  #allowance: readonly number[] | undefined;
+
+  constructor(core: Core, need: Need) {
+    const { names, stride } = core.ledger.space;
+    // A resource that no agent has must not widen the vectors. The fit checks find it missing.
+    const vectorOf = (amounts: Resources) =>
+      Array.from({ length: stride }, (_none, k) => amountOf(amounts, names[k] ?? ''));
+    this.#core = core;
+    this.#need = need;
+    this.#client = ownClient(core, need.role);
+    this.#size = vectorOf(need.resources);
+    this.#revocable = vectorOf(need.revocable);
+  }
+
+  /** How much of the task the quotas allow. Keep it to ask a later search `allowsMoreThan`. */
+  get allowance(): readonly number[] {
+    const { ledger } = this.#core;
+    const { stride } = ledger.space;
+    const terms = { borrows: this.#need.borrows, tier: TIERS.indexOf(this.#need.tier) };
+    this.#allowance ??= allowanceOf(ledger, this.#client, terms).map((amount, at) =>
+      Math.min(amount, this.#totalOf(at % stride)),
+    );
+    return this.#allowance;
+  }
+
+  allowsMoreThan(former: readonly number[]): boolean {
+    return hasGrown(former, this.allowance);
+  }
+
+  /** True if the live tasks of the tier leave too little of its limit. */
+  get isOverTierLimit(): boolean {
+    return !this.#isAllowed(TIER_ROW, (k) => this.#totalOf(k));
+  }
+
+  /** Yields the rooms that may be enough: on the agents `among`, or on all in random order. */
+  *rooms(among?: Iterable<AgentId>, except?: AgentId): Generator<Room, void> {
+    const core = this.#core;
+    const { ids, facts } = core.ledger.agents;
+    for (const row of among ? rowsOf(core, among) : core.freeAgents.drawFor(this.#size)) {
+      if (ids[row] === except || !this.#mayFitOn(row)) continue;
+      if (among || this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
+    }
+  }
+
+  /** True if the quotas let the task start in the room. It uses reserved and held room first. */
+  allows({ agent, resources, open }: Room): boolean {
+    const { agents, space } = this.#core.ledger;
+    const paidOf = (name = '') => Math.max(0, amountOf(resources, name) - amountOf(open, name));
+    return this.#hasQuotaOn(agents.find(agent.id) as number, (k) => paidOf(space.names[k]));
+  }
+
+  #mayFitOn(row: number): boolean {
+    const { ledger, freeAgents } = this.#core;
+    const { open, facts, holds } = ledger.agents;
+    this.scanned += 1;
+    if (open[row] === Openness.closed) return false;
+    const isFree = (size: readonly number[], isRevocable: boolean): boolean =>
+      size.every((amount, k) => amount === 0 || amount <= freeAgents.amountOn(row, k, isRevocable));
+    if (!isFree(this.#size, false) || !isFree(this.#revocable, true)) return false;
+    const { taints = [], reservations } = facts[row] as AllocatorAgent;
+    if (open[row] === Openness.toTolerant && !tolerates(this.#need.tolerations, taints))
+      return false;
+    return holds[row] !== 0 || reservations.length > 0 || this.#hasQuotaOn(row, () => 0);
+  }
+
+  #hasQuotaOn(row: number, paidOf: (k: number) => number): boolean {
+    const { isBoundByQuotas, headroom } = this.#core.ledger;
+    if (!isBoundByQuotas) return true;
+    const hasQuota =
+      this.#isAllowed(headroom.rowOf(row), (k) => (this.#size[k] as number) - paidOf(k)) &&
+      this.#isAllowed(REVOCABLE_ROW, (k) => this.#revocable[k] as number);
+    this.isOverQuota ||= !hasQuota;
+    return hasQuota;
+  }
+
+  #isAllowed(row: number, neededOf: (k: number) => number): boolean {
+    const allowance = this.#allowance ?? this.allowance;
+    const base = row * this.#size.length;
+    return this.#size.every((_amount, k) => neededOf(k) <= (allowance[base + k] as number));
+  }
+
+  #totalOf(k: number): number {
+    return (this.#size[k] as number) + (this.#revocable[k] as number);
+  }
+
+  #roomOn(row: number): Room {
+    const { agents, pools, space } = this.#core.ledger;
+    const { draft } = this.#core.cycle;
+    const agent = agents.facts[row] as AllocatorAgent;
+    const isVolume = (id?: string): boolean =>
+      agent.reservations.some(({ reservationId, volume }) => reservationId === id && volume);
+    draft.gather(this.#client, row, 'own and ancestors');
+    let [unreserved, reserved, revocable] = [NO_RESOURCES, NO_RESOURCES, NO_RESOURCES];
+    for (let at = 0; at < draft.pieces.count; at++) {
+      const pool = draft.pieces.pool[at] as number;
+      const amounts = space.write(draft.pieces.amounts.data, at * space.stride);
+      if (pools.kind[pool] === PoolKind.unreserved) unreserved = amounts;
+      else if (pools.kind[pool] === PoolKind.revocable) revocable = amounts;
+      else if (!isVolume(pools.spec[pool]?.reservationId)) reserved = add(reserved, amounts);
+    }
+    const resources = reserved === NO_RESOURCES ? unreserved : add(unreserved, reserved);
+    const open = space.write(draft.open.data, 0);
+    return { agent, role: this.#need.role, resources, revocable, reserved, open };
+  }
+}

@@ -1,0 +1,39 @@
+import type { AgentId, RolePath } from '../../../common/model/ids.ts';
+import type { Rooms } from '../allocator/rooms.ts';
+import type { TierMeter } from '../allocator/tierCheck.ts';
+import type { TurnOptions } from '../allocator/types.ts';
+import type { Hold } from '../capacity/hold.ts';
+import type { Placement } from '../placement/matcher.ts';
+import type { Operations } from './operations.ts';
+
+/** Mezzo's own scheduler as the allocation cycle calls it. */
+export interface OwnScheduler {
+  /** Returns the roles that have pending tasks. */
+  roles(): ReadonlySet<RolePath>;
+  /** Called after each update of the ledger, before anything is offered. */
+  wake(news: LedgerNews): void;
+  /** True if some task is worth trying in the cycle with this number. */
+  hasWork(cycle: number): boolean;
+  /** Places and launches a bounded number of tasks. Returns false if it has more to try. */
+  place(round: Round): boolean;
+}
+
+export interface LedgerNews {
+  readonly rooms: Rooms;
+  /** The agents on which anything may have changed: a Pod, the node, a hold or an offer. */
+  readonly changed: ReadonlySet<AgentId>;
+  /** The open holds by agent. A list is never modified. */
+  readonly holds: ReadonlyMap<string, readonly Hold[]>;
+}
+
+/** A *round* is a series of turns without a pause, on a ledger that has every cached change. */
+export interface Round {
+  readonly cycle: number;
+  readonly rooms: Rooms;
+  readonly holds: readonly Hold[];
+  readonly tiers: () => TierMeter | undefined;
+  readonly takeTurns: (own: Pick<TurnOptions, 'roles' | 'ask' | 'defers'>) => boolean;
+  /** Charges a placed task to its role. The task must be launched before the round ends. */
+  readonly charge: (placement: Placement) => void;
+  readonly launch: Operations['start'];
+}

@@ -1,0 +1,60 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { PlannedOffer, TurnOptions } from '../allocator/types.ts';
+import { offerAllocation } from '../capacity/snapshot.ts';
+import { withPlacement } from '../placement/withPlacement.ts';
+import type { CycleParts } from './cycleParts.ts';
+
+/** Connects Mezzo's own scheduler to the ledger. */
+export class SchedulerTurns {
+  readonly #parts: CycleParts;
+  #read = new Set<AgentId>();
+  #rounds = 0;
+
+  constructor(parts: CycleParts) {
+    this.#parts = parts;
+    parts.agentCache.follow((agent) => this.#read.add(agent));
+  }
+
+  /**
+   * Returns the agents that were read again since the last call. They include changes that the
+   * ledger does not see, such as a host port that became free.
+   */
+  takeRead(): ReadonlySet<AgentId> {
+    const read = this.#read;
+    this.#read = new Set();
+    return read;
+  }
+
+  wake(changed: ReadonlySet<AgentId>): void {
+    const { scheduler, updater, agentCache } = this.#parts;
+    scheduler?.wake({ rooms: updater.rooms(scheduler.roles()), changed, holds: agentCache.holds });
+  }
+
+  /** Runs one round. Returns the offers of the frameworks that had a turn; they are not sent yet. */
+  round(
+    { number, offered }: { readonly number: number } & Pick<TurnOptions, 'offered'>,
+    issue: (planned: PlannedOffer) => readonly OutstandingOffer[],
+  ): { readonly isComplete: boolean; readonly issued: readonly OutstandingOffer[] } {
+    const { scheduler, updater, agentCache, options, operations, tiers } = this.#parts;
+    const issued: OutstandingOffer[] = [];
+    const onOffer = (planned: PlannedOffer): void => {
+      const offers = issue(planned);
+      const added = offers.map((offer) => offerAllocation(offer, options.reservations()));
+      issued.push(...offers);
+      updater.amend(planned.agent, (before) => [...before, ...added]);
+      agentCache.invalidateOffers(planned.agent);
+    };
+    const turns = { nowMs: options.clock.nowMs(), seed: ++this.#rounds, offered, onOffer };
+    const isComplete = scheduler?.place({
+      cycle: number,
+      rooms: updater.rooms(scheduler.roles()),
+      holds: [...agentCache.holds.values()].flat(),
+      tiers: () => tiers.meter(),
+      takeTurns: (own) => updater.takeTurns({ ...turns, ...own }),
+      charge: (placed) => updater.amend(placed.agent, (before) => withPlacement(before, placed)),
+      launch: (...args) => operations.start(...args),
+    });
+    return { isComplete: isComplete ?? true, issued };
+  }
+}

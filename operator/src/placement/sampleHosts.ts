@@ -1,0 +1,80 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { memoize } from '../../../common/model/memo.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
+import type { Need, Room } from '../allocator/rooms.ts';
+import { brokenConstraint } from './constraints.ts';
+import { checksReading, failedCheck } from './fitChecks.ts';
+import { mayBorrow } from './quotaChecks.ts';
+import { unusedDevices } from './scarceDevices.ts';
+import type { Simulation } from './simulation.ts';
+
+/**
+ * In a cluster with more than `above` agents, tasks choose among one agent each and `spare` more.
+ * Source: kube-scheduler's `minFeasibleNodesToFind`.
+ */
+const SAMPLE = { above: 100, spare: 16 } as const;
+
+const CHECKS = checksReading('agent', 'podCount', 'otherPods');
+
+export const needOf = memoize((group: TaskGroup): Need => {
+  const { role, tier, resources, revocable, placement } = group;
+  const tolerations = (placement?.tolerations ?? []).filter((each) => !isDefault(each));
+  const maySuit: Need['maySuit'] = ({ attributes }) =>
+    brokenConstraint(group.constraints, attributes, () => 0) === undefined;
+  return { maySuit, role, tier, resources, revocable, borrows: mayBorrow(group), tolerations };
+});
+
+/** True for the two tolerations that Kubernetes adds to every Pod. Such nodes stay unusable. */
+const isDefault = ({ key, effect }: Toleration): boolean =>
+  effect === 'NoExecute' &&
+  (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
+
+/** Returns how many good hosts to find. A sample could miss the few agents that a task prefers. */
+export function sampleSize({ placement }: TaskGroup, tasks: number, agents: number): number {
+  const { nodes = [], pods = [] } = placement?.preferred ?? {};
+  const seesAll = agents <= SAMPLE.above || [...nodes, ...pods].some(({ weight }) => weight > 0);
+  return seesAll ? Number.POSITIVE_INFINITY : tasks + SAMPLE.spare;
+}
+
+export interface Sample {
+  /** The hosts on which a task fits, or may fit after other tasks were placed. */
+  readonly hosts: Room[];
+  /** True if a rule about other Pods keeps the task from one of the hosts. */
+  isRuled: boolean;
+  /** The agents whose veto ends without an event. */
+  readonly recheck: AgentId[];
+}
+
+/**
+ * Reads rooms until `size` of them are good. A last choice does not count: an agent with a soft
+ * taint, with scarce devices that the task would not use, or that has refused the job before.
+ */
+export function sampleHosts(
+  rooms: Iterable<Room>,
+  simulation: Simulation<Room>,
+  {
+    group,
+    size,
+    isAllowed,
+  }: { group: TaskGroup; size: number; isAllowed: (host: Room) => boolean },
+): Sample {
+  const sample: Sample = { hosts: [], isRuled: false, recheck: [] };
+  const [context, scarce] = [simulation.contextOf(group), simulation.scarceDevices];
+  const isLastChoice = (agent: AgentId): boolean =>
+    (context.rules?.nodePoints(agent) ?? 0) < 0 ||
+    unusedDevices(scarce, agent, group) > 0 ||
+    context.refusals?.has(agent) === true;
+  let good = 0;
+  for (const host of rooms) {
+    const failed = failedCheck(host, context, CHECKS);
+    if (failed ? failed.name === 'RecentRefusal' : !isAllowed(host))
+      sample.recheck.push(host.agent.id);
+    else if (failed === undefined || failed.reads === 'otherPods') {
+      sample.hosts.push(host);
+      if (failed !== undefined) sample.isRuled = true;
+      else if (!isLastChoice(host.agent.id) && ++good === size) break;
+    }
+  }
+  return sample;
+}

@@ -1,0 +1,207 @@
+import type { RolePath } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { fits, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
+import type { TurnOptions } from '../../allocator/types.ts';
+import type { Hold } from '../../capacity/hold.ts';
+import type { Round } from '../../offers/ownScheduler.ts';
+import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.ts';
+import { byTurn, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
+import { Matcher, type MatchInput, type Miss, type Placement } from '../../placement/matcher.ts';
+import { preemptsByTier } from '../../placement/preemption/rules.ts';
+import type { Demand } from '../workload.ts';
+import type { Line, Lines } from './lines.ts';
+
+/** A round cannot pause, so it ends after placing this many tasks, or reading this many agents. */
+const MAX_PER_ROUND = { tasks: 64, agents: 8_000 } as const;
+
+export interface PlaceInput
+  extends Omit<MatchInput, 'holders'>,
+    Pick<Round, 'cycle' | 'takeTurns'>,
+    Pick<GangInput, 'hasStayingTask'> {
+  readonly lines: Lines;
+  readonly toTry: readonly Line[];
+  readonly isReady: (demand: Demand) => boolean;
+  /** The number of launches that may begin. */
+  readonly capacity: number;
+  readonly jobShares: JobShares;
+}
+
+interface Placed {
+  readonly placed: ReadonlyMap<Demand, Placement>;
+  /** The holds that have all their room, although their task cannot run on that agent. */
+  readonly unusable: readonly Hold[];
+  /** False if tasks are left to try. */
+  readonly isComplete: boolean;
+}
+
+/**
+ * Answers the turns of one round. Tasks whose held room is ready need no turn, because their role
+ * already pays for it. In each turn, the role's first task that finds a place gets it. A line goes
+ * to sleep when all its tasks were tried.
+ */
+export const placeTasks = (input: PlaceInput): Placed => new Placing(input).run();
+
+/** A line's progress in a round. `task` is its next task, which is `line.demands[at]`. */
+interface Cursor extends Turn {
+  readonly line: Line;
+  readonly at: number;
+}
+
+class Placing {
+  readonly #input: PlaceInput;
+  readonly #holders = new Map<PendingTask, Hold>();
+  /** The gang members that may start. */
+  readonly #members: ReadonlySet<PendingTask>;
+  readonly #matcher: Matcher;
+  readonly #placed = new Map<Demand, Placement>();
+  readonly #misses = new Map<Line, Miss[]>();
+  /** The lines in which a task without a hold has found no place. Its equals need not be tried. */
+  readonly #blocked = new Set<Line>();
+  /** The resources of the placed tasks, by the uid of their job. */
+  readonly #added = new Map<string, Resources>();
+  /** The production lines that have placed a task in their last turn, and have more. */
+  readonly #starting = new Set<Line>();
+  /** The lines of each role. The next one comes last. */
+  readonly #queues = new Map<RolePath, Cursor[]>();
+  /** True once the round has done something that the next round need not repeat. */
+  #hasProgress = false;
+
+  constructor(input: PlaceInput) {
+    const { lines, toTry, holds, isReady } = input;
+    const demandsOf = (key: string) => lines.of(key).flatMap(({ demands }) => demands);
+    this.#input = input;
+    for (const [key, own] of Map.groupBy(holds, ({ jobKey }) => jobKey)) {
+      const byInstance = new Map(own.map((hold) => [hold.instance, hold]));
+      for (const demand of demandsOf(key)) {
+        const hold = byInstance.get(demand.task.instance);
+        if (hold !== undefined && isReady(demand)) this.#holders.set(demand.task, hold);
+      }
+    }
+    const gangs = new Set(toTry.flatMap(({ group }) => (group.gang ? group.jobKey : [])));
+    const pending = [...gangs]
+      .flatMap(demandsOf)
+      .filter(isReady)
+      .map(({ task }) => task);
+    this.#members = new Set(withoutWaitingGangs({ ...input, pending }));
+    const groups = new Set(toTry.map(({ group }) => group));
+    this.#matcher = new Matcher(
+      { ...input, holders: this.#holders },
+      (task) => groups.has(task.group) && this.#mayStart(task),
+    );
+  }
+
+  run(): Placed {
+    const { toTry, takeTurns } = this.#input;
+    const [placed, unusable] = [this.#placed, [] as Hold[]];
+    const holding = new Set(Array.from(this.#holders.keys(), ({ group }) => group));
+    for (const line of toTry.filter(({ group }) => holding.has(group)))
+      for (const demand of line.demands) {
+        const hold = this.#servedHoldOf(demand.task);
+        if (hold === undefined) continue;
+        if (this.#isFull()) return { placed, unusable, isComplete: false };
+        // The task of a partial hold also needs other room, which may be held for another task.
+        if (!this.#try(line, demand) && fits(line.group.resources, hold.resources))
+          unusable.push(hold);
+      }
+    for (const [role, lines] of Map.groupBy(toTry, ({ group }) => group.role))
+      this.#queues.set(role, lines.flatMap((line) => this.#cursorOf(line, 0)).sort(lastFirst));
+    const roles = [...this.#queues].flatMap(([role, queue]) => (queue.length > 0 ? role : []));
+    return {
+      placed,
+      unusable,
+      isComplete: takeTurns({ roles, ask: this.#answer, defers: this.#defers }),
+    };
+  }
+
+  /** Lower tiers wait while production is starting tasks, because its next ones would preempt them. */
+  readonly #defers = (role: RolePath): boolean =>
+    this.#starting.size > 0 && this.#queues.get(role)?.at(-1)?.task.group.tier !== 'production';
+
+  readonly #answer: TurnOptions['ask'] = (role, claim) => {
+    const queue = this.#queues.get(role) ?? [];
+    const isOwed = ({ line }: Cursor): boolean =>
+      !claim || !isEmpty(min(claim, line.group.resources));
+    while (queue.some(isOwed)) {
+      if (this.#isFull()) return 'stop';
+      const { line, at } = queue.pop() as Cursor;
+      const isPlaced = this.#try(line, line.demands[at] as Demand);
+      const next = this.#cursorOf(line, at + 1);
+      queue.push(...next);
+      if (isPlaced && next.length > 0 && preemptsByTier(line.group)) this.#starting.add(line);
+      else this.#starting.delete(line);
+      if (isPlaced && this.#input.jobShares.isFair(role))
+        for (const cursor of queue)
+          if (cursor.task.group.jobUid === line.group.jobUid)
+            Object.assign(cursor, this.#turnOf(cursor.task));
+      if (isPlaced || next.length > 0) queue.sort(lastFirst);
+      if (isPlaced) return 'placed';
+    }
+    return 'none';
+  };
+
+  #try(line: Line, demand: Demand): boolean {
+    const { task } = demand;
+    const { jobUid, resources, revocable } = task.group;
+    const count = Math.min(line.demands.length, MAX_PER_ROUND.tasks);
+    // If an equal task has found no room, this one can start only in its own hold.
+    const last = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
+    const among = last && !last.isRuled && !last.recheck?.length ? [] : line.among;
+    const found = this.#matcher.place(task, { count, among });
+    if (found.kind === 'missed') {
+      this.#noteMiss(line, found);
+      if (!this.#holders.has(task)) this.#blocked.add(line);
+      return false;
+    }
+    this.#hasProgress = true;
+    this.#placed.set(demand, found);
+    this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
+    return true;
+  }
+
+  /** Finds the line's next task to try, starting at `from`. Without one, the line goes to sleep. */
+  #cursorOf(line: Line, from: number): readonly Cursor[] {
+    const { lines, isReady, cycle } = this.#input;
+    const isBlocked = this.#blocked.has(line);
+    for (let at = from; at < line.demands.length; at++) {
+      const demand = line.demands[at] as Demand;
+      const { task } = demand;
+      if ((isBlocked && !this.#holders.has(task)) || this.#servedHoldOf(task) || !isReady(demand))
+        continue;
+      if (this.#mayStart(task)) return [{ ...this.#turnOf(task), line, at }];
+      // A member waits for the holds of its gang, or for the Pods of the other members.
+      this.#noteMiss(line, { kind: 'missed', isRuled: true });
+    }
+    this.#hasProgress ||= line.among === undefined;
+    lines.sleep(line, this.#misses.get(line) ?? [], cycle);
+    return [];
+  }
+
+  #noteMiss(line: Line, miss: Miss): void {
+    if (!this.#misses.get(line)?.push(miss)) this.#misses.set(line, [miss]);
+  }
+
+  #turnOf(task: PendingTask): Turn {
+    const { jobShares } = this.#input;
+    const heldBy = (uid: string) => sumOf([jobShares.heldBy(uid), this.#added.get(uid) ?? {}]);
+    return nextTurnOf(task, { ...jobShares, heldBy });
+  }
+
+  #mayStart(task: PendingTask): boolean {
+    return task.group.gang === undefined ? task.isExpected !== true : this.#members.has(task);
+  }
+
+  #servedHoldOf(task: PendingTask): Hold | undefined {
+    const hold = this.#holders.get(task);
+    return hold && this.#matcher.served.has(hold) ? hold : undefined;
+  }
+
+  #isFull(): boolean {
+    const maxTasks = Math.min(MAX_PER_ROUND.tasks, this.#input.capacity);
+    return (
+      this.#placed.size >= maxTasks ||
+      (this.#hasProgress && this.#matcher.scanned >= MAX_PER_ROUND.agents)
+    );
+  }
+}
+
+const lastFirst = (left: Cursor, right: Cursor): number => byTurn(right, left);

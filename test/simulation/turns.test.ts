@@ -1,0 +1,104 @@
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { NODES } from '../../common/schema/kubeKinds.ts';
+import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
+import { type RoomSearch, Rooms } from '../../operator/src/allocator/rooms.ts';
+import { QueueWorld, taskOf } from './queueWorld.ts';
+
+afterEach(() => void jest.restoreAllMocks());
+
+async function worldOf(agents: number) {
+  const search = jest.spyOn(Rooms.prototype, 'search');
+  const world = await new QueueWorld({ a: {}, b: {} }).nodes('node', agents).start();
+  /** Counts the agents that were read since the last call. */
+  const scanned = () =>
+    search.mock.results
+      .splice(0)
+      .reduce((sum, { value }) => sum + (value as RoomSearch).scanned, 0);
+  return { world, scanned };
+}
+
+test('a task sleeps until an agent has the size or the attribute that it needs', async () => {
+  const { world, scanned } = await worldOf(3);
+  const constraints = [{ attribute: 'rack', operator: 'In', values: ['r9'] }];
+  world.batch('large', 'a', 1, taskOf(0, { cpus: '3' }));
+  world.batch('picky', 'b', 1, { ...taskOf(), constraints });
+  await world.clock.advance(3_000);
+  scanned();
+  await world.clock.advance(30_000);
+  expect(scanned()).toBe(0);
+  world.nodes('large', 1, { cpu: '3' });
+  world.all.api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { rack: 'r9' } } });
+  await world.untilStarts(2, 500);
+  expect([world.agentsOf('large'), world.agentsOf('picky')]).toEqual([['large-1'], ['node-2']]);
+});
+
+test('a task that cannot run hides no agent from the others of its role', async () => {
+  const { world } = await worldOf(1);
+  const constraints = [{ attribute: 'rack', operator: 'In', values: ['r9'] }];
+  world.batch('picky', 'a', 1, { ...taskOf(0, { cpus: '3' }), constraints });
+  await world.clock.advance(2_000);
+  world.batch('small', 'a', 1);
+  await world.untilStarts(1, 500);
+  expect(world.starts).toEqual(['small']);
+});
+
+test('a task chooses among a sample of many agents, or among all if it has a preference', async () => {
+  const { world, scanned } = await worldOf(150);
+  world.batch('plain', 'a', 1);
+  await world.untilStarts(1, 500);
+  expect(scanned()).toBeLessThan(20);
+  const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-77'] }];
+  const preferred = [{ weight: 1, preference: { matchFields } }];
+  const affinity = { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
+  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
+  world.batch('near', 'b', 1, { podTemplate: { spec: { affinity, containers } } });
+  await world.untilStarts(2, 500);
+  expect(world.agentsOf('near')).toEqual(['node-77']);
+});
+
+test('a sample finds the few agents without scarce devices', async () => {
+  const world = new QueueWorld({ a: {} })
+    .nodes('cpu', 1)
+    .nodes('gpu', 150, { 'nvidia.com/gpu': '1' });
+  await world.start();
+  world.batch('plain', 'a', 2);
+  await world.untilStarts(2, 500);
+  expect(world.agentsOf('plain')).toEqual(['cpu-1', 'cpu-1']);
+});
+
+const on = (...values: string[]) => ({ attribute: 'hostname', operator: 'In', values });
+
+test.each([
+  { limits: { cpus: '1' } },
+  { tierLimits: [{ tier: 'preemptible', limits: { cpus: '1' } }] },
+])('under %j, a task starts when quota is freed on another agent', async (limits) => {
+  const { world } = await worldOf(2);
+  world.all.make(QUOTAS, 'a', { role: 'a', ...limits });
+  world.batch('first', 'a', 1, { ...taskOf(10), constraints: [on('node-1')] });
+  await world.clock.advance(1_000);
+  world.batch('second', 'a', 1, { ...taskOf(), constraints: [on('node-2')] });
+  await world.clock.advance(8_000);
+  expect(world.starts).toEqual(['first']);
+  await world.untilStarts(2, 2_500);
+});
+
+test('a task starts when a Pod that it avoids ends on another agent of the zone', async () => {
+  const { world } = await worldOf(2);
+  for (const name of ['node-1', 'node-2'])
+    world.all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { zone: 'z' } } });
+  world.batch('first', 'a', 1, { ...taskOf(10), constraints: [on('node-1')] });
+  await world.clock.advance(1_000);
+  const term = {
+    topologyKey: 'zone',
+    labelSelector: { matchLabels: { 'mezzo.dev/job': 'first' } },
+  };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
+  world.batch('shy', 'b', 1, {
+    podTemplate: { spec: { affinity, containers } },
+    constraints: [on('node-2')],
+  });
+  await world.clock.advance(8_000);
+  expect(world.starts).toEqual(['first']);
+  await world.untilStarts(2, 2_500);
+});
