@@ -31,7 +31,15 @@ const ROOMS = [
 ];
 
 /** The folders of the scheduler. Each imports the room's top level and the folders above it here. */
-const SCHEDULER_FOLDERS = ['records', 'holds', 'queue', 'passes', 'answers', 'placeholders'];
+const SCHEDULER_FOLDERS = [
+  'records',
+  'holds',
+  'queue',
+  'verdicts',
+  'passes',
+  'answers',
+  'placeholders',
+];
 
 /** Programs import `common/`, never each other. */
 const PROGRAMS =

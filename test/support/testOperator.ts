@@ -37,6 +37,8 @@ export interface ConfigChanges extends Partial<Omit<OperatorConfig, 'frameworks'
 
 export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'config'>> {
   readonly config?: ConfigChanges;
+  /** Set it to false to count the operator's work without that of the recounts. */
+  readonly recounts?: boolean;
 }
 
 /**
@@ -46,6 +48,7 @@ export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'conf
  */
 export function createTestOperator({
   config,
+  recounts = true,
   ...ports
 }: TestOperatorOptions & Pick<OperatorOptions, 'kube' | 'clock'>): Operator {
   const name = config?.identity ?? 'operator';
@@ -67,7 +70,7 @@ export function createTestOperator({
     ...ports,
   });
   const { clock } = ports;
-  if (clock instanceof FakeClock || clock instanceof ProcessClock)
+  if (recounts && (clock instanceof FakeClock || clock instanceof ProcessClock))
     clock.afterEachStep(recountsOf(operator, clock, name));
   return operator;
 }

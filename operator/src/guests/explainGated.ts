@@ -9,10 +9,10 @@ import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
 import type { World } from '../runtime/world.ts';
-import type { ClusterSources } from '../scheduler/answers/explainWaiting.ts';
-import { recentReport } from '../scheduler/answers/recentReports.ts';
+import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { inOneGroup } from '../scheduler/passes/gangs.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import type { ClusterSources } from '../scheduler/verdicts/simulate.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
@@ -39,7 +39,7 @@ export interface Explanation extends JobFault, Partial<Pick<PendingReport, 'fits
 /** Most Pods are released within this time, and get no event. A gang needs two passes. */
 export const FIRST_REPORT_MS = 1_000;
 const FIRST_GANG_REPORT_MS = 4_000;
-/** A report evaluates every agent, so a PodSet gets only so many. */
+/** The first report of a shape evaluates every agent, so a PodSet gets only so many. */
 const MAX_REPORTS = 20;
 
 /** Explains why the gated Pods of a PodSet wait, in the words used for jobs. Faults come first. */
@@ -101,13 +101,12 @@ function explainShape(
     : [];
   const { group } = members[0] ?? task;
   const { preemptions = [], gathering } = status;
-  const { summary, fits, heldBack } = recentReport(sources, {
+  const { summary, fits, heldBack } = explainWaiting(sources, {
     group,
     sinceMs: task.sinceMs,
     preemptions,
     gathering,
     preemption,
-    isRoutine: queue.members.staying.length > 0,
   });
   const ofRollout = () =>
     queue.rollout ? (sources.whyRolloutWaits(queue.rollout) ?? []) : rolloutNote(world, pod);

@@ -7,7 +7,6 @@ import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { MAX_SUMMARY } from '../placement/decidePendingReport.ts';
 import type { Recorder } from '../runtime/recorder.ts';
-import { turnBudgetOf } from '../runtime/turnBudget.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -53,8 +52,7 @@ export class PodSetReports {
     if (coming().length > 0) this.#busyAtMs = nowMs;
     const isOverdue = nowMs - Math.max(oldest.seenMs, this.#busyAtMs) >= OFFER_PATIENCE_MS;
     const rejection = scheduler.rejectionOf(queue.key);
-    const isOverloaded = turnBudgetOf(clock).isOverloaded();
-    const all = explainGated({ ...this.#options, rejection, status, nowMs, isOverloaded }, queue);
+    const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
     for (const explanation of reported)
       for (const pod of explanation.pods) this.events.report(pod, explanation);

@@ -270,11 +270,10 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
   });
-  const parts = { holds, workloads: takers, allocation: loop.state };
+  const parts = { ...sources, holds, allocation: loop.state, coming: () => launcher.assumed() };
   const standIns: StandIns = new StandIns({
     ...options,
     ...parts,
-    coming: () => launcher.assumed(),
     settings: { ...config, image: config.volumes.image },
   });
   const preemption = createPreemptionController({
@@ -293,13 +292,15 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });
-  const placeholders = wirePlaceholders(options, { ...parts, scheduler });
+  const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption });
   return { loop, launcher, suspects, scheduler, preemption, placeholders, holds, standIns };
 }
 
 const wirePlaceholders = (
   { config, ...options }: ControllerSetOptions,
-  parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation'> & { workloads: Workloads },
+  parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation' | 'preemption'> & {
+    workloads: Workloads;
+  },
 ): PlaceholderController | undefined =>
   config.placeholders &&
   new PlaceholderController({

@@ -56,6 +56,14 @@ export const agentsById = memoize(
     new Map(agents.map((agent) => [agent.id, agent])),
 );
 
+export const holdsIn = (snapshot: AllocatorSnapshot) =>
+  snapshot.sums?.holds() ?? snapshot.allocations.filter(({ kind }) => kind === 'hold');
+
+export const agentsWithHolds = memoize((snapshot: AllocatorSnapshot) => {
+  const ids = new Set(holdsIn(snapshot).map(({ agent }) => agent));
+  return [...ids].flatMap((id) => agentsById(snapshot.agents).get(id) ?? []);
+});
+
 export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['attributesOf'] {
   const byId = agentsById(agents);
   return (agent) => byId.get(agent)?.attributes ?? {};

@@ -3,9 +3,9 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
-import { describeReserved } from '../capacity/describeReserved.ts';
+import { describeLimit, limitOnAllAgents, reservedRemark } from './describeLimit.ts';
 import { type AgentHost, failedCheck, NODE_RULES } from './fitChecks.ts';
-import { describeLimits, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
+import { quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
@@ -36,6 +36,23 @@ export interface PendingReport {
     readonly shortfall?: { readonly [name: string]: string };
   }[];
 }
+
+/** The part of a report that depends on all agents. */
+export interface AgentCount extends Omit<PendingReport, 'summary'> {
+  readonly sentences: readonly string[];
+  /** The whole summary, if the task is larger than every agent. */
+  readonly tooLarge?: string | undefined;
+  /** The result of `exceedsAllowedAgents`. */
+  readonly exceedsAllowed: boolean;
+}
+
+/** Stands for the count of a task that is known to fit somewhere. */
+export const UNCOUNTED: AgentCount = {
+  fits: true,
+  sentences: [WAITING_FOR_OFFER],
+  exceedsAllowed: false,
+  heldBack: [],
+};
 
 /** Sentences about preemption for the summary. */
 export interface PreemptionNotes {
@@ -81,27 +98,40 @@ export function decidePendingReport(
   group: TaskGroup,
   notes: PreemptionNotes = {},
 ): PendingReport {
-  const limit = limitOnAllAgents(simulation, group);
-  const verdicts = verdictsOn(simulation, group, limit !== undefined);
-  const isWaitingForOffer = limit === undefined && verdicts.length < simulation.hosts.length;
+  return wordReport(countAgents(simulation, group), describeLimit(simulation, group), notes);
+}
+
+/** Joins the parts of a report. `limit` is the result of `describeLimit`. */
+export function wordReport(
+  count: AgentCount,
+  limit: string | undefined,
+  notes: PreemptionNotes,
+): PendingReport {
   const withNotes = (sentences: readonly string[]): readonly (string | undefined)[] => [
     ...sentences,
-    isWaitingForOffer || notes.roomBeingMade !== undefined ? undefined : notes.whyNotPreempting?.(),
+    count.fits || notes.roomBeingMade !== undefined ? undefined : notes.whyNotPreempting?.(),
   ];
-  const hopeless = isWaitingForOffer ? undefined : largerThanAgents(simulation, group);
   const sentences =
-    hopeless !== undefined
-      ? [hopeless]
-      : limit !== undefined && !exceedsAllowedAgents(simulation, group)
+    count.tooLarge !== undefined
+      ? [count.tooLarge]
+      : limit !== undefined && !count.exceedsAllowed
         ? // The limit comes first, because the console recognizes it at the start of the summary.
           [...withNotes([limit]), notes.roomBeingMade]
-        : [notes.roomBeingMade, ...withNotes(describeAgents(simulation, group, verdicts))];
+        : [notes.roomBeingMade, ...withNotes(count.sentences)];
+  const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
+  return { fits: count.fits, summary: summary.slice(0, MAX_SUMMARY), heldBack: count.heldBack };
+}
+
+/** Evaluates every agent. The result refers to no part of the simulation, so it can be stored. */
+export function countAgents(simulation: Simulation, group: TaskGroup): AgentCount {
+  const isAtLimit = limitOnAllAgents(simulation, group) !== undefined;
+  const verdicts = verdictsOn(simulation, group, isAtLimit);
+  const isWaitingForOffer = !isAtLimit && verdicts.length < simulation.hosts.length;
   return {
     fits: isWaitingForOffer,
-    summary: sentences
-      .filter((sentence) => sentence !== undefined)
-      .join('; ')
-      .slice(0, MAX_SUMMARY),
+    tooLarge: isWaitingForOffer ? undefined : largerThanAgents(simulation, group),
+    exceedsAllowed: !isWaitingForOffer && exceedsAllowedAgents(simulation, group),
+    sentences: describeAgents(simulation, group, verdicts),
     heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck))
       .slice(0, 16)
       .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
@@ -112,64 +142,6 @@ export function decidePendingReport(
         ...(lacks && { nearestAgent: host.agent.id, shortfall: formatResources(lacks) }),
       })),
   };
-}
-
-/**
- * Describes the quota limits that the task would exceed. Returns undefined if the task stays within
- * the limits on at least one agent. Agents differ because of reservations: the role already pays
- * for reserved resources, so using them takes no more quota.
- */
-function limitOnAllAgents(simulation: Simulation, group: TaskGroup): string | undefined {
-  const { quota, hosts } = simulation;
-  const veto = quotaVeto(quota, group);
-  if (quota === undefined || veto?.summary === undefined) return undefined;
-  const isExempt = (host: AgentHost): boolean =>
-    !isEmpty(host.reserved ?? {}) &&
-    quotaVeto(quota, requestOn(host, group))?.summary === undefined;
-  if (hosts.some(isExempt)) return undefined;
-  // Name only the limits that the task cannot avoid. On an agent with a reservation, the task may
-  // exceed fewer limits. So build a text for each such agent too, and choose the shortest text.
-  const requests = hosts
-    .filter(({ reserved = {} }) => !isEmpty(reserved))
-    .map((host) => requestOn(host, group));
-  const { request, text } = [group, ...requests]
-    .map((candidate) => ({ request: candidate, text: describeLimits(quota, candidate) }))
-    .reduce((best, next) => (next.text.length < best.text.length ? next : best));
-  const reserved = reservedRemark(hosts, quotaVeto(quota, request));
-  return (
-    (reserved === undefined ? text : `${text}; ${reserved}`) + heldRemark(simulation, group, veto)
-  );
-}
-
-/**
- * Returns a remark that says how much of the exceeded limit is used by holds. Without the remark, a
- * user could not see why the role consumes more than the sum of its Pods' requests.
- */
-function heldRemark(
-  { occupancy }: Simulation,
-  { jobKey, tier }: TaskGroup,
-  { code, limitOf, resource }: QuotaVeto,
-): string {
-  if (limitOf === undefined || occupancy === undefined) return '';
-  const inTier = code === 'TierLimit' ? tier : undefined;
-  const held = amountOf(occupancy.heldWithin(limitOf, jobKey, inTier), resource);
-  if (held === 0) return '';
-  return `; role ${limitOf} has ${amountsText({ [resource]: held })} held for other waiting tasks, which counts as consumed`;
-}
-
-/**
- * Names the Reservations that count against each exceeded limit. Stopping the tasks in a
- * reservation would not help, because the reservation counts as consumed even when it is idle.
- */
-function reservedRemark(
-  hosts: readonly AgentHost[],
-  veto: QuotaVeto | undefined,
-): string | undefined {
-  const reservations = hosts.flatMap(({ agent }) => agent.reservations);
-  const shares = (veto?.excesses ?? []).flatMap(
-    (excess) => describeReserved(reservations, excess) ?? [],
-  );
-  return shares.length === 0 ? undefined : shares.map(({ message }) => message).join('; ');
 }
 
 /**

@@ -274,6 +274,7 @@ function isGuaranteed(
 export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
 
 export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
+export const LIMIT_CHECKS = QUOTA_CHECKS.filter(({ name }) => name !== 'Guarantees');
 
 /** Runs `checks` in order, and returns the veto of the first check that fails. */
 export function quotaVeto(

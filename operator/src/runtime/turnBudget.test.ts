@@ -82,10 +82,9 @@ test('they share half of the time by weight when other work makes the turns long
   );
 });
 
-test('long turns are an overload, and long steps overdraw a turn', async () => {
-  expect((await turnsBeside(80)).budget.isOverloaded()).toBe(true);
+test('long steps overdraw a turn', async () => {
   const { budget, step } = await turnsBeside(30);
-  expect([budget.isOverloaded(), budget.isOverdrawn()]).toEqual([false, false]);
+  expect(budget.isOverdrawn()).toBe(false);
   for (let ms = 0; ms < 11; ms += 1) step('long');
   expect(budget.isOverdrawn()).toBe(true);
 });

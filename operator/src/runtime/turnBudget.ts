@@ -3,13 +3,8 @@ import type { Clock } from '../../../common/ports/clock.ts';
 
 const TURN_MS = 4;
 const MAX_OVERDRAFT_MS = 10;
-const OVERLOAD_MS = 60;
-
-/** Under overload a budget grows to a part of the time since the last one ended. */
-interface Growth {
-  readonly waitFactor: number;
-  readonly maxMs: number;
-}
+/** Under overload a budget grows to the time since the last one ended, up to this length. */
+const MAX_TURN_MS = 12;
 
 /**
  * The time that queues and sliced walks together may take in one turn of the event loop. They delay
@@ -19,21 +14,17 @@ interface Growth {
  */
 export class TurnBudget {
   readonly #clock: Clock;
-  readonly #growth: Growth;
   /** Each queue, walk or running reconcile has at most one entry. */
   readonly #waiting: { readonly resume: () => void; readonly weight: number }[] = [];
   /** False until somebody works in this turn. */
   #isOpen = false;
-  /** The time between the last budget and this one, if workers waited. */
-  #waitedMs = 0;
   #endMs = 0;
   /** The part of the budget for a weight of 1, and the end of the present worker's part. */
   #partMs = TURN_MS;
   #partEndMs = 0;
 
-  constructor(clock: Clock, growth: Growth) {
+  constructor(clock: Clock) {
     this.#clock = clock;
-    this.#growth = growth;
   }
 
   /** Returns whether the caller may take a step now. If not, it must call `wait`. */
@@ -45,11 +36,6 @@ export class TurnBudget {
   /** True if this turn has gone so far past its budget that even begun work should `wait`. */
   isOverdrawn(): boolean {
     return this.#isOpen && this.#clock.monotonicMs() - this.#endMs > MAX_OVERDRAFT_MS;
-  }
-
-  /** True while other work fills the turns, so that optional work should be put off. */
-  isOverloaded(): boolean {
-    return this.#isOpen && this.#waitedMs >= OVERLOAD_MS;
   }
 
   /** Calls `resume` in a later turn that has time left. Workers share that time by `weight`. */
@@ -75,10 +61,9 @@ export class TurnBudget {
   #leftMs(): number {
     const nowMs = this.#clock.monotonicMs();
     if (!this.#isOpen) {
-      this.#waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
+      const waitedMs = this.#waiting.length === 0 ? 0 : nowMs - this.#endMs;
       const weights = this.#waiting.reduce((sum, { weight }) => sum + weight, 0);
-      const { waitFactor, maxMs } = this.#growth;
-      const lengthMs = Math.min(Math.max(TURN_MS, waitFactor * this.#waitedMs), maxMs);
+      const lengthMs = Math.min(Math.max(TURN_MS, waitedMs), MAX_TURN_MS);
       this.#endMs = nowMs + lengthMs;
       this.#partMs = lengthMs / (weights || 1);
       this.#isOpen = true;
@@ -94,6 +79,4 @@ export class TurnBudget {
  * The budget that all background work of a process shares. A process has one clock. Longer turns
  * would do less: each write takes a turn, and only a fixed number of writes run at once.
  */
-export const turnBudgetOf = memoize(
-  (clock: Clock) => new TurnBudget(clock, { waitFactor: 1, maxMs: 12 }),
-);
+export const turnBudgetOf = memoize((clock: Clock) => new TurnBudget(clock));

@@ -191,6 +191,7 @@ function startLeader(sliceMs?: number) {
     recorder: events,
     holds,
     watches: [],
+    coming: () => launcher.coming(),
     delayMs: 0,
     sliceMs,
   });

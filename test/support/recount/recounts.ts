@@ -7,6 +7,7 @@ import { recountTaskSums } from './recountTaskSums.ts';
 import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
 import { recountUpdates } from './recountUpdates.ts';
+import { recountVerdicts } from './recountVerdicts.ts';
 
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
@@ -14,6 +15,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTotals,
   recountTopologies,
   recountUpdates,
+  recountVerdicts,
   recountOpenSlots,
 ];
 

@@ -10,8 +10,7 @@ import {
 } from '../../placement/decidePendingReport.ts';
 import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
-import type { WaitingGroup } from '../../scheduler/answers/explainWaiting.ts';
-import { recentReport } from '../../scheduler/answers/recentReports.ts';
+import { explainWaiting, type WaitingGroup } from '../../scheduler/answers/explainWaiting.ts';
 import { ownerOf } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type ProbeReport, withProbeResult } from '../../tasks/probeResults.ts';
@@ -43,7 +42,6 @@ export interface GatherOptions {
   readonly rejectionOf: (jobKey: string) => JobFault | undefined;
   readonly preemption?: WaitingGroup['preemption'];
   readonly nowMs: number;
-  readonly isOverloaded?: boolean;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
   /** True if the pending period recorded in the status has ended. */
@@ -97,7 +95,7 @@ export function gatherJob<T extends JobObject>(
   options: GatherOptions,
   prepared: Prepared = {},
 ): JobFacts<T['spec'], NonNullable<T['status']>> {
-  const { world, snapshot, nowMs, isOverloaded } = options;
+  const { world, snapshot, nowMs } = options;
   const { templates, claims, formerClaims, trial, formerTrial, refusal, part } = prepared;
   const object = templates === undefined ? stored : withTemplate(stored, templates.target.spec);
   const formerAnywhere =
@@ -132,16 +130,15 @@ export function gatherJob<T extends JobObject>(
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;
   const pendingSinceMs = timeOf(storedSince) ?? options.pendingSinceMs ?? options.nowMs;
-  const cluster = { world, snapshot, nowMs, isOverloaded, coming: options.lateCreates.coming };
+  const cluster = { world, snapshot, nowMs, coming: options.lateCreates.coming };
   const waiting = {
     group: withClaims(waitingGroupOf(object, group, former), own),
     sinceMs: pendingSinceMs,
     preemptions: status.preemptions ?? [],
     gathering: status.gathering,
     preemption: options.preemption,
-    isRoutine: isRunning(object) && !isUpdating(object),
   };
-  const report = () => withNotes(recentReport(cluster, waiting), prepared.waiting?.notes);
+  const report = () => withNotes(explainWaiting(cluster, waiting), prepared.waiting?.notes);
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
   const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
   const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
@@ -197,7 +194,7 @@ const withNotes = (report: PendingReport, notes: readonly string[] = []): Pendin
 
 /**
  * True if the status shows a running job without waiting instances. Each replaced instance of such a
- * job is briefly pending, which is not worth a report that evaluates all agents.
+ * job is briefly pending, which is not worth a report.
  */
 const hadAllPlaced = (job: JobObject): boolean =>
   isRunning(job) && job.status?.pending === undefined;

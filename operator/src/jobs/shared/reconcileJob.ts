@@ -52,7 +52,6 @@ function gatherOptions(
     preemption: options.preemption,
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs: options.clock.nowMs(),
-    isOverloaded: turnBudgetOf(options.clock).isOverloaded(),
     // The status may be written seconds later.
     pendingSinceMs: options.scheduler.pendingSinceMs(jobKey),
     isWaitOver,
@@ -198,7 +197,7 @@ async function mayRestart<T extends JobObject>(
 }
 
 const PENDING_REPORT_MS = 10_000;
-/** A report evaluates every agent, so in a large cluster the interval grows by this per agent. */
+/** A large cluster has more statuses to write, so the interval grows by this per agent. */
 const PENDING_REPORT_MS_PER_AGENT = 12;
 
 /**

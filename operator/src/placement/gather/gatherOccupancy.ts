@@ -17,7 +17,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
-import { clusterFigures } from '../clusterFigures.ts';
+import { agentsWithHolds, clusterFigures } from '../clusterFigures.ts';
 import type { Occupancy, Occupant } from '../shortages.ts';
 
 export interface OccupancySources {
@@ -79,8 +79,7 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       return { own: min(own, all), all };
     },
     heldWithin(path, jobKey, tier) {
-      const charges = snapshot.agents
-        .filter((agent) => roomOn(agent).hasHolds)
+      const charges = agentsWithHolds(snapshot)
         .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
         .filter(
           (charge) => isHold(charge) && charge.heldFor !== jobKey && isWithin(charge.role, path),

@@ -2,11 +2,11 @@ import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import { chargeTier } from '../../allocator/tierCheck.ts';
-import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
+import type { AgentRoom, Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import type { RollbackQuota } from '../../capacity/rollbackQuota.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { clusterFigures } from '../clusterFigures.ts';
+import { agentsWithHolds, clusterFigures } from '../clusterFigures.ts';
 import type { AgentHost } from '../fitChecks.ts';
 import { type QuotaUse, quotaUseOf } from '../quotaChecks.ts';
 import { refusalsOf } from '../refusals.ts';
@@ -37,12 +37,9 @@ export interface SimulationSources
 export function gatherSimulation(sources: SimulationSources): Simulation {
   const { snapshot, kept, role, tasks, nowMs, cluster, podSlots } = sources;
   const { roomOn, attributesOf } = clusterFigures(snapshot);
-  const hosts = (sources.agents ?? snapshot.agents).map((agent) => {
-    const { resources, revocable, taken } = roomOn(agent);
-    return agent.reservations.length === 0
-      ? { agent, role, resources, revocable }
-      : { agent, role, revocable, ...roomFor(agent, role, taken) };
-  });
+  const hosts = (sources.agents ?? snapshot.agents).map((agent) =>
+    hostOf(agent, roomOn(agent), role),
+  );
   return new Simulation({
     hosts,
     attributesOf,
@@ -55,6 +52,16 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
   });
 }
 
+/** Returns the part of an agent's room that the role may use. */
+export const hostOf = (
+  agent: AllocatorAgent,
+  { resources, revocable, taken }: AgentRoom,
+  role: AgentHost['role'],
+): AgentHost =>
+  agent.reservations.length === 0
+    ? { agent, role, resources, revocable }
+    : { agent, role, revocable, ...roomFor(agent, role, taken) };
+
 /**
  * Charges the holds of other workloads to their tiers, as `Matcher` does. The tier usage in the
  * allocator's snapshot includes only tasks, not holds.
@@ -62,9 +69,7 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
 function withOtherHoldsInTiers(use: QuotaUse, { snapshot, holder }: SimulationSources): QuotaUse {
   if (holder === undefined || use.tierUse === undefined) return use;
   const { roomOn } = clusterFigures(snapshot);
-  const taken = snapshot.agents.flatMap((agent) =>
-    roomOn(agent).hasHolds ? roomOn(agent).taken : [],
-  );
+  const taken = agentsWithHolds(snapshot).flatMap((agent) => roomOn(agent).taken);
   if (taken.length === 0) return use;
   const tierUse = new Map(use.tierUse);
   for (const { heldFor, heldInTier: tier, ...hold } of taken)
@@ -76,8 +81,8 @@ function withoutOwnHolds(use: QuotaUse, { snapshot, role, holder }: SimulationSo
   if (holder === undefined) return use;
   const { roomOn } = clusterFigures(snapshot);
   const isOwn = ({ heldFor }: Allocation) => heldFor === holder;
-  const charges = snapshot.agents
-    .filter((agent) => roomOn(agent).hasHolds && roomOn(agent).taken.some(isOwn))
+  const charges = agentsWithHolds(snapshot)
+    .filter((agent) => roomOn(agent).taken.some(isOwn))
     .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
     .filter(isOwn);
   if (charges.length === 0) return use;

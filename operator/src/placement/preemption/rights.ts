@@ -269,7 +269,7 @@ const isOwedAt = ({ isGuaranteed, isEntitled, sharing: { reclaim } }: Level): bo
   (isGuaranteed && reclaim !== 'Never') || (isEntitled && reclaim === 'FairShare');
 
 /** Maps each role to the kinds of tasks in that role and in its sub-roles. */
-const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
+export const kindsByBranch = memoize((kinds: readonly TaskKind[]) => {
   const byPath = new Map<string, TaskKind[]>();
   for (const kind of kinds)
     for (const path of pathAndAncestors(kind.rank.role))

@@ -1,48 +1,28 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { lazy } from '../../../../common/model/memo.ts';
-import { fits } from '../../../../common/model/resources.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { AllocatorSnapshot } from '../../allocator/types.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { withoutCharged } from '../../capacity/rollbackQuota.ts';
-import { type GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { clusterFigures, rollbackQuotasAt } from '../../placement/clusterFigures.ts';
 import {
   decidePendingReport,
-  exceedsAllowedAgents,
   MAX_SUMMARY,
   type PendingReport,
+  UNCOUNTED,
+  wordReport,
 } from '../../placement/decidePendingReport.ts';
+import { describeLimit } from '../../placement/describeLimit.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
-import {
-  gatherSimulation,
-  type SimulationSources,
-} from '../../placement/gather/gatherSimulation.ts';
-import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import type { Simulation } from '../../placement/simulation.ts';
-import type { World } from '../../runtime/world.ts';
 import { describeShare } from '../../sharing/describeShare.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
+import { type ClusterSources, simulateAll, simulateQuota } from '../verdicts/simulate.ts';
+import type { Figures } from '../verdicts/verdicts.ts';
 import type { Gathering, Preemption } from '../workload.ts';
-
-export interface ClusterSources {
-  readonly world: World;
-  readonly snapshot: () => GatheredSnapshot;
-  /** Returns the Pods that are being created and are not in the cache yet. */
-  readonly coming: () => readonly Pod[];
-  readonly nowMs: number;
-  /** True while the operator is behind with its work. */
-  readonly isOverloaded?: boolean | undefined;
-}
 
 /** Pending tasks of one workload that have the same requirements. */
 export interface WaitingGroup {
@@ -52,38 +32,50 @@ export interface WaitingGroup {
   readonly preemptions: readonly Preemption[];
   readonly gathering?: Gathering | undefined;
   readonly preemption?: PreemptionAnswers | undefined;
-  /**
-   * True if the workload has running tasks and is not being updated. An overloaded operator may
-   * postpone the pending report of such a workload.
-   */
-  readonly isRoutine?: boolean;
 }
+
+/** Figures of this age get their time in the summary, unless they are still current. */
+const DATED_FROM_MS = 10_000;
 
 /**
  * Explains why a workload's tasks wait: which checks the agents fail, and whether preemption is
- * making room. This evaluates every agent, so a workload calls it only when it is about to write a
- * report.
+ * making room. The agents' part comes from the stored verdict. Without `preemption`, every agent is
+ * evaluated.
  */
-export function explainWaiting(
-  sources: ClusterSources,
-  { group, sinceMs, preemptions, gathering, preemption }: WaitingGroup,
+export function explainWaiting(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
+  const { group, preemptions, gathering, preemption } = waiting;
+  const notes = { roomBeingMade: roomBeingMade(preemptions) };
+  if (preemption === undefined)
+    return decidePendingReport(simulateAll(sources, group), group, notes);
+  const verdict = preemption.verdicts.read(group);
+  if ((verdict.obstacle ?? group.gang ?? gathering) === undefined)
+    return wordReport(UNCOUNTED, undefined, notes);
+  const figures = verdict.figures();
+  const report = explainFrom(figures, waiting, preemption);
+  if (sources.nowMs - figures.atMs < DATED_FROM_MS || preemption.verdicts.areCurrent(figures))
+    return report;
+  const date = `; the agents were counted at ${isoTime(figures.atMs)}`;
+  return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - date.length) + date };
+}
+
+/** Adds the present state of limits, preemption, gathering and shares to the figures. */
+function explainFrom(
+  figures: Figures,
+  waiting: WaitingGroup,
+  preemption: PreemptionAnswers,
 ): PendingReport {
-  const { world, nowMs } = sources;
+  const { group, preemptions, gathering } = waiting;
+  const { sources } = preemption.verdicts;
   const beingMade = roomBeingMade(preemptions);
-  const simulation = simulate(sources, group, sources.snapshot().snapshot, {
-    holder: group.jobKey,
-  });
-  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
-  const why =
-    group.neverPreempts === undefined
-      ? whyNotPreempting(role, { sinceMs, nowMs })
-      : `other tasks could make room, but ${group.neverPreempts}`;
-  const noPlan = preemption?.whyNot(group.jobKey);
-  const report = decidePendingReport(simulation, group, {
+  const simulation = simulateQuota(sources, group);
+  const why = whyForbidden(sources, waiting);
+  const noPlan = preemption.whyNot(group.jobKey);
+  const report = wordReport(figures, describeLimit(simulation, group), {
     roomBeingMade: beingMade,
     whyNotPreempting: () => {
       if (why === undefined) return sentenceOf(noPlan, { fits: false });
-      return preemption?.propose(group, []).plans[0]?.victims.length ? why : undefined;
+      figures.hasVictims ??= Boolean(preemption.propose(group, []).plans[0]?.victims.length);
+      return figures.hasVictims ? why : undefined;
     },
   });
   const held = gathering && describeGathering(gathering);
@@ -98,17 +90,29 @@ export function explainWaiting(
     noPlan?.kind === 'noVictims' ||
     noPlan?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
-    exceedsAllowedAgents(simulation, group);
-  const shares = isServed || isHindered ? undefined : preemption?.shares();
+    figures.exceedsAllowed;
+  const shares = isServed || isHindered ? undefined : preemption.shares();
+  const canHelp = (role: string): boolean => {
+    const roles = (figures.helpfulRoles ??= helpfulRoles(sources, group));
+    return roles === 'all' || roles.has(role);
+  };
   const owed =
     shares &&
-    describeShare(shares, classOf(group, group), canHelp(world, simulation, group), {
+    describeShare(shares, classOf(group, group), canHelp, {
       isBlocked: noPlan?.kind === 'blocked',
     });
   const first = report.fits ? undefined : report.summary;
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
+}
+
+/** Names the setting that forbids the group to preempt now, if there is one. */
+function whyForbidden({ world, nowMs }: ClusterSources, { group, sinceMs }: WaitingGroup) {
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  return group.neverPreempts === undefined
+    ? whyNotPreempting(role, { sinceMs, nowMs })
+    : `other tasks could make room, but ${group.neverPreempts}`;
 }
 
 /**
@@ -119,63 +123,20 @@ const sentenceOf = (noPlan: NoPlan | undefined, report: Pick<PendingReport, 'fit
   report.fits ? noPlan?.why : (noPlan?.briefly ?? noPlan?.why);
 
 /**
- * Returns a function that tests whether stopping a role's preemptible tasks could help the task
- * group to start. If the group lacks quota, the stopped tasks may be on any agent. If the group
- * lacks room, they must be on agents that the group may use.
+ * Returns the roles whose preemptible tasks could make room for the group. If the group lacks quota,
+ * these tasks may be on any agent. If it lacks room, they must be on agents that it may use.
  */
-function canHelp({ pods }: World, simulation: Simulation, group: TaskGroup) {
-  const gatherTest = lazy(() => {
-    const { hosts, quota } = simulation;
-    const context = simulation.contextOf(group);
-    const usable = hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
-    const lacksQuota = usable.some(
-      (host) => !failedCheck(host, context) && quotaVeto(quota, requestOn(host, group)),
-    );
-    if (lacksQuota || usable.length === hosts.length) return () => true;
-    const tasks = usable.flatMap(({ agent }) => pods.byIndex('node', agent.id).map(liveTaskOf));
-    const roles = new Set<string>(
-      tasks.flatMap((task) => (task?.tier === 'preemptible' ? task.role : [])),
-    );
-    return (role: string) => roles.has(role);
-  });
-  return (role: string): boolean => gatherTest()(role);
-}
-
-const SAMPLED_AGENTS = 8;
-
-/**
- * Examines a small sample of agents, and returns true if the task fits on one of them. The task
- * then only waits for an offer, and needs no full report.
- */
-export function hasEvidentRoom(sources: ClusterSources, waiting: WaitingGroup): boolean {
-  const { group, gathering, preemptions } = waiting;
-  if ((group.gang ?? gathering ?? roomBeingMade(preemptions)) !== undefined) return false;
-  const { snapshot } = sources.snapshot();
-  const { roomOn } = clusterFigures(snapshot);
-  const sample = [];
-  for (const agent of snapshot.agents) {
-    if (fits(group.resources, roomOn(agent).resources)) sample.push(agent);
-    if (sample.length === SAMPLED_AGENTS) break;
-  }
-  return decidePendingReport(simulate(sources, group, snapshot, { agents: sample }), group).fits;
-}
-
-/** Builds a model of the cluster from the snapshot, for trying out where the group's tasks fit. */
-export function simulate(
-  { world, snapshot: current, coming, nowMs }: ClusterSources,
-  { role, jobUid }: TaskGroup,
-  snapshot: AllocatorSnapshot,
-  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'holder'> = {},
-): Simulation {
-  const gathered = current();
-  return gatherSimulation({
-    world,
-    snapshot,
-    ...only,
-    kept: withoutCharged(rollbackQuotasAt(gathered, world), gathered),
-    role,
-    tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
-    nowMs,
-    cluster: new CachedCluster(world, coming),
-  });
+function helpfulRoles(sources: ClusterSources, group: TaskGroup): ReadonlySet<string> | 'all' {
+  const simulation = simulateAll(sources, group);
+  const { hosts, quota } = simulation;
+  const context = simulation.contextOf(group);
+  const usable = hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
+  const lacksQuota = usable.some(
+    (host) => !failedCheck(host, context) && quotaVeto(quota, requestOn(host, group)),
+  );
+  if (lacksQuota || usable.length === hosts.length) return 'all';
+  const pods = usable.flatMap(({ agent }) => sources.world.pods.byIndex('node', agent.id));
+  return new Set(
+    pods.map(liveTaskOf).flatMap((task) => (task?.tier === 'preemptible' ? task.role : [])),
+  );
 }

@@ -30,8 +30,8 @@ import { fits } from '../../../../common/model/resources.ts';
 import type { Allocation } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { allocationsOn, type GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { agentsById, clusterFigures } from '../../placement/clusterFigures.ts';
+import { allocationsOn } from '../../capacity/snapshot.ts';
+import { agentsById, clusterFigures, holdsIn } from '../../placement/clusterFigures.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
 import type { Simulation } from '../../placement/simulation.ts';
@@ -40,7 +40,7 @@ import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { ProposedVictims } from '../passes/proposeVictims.ts';
-import { type ClusterSources, simulate } from './explainWaiting.ts';
+import { type ClusterSources, simulate } from '../verdicts/simulate.ts';
 import { quotaOwedToOthers } from './owedQuota.ts';
 
 /** The tasks of a workload that an update wants to replace. */
@@ -74,7 +74,7 @@ export function roomForUpdate(
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
-  const owed = quotaOwedToOthers(sources.world, holdsIn(current.snapshot()), group.jobKey);
+  const owed = quotaOwedToOthers(sources.world, holdsIn(current.snapshot().snapshot), group.jobKey);
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
     for (const transfer of owed) simulation.transferQuota(transfer);
@@ -145,7 +145,7 @@ const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
  * That room counts in the role's share, so the share may not cover a successor as well.
  */
 function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: Replacement) {
-  const holds = holdsIn(sources.currentSnapshot());
+  const holds = holdsIn(sources.currentSnapshot().snapshot);
   const own = holds.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
   return own.length > leaving.length + owed;
 }
@@ -171,7 +171,9 @@ export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
   { former, target, isRestoring, isOverdue }: Templates,
 ): boolean {
-  const own = holdsIn(sources.snapshot()).filter(({ heldFor }) => heldFor === target.jobKey);
+  const own = holdsIn(sources.snapshot().snapshot).filter(
+    ({ heldFor }) => heldFor === target.jobKey,
+  );
   const hasRoom = (group: TaskGroup): boolean => {
     const holds = new Set(group === target ? own.slice(0, 1) : own);
     const simulation = simulateWithout(sources, target, { victims: [], holds });
@@ -196,9 +198,6 @@ interface LeftOut {
   readonly holds?: ReadonlySet<Allocation>;
 }
 
-const holdsIn = ({ snapshot }: GatheredSnapshot): readonly Allocation[] =>
-  snapshot.sums?.holds() ?? snapshot.allocations.filter(({ kind }) => kind === 'hold');
-
 const isCountedHold = (allocation: Allocation, { holds }: LeftOut): boolean =>
   allocation.kind === 'hold' && !allocation.yieldsToHolds && holds?.has(allocation) !== true;
 
@@ -206,7 +205,7 @@ function simulateWithout(sources: ClusterSources, group: TaskGroup, leftOut: Lef
   const gathered = sources.snapshot();
   const { snapshot, ledger } = gathered;
   const podSlots = slotsWithout(sources, leftOut);
-  const allHolds = holdsIn(gathered);
+  const allHolds = holdsIn(gathered.snapshot);
   const holds = allHolds.filter((hold) => isCountedHold(hold, leftOut));
   if (leftOut.victims.length === 0 && holds.length === allHolds.length)
     return simulate(sources, group, snapshot, { podSlots });

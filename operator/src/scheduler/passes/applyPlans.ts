@@ -19,6 +19,7 @@ import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
 import { encodePlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
+import type { Verdicts } from '../verdicts/verdicts.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
@@ -36,6 +37,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     'waiting' | 'nudge' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
   >;
   readonly refusedEvictions: RefusedEvictions;
+  readonly verdicts: Verdicts;
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;

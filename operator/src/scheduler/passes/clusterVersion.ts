@@ -6,22 +6,14 @@ import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { leavingTasks } from './gatherPreemption.ts';
 
-/** Numbers that increase when an input of the preemption decisions changes. */
-export interface ClusterVersion {
-  /** Increases when an agent or a namespace changes. */
-  readonly agents: number;
-  readonly all: number;
-}
-
 /**
  * Detects changes between passes, so that no search is repeated while the cluster stays the same.
  */
 export class VersionWatch {
   readonly #sources: PreemptionSources;
   #podChanges = 0;
-  #agents: readonly unknown[] = [];
-  #rest: readonly unknown[] = [];
-  #version: ClusterVersion = { agents: 0, all: 0 };
+  #inputs: readonly unknown[] = [];
+  #version = 0;
 
   constructor(sources: PreemptionSources) {
     this.#sources = sources;
@@ -30,12 +22,14 @@ export class VersionWatch {
     });
   }
 
-  read(refusedEvictions: Refusals): ClusterVersion {
+  /** Returns a number that increases when an input of the preemption decisions changes. */
+  read(refusedEvictions: Refusals): number {
     const { world, workloads, index, clock, holds, shares } = this.#sources;
     const snapshot = shares.refresh();
-    const agents = [world.namespaces.list(), snapshot.agents];
     const requests = holds.requests();
-    const rest = [
+    const inputs = [
+      world.namespaces.list(),
+      snapshot.agents,
       this.#podChanges,
       index.size,
       world.budgets.list(),
@@ -55,10 +49,8 @@ export class VersionWatch {
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),
     ];
-    const ofAgents = isSame(agents, this.#agents) ? 0 : 1;
-    const ofAll = isSame(rest, this.#rest) ? ofAgents : 1;
-    [this.#agents, this.#rest] = [agents, rest];
-    this.#version = { agents: this.#version.agents + ofAgents, all: this.#version.all + ofAll };
+    if (!isSame(inputs, this.#inputs)) this.#version += 1;
+    this.#inputs = inputs;
     return this.#version;
   }
 }

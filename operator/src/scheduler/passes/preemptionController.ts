@@ -22,6 +22,8 @@ import { decideStep, finished } from '../records/decideStep.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
+import type { ClusterSources } from '../verdicts/simulate.ts';
+import { Verdicts } from '../verdicts/verdicts.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
@@ -37,7 +39,11 @@ import type { SupposedTasks } from './supposeTasks.ts';
 import { taskShareOf } from './taskShare.ts';
 
 export interface PreemptionOptions
-  extends Omit<PlanTools, 'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents'> {
+  extends Omit<
+    PlanTools,
+    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'verdicts'
+  > {
+  readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
   /**
@@ -56,6 +62,7 @@ export interface PreemptionOptions
 
 /** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
 export interface PreemptionController extends Controller {
+  readonly verdicts: Verdicts;
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
@@ -84,7 +91,7 @@ export interface PreemptionController extends Controller {
 /** The methods of the controller that change nothing in the cluster. */
 export type PreemptionAnswers = Pick<
   PreemptionController,
-  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares'
+  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares' | 'verdicts'
 >;
 
 const CHECK_MS = 1_000;
@@ -104,6 +111,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       waiting: () => scheduler.waiting(),
       ofFrameworks: () => options.frameworks?.wants.demand() ?? [],
     }),
+    verdicts: new Verdicts(options),
     pace: new ReclaimPace(options.clock),
     refusedEvictions: new RefusedEvictions(options.clock),
   };
@@ -114,6 +122,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   return {
     name: 'preemption',
     watches: options.watches,
+    verdicts: tools.verdicts,
     async consider() {
       if (isConsidering) return;
       isConsidering = true;

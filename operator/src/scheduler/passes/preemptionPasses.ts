@@ -7,8 +7,10 @@ import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
+import { FixedTasks } from '../verdicts/fixedTasks.ts';
+import type { Obstacle } from '../verdicts/obstacles.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
-import { type ClusterVersion, VersionWatch } from './clusterVersion.ts';
+import { VersionWatch } from './clusterVersion.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
@@ -19,15 +21,12 @@ import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
 /**
- * A pass sorts the waiting task groups into these *lanes*, and serves the lanes in this order. In
- * each lane, the pass examines at most `maxVisits` agents and tasks. This limit keeps the pass
- * short, and keeps one lane from starving the next. A production group is in the lane `retried` if
- * its last search found no room.
+ * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
+ * This limit keeps the pass short, and keeps one tier from starving the next.
  */
-const LANES = [
-  { lane: 'production', maxVisits: 150_000 },
-  { lane: 'retried', maxVisits: 75_000 },
-  { lane: 'preemptible', maxVisits: 25_000 },
+const BUDGETS = [
+  { tier: 'production', maxVisits: 150_000 },
+  { tier: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
 /** The result of a task group's last search for room. It determines when to search again. */
@@ -37,7 +36,7 @@ interface Outcome {
    * The cluster version at the time of the search. Undefined if the group must search again in the
    * next pass, even if nothing changes.
    */
-  readonly version: ClusterVersion | undefined;
+  readonly version: number | undefined;
   readonly noPlan: NoPlan | undefined;
   /** True if the search was skipped: there was no task to preempt and no offer to rescind. */
   readonly awaitsOffers: boolean;
@@ -46,6 +45,10 @@ interface Outcome {
   readonly stopsNothing?: boolean | undefined;
   /** The number of waiting members, if the group is a gang. */
   readonly tasks?: number | undefined;
+  /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
+  readonly hopeless?: Obstacle | undefined;
+  /** `Verdicts.countedAtMs` at the time of the search. */
+  readonly countedAtMs?: number;
 }
 
 /**
@@ -54,8 +57,8 @@ interface Outcome {
  * 1. Check the existing holds, and abandon the preemptions whose room will not come (`HoldChecks`).
  * 2. Give the room of terminating tasks to waiting production tasks (`divideComingRoom`).
  * 3. Give each waiting group a *turn*, unless nothing has changed since its last one. A turn
- *    searches for room and victims (`planRoom`). `LANES` and `decideTurns` set the order of the
- *    turns.
+ *    searches for room and victims (`planRoom`). `BUDGETS` and `decideTurns` set the order of the
+ *    turns. A group that no eviction can help *sleeps*, and does not search (`Verdicts`).
  * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
  *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
  *    (`applyPlans`).
@@ -79,6 +82,8 @@ export class PreemptionPasses {
   readonly #turns = new Map<string, number>();
   /** The last outcome of each waiting task group. The key is the last element of `queuesOf`. */
   readonly #outcomes = new Map<string, Outcome>();
+  /** The result of `Verdicts.whyHopeless` in this pass, with the keys of `#outcomes`. */
+  readonly #hopeless = new Map<string, Obstacle | undefined>();
   readonly #whyByJob = new Map<string, NoPlan>();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
@@ -102,18 +107,21 @@ export class PreemptionPasses {
    * Errors: a failed write does not stop the pass. The first such error is thrown at the end.
    */
   async run(): Promise<void> {
-    const { refusedEvictions, scheduler, holds, shares } = this.#tools;
+    const { refusedEvictions, scheduler, holds, shares, verdicts, index } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
     await pass.run(shares.catchUp());
+    verdicts.prune();
     if (!holds.gathered.isEmpty || holds.requests().length > 0 || scheduler.waiting().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
+      verdicts.refresh(index);
       if (pass.isSliceOver) await pass.yield();
-      this.#errors.push(...(await this.#holdChecks.run(pass, version.all)));
+      this.#errors.push(...(await this.#holdChecks.run(pass, version)));
       if (pass.isSliceOver) await pass.yield();
+      await pass.run(this.#findHopeless(pass, version));
       await this.#holdComingRoom(pass, version);
       await this.#decide(pass, version);
-      await this.#tolerate(this.#gathering.begin(pass, version.all));
-      if (pass.isSliceOver) await pass.yield();
+      await this.#tolerate(this.#gathering.begin(pass, version));
+      await pass.run(verdicts.wake(version));
     } else {
       this.#contenders([]);
       holds.judge([]);
@@ -172,11 +180,24 @@ export class PreemptionPasses {
     return contenders;
   }
 
+  *#findHopeless(pass: Pass, version: number): Generator<void, void> {
+    const { verdicts, index } = this.#tools;
+    const fixed = new FixedTasks(index, ({ deleting }) => deleting);
+    const hasOffers = rescindableOffers(this.#tools).length > 0;
+    this.#hopeless.clear();
+    for (const contender of pass.contenders()) {
+      if (!this.#isDue(contender, version, hasOffers)) continue;
+      const obstacle = verdicts.whyHopeless(contender.tasks[0].group, 'preemption', fixed);
+      this.#hopeless.set(keyOf(contender), obstacle);
+      yield;
+    }
+  }
+
   /**
    * Holds the room of terminating tasks for waiting production tasks. Skips room that is already
    * held.
    */
-  async #holdComingRoom(pass: Pass, version: ClusterVersion): Promise<void> {
+  async #holdComingRoom(pass: Pass, version: number): Promise<void> {
     const { world, clock, holds, workloads, allocation } = this.#tools;
     const requests = holds.requests();
     const awaited = new Set(requests.flatMap(({ victims }) => victims));
@@ -188,7 +209,7 @@ export class PreemptionPasses {
     const rivals = productionRivals(
       pass.contenders().filter((contender) => this.#isDue(contender, version, false)),
       hasOwnRoom,
-    );
+    ).filter((rival) => this.#hopeless.get(keyOf(rival)) === undefined);
     if (rivals.length === 0) return;
     pass.refresh();
     const state = pass.state();
@@ -201,28 +222,50 @@ export class PreemptionPasses {
   }
 
   /**
-   * Repeats the search for room for each task group whose last result may be outdated. Once a lane
+   * Repeats the search for room for each task group whose last result may be outdated. Once a tier
    * has reached its `maxVisits`, its remaining groups are skipped.
    */
-  async #decide(pass: Pass, version: ClusterVersion): Promise<void> {
+  async #decide(pass: Pass, version: number): Promise<void> {
     const hasOffers = rescindableOffers(this.#tools).length > 0;
     const unsettled = pass
       .contenders()
       .filter((contender) => this.#isDue(contender, version, hasOffers));
-    const inLane = Map.groupBy(unsettled, (contender) => this.#laneOf(contender));
+    const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
     this.#pass += 1;
-    for (const { lane, maxVisits } of LANES) {
+    for (const { tier, maxVisits } of BUDGETS) {
       const before = pass.visits;
-      for (const next of decideTurns(inLane.get(lane) ?? [], this.#turns)) {
+      for (const next of this.#inOrder(inTier.get(tier) ?? [])) {
         if (pass.visits - before >= maxVisits) break;
+        // A sleeping group uses up its turn, so that it overtakes no other group when it wakes.
+        if (this.#sleeps(next)) {
+          this.#noteTurn(next);
+          continue;
+        }
         if (pass.isSliceOver) await pass.yield();
-        // Read the cluster again before the first production group searches. That group is likely
+        // Read the cluster again before the first promising group searches. That group is likely
         // to get a plan, and a plan based on an outdated forecast would have to be made again.
-        if (lane === 'production' && pass.visits === before) pass.refresh();
-        if (lane === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
+        if (this.#isPromising(next) && pass.visits === before) pass.refresh();
+        if (tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
       }
     }
+  }
+
+  /** Promising groups go first, so that a backlog does not delay them. */
+  *#inOrder(contenders: readonly Contender[]): Generator<Contender> {
+    const parts = Map.groupBy(contenders, (contender) => this.#isPromising(contender));
+    for (const isPromising of [true, false])
+      yield* decideTurns(parts.get(isPromising) ?? [], this.#turns);
+  }
+
+  /** True for a production group, unless its last search has failed. */
+  #isPromising(contender: Contender): boolean {
+    const { noPlan } = this.#outcomes.get(keyOf(contender)) ?? {};
+    return contender.tasks[0].group.tier === 'production' && noPlan === undefined;
+  }
+
+  #noteTurn({ queues }: Contender): void {
+    for (const queue of queues) this.#turns.set(queue, this.#pass);
   }
 
   async #prepareReclaim(
@@ -233,12 +276,12 @@ export class PreemptionPasses {
     await pass.run(Rights.prepare(pass.state(), group, { stopsNothing, times }));
   }
 
-  async #takeTurn(pass: Pass, next: Contender, version: ClusterVersion): Promise<void> {
+  async #takeTurn(pass: Pass, next: Contender, version: number): Promise<void> {
     const contender = pass.latest(next);
     if (contender === undefined || this.#isPaused(contender)) return;
     // Record the turn before any write to the API server. Otherwise a workload with failing writes
     // would stay first in its queues in every pass.
-    for (const queue of contender.queues) this.#turns.set(queue, this.#pass);
+    this.#noteTurn(contender);
     const state = pass.state();
     const turn = planRoom(this.#tools, state, contender);
     if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
@@ -259,27 +302,34 @@ export class PreemptionPasses {
       : [];
   }
 
-  #laneOf({ queues, tasks }: Contender): (typeof LANES)[number]['lane'] {
-    if (tasks[0].group.tier !== 'production') return 'preemptible';
-    return this.#outcomes.get(queues.at(-1) ?? '')?.noPlan === undefined ? 'production' : 'retried';
+  /** Returns the group's last outcome, unless time or a change of the group has outdated it. */
+  #outcomeOf(contender: Contender): Outcome | undefined {
+    const { tasks, stopsNothing } = contender;
+    const outcome = this.#outcomes.get(keyOf(contender));
+    const isOutdated =
+      outcome?.version === undefined ||
+      (outcome.changesAtMs ?? Number.POSITIVE_INFINITY) <= this.#tools.clock.nowMs() ||
+      outcome.stopsNothing !== stopsNothing ||
+      outcome.tasks !== (tasks[0].group.gang && tasks.length);
+    return isOutdated ? undefined : outcome;
   }
 
-  #isDue(
-    { queues, tasks, stopsNothing }: Contender,
-    now: ClusterVersion,
-    hasOffers: boolean,
-  ): boolean {
+  #isDue(contender: Contender, version: number, hasOffers: boolean): boolean {
     const { scheduler, clock } = this.#tools;
-    const outcome = this.#outcomes.get(queues.at(-1) ?? '');
-    const { version, noPlan, awaitsOffers, changesAtMs = Number.POSITIVE_INFINITY } = outcome ?? {};
-    const isOutdated =
-      changesAtMs <= clock.nowMs() ||
-      outcome?.stopsNothing !== stopsNothing ||
-      outcome?.tasks !== (tasks[0].group.gang && tasks.length);
-    const isSame =
-      noPlan?.kind === 'noAgent' ? version?.agents === now.agents : version?.all === now.all;
-    if (isSame && !isOutdated && !(awaitsOffers && hasOffers)) return false;
-    return (scheduler.rejectionOf(tasks[0].group.jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
+    const outcome = this.#outcomeOf(contender);
+    if (outcome?.version === version && !(outcome.awaitsOffers && hasOffers)) return false;
+    const { jobKey } = contender.tasks[0].group;
+    return (scheduler.rejectionOf(jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
+  }
+
+  #sleeps(contender: Contender): boolean {
+    const outcome = this.#outcomeOf(contender);
+    if (outcome?.hopeless === undefined) return false;
+    const { jobKey, hopeless, noPlan, countedAtMs } = outcome;
+    if (hopeless !== this.#hopeless.get(keyOf(contender))) return false;
+    if (openPreemptions(this.#tools.workloads, jobKey).length > 0) return false;
+    // The sentence of a failed search has figures, which must be as new as those of the report.
+    return noPlan?.kind === 'noAgent' || countedAtMs === this.#tools.verdicts.countedAtMs(jobKey);
   }
 
   #isPaused({ queues, tasks: [{ group }] }: Contender): boolean {
@@ -296,7 +346,7 @@ export class PreemptionPasses {
   async #serve(
     contender: Contender,
     turn: Turn,
-    { state, version }: { readonly state: GatheredState; readonly version: ClusterVersion },
+    { state, version }: { readonly state: GatheredState; readonly version: number },
   ): Promise<boolean> {
     const { queues, tasks, stopsNothing } = contender;
     const { group } = tasks[0];
@@ -315,6 +365,8 @@ export class PreemptionPasses {
       changesAtMs,
       stopsNothing,
       tasks: group.gang && tasks.length,
+      hopeless: this.#hopeless.get(queue),
+      countedAtMs: this.#tools.verdicts.countedAtMs(jobKey),
     });
     const useless = this.#uselessOf(contender, turn);
     if (useless.length > 0) {
@@ -348,6 +400,8 @@ export class PreemptionPasses {
     }
   }
 }
+
+const keyOf = ({ queues }: Contender): string => queues.at(-1) ?? '';
 
 const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
   jobKey,

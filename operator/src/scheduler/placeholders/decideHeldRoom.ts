@@ -1,7 +1,8 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
-import { fits, type Resources, subtract } from '../../../../common/model/resources.ts';
+import { fits, max, type Resources, subtract } from '../../../../common/model/resources.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
 import { type AgentHost, checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { GUARANTEE_CHECKS, quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import type { Simulation } from '../../placement/simulation.ts';
@@ -18,6 +19,9 @@ const CLOSED_CHECKS = OPEN_CHECKS.filter(({ name }) => name !== 'AgentSchedulabl
 export interface HeldRoomInput {
   /** The free resources of each agent as an autoscaler sees them: held room counts as free. */
   readonly free: ReadonlyMap<AgentId, Resources>;
+  readonly agents: readonly AllocatorAgent[];
+  /** True if no open agent could take the task even when empty. */
+  readonly hasNoAgent: (group: TaskGroup) => boolean;
   readonly simulate: (group: TaskGroup) => Simulation;
   readonly maxPods: number;
 }
@@ -38,9 +42,18 @@ export function decideHeldRoom(
   const free = new Map(input.free);
   let spare = demands.reduce((left, { count }) => left - count, input.maxPods);
   let simulations = 0;
+  const largest = [...free.values()].reduce(
+    (most, room) => (fits(room, most) ? most : max(most, room)),
+    {},
+  );
+  const hasClosed = input.agents.some((agent) => CLOSED_BY_MEZZO.has(agent.unschedulableReason));
+  // A task that no agent can take fills no room, but `crowdedDomains` may apply to it.
+  const sleeps = (group: TaskGroup): boolean =>
+    !hasClosed && spreadRulesOf(group).length === 0 && input.hasNoAgent(group);
   return demands.map((demand) => {
     const hasRoom = (room: Resources) => fits(demand.group.resources, room);
-    if (simulations >= MAX_SIMULATIONS || ![...free.values()].some(hasRoom)) return demand;
+    if (simulations >= MAX_SIMULATIONS || !hasRoom(largest)) return demand;
+    if (sleeps(demand.group) || ![...free.values()].some(hasRoom)) return demand;
     simulations += 1;
     const simulation = input.simulate(demand.group);
     const held = fillFreeRoom(simulation, demand, { free, spare });
@@ -103,27 +116,25 @@ function fillFreeRoom(
  */
 function crowdedDomains(simulation: Simulation, group: TaskGroup): readonly NodeRequirement[] {
   const context = simulation.contextOf(group);
-  const rules = [
-    ...(group.placement?.spread ?? []).map(({ topologyKey: key }) => ({
-      key,
-      code: 'TopologySpread',
-    })),
-    ...group.constraints
+  return spreadRulesOf(group).flatMap(({ key, code }) => {
+    const values = simulation.hosts
+      .filter((host) => {
+        if (!fits(group.resources, host.resources)) return false;
+        const veto = failedCheck(host, context)?.veto(host, context);
+        return veto?.code === code && veto.detail === key;
+      })
+      .flatMap(({ agent }) => agent.attributes[key] ?? []);
+    return values.length === 0
+      ? []
+      : [{ key, operator: 'NotIn', values: [...new Set(values)].toSorted() }];
+  });
+}
+
+/** Returns the rules that limit the group's tasks per domain of several nodes, with their vetoes. */
+const spreadRulesOf = ({ placement, constraints }: TaskGroup) =>
+  [
+    ...(placement?.spread ?? []).map(({ topologyKey: key }) => ({ key, code: 'TopologySpread' })),
+    ...constraints
       .filter(({ operator }) => operator === 'MaxPerValue')
       .map(({ attribute: key }) => ({ key, code: 'Constraint' })),
-  ];
-  return rules
-    .filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL)
-    .flatMap(({ key, code }) => {
-      const values = simulation.hosts
-        .filter((host) => {
-          if (!fits(group.resources, host.resources)) return false;
-          const veto = failedCheck(host, context)?.veto(host, context);
-          return veto?.code === code && veto.detail === key;
-        })
-        .flatMap(({ agent }) => agent.attributes[key] ?? []);
-      return values.length === 0
-        ? []
-        : [{ key, operator: 'NotIn', values: [...new Set(values)].toSorted() }];
-    });
-}
+  ].filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL);

@@ -12,6 +12,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Holds } from '../holds/holds.ts';
+import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
@@ -23,8 +24,9 @@ import type { Turns } from './turns.ts';
 export interface DemandSources {
   readonly world: World;
   readonly clock: Clock;
-  readonly allocation: Pick<AllocationState, 'snapshot' | 'member' | 'cluster' | 'podSlots'>;
+  readonly allocation: Pick<AllocationState, 'member' | 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
+  readonly preemption: Pick<PreemptionAnswers, 'verdicts'>;
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
@@ -55,10 +57,11 @@ export function gatherNodeDemand(
     ...frameworkApplicants(sources),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
-  const gathered = allocation.snapshot();
+  const { verdicts } = sources.preemption;
+  const gathered = verdicts.refresh().snapshot();
   // Remove the holds from the snapshot. The waiting tasks are counted separately below, so a task
   // with a hold would otherwise count twice against its role's limits.
-  const snapshot = {
+  const snapshot = gathered.snapshot.sums?.withoutHolds() ?? {
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
   };
@@ -78,6 +81,8 @@ export function gatherNodeDemand(
   const demands = decideNodeDemand(applicants, quota, maxPods);
   return decideHeldRoom(sources.perAgentRoom.addTo(demands, state), {
     maxPods,
+    agents: snapshot.agents,
+    hasNoAgent: (group) => verdicts.obstacleOf(group) === 'agents',
     free: new Map(snapshot.agents.map((agent) => [agent.id, roomOn(agent).resources])),
     simulate: ({ role, jobUid }) =>
       gatherSimulation({ ...state, role, tasks: placedTasks(world, jobUid) }),

@@ -21,7 +21,7 @@ import { type AgentSize, decideOverhead } from './decideOverhead.ts';
 
 interface Cluster {
   readonly world: World;
-  /** Has only the allocations of tasks. */
+  /** Has no holds. */
   readonly snapshot: AllocatorSnapshot;
 }
 
@@ -59,12 +59,11 @@ function gatherSizes({ world, snapshot }: Cluster): readonly AgentSize[] {
     .flatMap(({ metadata }) => world.pods.byIndex('jobUid', metadata.uid ?? ''))
     .filter((pod) => !hasEnded(pod));
   const podsOn = Map.groupBy(pods, (pod) => agentOfPod(pod));
-  const tasksOn = Map.groupBy(snapshot.allocations, ({ agent }) => agent);
   const { roomOn } = clusterFigures(snapshot);
   const agents = snapshot.agents.flatMap((agent) => {
     const [node, own] = [world.nodes.get({ name: agent.id }), podsOn.get(agent.id)];
     if (node === undefined || own === undefined) return [];
-    const parts = [roomOn(agent), ...(tasksOn.get(agent.id) ?? [])];
+    const parts = [roomOn(agent), ...roomOn(agent).taken];
     // A DaemonSet's Pod may count as a task, but it never leaves its room to another.
     const daemons = world.pods
       .byIndex('node', agent.id)

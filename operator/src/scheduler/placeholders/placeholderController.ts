@@ -52,7 +52,9 @@ import {
 } from './rules/placeholderPod.ts';
 import { TURN_MINUTES, Turns } from './turns.ts';
 
-interface Options extends Pick<DemandSources, 'world' | 'allocation' | 'holds'>, AdmissionOptions {
+interface Options
+  extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption'>,
+    AdmissionOptions {
   readonly kube: KubeApi;
   readonly log: Logger;
   readonly recorder: Recorder;

@@ -9,6 +9,7 @@ import { byUrgency } from '../../../placement/jobOrder.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
+import { FixedTasks } from '../../verdicts/fixedTasks.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -29,7 +30,7 @@ const MAX_VISITS = 50_000;
 const RETRY_MS = 5_000;
 /**
  * A workload that found no agents searches again after this time, even if the cluster seems
- * unchanged. `ClusterVersion` misses some changes, such as a new time limit of a job.
+ * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
 
@@ -54,7 +55,7 @@ const REST_RETRY_MS = 300_000;
  */
 export class GatheringPasses {
   readonly #tools: PlanTools;
-  /** When each waiting workload last searched for agents, and the `ClusterVersion` at that time. */
+  /** When each waiting workload last searched for agents, and the cluster version at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
 
@@ -99,7 +100,7 @@ export class GatheringPasses {
    * group that finds suitable agents, and then returns.
    */
   async begin(pass: Pass, version: number): Promise<void> {
-    const { clock, workloads } = this.#tools;
+    const { clock, workloads, verdicts, index } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
@@ -107,12 +108,18 @@ export class GatheringPasses {
     const first = this.#firstInLine(pass.state(), pass.contenders());
     const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
+    // Whether a guest ends depends on its PodSet, which can change while the guest does not.
+    const fixed = new FixedTasks(
+      index,
+      (task) => task.deleting || task.pod.guest !== undefined || endOf(task) !== undefined,
+    );
     for (const next of due.sort(inTurn(pass.state()))) {
       const { tasks, stopsNothing = false } = next;
       const { group, sinceMs } = tasks[0];
       if (pass.visits >= maxVisits) return;
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
+      if (verdicts.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
       const isStarving = isOvertaken(pass.state(), group, Math.max(sinceMs, nowMs - PROGRESS_MS));
       if (!isStarving && next !== first) continue;
       const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();

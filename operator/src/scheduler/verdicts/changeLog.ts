@@ -1,0 +1,99 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { fits, max, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
+
+interface Change<T> {
+  readonly id: AgentId;
+  readonly version: number;
+  readonly value: T;
+}
+
+type RoomOf<T> = (value: T) => Resources;
+
+/** Keeps one value per agent, in the order of their last changes. */
+export class ChangeLog<T> {
+  /** Increases with every change. */
+  version = 0;
+  readonly #latest = new Map<AgentId, Change<T>>();
+  /** Ascends by version. At most half of its entries are not in `#latest` any more. */
+  #order: Change<T>[] = [];
+  /** Most searches stop at the same version, so they share the results of `largestSince`. */
+  #largest = new WeakMap<RoomOf<T>, Map<number, Resources>>();
+
+  get(id: AgentId): T | undefined {
+    return this.#latest.get(id)?.value;
+  }
+
+  /** Records a change. The value is undefined if the agent is gone. */
+  set(id: AgentId, value: T | undefined): void {
+    if (!this.#latest.delete(id) && value === undefined) return;
+    this.version += 1;
+    this.#largest = new WeakMap();
+    if (this.#order.length > 2 * this.#latest.size) this.#order = [...this.#latest.values()];
+    if (value === undefined) return;
+    const change = { id, value, version: this.version };
+    this.#latest.set(id, change);
+    this.#order.push(change);
+  }
+
+  /** Yields the agents that have changed after the version. */
+  *since(version: number): Generator<Change<T>> {
+    const order = this.#order;
+    // Versions are distinct, so the earlier entries cannot be new enough.
+    for (
+      let at = Math.max(0, order.length - (this.version - version));
+      at < order.length;
+      at += 1
+    ) {
+      const change = order[at] as Change<T>;
+      if (change.version > version && this.#latest.get(change.id) === change) yield change;
+    }
+  }
+
+  /** Returns the largest amount of each resource on the agents that `since` yields. */
+  largestSince(version: number, roomOf: RoomOf<T>): Resources {
+    const byVersion = this.#largest.get(roomOf) ?? new Map<number, Resources>();
+    this.#largest.set(roomOf, byVersion);
+    return entryOf(byVersion, version, () =>
+      [...this.since(version)].reduce((most, { value }) => max(most, roomOf(value)), NO_RESOURCES),
+    );
+  }
+}
+
+/** Asks whether any agent passes a test. */
+export interface Question<T> {
+  readonly log: ChangeLog<T>;
+  readonly passes: (value: T) => boolean;
+  /** Sums up all that `passes` reads apart from the agent's value. */
+  readonly stamp?: () => string;
+  /** An agent can pass only if `needed` fits into its `roomOf`. Searches share that function. */
+  readonly bound?: { readonly needed: Resources; readonly roomOf: RoomOf<T> } | undefined;
+}
+
+/**
+ * Answers one question again and again. An agent that has failed is tested again only after it has
+ * changed, or after the stamp has. While one agent passes, no other is tested.
+ */
+export class AgentSearch {
+  /** The agents whose last change has at most this version have failed, except for `#passed`. */
+  #version = 0;
+  #stamp: string | undefined;
+  #passed: AgentId | undefined;
+
+  finds<T>({ log, passes, stamp: readStamp, bound }: Question<T>): boolean {
+    const known = this.#passed === undefined ? undefined : log.get(this.#passed);
+    if (known !== undefined && passes(known)) return true;
+    const stamp = readStamp?.();
+    const from = stamp === this.#stamp ? this.#version : 0;
+    const wasAsleep = from > 0 && this.#passed === undefined;
+    [this.#stamp, this.#version, this.#passed] = [stamp, log.version, undefined];
+    if (wasAsleep && bound && !fits(bound.needed, log.largestSince(from, bound.roomOf)))
+      return false;
+    for (const change of log.since(from)) {
+      if (!passes(change.value)) continue;
+      [this.#version, this.#passed] = [change.version, change.id];
+      return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,145 @@
+/**
+ * The obstacles of a waiting task, and the events that wake it. Its obstacle is the first that
+ * applies. A change of an agent is tested on that agent alone.
+ *
+ * | obstacle    | means                                      | woken by                               |
+ * |-------------|--------------------------------------------|----------------------------------------|
+ * | `agents`    | no agent could take the task even if empty | a changed agent                        |
+ * | `limit`     | a role or tier is at its limit             | the sums of the role; no agent is read |
+ * | `room`      | no such agent has enough free              | a changed room that is large enough    |
+ * | `rule`      | other Pods forbid every agent with room    | that, or other counts in its rules     |
+ * | `guarantee` | the quota checks forbid the rest           | those, or another answer of the checks |
+ */
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import { freeBackingOf } from '../../allocator/backing.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { limitOnAllAgents } from '../../placement/describeLimit.ts';
+import { type FitContext, failedCheck } from '../../placement/fitChecks.ts';
+import { hostOf } from '../../placement/gather/gatherSimulation.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import type { DomainCounts, PodCounter, Topology } from '../../placement/podRules/seen.ts';
+import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import type { Simulation } from '../../placement/simulation.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import type { AgentChanges, WithRoom } from './agentChanges.ts';
+import type { AgentSearch } from './changeLog.ts';
+import type { ClusterSources } from './simulate.ts';
+
+export const OBSTACLES = ['agents', 'limit', 'room', 'rule', 'guarantee'] as const;
+export type Obstacle = (typeof OBSTACLES)[number];
+
+/** One waiting task in the present cluster. */
+export interface Subject {
+  readonly group: TaskGroup;
+  readonly context: FitContext;
+  readonly sources: ClusterSources;
+  readonly changes: AgentChanges;
+  /** Its hosts are only the agents with reservations in the top-level role of the task. */
+  readonly simulation: Simulation;
+}
+
+/** Returns for each obstacle whether the task gets past it. */
+export const PASSES: Record<Obstacle, (subject: Subject, search: AgentSearch) => boolean> = {
+  agents: ({ changes, context }, search) =>
+    search.finds({ log: changes.agents, passes: (agent) => fitsWhenEmpty(agent, context) }),
+  limit: ({ simulation, group }) => limitOnAllAgents(simulation, group) === undefined,
+  room: (subject, search) =>
+    search.finds({
+      ...inFreeRoom(subject),
+      passes: (here) => hasRoom(subject, here) && fitsWhenEmpty(here.agent, subject.context),
+    }),
+  rule: (subject, search) =>
+    search.finds({
+      ...inFreeRoom(subject),
+      passes: (here) => fitsOn(subject, here),
+      stamp: () => ruleCounts(subject),
+    }),
+  guarantee: (subject, search) => {
+    const allowed = allowedByQuota(subject);
+    const passes = (here: WithRoom): boolean =>
+      allowed.has(
+        subject.simulation.hostOn(here.agent.id) ? here.agent.id : backingKey(here.agent),
+      ) && fitsOn(subject, here);
+    const stamp = () => `${[...allowed].join()} ${ruleCounts(subject)}`;
+    return search.finds({ ...inFreeRoom(subject), passes, stamp });
+  },
+};
+
+const freeOn = ({ room }: WithRoom) => room.resources;
+
+const inFreeRoom = ({ changes, group }: Subject) => ({
+  log: changes.rooms,
+  bound: { needed: group.resources, roomOf: freeOn },
+});
+
+const hasRoom = ({ group }: Subject, { agent, room }: WithRoom): boolean =>
+  fits(group.revocable, room.revocable) &&
+  fits(group.resources, hostOf(agent, room, group.role).resources);
+
+const fitsOn = (subject: Subject, here: WithRoom): boolean =>
+  hasRoom(subject, here) &&
+  !failedCheck(hostOf(here.agent, here.room, subject.group.role), subject.context);
+
+const backingKey = (agent: AllocatorAgent): string => `backing ${freeBackingOf(agent)}`;
+
+const onePerBacking = memoize((agents: readonly AllocatorAgent[]) =>
+  [...Map.groupBy(agents, freeBackingOf).values()].flatMap((alike) => alike.slice(0, 1)),
+);
+
+/**
+ * Returns where the quota checks allow the task. They treat all agents with one backing alike,
+ * except for those with reservations, which are listed by their ids.
+ */
+function allowedByQuota({ sources, simulation, group }: Subject): ReadonlySet<string> {
+  const { quota, hosts } = simulation;
+  const others = onePerBacking(sources.snapshot().snapshot.agents);
+  return new Set([
+    ...others.filter((agent) => !quotaVeto(quota, { ...group, agent })).map(backingKey),
+    ...hosts
+      .filter((host) => !quotaVeto(quota, requestOn(host, group)))
+      .map(({ agent }) => agent.id),
+  ]);
+}
+
+/** Returns as text all that the task's rules count beyond a single agent. */
+function ruleCounts({ sources: { world, coming }, group, context }: Subject): string {
+  const cluster = new RecordingCluster(world, coming);
+  void new PlacementRules(groupPlacement(group), cluster);
+  const own = world.pods.byIndex('jobUid', group.jobUid).map(taskViewOf);
+  const live = own.filter(({ terminal }) => !terminal);
+  const counts = cluster.counts.flatMap((byKey, at) =>
+    Array.from(byKey, ([key, domains]) => [at, key, ...domains]),
+  );
+  return JSON.stringify([counts, cluster.domains, countedValues(context, live)]);
+}
+
+/** Returns `attribute=value` once for each task that a `MaxPerValue` constraint counts. */
+export function countedValues({ group, attributesOf }: FitContext, tasks: readonly TaskView[]) {
+  const limits = group.constraints.filter(({ operator }) => operator === 'MaxPerValue');
+  return [...new Set(limits.map(({ attribute }) => attribute))]
+    .flatMap((name) => tasks.map(({ agent }) => `${name}=${attributesOf(agent)[name]}`))
+    .sort();
+}
+
+/** Records the counts that placement rules read, so that a new kind of rule cannot miss a wake. */
+class RecordingCluster extends CachedCluster {
+  readonly counts: DomainCounts[] = [];
+  readonly domains: number[] = [];
+
+  override countPods(counter: PodCounter): DomainCounts {
+    const counts = super.countPods(counter);
+    this.counts.push(counts);
+    return counts;
+  }
+
+  override countDomains(topology: Topology): number {
+    const domains = super.countDomains(topology);
+    this.domains.push(domains);
+    return domains;
+  }
+}

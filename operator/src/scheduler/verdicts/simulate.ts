@@ -1,0 +1,64 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { withoutCharged } from '../../capacity/rollbackQuota.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { rollbackQuotasAt } from '../../placement/clusterFigures.ts';
+import {
+  gatherSimulation,
+  type SimulationSources,
+} from '../../placement/gather/gatherSimulation.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import type { Simulation } from '../../placement/simulation.ts';
+import type { World } from '../../runtime/world.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+
+export interface ClusterSources {
+  readonly world: World;
+  readonly snapshot: () => GatheredSnapshot;
+  /** Returns the Pods that are being created and are not in the cache yet. */
+  readonly coming: () => readonly Pod[];
+  readonly nowMs: number;
+}
+
+/** Builds a model of the cluster from the snapshot, for trying out where the group's tasks fit. */
+export function simulate(
+  { world, snapshot: current, coming, nowMs }: ClusterSources,
+  { role, jobUid }: TaskGroup,
+  snapshot: AllocatorSnapshot,
+  only: Pick<SimulationSources, 'agents' | 'podSlots' | 'holder'> = {},
+): Simulation {
+  const gathered = current();
+  return gatherSimulation({
+    world,
+    snapshot,
+    ...only,
+    kept: withoutCharged(rollbackQuotasAt(gathered, world), gathered),
+    role,
+    tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
+    nowMs,
+    cluster: new CachedCluster(world, coming),
+  });
+}
+
+/** Models all agents for a waiting task. */
+export const simulateAll = (sources: ClusterSources, group: TaskGroup): Simulation =>
+  simulate(sources, group, sources.snapshot().snapshot, { holder: group.jobKey });
+
+/** Models only the agents that matter for a task's quota: they reserve for its top-level role. */
+export function simulateQuota(sources: ClusterSources, group: TaskGroup): Simulation {
+  const { snapshot } = sources.snapshot();
+  const agents = reservingAmong(snapshot.agents).get(topOf(group)) ?? [];
+  return simulate(sources, group, snapshot, { holder: group.jobKey, agents });
+}
+
+const topOf = ({ role }: { readonly role: string }): string => role.split('/', 1).join();
+
+const reservingAmong = memoize((agents: readonly AllocatorAgent[]) => {
+  const byRole = new Map<string, AllocatorAgent[]>();
+  for (const agent of agents.filter(({ reservations }) => reservations.length > 0))
+    for (const top of new Set(agent.reservations.map(topOf)))
+      entryOf(byRole, top, () => []).push(agent);
+  return byRole;
+});

@@ -1,0 +1,212 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { type AgentCount, countAgents } from '../../placement/decidePendingReport.ts';
+import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import type { Workloads } from '../workload.ts';
+import { AgentChanges } from './agentChanges.ts';
+import { AgentSearch } from './changeLog.ts';
+import type { FixedTasks } from './fixedTasks.ts';
+import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacles.ts';
+import { needsOf, shapeOf } from './shape.ts';
+import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
+
+/** A verdict starts afresh after this time, or after the lifetime of its figures if that is longer. */
+const SAFETY_MS = 300_000;
+/**
+ * Every task that starts or ends changes the figures of a report. They are counted again at this
+ * many agents per second, over all shapes, and sooner after an agent itself has changed.
+ */
+const RECOUNT_RATE = { rooms: 2_000, agents: 20_000 } as const;
+const MAX_SHAPES = 20_000;
+/** A PodSet reports on at most this many groups. A job's former templates drop out. */
+const MAX_GROUPS = 20;
+
+interface Options extends Pick<ClusterSources, 'world' | 'coming'> {
+  readonly clock: Clock;
+  readonly workloads: Pick<Workloads, 'get'>;
+  readonly allocation: Pick<AllocationState, 'snapshot' | 'followAgents'>;
+}
+
+/** The parts of a pending report that need all agents. */
+export interface Figures extends AgentCount {
+  readonly atMs: number;
+  readonly versions: { readonly agents: number; readonly rooms: number };
+  readonly roles: readonly RoleSpec[];
+  /** `explainWaiting` sets these two fields when it first needs them. */
+  hasVictims?: boolean;
+  helpfulRoles?: ReadonlySet<string> | 'all';
+}
+
+/** The ways in which a pass makes room. */
+type Remedy = 'preemption' | 'gathering';
+
+interface Verdict {
+  readonly sinceMs: number;
+  readonly searches: Map<Obstacle | Remedy, AgentSearch>;
+  /** An obstacle may come and go every second, so each keeps its figures. */
+  readonly figures: Map<Obstacle | undefined, Figures>;
+}
+
+/** A group whose workload has reported `shown`. The last pass has found `found`. */
+interface Reader {
+  readonly group: TaskGroup;
+  readonly shown: Obstacle | undefined;
+  found: Obstacle | undefined;
+  countedAtMs?: number;
+}
+
+/**
+ * Stores why tasks wait, in one *verdict* per shape. Pending reports and passes read it, and examine
+ * only the agents whose changes could remove the obstacle; `obstacles.ts` has the table.
+ * Guarantees: an obstacle is exact for the snapshot of the last `refresh`. Only figures may be older.
+ */
+export class Verdicts {
+  readonly #options: Options;
+  readonly #changes: AgentChanges;
+  readonly #verdicts = new BoundedMap<string, Verdict>(MAX_SHAPES);
+  readonly #readers = new Map<string, BoundedMap<string, Reader>>();
+  #sources: ClusterSources | undefined;
+  #blockedShapes = 0;
+  /** The cluster version at which all readers had the right obstacle. */
+  #settledAt: string | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#changes = new AgentChanges(options.world, options.allocation);
+  }
+
+  /** The cluster as of the last `refresh`. */
+  get sources(): ClusterSources {
+    return this.#sources ?? this.refresh();
+  }
+
+  /** Reads the changes of the cluster. Before `whyHopeless`, pass the current index of tasks. */
+  refresh(index?: TaskIndex): ClusterSources {
+    const { world, coming, clock, allocation } = this.#options;
+    const gathered = allocation.snapshot();
+    this.#changes.read(gathered.snapshot);
+    if (index !== undefined) this.#changes.readTasks(gathered.snapshot, index);
+    return (this.#sources = { world, coming, nowMs: clock.nowMs(), snapshot: () => gathered });
+  }
+
+  /** Returns undefined if one task of the group could start. */
+  obstacleOf(group: TaskGroup): Obstacle | undefined {
+    const [verdict, subject] = [this.#verdictOf(group), this.#subjectOf(group)];
+    return OBSTACLES.find((obstacle) => !PASSES[obstacle](subject, searchIn(verdict, obstacle)));
+  }
+
+  /** Returns an obstacle that the remedy cannot remove, if there is one. */
+  whyHopeless(group: TaskGroup, remedy: Remedy, fixed: FixedTasks): Obstacle | undefined {
+    const [verdict, subject] = [this.#verdictOf(group), this.#subjectOf(group)];
+    if (!PASSES.agents(subject, searchIn(verdict, 'agents'))) return 'agents';
+    if (fixed.fillLimit(subject)) return 'limit';
+    return fixed.fillAgents(subject, searchIn(verdict, remedy)) ? 'room' : undefined;
+  }
+
+  /** Returns the verdict for a report. The workload is asked for another when the obstacle changes. */
+  read(group: TaskGroup) {
+    this.refresh();
+    const obstacle = this.obstacleOf(group);
+    const reader: Reader = { group, shown: obstacle, found: obstacle };
+    const readers = entryOf(this.#readers, group.jobKey, () => new BoundedMap(MAX_GROUPS));
+    readers.set(needsOf(group).needs, reader);
+    const figures = (): Figures => {
+      const counted = this.#figuresOf(group, obstacle);
+      reader.countedAtMs = counted.atMs;
+      return counted;
+    };
+    return { obstacle, figures };
+  }
+
+  /** True if no agent, Pod or quota has changed since the figures were counted. */
+  areCurrent({ versions, roles }: Figures): boolean {
+    const { snapshot } = this.sources.snapshot();
+    return versions.rooms === this.#changes.rooms.version && roles === snapshot.roles;
+  }
+
+  /** Returns when the newest figures in the workload's reports were counted. */
+  countedAtMs(key: string): number {
+    const readers = [...(this.#readers.get(key)?.values() ?? [])];
+    return Math.max(0, ...readers.map(({ countedAtMs = 0 }) => countedAtMs));
+  }
+
+  /** Forgets the workloads that no longer wait. */
+  prune(): void {
+    for (const key of this.#readers.keys())
+      if (!this.#options.workloads.get(key)?.pending.length) this.#readers.delete(key);
+  }
+
+  /**
+   * Asks the workloads whose obstacle has changed for a report. The new obstacle must last for two
+   * passes, or each task that ends would rewrite the statuses of a whole backlog.
+   */
+  *wake(clusterVersion: number): Generator<void, void> {
+    const version = `${clusterVersion} ${this.#changes.rooms.version}`;
+    if (version === this.#settledAt) return;
+    this.#settledAt = version;
+    const byShape = new Map<string, { readonly obstacle: Obstacle | undefined }>();
+    for (const reader of [...this.#readers.values()].flatMap((own) => [...own.values()])) {
+      const { group, shown, found } = reader;
+      const { obstacle } = entryOf(byShape, shapeOf(this.sources, group), () => ({
+        obstacle: this.obstacleOf(group),
+      }));
+      reader.found = obstacle;
+      if (obstacle !== found) this.#settledAt = undefined;
+      else if (obstacle !== shown && obstacle !== undefined) this.#requestReport(group);
+      yield;
+    }
+    this.#blockedShapes = [...byShape.values()].filter(({ obstacle }) => obstacle).length;
+  }
+
+  #requestReport({ jobKey }: TaskGroup): void {
+    if (this.#readers.delete(jobKey)) this.#options.workloads.get(jobKey)?.requestReport();
+  }
+
+  #figuresOf(group: TaskGroup, obstacle: Obstacle | undefined): Figures {
+    const { figures } = this.#verdictOf(group);
+    const { agents, rooms } = this.#changes;
+    const { nowMs } = this.sources;
+    const known = figures.get(obstacle);
+    const maxAgeMs = this.#recountMs(
+      known?.versions.agents === agents.version ? 'rooms' : 'agents',
+    );
+    if (known !== undefined && Math.abs(nowMs - known.atMs) < maxAgeMs) return known;
+    const counted = {
+      ...countAgents(simulateAll(this.sources, group), group),
+      atMs: nowMs,
+      roles: this.sources.snapshot().snapshot.roles,
+      versions: { agents: agents.version, rooms: rooms.version },
+    };
+    figures.set(obstacle, counted);
+    return counted;
+  }
+
+  #recountMs(change: keyof typeof RECOUNT_RATE): number {
+    const visits = Math.max(1, this.#blockedShapes) * this.#options.world.nodes.size;
+    return (1000 * visits) / RECOUNT_RATE[change];
+  }
+
+  #verdictOf(group: TaskGroup): Verdict {
+    const [shape, nowMs] = [shapeOf(this.sources, group), this.#options.clock.monotonicMs()];
+    const known = this.#verdicts.get(shape);
+    if (known && nowMs - known.sinceMs < Math.max(SAFETY_MS, this.#recountMs('rooms')))
+      return known;
+    const verdict = { sinceMs: nowMs, searches: new Map(), figures: new Map() };
+    this.#verdicts.set(shape, verdict);
+    return verdict;
+  }
+
+  #subjectOf(group: TaskGroup): Subject {
+    const { sources } = this;
+    const simulation = simulateQuota(sources, group);
+    const context = simulation.contextOf(group);
+    return { group, context, sources, simulation, changes: this.#changes };
+  }
+}
+
+const searchIn = ({ searches }: Verdict, question: Obstacle | Remedy): AgentSearch =>
+  entryOf(searches, question, () => new AgentSearch());

@@ -1,0 +1,116 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { fits } from '../../../common/model/resources.ts';
+import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
+import { limitOnAllAgents } from '../../../operator/src/placement/describeLimit.ts';
+import { failedCheck } from '../../../operator/src/placement/fitChecks.ts';
+import { quotaVeto, requestOn } from '../../../operator/src/placement/quotaChecks.ts';
+import { fitsWhenEmpty } from '../../../operator/src/placement/roomWhenEmpty.ts';
+import type { Obstacle } from '../../../operator/src/scheduler/verdicts/obstacles.ts';
+import {
+  type ClusterSources,
+  simulateAll,
+} from '../../../operator/src/scheduler/verdicts/simulate.ts';
+import type { Recount } from './recount.ts';
+
+/** A task may fit for this many passes before it is placed. All safety timers take longer. */
+const MAX_IDLE_PASSES = 8;
+
+type Fail = (difference: string) => void;
+
+/**
+ * Finds missed wakes. The checks run when the operator uses a verdict, because it has then just
+ * refreshed its caches, so that they change nothing by reading them.
+ */
+export const recountVerdicts: Recount = ({ controllers }, operator) => {
+  const differences: string[] = [];
+  const fail: Fail = (difference) => void (operator.isLeader() && differences.push(difference));
+  checkObstacles(controllers, fail);
+  checkHopeless(controllers, fail);
+  checkPlacement(controllers, fail);
+  return () => differences.shift();
+};
+
+/** Evaluates every agent, and remembers nothing. */
+function freshObstacle(sources: ClusterSources, group: TaskGroup): Obstacle | undefined {
+  const simulation = simulateAll(sources, group);
+  const context = simulation.contextOf(group);
+  const possible = simulation.hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
+  if (possible.length === 0) return 'agents';
+  if (limitOnAllAgents(simulation, group)) return 'limit';
+  const roomy = possible.filter(
+    (host) => fits(group.resources, host.resources) && fits(group.revocable, host.revocable),
+  );
+  if (roomy.length === 0) return 'room';
+  const allowed = roomy.filter((host) => !failedCheck(host, context));
+  if (allowed.length === 0) return 'rule';
+  const isKept = allowed.every((host) => quotaVeto(simulation.quota, requestOn(host, group)));
+  return isKept ? 'guarantee' : undefined;
+}
+
+function checkObstacles({ preemption: { verdicts } }: ControllerSet, fail: Fail): void {
+  const obstacleOf = verdicts.obstacleOf.bind(verdicts);
+  verdicts.obstacleOf = (group) => {
+    const [stored, fresh] = [obstacleOf(group), freshObstacle(verdicts.sources, group)];
+    if (stored !== fresh)
+      fail(
+        `the obstacle of ${group.jobKey} is ${fresh ?? 'gone'}, but its verdict has ${stored ?? 'none'}`,
+      );
+    return stored;
+  };
+}
+
+/** A real search for victims must fail for each group that counts as hopeless. */
+function checkHopeless({ preemption, holds }: ControllerSet, fail: Fail): void {
+  const { verdicts } = preemption;
+  const [refresh, whyHopeless] = [
+    verdicts.refresh.bind(verdicts),
+    verdicts.whyHopeless.bind(verdicts),
+  ];
+  let indexed: ClusterSources | undefined;
+  verdicts.refresh = (index) => (index ? (indexed = refresh(index)) : refresh());
+  verdicts.whyHopeless = (group, remedy, fixed) => {
+    const obstacle = whyHopeless(group, remedy, fixed);
+    if (obstacle === undefined || remedy !== 'preemption') return obstacle;
+    // A search counts the victims of others as gone. They wake a task only with their eviction.
+    if (holds.requests().some(({ victims }) => victims.some((task) => !task.deleting)))
+      return obstacle;
+    const [plan] = preemption.propose(group, []).plans;
+    // A pass that has waited for a write sees later changes only in the next pass.
+    if (plan !== undefined && indexed?.snapshot() === refresh().snapshot())
+      fail(
+        `${group.jobKey} sleeps on the obstacle ${obstacle}, but could get room on ${plan.agent.id}`,
+      );
+    return obstacle;
+  };
+}
+
+function checkPlacement(controllers: ControllerSet, fail: Fail): void {
+  const { verdicts } = controllers.preemption;
+  const wake = verdicts.wake.bind(verdicts);
+  let idle = new Map<string, number>();
+  let checkedAt: string | undefined;
+  verdicts.wake = (version) => {
+    const tasks = unhindered(controllers);
+    const state = `${version} ${tasks.map(({ podName }) => podName).join()}`;
+    if (state !== checkedAt || idle.size > 0) {
+      const fitting = tasks.filter(({ group }) => !freshObstacle(verdicts.sources, group));
+      idle = new Map(fitting.map(({ podName }) => [podName, (idle.get(podName) ?? 0) + 1]));
+    }
+    checkedAt = state;
+    for (const [podName, passes] of idle)
+      if (passes === MAX_IDLE_PASSES)
+        fail(`${podName} has had room for ${passes} passes, but is not placed`);
+    return wake(version);
+  };
+}
+
+/**
+ * Returns one ready task of each group that must start if it fits. A gang needs more than one
+ * place. Offers, launches and the quota that holds await take room that the checks count as free.
+ */
+function unhindered({ scheduler, allocation, launcher, holds }: ControllerSet) {
+  if (allocation.offers().length + launcher.assumed().length + holds.requests().length > 0)
+    return [];
+  const tasks = scheduler.waiting().filter(({ group }) => group.gang === undefined);
+  return [...new Map(tasks.map((task) => [task.group, task])).values()];
+}
