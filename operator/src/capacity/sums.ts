@@ -28,7 +28,7 @@ export interface Sums {
   readonly offered: Resources;
 }
 
-export const NO_SUMS: Sums = {
+const NO_SUMS: Sums = {
   tasks: 0,
   allocated: NO_RESOURCES,
   revocable: NO_RESOURCES,

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
 import { sumOf } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import * as fc from '../../../test/support/fastCheck.ts';
 import { silentLog } from '../../../test/support/frameworkHarness.ts';
 import { ended, RUNNING, type TaskShape, taskPod } from '../../../test/support/operatorWorld.ts';
 import { differenceIn } from '../../../test/support/recount/recountTaskSums.ts';

@@ -112,11 +112,11 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'databases',
   },
   {
-    name: 'totalsIgnoreReservations',
-    bug: "a change of the cluster's totals forgets what the staying tasks have taken from a reservation",
+    name: 'totalsKeepFormerRoles',
+    bug: "the cluster's totals keep the consumption of a role whose last task has ended",
     file: 'capacity/clusterTotals.ts',
-    text: ' && isAdditive(before) && isAdditive(after)',
-    replacement: '',
+    text: 'result.delete(role);',
+    replacement: 'continue;',
     scenario: 'untidy',
   },
   {

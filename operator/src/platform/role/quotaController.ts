@@ -2,7 +2,6 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { ClusterTotals } from '../../allocator/types.ts';
-import { liveCapacity } from '../../capacity/agents.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares } from '../../reservations/reservedShares.ts';
