@@ -1,8 +1,10 @@
 import { expect, test } from '@jest/globals';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { rollbackQuotasIn } from '../../operator/src/capacity/rollbackQuota.ts';
+import type { Cache } from '../../operator/src/runtime/cache.ts';
 import { FakeClock } from '../support/fakeClock.ts';
-import { OperatorWorld } from '../support/operatorWorld.ts';
+import { ended, OperatorWorld } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
 
@@ -41,6 +43,16 @@ test("the steps of one update leave the other updates' holds untouched", async (
   await clock.advance(5_000);
   expect(world.pods.list().map(({ spec }) => spec.containers[0]?.image)).toContain('app:2');
   expect(holds().map((hold) => before.includes(hold))).toEqual([true, true]);
+});
+
+test('a hold takes the room of the old task in the step in which that task ends', async () => {
+  const { world, holds } = await twoSlowUpdates();
+  const heldCpus = () => holds().map(({ resources }) => resources['cpus'] ?? 0);
+  expect(heldCpus()).toEqual([0, 0]);
+  const [old] = world.pods.byIndex('job', 'ServiceJob/apps/slow-a') as [Pod];
+  // Change the cache directly, so that neither a cycle nor a reconcile runs first.
+  (world.pods as Cache<Pod>).revise(old.metadata, (pod) => ({ ...pod, status: ended(0) }));
+  expect(heldCpus()).toEqual([1000, 0]);
 });
 
 test('the holds and rollback quotas of running updates are listed without reading a Pod', async () => {

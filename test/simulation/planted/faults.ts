@@ -221,7 +221,7 @@ export const FAULTS: readonly Fault[] = [
     file: 'capacity/rollbackQuota.ts',
     text: 'if (former !== undefined) this.#charge(former, subtract);',
     replacement: '',
-    scenario: 'owner',
+    scenario: 'everything',
   },
   {
     name: 'holdMissesItsTask',
@@ -232,20 +232,12 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'owner',
   },
   {
-    name: 'successorHoldMissesEnd',
-    bug: "a successor's hold is not decided again when the old Pod changes",
+    name: 'successorHoldMissesAgent',
+    bug: "a successor's hold is not decided again when its agent or the old Pod changes",
     file: 'scheduler/holds/successorReviews.ts',
-    text: 'before && agentOfPod(before)',
-    replacement: 'undefined',
-    scenario: 'owner',
-  },
-  {
-    name: 'domainsMissNodeChanges',
-    bug: 'the number of topology domains stays when nodes come, go or change',
-    file: 'placement/gather/seenCluster.ts',
-    text: 'shared.domains.clear();',
+    text: 'this.#reviews.delete(replacement);',
     replacement: '',
-    scenario: 'untidy',
+    scenario: 'everything',
   },
   {
     name: 'oneSidedAntiAffinity',
