@@ -1883,7 +1883,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     pending:
-                      description: Instances that wait for an offer.
+                      description: Instances that wait for an agent.
                       type: integer
                       minimum: 0
                       maximum: 2147483647

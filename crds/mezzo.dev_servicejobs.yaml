@@ -42,7 +42,7 @@ spec:
           jsonPath: .status.counts.running
         - name: Pending
           type: integer
-          description: Instances waiting for an offer.
+          description: Instances waiting for an agent.
           jsonPath: .status.counts.pending
         - name: Updated
           type: integer
@@ -2474,7 +2474,7 @@ spec:
                       minimum: 0
                       maximum: 2147483647
                     pending:
-                      description: Instances that wait for an offer.
+                      description: Instances that wait for an agent.
                       type: integer
                       minimum: 0
                       maximum: 2147483647

@@ -216,7 +216,7 @@ export const KIND_TABLE = [
       text('Tier', '.spec.tier', 'Tier of the job.'),
       count('Desired', '.status.counts.desired', 'Requested instances.'),
       count('Running', '.status.counts.running', 'Instances running.'),
-      count('Pending', '.status.counts.pending', 'Instances waiting for an offer.'),
+      count('Pending', '.status.counts.pending', 'Instances waiting for an agent.'),
       count('Updated', '.status.counts.updated', 'Instances that have the newest template.'),
       condition('Ready'),
       reason('Ready'),

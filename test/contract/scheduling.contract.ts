@@ -206,19 +206,6 @@ export function describeScheduling(
       expect(f.launched).toEqual(['a']);
     });
 
-    test('is counted on its agent immediately, and only once', async () => {
-      const counted = (): readonly number[] => [
-        POD_SLOTS - scheduling.podSlots().left(NODE),
-        scheduling.cluster().podsOn(NODE).length,
-      ];
-      const id = await offered();
-      expect(counted()).toEqual([0, 0]);
-      accept([id], request('a', 1000));
-      expect(counted()).toEqual([1, 1]);
-      await cycle();
-      expect(counted()).toEqual([1, 1]);
-    });
-
     test('creates no Pod for a task that joins an existing Pod, and such a task can fail independently', async () => {
       const gone: LaunchFailure = { reason: 'AgentLost', message: 'its executor is gone' };
       const id = await offered();
@@ -287,7 +274,6 @@ export function describeScheduling(
           { kind: 'launching', task: 't2' },
         ],
       });
-      expect(scheduling.tierMeter()).toBeDefined();
     });
   });
 }

@@ -9,8 +9,8 @@ test.each([
   ['one sentence in both', WHY, DESCRIBED, 'one sentence, the same in both'],
   [
     'another cause',
-    'waiting for an offer',
-    'Message: waiting for an offer',
+    'waiting for its turn',
+    'Message: waiting for its turn',
     /^does not name the cause/,
   ],
   ['two lines', `${WHY}\nand more`, `${WHY}\nand more`, /^is several lines$/],

@@ -22,7 +22,6 @@ import {
   stepOfferBook,
   type Unavailability,
 } from '../../operator/src/allocator/offerBook.ts';
-import type { TierMeter } from '../../operator/src/allocator/tierCheck.ts';
 import { PodSlots } from '../../operator/src/capacity/podSlots.ts';
 import { TierGate } from '../../operator/src/capacity/tierGate.ts';
 import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
@@ -40,7 +39,6 @@ import type {
   PerformOutcome,
   Scheduling,
 } from '../../operator/src/offers/types.ts';
-import { CachedCluster } from '../../operator/src/placement/gather/seenCluster.ts';
 import type { OperationResult } from '../../operator/src/reservations/frameworkReservations.ts';
 import { partOf } from '../../operator/src/reservations/planOperation.ts';
 import { volumeNames, volumeObject } from '../../operator/src/reservations/planVolume.ts';
@@ -226,7 +224,7 @@ export class HandScheduling implements Scheduling {
     const room = new LaunchRoom({
       offers: accepted,
       tiers: this.#tiers,
-      podSlots: this.podSlots(),
+      podSlots: this.#podSlots(),
       holds: [],
       reservations: () => this.reservationObjects,
     });
@@ -264,18 +262,10 @@ export class HandScheduling implements Scheduling {
     return [...(this.#book.byFramework.get(framework)?.values() ?? [])];
   }
 
-  tierMeter(): TierMeter | undefined {
-    return this.#tiers.meter();
-  }
-
-  podSlots(): PodSlots {
+  #podSlots(): PodSlots {
     return new PodSlots(this.#world, (agent) =>
       [...this.#assumed].filter((pod) => agentOfPod(pod) === agent),
     );
-  }
-
-  cluster(): CachedCluster {
-    return new CachedCluster(this.#world, () => this.#assumed);
   }
 
   #offerAgain(framework: FrameworkId): void {

@@ -106,7 +106,7 @@ export const ServiceJobSpec = z
 export const InstanceCounts = z
   .object({
     desired: count('Requested instances.').optional(),
-    pending: count('Instances that wait for an offer.').optional(),
+    pending: count('Instances that wait for an agent.').optional(),
     assigned: count('Instances placed on an agent that has not started them yet.').optional(),
     starting: count('Instances whose container is being started or not healthy yet.').optional(),
     running: count('Instances that run.').optional(),

@@ -145,8 +145,8 @@ test('shows when the tasks on unresponsive agents will be replaced', () => {
 test('reports a job that has been pending for five minutes, unless it is paused', () => {
   const jobs = [waiting('a', 7, 5), waiting('b', 1, 22), waiting('c', 1, 22, { paused: true })];
   expect(shown({ jobs })).toEqual([
-    ['Waits', 'shop/b', '1 instance without an offer', 'jobs/ServiceJob/shop/b'],
-    ['Waits', 'shop/a', '7 instances without an offer', 'jobs/ServiceJob/shop/a'],
+    ['Waits', 'shop/b', '1 instance without an agent', 'jobs/ServiceJob/shop/b'],
+    ['Waits', 'shop/a', '7 instances without an agent', 'jobs/ServiceJob/shop/a'],
   ]);
 });
 

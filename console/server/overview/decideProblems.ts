@@ -223,7 +223,7 @@ const waitingJobs: Rule = (facts) =>
       mark: 'pending',
       title: 'Waits',
       about: nameOf(job),
-      text: job.why ?? `${countText(instancesThatWait(job), 'instance')} without an offer`,
+      text: job.why ?? `${countText(instancesThatWait(job), 'instance')} without an agent`,
       since: job.waitingSince ?? null,
       link: { ...linkTo(job), text: 'Why' },
     }));

@@ -24,7 +24,6 @@ import type { Hold } from '../capacity/hold.ts';
 import { matchesNode } from '../placement/podRules/nodeSelector.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { Launch } from '../tasks/launcher.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
 import { AllocationLoop } from './allocationLoop.ts';
 import type { BackOff } from './offerBackOffs.ts';
 import type { LaunchRequest } from './types.ts';
@@ -605,11 +604,6 @@ describe('accept', () => {
         },
         { kind: 'launching', task: 't2' },
       ],
-    });
-    expect(
-      loop.scheduling.tierMeter()?.excess(taskViewOf(request('more', { cpus: 1 }).pod)),
-    ).toMatchObject({
-      consumed: 2000,
     });
     all.api.delete(QUOTAS, { name: 'web-tiers' });
   });

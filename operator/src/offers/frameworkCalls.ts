@@ -3,10 +3,7 @@ import type { FrameworkTier } from '../../../common/model/job.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleToleration } from '../allocator/types.ts';
-import type { PodSlots } from '../capacity/podSlots.ts';
-import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
 import type {
@@ -146,19 +143,6 @@ export class FrameworkCalls implements Scheduling {
 
   offered(framework: FrameworkId, id: OfferId): Offer | undefined {
     return this.#parts.outstanding.of(framework).get(id);
-  }
-
-  tierMeter(): TierMeter | undefined {
-    return this.#parts.tiers.meter();
-  }
-
-  podSlots(): PodSlots {
-    return this.#parts.operations.podSlots();
-  }
-
-  cluster(): CachedCluster {
-    const { world, launcher } = this.#parts.options;
-    return new CachedCluster(world, () => launcher.assumed());
   }
 
   reservations(): ReadonlyMap<string, ReservationObject> {

@@ -91,19 +91,10 @@ export class Operations {
     return { verdicts, left: { resources: pool.resources, revocable: pool.revocable } };
   }
 
-  /**
-   * Returns how many more Pods each agent can run. Callers record the tasks they place in the
-   * returned object.
-   */
-  podSlots(): PodSlots {
-    const { world, launcher } = this.#options;
-    return new PodSlots(world, (agent) => launcher.assumed(agent));
-  }
-
   /** An external framework does not get the Pod slots that are held for others. */
   #podSlotsFor(framework: FrameworkId, agent: AgentId): PodSlots {
     const { world, launcher, holdsOn } = this.#options;
-    const podSlots = this.podSlots();
+    const podSlots = new PodSlots(world, (id) => launcher.assumed(id));
     for (const hold of openHoldsNow(world, launcher.assumed(agent), holdsOn(agent)))
       if (hold.podSlots > 0 && hold.framework !== framework) podSlots.take(agent);
     return podSlots;

@@ -6,10 +6,7 @@ import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleToleration } from '../allocator/types.ts';
-import type { PodSlots } from '../capacity/podSlots.ts';
-import type { SeenCluster } from '../placement/podRules/seen.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
@@ -188,12 +185,6 @@ export interface Scheduling {
   outstanding(framework: FrameworkId): readonly Offer[];
   /** Looks up one of the framework's outstanding offers. */
   offered(framework: FrameworkId, id: OfferId): Offer | undefined;
-  /** The resources that tasks of each tier use now; undefined while no tier is limited. */
-  tierMeter(): TierMeter | undefined;
-  /** Tracks how many more Pods fit on each agent. */
-  podSlots(): Pick<PodSlots, 'left'>;
-  /** Nodes and Pods as the placement rules see them, including Pods being created. */
-  cluster(): SeenCluster;
   /**
    * Reservations by name. Includes reservations that are still being written, because offers may
    * already contain them.

@@ -120,7 +120,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
   test('a tolerated taint excludes no agent', () => {
     const taken = ['node-1', 'node-2'].map((on) => ({ on, spec: port, namespace: 'apps' }));
     expect(summaryFor({ ...port, tolerations: [{ operator: 'Exists' }] }, taken)).toBe(
-      '1 of 3 agents has room; waiting for an offer; 2 agents have port 8080 taken',
+      '1 of 3 agents has room; waiting for its turn; 2 agents have port 8080 taken',
     );
   });
   test('reports a node selector that matches no agent', () => {
@@ -201,7 +201,7 @@ describe('the pending summary', () => {
   });
   test('reports how many agents have room', () => {
     expect(report([agent('n1'), closed('n2', 'NodeCordoned')]).summary).toBe(
-      '1 of 2 agents has room; waiting for an offer; 1 agent is cordoned',
+      '1 of 2 agents has room; waiting for its turn; 1 agent is cordoned',
     );
   });
   test('names the role for whose guarantee the free capacity is set aside', () => {

@@ -12,7 +12,7 @@ import type { Simulation } from './simulation.ts';
 import { countedSentence, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
-export const WAITING_FOR_OFFER = 'waiting for an offer';
+export const WAITING_FOR_OFFER = 'waiting for its turn';
 /** Delay before a pending instance gets a report. Most instances receive an offer sooner. */
 export const FIRST_PENDING_REPORT_MS = 1_000;
 /** The maximum length of `status.pending.summary`. */
@@ -20,7 +20,7 @@ export const MAX_SUMMARY = 2048;
 
 /** Explains why the instances of a workload are pending. */
 export interface PendingReport {
-  /** True if a task passes all checks on some agent, so that it only waits for an offer. */
+  /** True if a task passes all checks on some agent, so that it only waits for its turn. */
   readonly fits: boolean;
   readonly summary: string;
   /**

@@ -10,7 +10,7 @@ import { failedCheck } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { type HeldQuotaInput, isGuarded, quotaOf, requestIn } from './heldQuota.ts';
 import { JobPlaces } from './jobPlaces.ts';
-import { CHECKS_AFTER_OFFER, quotaVeto } from './quotaChecks.ts';
+import { quotaVeto, SCHEDULER_CHECKS } from './quotaChecks.ts';
 import { needOf, sampleHosts, sampleSize } from './sampleHosts.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import { Simulation, type SimulationInput } from './simulation.ts';
@@ -163,7 +163,7 @@ export class Matcher {
     const hold = this.#input.holders.get(task);
     const served = hold && this.served.has(hold) ? hold : undefined;
     const isKept =
-      quotaVeto(simulation.quota, requestIn(served, group), CHECKS_AFTER_OFFER) !== undefined ||
+      quotaVeto(simulation.quota, requestIn(served, group), SCHEDULER_CHECKS) !== undefined ||
       (served === undefined && takesAwaited(simulation.quota, group)) ||
       (hold === undefined && guards.some((guard) => isGuarded(guard, group)));
     if (!isKept) return undefined;

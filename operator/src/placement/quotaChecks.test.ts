@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import { CHECKS_AFTER_OFFER, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
+import { type QuotaUse, quotaVeto, SCHEDULER_CHECKS, withTask } from './quotaChecks.ts';
 
 const eng = rolePath('eng');
 const web = rolePath('eng/web');
@@ -32,7 +32,7 @@ const initialUse = (): QuotaUse => {
   return { roles, consumed, kept };
 };
 const vetoOnOffer = (use: QuotaUse, jobUid: string, cpus: number) =>
-  quotaVeto(use, task(jobUid, cpus), CHECKS_AFTER_OFFER)?.code;
+  quotaVeto(use, task(jobUid, cpus), SCHEDULER_CHECKS)?.code;
 
 test('headroom set aside for a job is available to that job but not to others', () => {
   expect(vetoOnOffer(initialUse(), 'b', 1)).toBeUndefined();

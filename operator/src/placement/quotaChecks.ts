@@ -162,8 +162,8 @@ export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly RollbackQ
 
 interface QuotaCheck {
   readonly name: string;
-  /** True if the allocator applies the check, so that every offer has passed it already. */
-  readonly isAppliedToOffers: boolean;
+  /** True if the allocator applies the check itself. */
+  readonly isInAllocator: boolean;
   readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
 }
 
@@ -174,18 +174,18 @@ interface QuotaCheck {
 const QUOTA_CHECKS: readonly QuotaCheck[] = [
   {
     name: 'RollbackHeadroom',
-    isAppliedToOffers: false,
+    isInAllocator: false,
     veto: (use, request) =>
       isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
   },
   {
     name: 'RoleLimit',
-    isAppliedToOffers: true,
+    isInAllocator: true,
     veto: (use, request) => limitVeto('RoleLimit', use, request),
   },
   {
     name: 'TierLimit',
-    isAppliedToOffers: false,
+    isInAllocator: false,
     veto: ({ roles, tierUse }, request) => {
       const excesses = tierExcesses(roles, tierUse ?? new Map(), request, request.replaces?.inTier);
       const [excess] = excesses;
@@ -205,7 +205,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
   },
   {
     name: 'Guarantees',
-    isAppliedToOffers: true,
+    isInAllocator: true,
     veto: (use, request) => {
       // Guarantees never block a successor that needs no more resources than the old task.
       if (needsNoMore(request)) return undefined;
@@ -270,8 +270,8 @@ function isGuaranteed(
   );
 }
 
-/** The checks that the allocator does not apply. The scheduler runs them when it uses an offer. */
-export const CHECKS_AFTER_OFFER = QUOTA_CHECKS.filter((check) => !check.isAppliedToOffers);
+/** The checks that the allocator does not apply. The scheduler runs them in its turn. */
+export const SCHEDULER_CHECKS = QUOTA_CHECKS.filter((check) => !check.isInAllocator);
 
 export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
 export const LIMIT_CHECKS = QUOTA_CHECKS.filter(({ name }) => name !== 'Guarantees');

@@ -220,7 +220,7 @@ test('a role at its limit is told that the holds of other jobs count as consumed
   expect(reportOn({ heldFor: JOB, limit: '1' }).summary).toMatch(/stop other work of the role$/);
 });
 
-test('a role at its limit waits only for an offer if its reservation has room', () => {
+test('a role at its limit waits only for its turn if its reservation has room', () => {
   expect(reportOn({ reserved: ['a', 'web', 2000], limit: '2' }).fits).toBe(true);
   expect(reportOn({ reserved: ['a', 'web', 1000], limit: '1' }).summary).toMatch(
     /^role web is at its limit/,

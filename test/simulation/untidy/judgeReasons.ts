@@ -118,8 +118,8 @@ const CLAIMS: readonly Claim[] = [
       agents.filter((agent) => isTooSmall(job, agent)).length === Number(count),
   },
   {
-    name: 'waiting for an offer',
-    pattern: /waiting for an offer/,
+    name: 'waiting for its turn',
+    pattern: /waiting for its turn/,
     isTrue: (cluster, job) => freeRoom(cluster, job) !== undefined,
   },
   {

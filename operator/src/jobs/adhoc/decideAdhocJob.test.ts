@@ -113,7 +113,7 @@ const CONDITIONS: readonly Row[] = [
     sentence: 'instances queued by spec.parallelism report that limit, not placement',
     facts: facts([runs(0)], {
       change: { instances: 3, parallelism: 1 },
-      pendingReport: { fits: true, summary: 'waiting for an offer', heldBack: [] },
+      pendingReport: { fits: true, summary: 'waiting for its turn', heldBack: [] },
     }),
     status: 'Unknown',
     reason: 'Running',
@@ -133,7 +133,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'InstancesPending',
     message:
-      '0 of 2 instances finished, 1 wait: waiting for an offer; instance 0 on node-1: Error: exited with 2',
+      '0 of 2 instances finished, 1 wait: waiting for its turn; instance 0 on node-1: Error: exited with 2',
   },
   {
     sentence: 'a permanently failed instance fails the job once the others have ended',
@@ -158,7 +158,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'Unknown',
     reason: 'InstancesPending',
     message:
-      '1 of 2 instances finished, 1 wait: waiting for an offer; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; correct the template: the task is not retried after three refusals',
+      '1 of 2 instances finished, 1 wait: waiting for its turn; instance 1 on node-1: SysctlForbidden: Pod was rejected: forbidden sysctl; correct the template: the task is not retried after three refusals',
   },
   {
     sentence: 'the job has not failed while other instances are running',

@@ -89,7 +89,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'InstancesFailing',
     message:
-      '1 of 2 instances run, 1 wait: waiting for an offer; instance 1 on node-7: Error: exited with 3',
+      '1 of 2 instances run, 1 wait: waiting for its turn; instance 1 on node-7: Error: exited with 3',
   },
   {
     sentence: 'an old failure of an instance that runs again does not hide why another waits',
@@ -99,7 +99,7 @@ const CONDITIONS: readonly Row[] = [
     ]),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: waiting for an offer',
+    message: '1 of 2 instances run, 1 wait: waiting for its turn',
   },
   {
     sentence: 'a service that exits well again and again is held back',
@@ -188,7 +188,7 @@ const CONDITIONS: readonly Row[] = [
     facts: facts([running(0), { instance: 1, status: ended(137, secondsAgo(1)), metadata: HELD }]),
     status: 'False',
     reason: 'InstancesPending',
-    message: '1 of 2 instances run, 1 wait: waiting for an offer',
+    message: '1 of 2 instances run, 1 wait: waiting for its turn',
   },
   {
     sentence: 'an instance that is being stopped is reported beside those that wait',
@@ -196,7 +196,7 @@ const CONDITIONS: readonly Row[] = [
     status: 'False',
     reason: 'InstancesPending',
     message:
-      '0 of 2 instances run, 1 wait: waiting for an offer; 1 not ready; instance 1 on node-1: Killed: being stopped; Pod shop-1-0 has the finalizer x.io/y, and its node has not reported its end yet',
+      '0 of 2 instances run, 1 wait: waiting for its turn; 1 not ready; instance 1 on node-1: Killed: being stopped; Pod shop-1-0 has the finalizer x.io/y, and its node has not reported its end yet',
   },
 ];
 
@@ -251,7 +251,7 @@ describe('status', () => {
         instances: 2,
         since: '2026-01-01T00:28:30Z',
         summary:
-          '1 of them: waiting for an offer; ' +
+          '1 of them: waiting for its turn; ' +
           '1 of them: backing off after failed or short-lived runs; next try at 2026-01-01T00:30:29Z',
       },
     });

@@ -202,7 +202,7 @@ const PENDING_REPORT_MS_PER_AGENT = 12;
 
 /**
  * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
- * is after a second, because "waiting for an offer" may no longer be true. Each later delay equals
+ * is after a second, because "waiting for its turn" may no longer be true. Each later delay equals
  * the time that the instances have waited so far, up to a maximum.
  */
 function pendingReportMs(

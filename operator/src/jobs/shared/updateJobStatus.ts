@@ -38,7 +38,7 @@ export async function updateJobStatus<T extends JobObject>(
   const { status, condition, isQueued } = plan;
   const stored: JobStatus = object.status ?? {};
   const before = stored.conditions?.find(({ type }) => type === condition.type);
-  // It also counts as a new reason when instances that were waiting for an offer turn out not to
+  // It also counts as a new reason when instances that were waiting for their turn prove not to
   // fit.
   const isStuck = memory.isQueued === true && !isQueued && status.pending !== undefined;
   const isNew = before?.reason !== condition.reason || isStuck;

@@ -51,7 +51,7 @@ export function whyWaiting(facts: Facts, waiting: WaitingInstances): string {
 }
 
 /**
- * True if some instance may start now and passes all checks, so that it only waits for an offer.
+ * True if some instance may start now and passes all checks, so that it only waits for its turn.
  */
 export const isQueued = (facts: Facts, { slots, blocked }: WaitingInstances): boolean =>
   (facts.fault ?? facts.rejection ?? blocked) === undefined &&

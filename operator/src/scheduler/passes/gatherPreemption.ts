@@ -1,4 +1,3 @@
-import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
@@ -109,16 +108,9 @@ function forecastOf(
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
-    offers: rescindableOffers({ allocation }).map((offer) => ({ ...offer, kind: 'offer' })),
+    offers: allocation.offers().map((offer) => ({ ...offer, kind: 'offer' })),
   });
 }
-
-/**
- * Returns the offers to external frameworks. Mezzo's own scheduler answers its offers immediately,
- * so they never need to be rescinded.
- */
-export const rescindableOffers = ({ allocation }: Pick<PreemptionSources, 'allocation'>) =>
-  allocation.offers().filter(({ framework }) => framework !== JOBS_FRAMEWORK);
 
 /**
  * Returns the quota that tasks use; holds and offers do not count. `roles` differs from the

@@ -15,7 +15,7 @@ import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inOneGroup } from './gangs.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
-import { type GatheredState, leavingTasks, rescindableOffers } from './gatherPreemption.ts';
+import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
@@ -183,7 +183,7 @@ export class PreemptionPasses {
   *#findHopeless(pass: Pass, version: number): Generator<void, void> {
     const { verdicts, index } = this.#tools;
     const fixed = new FixedTasks(index, ({ deleting }) => deleting);
-    const hasOffers = rescindableOffers(this.#tools).length > 0;
+    const hasOffers = this.#tools.allocation.offers().length > 0;
     this.#hopeless.clear();
     for (const contender of pass.contenders()) {
       if (!this.#isDue(contender, version, hasOffers)) continue;
@@ -226,7 +226,7 @@ export class PreemptionPasses {
    * has reached its `maxVisits`, its remaining groups are skipped.
    */
   async #decide(pass: Pass, version: number): Promise<void> {
-    const hasOffers = rescindableOffers(this.#tools).length > 0;
+    const hasOffers = this.#tools.allocation.offers().length > 0;
     const unsettled = pass
       .contenders()
       .filter((contender) => this.#isDue(contender, version, hasOffers));
