@@ -78,6 +78,8 @@ export class Shop {
   refusal: (what: string, identity: string) => string | undefined = () => undefined;
   /** The time that the API server needs for each call of the operator. */
   callMs = 0;
+  /** Selects the calls of the operator that have no effect and are never answered. */
+  hangs: (what: string) => boolean = () => false;
   /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
   /** Changes a new Pod, as a mutating webhook does. */
@@ -139,7 +141,9 @@ export class Shop {
 
   start(identity: string): ProcessClock {
     const refusal = (what: string) => this.refusal(what, identity);
-    const transport = new SlowTransport(this.clock, refusal, () => this.callMs);
+    const transport = new SlowTransport(this.clock, refusal, (what) =>
+      this.hangs(what) ? Infinity : this.callMs,
+    );
     const kube = new FakeKubeClient(this.all.api, 'test', transport);
     const webhook: Webhook = {
       post: (url, question) => {

@@ -155,3 +155,33 @@ test('with an overloaded API server, updates stop few instances ahead, and a new
   await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
   expect(maxStopped).toBeLessThan(MANY / 2);
 });
+
+test('in a busy cluster, an instance whose stop meets a conflict stays in its batch', async () => {
+  const { shop } = await busyCluster(4);
+  shop.change({ image: 'good:2', update: { batchSize: 2, waitForBatch: true } });
+  shop.stopMs.set('good:1', 5_000);
+  const stopping = () => shop.live.filter(({ metadata }) => metadata.deletionTimestamp).length;
+  await shop.until('the first batch', () => shop.images[1] === 'good:2' && stopping() === 0);
+  const { metadata } = shop.live.findLast((pod) => imageOf(pod) === 'good:1') as Pod;
+  const edit = { metadata: { annotations: { note: 'changed by another client' } } };
+  shop.refusal = (what) => {
+    if (what === `patch pods ${metadata.name}`) shop.all.api.patch(PODS, metadata, 'merge', edit);
+    return undefined;
+  };
+  await shop.until('the whole batch', () => stopping() === 2);
+});
+
+test('stops that a webhook leaves unanswered do not hold up the update of another job', async () => {
+  const shop = new Shop();
+  const names = ['hung-1', 'hung-2'];
+  const spec = { role: 'eng', instances: 12, update: { batchSize: 12 }, template: TEMPLATE };
+  for (const name of names) shop.all.make(SERVICE_JOBS, name, spec);
+  await shop.untilRolledOut('good:1');
+  shop.hangs = (what) => what.startsWith('patch pods hung-');
+  const change = { spec: { template: { image: 'good:3' } } };
+  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  await shop.clock.advance(100);
+  shop.change({ image: 'good:2' });
+  await shop.until('the first successor', () => shop.images.includes('good:2'), 3_000);
+  expect(shop.images).not.toContain('good:3');
+});

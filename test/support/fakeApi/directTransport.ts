@@ -78,22 +78,27 @@ export class DirectTransport implements Transport {
   }
 }
 
-/** A perfect network to a server that answers one call after the other, each in `callMs`. */
+/**
+ * A perfect network to a server that answers one call after the other, each in `callMs`. A call that
+ * takes forever delays no other.
+ */
 export class SlowTransport extends DirectTransport {
   readonly #clock: Clock;
-  readonly #callMs: () => number;
+  readonly #callMs: (what: string) => number;
   #busyUntilMs = 0;
 
-  constructor(clock: Clock, refusal: Authorizer, callMs: () => number) {
+  constructor(clock: Clock, refusal: Authorizer, callMs: (what: string) => number) {
     super(clock, refusal);
     this.#clock = clock;
     this.#callMs = callMs;
   }
 
   override exchange<T>(exchange: Exchange<T>): Promise<T> {
-    if (this.#callMs() === 0) return super.exchange(exchange);
+    const callMs = this.#callMs(exchange.what);
+    if (callMs === 0) return super.exchange(exchange);
+    if (callMs === Infinity) return new Promise(() => undefined);
     const nowMs = this.#clock.monotonicMs();
-    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + this.#callMs();
+    this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + callMs;
     return sleep(this.#clock, this.#busyUntilMs - nowMs).then(() => super.exchange(exchange));
   }
 }

@@ -62,3 +62,15 @@ test('once the other jobs are quiet, the writes of a job are one second apart', 
   await clock.advance(30_001);
   expect([pace.waitMs('shop', 30_000), pace.waitMs('shop', 30_000)]).toEqual([0, 1_000]);
 });
+
+test.each([
+  ['does not extend the wait of counts that still differ', 10_000, 1_500],
+  ['does not shorten the wait of less urgent changes', 30_000, 21_500],
+])('a change of state that passes %s', async (_what, maxMs, leftMs) => {
+  const { clock, pace } = paceAmong(500);
+  pace.waitMs('shop', maxMs);
+  await clock.advance(8_000);
+  expect(pace.waitMs('shop', 1_000)).toBe(1_000);
+  await clock.advance(500);
+  expect(pace.waitMs('shop', maxMs)).toBe(leftMs);
+});

@@ -6,19 +6,13 @@ export const STATUS_GAP_MS = 1_000;
 /** A change waits `perJobMs` for each changing job beyond `fewJobs`, so that others can join it. */
 const LIMIT = { fewJobs: 20, perJobMs: 1_000 };
 
-interface Delay {
-  readonly firstMs: number;
-  readonly maxMs: number;
-  /** Since when `maxMs` has applied. */
-  readonly sinceMs: number;
-}
-
 /** Limits the status writes of all jobs together. Times are on the monotonic clock. */
 export class StatusPace {
   readonly #clock: Clock;
   /** When the status of each changing job last differed or was written, the oldest first. */
   readonly #changing = new Map<string, { seenMs: number; writtenMs: number }>();
-  readonly #delays = new Map<string, Delay>();
+  /** Since when each job's status has waited, and when each of the `MAX_DELAY_MS` ends for it. */
+  readonly #delays = new Map<string, { firstMs: number; deadlines: readonly number[] }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -33,13 +27,14 @@ export class StatusPace {
       if (nowMs - seenMs <= MAX_DELAY_MS.progress) break;
       this.#changing.delete(key);
     }
-    const known = this.#delays.get(jobKey);
-    const delay =
-      known?.maxMs === maxMs ? known : { firstMs: known?.firstMs ?? nowMs, maxMs, sinceMs: nowMs };
-    this.#delays.set(jobKey, delay);
-    const sharedMs = (this.#changing.size - LIMIT.fewJobs) * LIMIT.perJobMs;
-    const turnMs = delay.firstMs + Math.min(sharedMs, MAX_DELAY_MS.progress);
-    const dueMs = Math.min(Math.max(turnMs, writtenMs + STATUS_GAP_MS), delay.sinceMs + maxMs);
+    const { firstMs = nowMs, deadlines: known = [] } = this.#delays.get(jobKey) ?? {};
+    // An urgent change may pass before it is written. The longer limits keep running meanwhile.
+    const deadlines = Object.values(MAX_DELAY_MS).map((limitMs, at) =>
+      limitMs < maxMs ? Infinity : Math.min(known[at] ?? Infinity, nowMs + limitMs),
+    );
+    this.#delays.set(jobKey, { firstMs, deadlines });
+    const turnMs = firstMs + (this.#changing.size - LIMIT.fewJobs) * LIMIT.perJobMs;
+    const dueMs = Math.min(Math.max(turnMs, writtenMs + STATUS_GAP_MS), ...deadlines);
     this.#changing.set(jobKey, { seenMs: nowMs, writtenMs: dueMs > nowMs ? writtenMs : nowMs });
     return Math.max(dueMs - nowMs, 0);
   }

@@ -3,7 +3,7 @@ import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/i
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { newestTasks } from './decideSlotPlan.ts';
-import type { JobStatus } from './types.ts';
+import type { JobPlan, JobStatus } from './types.ts';
 
 /** Brings `status.update.replaced` up to date with the stops and successors that the Pods show. */
 export function withStoppedInstances(status: JobStatus, tasks: readonly TaskView[]): JobStatus {
@@ -28,14 +28,15 @@ export function hasUnwrittenFailure(stored: JobStatus, next: JobStatus) {
   return (task: TaskView): boolean => timeIn(next, task) > timeIn(stored, task);
 }
 
-/** True if a Pod may soon no longer show a stop or a failure that the stored status lacks. */
+/** True if the Pods may fail to show a batch, a stop or a failure that the stored status lacks. */
 export function isRecordAtRisk(
   stored: JobStatus,
-  { status, releases }: { readonly status: JobStatus; readonly releases: readonly TaskView[] },
+  { status, releases, beginsBatch = false }: JobPlan<JobStatus>,
   tasks: readonly TaskView[],
 ): boolean {
   const stopped = decodeIndexRanges(status.update?.replaced ?? '');
   return (
+    beginsBatch ||
     releases.some(({ instance }) => stopped.has(instance)) ||
     tasks
       .filter(hasUnwrittenFailure(stored, status))

@@ -20,7 +20,7 @@ import {
 import { bindingPlanOf } from '../claims/bindingPlan.ts';
 import { executeKill } from './executeKill.ts';
 import { type Prepared } from './gatherJob.ts';
-import type { FactsOf, JobControllerOptions } from './jobContext.ts';
+import type { FactsOf, JobContext, JobControllerOptions } from './jobContext.ts';
 import { isCalled } from './jobDemand.ts';
 import { CONCURRENT_STOPS } from './orphanedTasks.ts';
 import type { JobPlan, KillOrder } from './types.ts';
@@ -55,7 +55,7 @@ export async function writeTasks<T extends JobObject>(
   const binding = bindingPlanOf(options.world, { ...facts, tasks: staying }, prepared);
   const kills = [...plan.kills, ...binding.kills];
   const stop = async (kill: KillOrder): Promise<void> => {
-    const release = beginsRestart(kill) ? await options.restarts.acquire() : undefined;
+    const release = beginsRestart(kill) ? await restartPermit(options) : undefined;
     await executeKill(options, object, kill, graceSeconds).finally(release);
   };
   const steps = [
@@ -82,4 +82,17 @@ export async function writeTasks<T extends JobObject>(
   ];
   await tryEach(phases, (phase) => phase());
   return binding.wakeAtMs;
+}
+
+/** After this time a stop no longer delays other stops, such as when a webhook hangs. */
+const MAX_PERMIT_MS = 1_000;
+
+/** Waits for one of the permits that all updates share. Returns the function that releases it. */
+async function restartPermit({ restarts, clock }: JobContext): Promise<() => void> {
+  const release = await restarts.acquire();
+  const cancel = clock.setTimer(MAX_PERMIT_MS, release);
+  return () => {
+    cancel();
+    release();
+  };
 }
