@@ -26,6 +26,7 @@ npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts ca
   --scenario NAME                       faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
                                         pipelines: joins, stops, retries and clean-ups;
+                                        wakes: a task starts when its obstacle goes;
                                         sharing: reclaim, room for big tasks, and gangs;
                                         everything: all features at once, with failed writes and changes of leader;
                                         untidy-guests, sharing-guests: with Pods of other controllers;

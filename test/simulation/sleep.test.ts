@@ -1,10 +1,11 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { PlacementRules } from '../../operator/src/placement/podRules/placementRules.ts';
 import { Forecast } from '../../operator/src/placement/preemption/forecast.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
+import { runWake, WAKES } from './wakes.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -45,17 +46,9 @@ test.each([
   expect(own.length).toBeLessThanOrEqual(searches);
 });
 
-test('a sleeping job preempts as soon as victims can make room', async () => {
-  const world = await new QueueWorld({ team: {}, other: {} }).nodes('node', 1).start();
-  world.service('fixed', 'other', 1, production('1'));
-  world.service('victim', 'other', 1);
-  await world.untilStarts(2, 5_000);
-  world.batch('large', 'team', 1, production('2'));
-  await world.clock.advance(60_000);
-  expect(world.pendingOf('large')?.summary).toContain('preemption would not help');
-  world.all.api.delete(SERVICE_JOBS, { name: 'fixed', namespace: 'apps' });
-  await world.untilStarts(3, 5_000);
-  expect(world.starts.at(-1)).toBe('large');
+test.each(WAKES)('a sleeping task starts after $name', async (wake) => {
+  const { violations } = await runWake({ seed: String(WAKES.indexOf(wake)) });
+  expect(violations).toEqual([]);
 });
 
 test('a job names a new obstacle within 3 s, whenever that appears', async () => {
