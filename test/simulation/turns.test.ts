@@ -1,4 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
+import { BoundedMap } from '../../common/model/boundedMap.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { type RoomSearch, Rooms } from '../../operator/src/allocator/rooms.ts';
@@ -30,6 +31,65 @@ test('a task sleeps until an agent has the size or the attribute that it needs',
   world.all.api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { rack: 'r9' } } });
   await world.untilStarts(2, 500);
   expect([world.agentsOf('large'), world.agentsOf('picky')]).toEqual([['large-1'], ['node-2']]);
+});
+
+test('a task that no agent matches reads only the agents that change', async () => {
+  const { world, scanned } = await worldOf(30);
+  const constraints = [{ attribute: 'rack', operator: 'In', values: ['r9'] }];
+  world.batch('picky', 'b', 1, { ...taskOf(), constraints });
+  await world.clock.advance(3_000);
+  scanned();
+  for (const rack of ['r1', 'r2', 'r3']) {
+    world.all.api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { rack } } });
+    await world.clock.advance(1_000);
+  }
+  expect(scanned()).toBe(3);
+});
+
+test.each([
+  { role: 'a', limits: { cpus: '1' } },
+  { role: 'b', guarantees: { cpus: '79' } },
+])('a backlog behind the quota %j does not search the cluster when a task ends', async (quota) => {
+  const { world, scanned } = await worldOf(40);
+  world.all.make(QUOTAS, quota.role, quota);
+  await world.clock.advance(1_000);
+  for (let job = 0; job < 20; job++) world.batch(`job-${job}`, 'a', 1, taskOf(5));
+  await world.clock.advance(3_000);
+  scanned();
+  await world.clock.advance(5_000);
+  expect(world.starts).toHaveLength(2);
+  expect(scanned()).toBeLessThan(200);
+});
+
+test('a task that a guarantee keeps off the plain agents finds a tainted one', async () => {
+  const { world } = await worldOf(3);
+  const taints = [{ key: 'pool', effect: 'NoSchedule' }];
+  world.all.api.patch(NODES, { name: 'node-3' }, 'merge', { spec: { taints } });
+  world.all.make(QUOTAS, 'b', { role: 'b', guarantees: { cpus: '4' } });
+  await world.clock.advance(1_000);
+  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
+  const tolerations = [{ key: 'pool', operator: 'Exists' }];
+  world.batch('tolerant', 'a', 1, { podTemplate: { spec: { tolerations, containers } } });
+  await world.untilStarts(1, 500);
+  expect(world.agentsOf('tolerant')).toEqual(['node-3']);
+});
+
+const apart = { topologyKey: 'zone', labelSelector: { matchLabels: { 'mezzo.dev/job': 'web' } } };
+const shy = [{ weight: 1, podAffinityTerm: apart }];
+
+test.each([
+  { affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: shy } } },
+  { topologySpreadConstraints: [{ ...apart, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway' }] },
+])('a preference to spread finds the small zones of a large cluster (%#)', async (rules) => {
+  const { world } = await worldOf(110);
+  for (let at = 1; at <= 110; at++) {
+    const labels = { zone: `z${Math.min(at, 3)}` };
+    world.all.api.patch(NODES, { name: `node-${at}` }, 'merge', { metadata: { labels } });
+  }
+  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
+  world.batch('web', 'a', 3, { podTemplate: { spec: { ...rules, containers } } });
+  await world.untilStarts(3, 2_000);
+  expect(world.agentsOf('web')).toEqual(expect.arrayContaining(['node-1', 'node-2']));
 });
 
 test('a task that cannot run hides no agent from the others of its role', async () => {
@@ -101,4 +161,16 @@ test('a task starts when a Pod that it avoids ends on another agent of the zone'
   await world.clock.advance(8_000);
   expect(world.starts).toEqual(['first']);
   await world.untilStarts(2, 2_500);
+});
+
+test('the verdict of a job that has started is forgotten', async () => {
+  const set = jest.spyOn(BoundedMap.prototype, 'set');
+  const world = await new QueueWorld({ team: {} }).nodes('node', 1).start();
+  world.batch('large', 'team', 1, taskOf(0, { cpus: '3' }));
+  await world.clock.advance(3_000);
+  const at = set.mock.calls.findIndex(([, value]) => Object.hasOwn(Object(value), 'searches'));
+  expect(set.mock.contexts[at]).toHaveProperty('size', 1);
+  world.nodes('large', 1, { cpu: '3' });
+  await world.clock.advance(310_000);
+  expect(set.mock.contexts[at]).toHaveProperty('size', 0);
 });

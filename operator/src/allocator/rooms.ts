@@ -5,6 +5,8 @@ import { type Toleration, tolerates } from '../../../common/model/taints.ts';
 import { Openness, PoolKind } from './engine/agentTable.ts';
 import { allowanceOf, hasGrown, REVOCABLE_ROW, TIER_ROW } from './engine/allowance.ts';
 import type { Core } from './engine/core.ts';
+import type { Reach } from './engine/freeAgents.ts';
+import { BACKING_ROW } from './engine/headroom.ts';
 import { ownClient } from './engine/turns.ts';
 import type { AllocatorAgent } from './types.ts';
 
@@ -15,7 +17,7 @@ export interface Need extends Size, Pick<TaskGroup, 'role' | 'tier'> {
   /** True if the task may use the guarantees that other roles lend. */
   readonly borrows: boolean;
   readonly tolerations: readonly Toleration[];
-  /** A quick test that lets a search of all agents skip those that can never take the task. */
+  /** A quick test that lets a search skip the agents that can never take the task. */
   readonly maySuit: (agent: AllocatorAgent) => boolean;
 }
 
@@ -66,7 +68,7 @@ const rowsOf = ({ ledger }: Core, ids: Iterable<AgentId>): readonly number[] =>
 export class RoomSearch {
   /** The number of agents that the search has read. */
   scanned = 0;
-  /** True once a quota has kept the task from an agent with enough room. */
+  /** True once a quota has kept the task from an agent that may have enough room. */
   isOverQuota = false;
   readonly #core: Core;
   readonly #need: Need;
@@ -111,17 +113,31 @@ export class RoomSearch {
   *rooms(among?: Iterable<AgentId>, except?: AgentId): Generator<Room, void> {
     const core = this.#core;
     const { ids, facts } = core.ledger.agents;
-    for (const row of among ? rowsOf(core, among) : core.freeAgents.drawFor(this.#size)) {
+    const rows = among ? rowsOf(core, among) : core.freeAgents.drawFor(this.#size, this.#reach());
+    for (const row of rows) {
       if (ids[row] === except || !this.#mayFitOn(row)) continue;
-      if (among || this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
+      if (this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
     }
+  }
+
+  /** Returns the agent's room if it may be enough, even if the agent does not suit the task. */
+  on(agent: AgentId): Room | undefined {
+    const row = this.#core.ledger.agents.find(agent);
+    return row !== undefined && this.#mayFitOn(row) ? this.#roomOn(row) : undefined;
   }
 
   /** True if the quotas let the task start in the room. It uses reserved and held room first. */
   allows({ agent, resources, open }: Room): boolean {
-    const { agents, space } = this.#core.ledger;
+    const { agents, space, headroom } = this.#core.ledger;
+    const backing = headroom.rowOf(agents.find(agent.id) as number);
     const paidOf = (name = '') => Math.max(0, amountOf(resources, name) - amountOf(open, name));
-    return this.#hasQuotaOn(agents.find(agent.id) as number, (k) => paidOf(space.names[k]));
+    return this.#hasQuotaIn(backing, (k) => paidOf(space.names[k]));
+  }
+
+  /** A task without quota can start only in a reservation, or in its hold, which needs no search. */
+  #reach(): Reach {
+    if (this.#hasQuotaIn(BACKING_ROW.untainted)) return 'all';
+    return this.#hasQuotaIn(BACKING_ROW.none) ? 'tainted' : 'reserving';
   }
 
   #mayFitOn(row: number): boolean {
@@ -135,14 +151,15 @@ export class RoomSearch {
     const { taints = [], reservations } = facts[row] as AllocatorAgent;
     if (open[row] === Openness.toTolerant && !tolerates(this.#need.tolerations, taints))
       return false;
-    return holds[row] !== 0 || reservations.length > 0 || this.#hasQuotaOn(row, () => 0);
+    return (
+      holds[row] !== 0 || reservations.length > 0 || this.#hasQuotaIn(ledger.headroom.rowOf(row))
+    );
   }
 
-  #hasQuotaOn(row: number, paidOf: (k: number) => number): boolean {
-    const { isBoundByQuotas, headroom } = this.#core.ledger;
-    if (!isBoundByQuotas) return true;
+  #hasQuotaIn(backing: number, paidOf = (_k: number) => 0): boolean {
+    if (!this.#core.ledger.isBoundByQuotas) return true;
     const hasQuota =
-      this.#isAllowed(headroom.rowOf(row), (k) => (this.#size[k] as number) - paidOf(k)) &&
+      this.#isAllowed(backing, (k) => (this.#size[k] as number) - paidOf(k)) &&
       this.#isAllowed(REVOCABLE_ROW, (k) => this.#revocable[k] as number);
     this.isOverQuota ||= !hasQuota;
     return hasQuota;

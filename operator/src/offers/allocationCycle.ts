@@ -80,14 +80,13 @@ export class AllocationCycle {
     const firstHolds = agentCache.holds;
     yield* agentCache.refresh();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
-    const read = this.#turns.takeRead();
     yield* updater.update(changes);
     const holds = this.#enterHoldsSince(firstHolds, changes);
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
     this.#enterHoldsSince(holds, changes);
     endCheck();
-    this.#turns.wake(new Set([...read, ...changes.agents.keys()]));
+    this.#turns.wake(changes.agents.keys());
   }
 
   /**

@@ -8,7 +8,7 @@ import type { CycleParts } from './cycleParts.ts';
 /** Connects Mezzo's own scheduler to the ledger. */
 export class SchedulerTurns {
   readonly #parts: CycleParts;
-  #read = new Set<AgentId>();
+  readonly #read = new Set<AgentId>();
   #rounds = 0;
 
   constructor(parts: CycleParts) {
@@ -17,16 +17,12 @@ export class SchedulerTurns {
   }
 
   /**
-   * Returns the agents that were read again since the last call. They include changes that the
-   * ledger does not see, such as a host port that became free.
+   * Tells the scheduler of these agents, and of all that were read again since the last call. The
+   * latter include rescinded offers, and changes that the ledger does not see, such as a free port.
    */
-  takeRead(): ReadonlySet<AgentId> {
-    const read = this.#read;
-    this.#read = new Set();
-    return read;
-  }
-
-  wake(changed: ReadonlySet<AgentId>): void {
+  wake(entered: Iterable<AgentId>): void {
+    const changed = new Set([...this.#read, ...entered]);
+    this.#read.clear();
     const { scheduler, updater, agentCache } = this.#parts;
     scheduler?.wake({ rooms: updater.rooms(scheduler.roles()), changed, holds: agentCache.holds });
   }

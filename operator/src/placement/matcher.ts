@@ -85,7 +85,7 @@ export class Matcher {
     for (const [task, hold] of input.holders) {
       if (!isUsable(hold) || !mayStart(task)) continue;
       const search = input.rooms.search(needOf(task.group));
-      const [room] = search.rooms([hold.agent]);
+      const room = search.on(hold.agent);
       if (room && isEnough(room, task.group) && search.allows(room)) this.served.add(hold);
     }
   }

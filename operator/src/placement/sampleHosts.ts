@@ -30,10 +30,14 @@ const isDefault = ({ key, effect }: Toleration): boolean =>
   effect === 'NoExecute' &&
   (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
 
-/** Returns how many good hosts to find. A sample could miss the few agents that a task prefers. */
+/** Returns how many good hosts to find. A sample could miss a preferred agent, or a small zone. */
 export function sampleSize({ placement }: TaskGroup, tasks: number, agents: number): number {
-  const { nodes = [], pods = [] } = placement?.preferred ?? {};
-  const seesAll = agents <= SAMPLE.above || [...nodes, ...pods].some(({ weight }) => weight > 0);
+  const { nodes = [], pods = [], spread = [] } = placement?.preferred ?? {};
+  const apart = [...spread, ...pods.map(({ term }) => term)];
+  const seesAll =
+    agents <= SAMPLE.above ||
+    [...nodes, ...pods].some(({ weight }) => weight > 0) ||
+    apart.some(({ topologyKey }) => topologyKey !== 'kubernetes.io/hostname');
   return seesAll ? Number.POSITIVE_INFINITY : tasks + SAMPLE.spare;
 }
 
@@ -48,7 +52,8 @@ export interface Sample {
 
 /**
  * Reads rooms until `size` of them are good. A last choice does not count: an agent with a soft
- * taint, with scarce devices that the task would not use, or that has refused the job before.
+ * taint or a Pod that the task prefers to avoid, with scarce devices that the task would not use,
+ * or that has refused the job before.
  */
 export function sampleHosts(
   rooms: Iterable<Room>,
@@ -63,6 +68,7 @@ export function sampleHosts(
   const [context, scarce] = [simulation.contextOf(group), simulation.scarceDevices];
   const isLastChoice = (agent: AgentId): boolean =>
     (context.rules?.nodePoints(agent) ?? 0) < 0 ||
+    (context.rules?.podPoints(agent) ?? 0) < 0 ||
     unusedDevices(scarce, agent, group) > 0 ||
     context.refusals?.has(agent) === true;
   let good = 0;

@@ -3,11 +3,14 @@ import { Openness, PoolKind } from './agentTable.ts';
 import type { Ledger } from './ledger.ts';
 import { NONE } from './roleTree.ts';
 
+/** The open agents to which quotas confine a search. `tainted` includes `reserving`. */
+export type Reach = 'all' | 'tainted' | 'reserving';
+
 /** Lists, for each resource, the agents that have some of it free. A search reads no other agent. */
 export class FreeAgents {
   readonly #ledger: Ledger;
   readonly #rng = createSeededRng('free agents');
-  readonly #open = new RowSet();
+  readonly #byReach = { all: new RowSet(), tainted: new RowSet(), reserving: new RowSet() };
   readonly #byResource: RowSet[] = [];
   readonly #changed: number[] = [];
   readonly #isChanged: boolean[] = [];
@@ -22,20 +25,23 @@ export class FreeAgents {
     this.#isChanged[agent] = true;
   }
 
-  /** Returns the agents that have some of the scarcest resource in `size`, in random order. */
-  drawFor(size: readonly number[]): Iterable<number> {
-    const { agents, space } = this.#ledger;
+  /** Returns the shortest list that has every agent within reach with `size` free, in random order. */
+  drawFor(size: readonly number[], reach: Reach): Iterable<number> {
+    const { agents, space, headroom } = this.#ledger;
     while (this.#byResource.length < space.stride) this.#byResource.push(new RowSet());
     for (const agent of this.#changed.splice(0)) {
       this.#isChanged[agent] = false;
       const isOpen = agents.open[agent] !== Openness.closed;
-      this.#open.set(agent, isOpen);
+      const reserves = isOpen && agents.facts[agent]?.reservations.length !== 0;
+      this.#byReach.all.set(agent, isOpen);
+      this.#byReach.tainted.set(agent, reserves || (isOpen && !headroom.isUntainted(agent)));
+      this.#byReach.reserving.set(agent, reserves);
       for (const [k, rows] of this.#byResource.entries())
         rows.set(agent, isOpen && this.amountOn(agent, k, false) > 0);
     }
     return this.#byResource
       .filter((_rows, k) => (size[k] as number) > 0)
-      .reduce((fewest, rows) => (rows.size < fewest.size ? rows : fewest), this.#open)
+      .reduce((fewest, rows) => (rows.size < fewest.size ? rows : fewest), this.#byReach[reach])
       .draw(this.#rng);
   }
 

@@ -11,6 +11,8 @@ import type { Demand } from '../workload.ts';
 
 /** A line searches all agents this often, in case no event has announced the end of its obstacle. */
 const SAFETY_MS = 60_000;
+/** After so many changes a line searches all agents, because only such searches let a round end. */
+const MASS_CHANGE = { minAgents: 100, ofAll: 0.1 } as const;
 
 /** The pending tasks of one task group. */
 export interface Line {
@@ -22,7 +24,7 @@ export interface Line {
   /** The agents that have changed since the miss. If unset, any agent may take a task. */
   among?: Set<AgentId> | undefined;
   /** The cycle in which the line last searched all agents in vain. */
-  searchedIn?: number;
+  searchedIn?: number | undefined;
   /** When the line is woken without an event. */
   wakeAtMs?: number | undefined;
 }
@@ -42,6 +44,8 @@ export class Lines {
   readonly awake = new Set<Line>();
   /** The lines that a rule about other Pods keeps waiting. */
   readonly ruled = new Set<Line>();
+  /** The production workloads that were starting tasks when the last round ended. */
+  starting: ReadonlySet<string> = new Set();
   readonly #byWorkload = new Map<string, readonly Line[]>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
@@ -92,7 +96,7 @@ export class Lines {
     return this.#roles;
   }
 
-  /** Returns the awake lines with a ready task. None searches all agents in vain twice in a cycle. */
+  /** Returns the awake lines with a ready task. Only more quota repeats a vain search in a cycle. */
   toTry(cycle: number, isReady: (demand: Demand) => boolean): readonly Line[] {
     for (const line of this.awake) if (!line.demands.some(isReady)) this.#rest(line);
     return [...this.awake].filter(({ among, searchedIn }) => among || searchedIn !== cycle);
@@ -124,11 +128,15 @@ export class Lines {
   wakeOn({ rooms, changed, holds }: LedgerNews, nowMs: number): void {
     this.#wakeHolders(holds);
     const largest = lazy(() => rooms.largestOn(changed));
+    const isMass =
+      changed.size > Math.max(MASS_CHANGE.minAgents, rooms.agentCount * MASS_CHANGE.ofAll);
     for (const line of this.all()) {
       const { group, miss, among } = line;
       line.wakeAtMs ??= nowMs + SAFETY_MS;
       const hasMoreQuota =
         miss?.allowance && rooms.search(needOf(group)).allowsMoreThan(miss.allowance);
+      // Otherwise a less urgent line would take the quota in this cycle.
+      if (hasMoreQuota) line.searchedIn = undefined;
       if (hasMoreQuota || nowMs >= line.wakeAtMs) this.wake([line]);
       else if (
         among &&
@@ -136,7 +144,8 @@ export class Lines {
         fits(group.resources, largest().resources) &&
         fits(group.revocable, largest().revocable)
       ) {
-        for (const agent of changed) among.add(agent);
+        if (isMass) line.among = undefined;
+        else for (const agent of changed) among.add(agent);
         this.awake.add(line);
       }
     }

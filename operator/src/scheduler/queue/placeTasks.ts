@@ -91,7 +91,7 @@ class Placing {
   }
 
   run(): Placed {
-    const { toTry, takeTurns } = this.#input;
+    const { toTry } = this.#input;
     const [placed, unusable] = [this.#placed, [] as Hold[]];
     const holding = new Set(Array.from(this.#holders.keys(), ({ group }) => group));
     for (const line of toTry.filter(({ group }) => holding.has(group)))
@@ -103,14 +103,21 @@ class Placing {
         if (!this.#try(line, demand) && fits(line.group.resources, hold.resources))
           unusable.push(hold);
       }
-    for (const [role, lines] of Map.groupBy(toTry, ({ group }) => group.role))
-      this.#queues.set(role, lines.flatMap((line) => this.#cursorOf(line, 0)).sort(lastFirst));
-    const roles = [...this.#queues].flatMap(([role, queue]) => (queue.length > 0 ? role : []));
-    return {
-      placed,
-      unusable,
-      isComplete: takeTurns({ roles, ask: this.#answer, defers: this.#defers }),
-    };
+    return { placed, unusable, isComplete: this.#takeTurns() };
+  }
+
+  #takeTurns(): boolean {
+    const { lines, toTry, takeTurns } = this.#input;
+    const cursors = toTry.flatMap((line) => this.#cursorOf(line, 0));
+    for (const [role, queue] of Map.groupBy(cursors, ({ line }) => line.group.role))
+      this.#queues.set(role, queue.sort(lastFirst));
+    for (const { line } of cursors)
+      if (lines.starting.has(line.group.jobKey) && preemptsByTier(line.group))
+        this.#starting.add(line);
+    const roles = [...this.#queues.keys()];
+    const isComplete = takeTurns({ roles, ask: this.#answer, defers: this.#defers });
+    lines.starting = new Set(Array.from(this.#starting, ({ group }) => group.jobKey));
+    return isComplete;
   }
 
   /** Lower tiers wait while production is starting tasks, because its next ones would preempt them. */

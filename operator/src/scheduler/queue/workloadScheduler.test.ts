@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { frameworkId, rolePath } from '../../../../common/model/ids.ts';
-import type { PlacementConstraint } from '../../../../common/model/job.ts';
+import type { PlacementConstraint, Tier } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -134,6 +134,7 @@ function setPending(key: string, pending: readonly Demand[]): void {
     buildPod({ task: { instance, group } }) {
       const { spec, ...pod } = taskPod({
         job: name,
+        role: group.role,
         instance,
         cpus: `${group.resources['cpus']}m`,
       });
@@ -152,6 +153,7 @@ interface Wish {
   readonly job?: string;
   readonly role?: string;
   readonly cpus?: number;
+  readonly tier?: Tier;
   readonly priority?: number;
   readonly notBeforeMs?: number;
   readonly hash?: string;
@@ -166,7 +168,7 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
         jobKey: `Batch/apps/${job}`,
         jobUid: `uid-${job}`,
         role: rolePath(wish.role ?? 'web'),
-        tier: 'preemptible',
+        tier: wish.tier ?? 'preemptible',
         priority: wish.priority ?? 0,
         resources: { cpus: wish.cpus ?? 1000 },
         revocable: {},
@@ -302,6 +304,17 @@ describe('a task without room', () => {
     await cycle();
     expect(pods()).toEqual(['shop-0-0']);
   });
+  test('does not keep a round from pausing when all agents change together', async () => {
+    const constraints = [{ attribute: 'rack', operator: 'Exists' as const }];
+    for (let at = 0; at < 100; at++)
+      setPending(`Batch/apps/job-${at}`, [demand(0, { job: `job-${at}`, constraints })]);
+    await cycle();
+    const place = jest.spyOn(Matcher.prototype, 'place');
+    for (let at = 2; at <= 200; at++) all.node(`node-${at}`, { cpu: '4', memory: '4Gi' });
+    await cycle();
+    // Each round has its own matcher.
+    expect([place.mock.calls.length, new Set(place.mock.contexts).size]).toEqual([100, 3]);
+  });
   test('does not use capacity that is held for another instance', async () => {
     holds = [
       {
@@ -316,6 +329,33 @@ describe('a task without room', () => {
     setPending(SHOP, [demand(0)]);
     await cycle();
     expect(pods()).toEqual([]);
+  });
+});
+
+describe('the order of tasks', () => {
+  const countOf = (job: string) => pods().filter((name) => name.startsWith(job)).length;
+  const queue = (job: string, length: number, wish: Wish) =>
+    setPending(`Batch/apps/${job}`, equals(length, { job, ...wish }));
+
+  test('a lower tier waits for a production job that needs several rounds', async () => {
+    queue('prod', 200, { role: 'a', tier: 'production', cpus: 20 });
+    queue('low', 200, { role: 'b', cpus: 20 });
+    await cycle();
+    expect([countOf('prod'), countOf('low')]).toEqual([200, 0]);
+  });
+
+  test('quota that is freed between two rounds goes to the higher priority', async () => {
+    all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '0' } });
+    queue('low', 1, {});
+    await cycle();
+    queue('high', 1, { priority: 1 });
+    queue('many', 100, { role: 'other', cpus: 1 });
+    const stop = all.world.pods.subscribe(() => {
+      stop();
+      all.api.patch(QUOTAS, { name: 'web' }, 'merge', { spec: { limits: { cpus: '1' } } });
+    });
+    for (let times = 0; times < 2; times++) await cycle();
+    expect([countOf('high'), countOf('low')]).toEqual([1, 0]);
   });
 });
 
@@ -438,6 +478,18 @@ describe('beside an external framework', () => {
       expect([pods().length, offered / 1000]).toEqual([tasks, 32 - tasks]);
     },
   );
+
+  test('a sleeping task gets the room that is rescinded for the new weight of its role', async () => {
+    const { offers } = join();
+    all.pod(taskPod({ job: 'old' }));
+    all.pod(taskPod({ job: 'rival', role: 'batch', cpus: '500m' }));
+    setPending(SHOP, [demand(0)]);
+    for (let times = 0; times < 2; times++) await cycle();
+    expect([offers.length, waiting()]).toEqual([1, ['shop-0-0']]);
+    all.make(ROLES, 'web', { path: 'web', weight: 10 });
+    for (let times = 0; times < 2; times++) await cycle();
+    expect(waiting()).toEqual([]);
+  });
 
   test('a task waits for the answer of a framework with a lower share', async () => {
     all.pod(taskPod({ job: 'old' }));

@@ -134,8 +134,12 @@ export class Verdicts {
     return Math.max(0, ...readers.map(({ countedAtMs = 0 }) => countedAtMs));
   }
 
-  /** Forgets the workloads that no longer wait. */
+  /** Forgets the workloads that no longer wait, and the expired verdicts, which come first. */
   prune(): void {
+    for (const [shape, verdict] of this.#verdicts) {
+      if (this.#isValid(verdict)) break;
+      this.#verdicts.delete(shape);
+    }
     for (const key of this.#readers.keys())
       if (!this.#options.workloads.get(key)?.pending.length) this.#readers.delete(key);
   }
@@ -193,11 +197,15 @@ export class Verdicts {
   #verdictOf(group: TaskGroup): Verdict {
     const [shape, nowMs] = [shapeOf(this.sources, group), this.#options.clock.monotonicMs()];
     const known = this.#verdicts.get(shape);
-    if (known && nowMs - known.sinceMs < Math.max(SAFETY_MS, this.#recountMs('rooms')))
-      return known;
+    if (known && this.#isValid(known)) return known;
     const verdict = { sinceMs: nowMs, searches: new Map(), figures: new Map() };
     this.#verdicts.set(shape, verdict);
     return verdict;
+  }
+
+  #isValid({ sinceMs }: Verdict): boolean {
+    const ageMs = this.#options.clock.monotonicMs() - sinceMs;
+    return ageMs < Math.max(SAFETY_MS, this.#recountMs('rooms'));
   }
 
   #subjectOf(group: TaskGroup): Subject {
