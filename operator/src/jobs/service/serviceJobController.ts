@@ -78,7 +78,8 @@ export function createServiceJobController(
       });
       recordSuccessors(context.scheduler, facts, {
         ...gated,
-        successors: room,
+        // The step that decides deferred restarts again must not find their room taken.
+        successors: facts.defersRestarts ? { ...NO_SUCCESSORS, unplaced: room.unplaced } : room,
       });
       // A user's budget may select single Pods, so the job's own budget depends on all of them.
       const isTied =
