@@ -185,3 +185,12 @@ test('stops that a webhook leaves unanswered do not hold up the update of anothe
   await shop.until('the first successor', () => shop.images.includes('good:2'), 3_000);
   expect(shop.images).not.toContain('good:3');
 });
+
+test('a status that waits does not extend the progress deadline that a new leader reads', async () => {
+  const { shop } = await busyCluster(4);
+  shop.change({ image: 'hangs:2' });
+  await shop.until('the successor', () => shop.images.includes('hangs:2'));
+  const since = isoTime(shop.clock.nowMs());
+  await shop.until('the deadline', () => shop.job.status?.update?.unproven !== undefined);
+  expect(shop.job.status?.update?.unproven).toEqual({ instances: '0', since });
+});

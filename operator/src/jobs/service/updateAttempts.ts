@@ -51,15 +51,16 @@ export function decideUnproven(
   tasks: readonly TaskView[],
 ): UpdateStatus['unproven'] {
   const judged = decodeIndexRanges(isReturning(facts) ? '' : failed);
-  const onProbation = tasks
-    .filter((task) => isOnProbation(facts, task) && !judged.has(task.instance))
-    .map(({ instance }) => instance);
+  const watched = tasks.filter((task) => isOnProbation(facts, task) && !judged.has(task.instance));
+  const onProbation = watched.map(({ instance }) => instance);
   const before = decodeIndexRanges(unproven?.instances ?? '');
   const left = onProbation.filter((instance) => before.has(instance));
   if (unproven !== undefined && left.length > 0)
     return { instances: encodeIndexRanges(left), since: unproven.since };
   if (onProbation.length === 0) return undefined;
-  const sinceMs = Math.max(inheritedStartMs(facts, tasks) ?? facts.nowMs, parseTime(startedAt));
+  // The status may be written much later than the tasks were seen.
+  const seenMs = watched.reduce((ms, task) => Math.max(ms, facts.readinessOf(task).sinceMs), 0);
+  const sinceMs = Math.max(inheritedStartMs(facts, tasks) ?? seenMs, parseTime(startedAt));
   return {
     instances: encodeIndexRanges(onProbation),
     since: isoTime(Math.min(sinceMs, facts.nowMs)),
