@@ -14,7 +14,7 @@ import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacles.ts';
 import { needsOf, shapeOf } from './shape.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 
-/** A verdict starts afresh after this time, or after the lifetime of its figures if that is longer. */
+/** A verdict starts afresh after this time, so no figures are older, however many shapes wait. */
 const SAFETY_MS = 300_000;
 /**
  * Every task that starts or ends changes the figures of a report. They are counted again at this
@@ -204,8 +204,7 @@ export class Verdicts {
   }
 
   #isValid({ sinceMs }: Verdict): boolean {
-    const ageMs = this.#options.clock.monotonicMs() - sinceMs;
-    return ageMs < Math.max(SAFETY_MS, this.#recountMs('rooms'));
+    return this.#options.clock.monotonicMs() - sinceMs < SAFETY_MS;
   }
 
   #subjectOf(group: TaskGroup): Subject {
