@@ -383,7 +383,7 @@ test('a job above its limit starts once a reservation for it is bound', async ()
   keys.length = 0;
   const bound = { ...kept, status: { agents: ['node-1'] } };
   all.api.update(RESERVATIONS, bound, { subresource: 'status' });
-  expect(keys).toContain('serviceJob apps/shop');
+  expect(keys).toContain('serviceJobInstances apps/shop');
   await operator.reconcile('serviceJob', 'apps/shop');
   await clock.advance(100);
   expect([...all.api.all(PODS)]).toHaveLength(1);

@@ -11,7 +11,13 @@ import { type Prepared } from './gatherJob.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import { setPending } from './jobDemand.ts';
 import { type Cause, JobQueues } from './jobQueues.ts';
-import { isLeaving, jobOfKind, watchJobKeys, watchJobs } from './jobWatches.ts';
+import {
+  isLeaving,
+  jobOfKind,
+  watchEdits,
+  watchJobKeys,
+  watchRecordsAndLimits,
+} from './jobWatches.ts';
 import { isOrphaning, orphanedTasks, stopOrphanedTasks } from './orphanedTasks.ts';
 import { type Reconcile, reconcileJob } from './reconcileJob.ts';
 import { STATUS_GAP_MS } from './statusPace.ts';
@@ -53,7 +59,8 @@ export function createJobController<T extends JobObject, Reads extends Prepared>
     ...(kind === 'ServiceJob' ? [queues.controller(name, 'step')] : []),
     // The watches start last, because they feed all the queues.
     queues.controller(name, 'job', [
-      ...[...watchJobs(world, cache), ...otherWatches].map(wakes('job')),
+      ...[watchEdits(cache), ...otherWatches].map(wakes('job')),
+      ...watchRecordsAndLimits(world, cache).map(wakes('instances')),
       ...[watchPods, watchJobKeys(jobChanges, kind)].map(wakes('instances')),
     ]),
   ];

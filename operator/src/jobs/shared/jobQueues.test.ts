@@ -2,7 +2,7 @@ import { expect, jest, test } from '@jest/globals';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
@@ -70,6 +70,20 @@ test('an instance is replaced, reported and released without a decision about it
   expect([...all.api.all(PODS)]).toHaveLength(60);
   await clock.advance(120_000);
   expect([...all.api.all(PODS)]).toHaveLength(50);
+  expect(world.decided()).toEqual([]);
+});
+
+test('a steady job reports that its role is gone without a decision about the whole job', async () => {
+  const { all, clock, ...world } = jobWorld((seeded) => {
+    seeded.make(ROLES, 'web', { path: 'web' });
+    seeded.make(SERVICE_JOBS, KEY.name, { ...SPEC, role: 'web', instances: 3 });
+  });
+  await world.reportEach('Pending', RUNNING);
+  await clock.advance(20_000);
+  world.decided();
+  all.api.delete(ROLES, { name: 'web' });
+  await clock.advance(31_000);
+  expect(all.world.serviceJobs.get(KEY)?.status?.conditions?.at(-1)?.type).toBe('Stalled');
   expect(world.decided()).toEqual([]);
 });
 

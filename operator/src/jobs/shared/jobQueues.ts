@@ -8,9 +8,9 @@ import type { Controller, Watch } from '../../runtime/controller.ts';
  * mostly waits for its writes. With more workers, these could time out in the client's queue.
  */
 const CAUSES = {
-  /** The job has changed, or something that it depends on. */
+  /** The job was edited, or an object such as its parent, Service or budget has changed. */
   job: { suffix: '', concurrency: 16 },
-  /** One of the job's instances has changed, or has something due. */
+  /** One of the job's instances has changed or has something due, or their limits have changed. */
   instances: { suffix: 'Instances', concurrency: 24 },
   /** An update takes its next step. */
   step: { suffix: 'Update', concurrency: 8 },

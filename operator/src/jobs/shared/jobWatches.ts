@@ -17,9 +17,13 @@ import { watchGangRoom } from '../gang/watchGangRoom.ts';
 import { isLeftToKubelet } from './decideOrphan.ts';
 import { isFiguresOnly } from './decideStatusDelay.ts';
 
-/** Watches the jobs of one kind, and the roles and quotas that limit them. */
-export const watchJobs = (world: World, jobs: CacheReader<JobObject>): Watch[] => [
-  watch(jobs, (event) => (isFiguresUpdate(event) ? [] : ownKey(event))),
+/** Watches for jobs that are created, edited or deleted. */
+export const watchEdits = (jobs: CacheReader<JobObject>): Watch =>
+  watch(jobs, (event) => (isEdit(event) ? ownKey(event) : []));
+
+/** Watches the records in the statuses of jobs, and the roles and quotas that limit the jobs. */
+export const watchRecordsAndLimits = (world: World, jobs: CacheReader<JobObject>): Watch[] => [
+  watch(jobs, (event) => (isNewRecord(event) ? ownKey(event) : [])),
   ...watchRoles(world, jobs, ({ spec }) => spec.role),
   ...watchGangRoom(
     world,
@@ -117,17 +121,19 @@ export function jobOfKind(kind: JobKind, pod: Pod): readonly string[] {
 const withoutKind = (kind: string, jobKey: string): readonly string[] =>
   jobKey.startsWith(`${kind}/`) ? [jobKey.slice(kind.length + 1)] : [];
 
-/**
- * True if only informational values in a job's status changed. The job's own controller wrote them,
- * and would make the same decision again.
- */
-const isFiguresUpdate = (event: CacheEvent<JobObject>): boolean =>
+/** Figures are no record: the job's own controller wrote them, and would decide the same again. */
+const isNewRecord = (event: CacheEvent<JobObject>): boolean =>
   event.kind === 'modified' &&
-  equalJson(withoutStatus(event.previous), withoutStatus(event.object)) &&
-  isFiguresOnly(event.previous.status ?? {}, event.object.status ?? {});
+  !isFiguresOnly(event.previous.status ?? {}, event.object.status ?? {}) &&
+  !isEdit(event);
 
-const withoutStatus = ({ metadata, spec }: JobObject): object => ({
+const isEdit = (event: CacheEvent<JobObject>): boolean =>
+  event.kind !== 'modified' || !equalJson(definitionOf(event.previous), definitionOf(event.object));
+
+/** The numbers say which slots a job has, so only a decision about the whole job checks them. */
+const definitionOf = ({ metadata, spec, status = {} }: JobObject): object => ({
   spec,
+  numbers: 'numbers' in status && status.numbers,
   metadata: { ...metadata, resourceVersion: '' },
 });
 
