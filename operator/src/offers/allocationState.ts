@@ -18,6 +18,7 @@ import type { HoldTarget } from '../capacity/hold.ts';
 import type { PastUse } from '../capacity/pastUse.ts';
 import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
+import { taskTableOf } from '../capacity/taskTable.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
@@ -156,8 +157,13 @@ export class AllocationState {
    * not connected. Scans every agent.
    */
   whyNoOffers(framework: FrameworkId): readonly RoleReasons[] | undefined {
-    if (framework === JOBS_FRAMEWORK)
-      return [...(this.#parts.scheduler?.roles() ?? [])].map(ownReasons);
+    if (framework === JOBS_FRAMEWORK) {
+      const { sums } = taskTableOf(this.#parts.options.world.pods);
+      const running = [...sums.roles.keys()].filter((role) =>
+        [...sums.jobsIn(role).keys()].some((key) => !key.startsWith('Framework/')),
+      );
+      return [...new Set([...running, ...(this.#parts.scheduler?.roles() ?? [])])].map(ownReasons);
+    }
     const known = this.#parts.connected.rolesFor(framework);
     if (known === undefined) return undefined;
     const nowMs = this.#parts.options.clock.nowMs();

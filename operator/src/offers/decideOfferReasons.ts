@@ -60,8 +60,8 @@ export const CHECK_MESSAGES = {
   NotInLastRun: 'the free resources of % can be offered in the next allocation cycle',
 } as const satisfies Record<HoldBackCheck, string>;
 
-/** Returns the answer for a role in which Mezzo's own scheduler has pending tasks. */
-export const ownReasons = (role: RolePath): RoleReasons => ({
+/** Returns the answer for a role in which Mezzo's own scheduler has running or pending tasks. */
+export const ownReasons = (role: string): RoleReasons => ({
   role,
   offers: 0,
   why: "Mezzo's own scheduler places tasks without offers: status.pending of a job says why it waits",

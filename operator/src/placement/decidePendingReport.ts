@@ -12,7 +12,7 @@ import type { Simulation } from './simulation.ts';
 import { countedSentence, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
-export const WAITING_FOR_OFFER = 'waiting for its turn';
+export const WAITING_FOR_TURN = 'waiting for its turn';
 /** Delay before a pending instance gets a report. Most instances receive an offer sooner. */
 export const FIRST_PENDING_REPORT_MS = 1_000;
 /** The maximum length of `status.pending.summary`. */
@@ -49,7 +49,7 @@ export interface AgentCount extends Omit<PendingReport, 'summary'> {
 /** Stands for the count of a task that is known to fit somewhere. */
 export const UNCOUNTED: AgentCount = {
   fits: true,
-  sentences: [WAITING_FOR_OFFER],
+  sentences: [WAITING_FOR_TURN],
   exceedsAllowed: false,
   heldBack: [],
 };
@@ -261,7 +261,7 @@ function describeAgents(
   const fitting = total - verdicts.length;
   const first =
     fitting > 0
-      ? `${fitting} of ${total} agents ${fitting === 1 ? 'has' : 'have'} room; ${WAITING_FOR_OFFER}`
+      ? `${fitting} of ${total} agents ${fitting === 1 ? 'has' : 'have'} room; ${WAITING_FOR_TURN}`
       : total === 1
         ? 'the only agent does not fit'
         : `none of ${total} agents fits`;

@@ -5,7 +5,7 @@ import type { JobStatus } from './types.ts';
 /** How long each kind of change may stay unwritten. */
 export const MAX_DELAY_MS = { record: 0, state: 1_000, counts: 10_000, progress: 30_000 } as const;
 
-/** A status, and whether its pending instances only wait for an offer. */
+/** A status, and whether its pending instances only wait for their turn. */
 interface Report {
   readonly status: JobStatus;
   readonly isQueued: boolean;

@@ -1,6 +1,6 @@
 import type { PendingSlot } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { MAX_SUMMARY, WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { MAX_SUMMARY, WAITING_FOR_TURN } from '../../placement/decidePendingReport.ts';
 import type { JobFacts } from './types.ts';
 
 /** Pending instances of a job, grouped by the reason they wait. */
@@ -35,7 +35,7 @@ export function whyWaiting(facts: Facts, waiting: WaitingInstances): string {
   const reasons = [
     {
       instances: slots.length - backingOff,
-      why: blocked ?? facts.pendingReport?.summary ?? WAITING_FOR_OFFER,
+      why: blocked ?? facts.pendingReport?.summary ?? WAITING_FOR_TURN,
     },
     { instances: backingOff - lingering, why: 'backing off after failed or short-lived runs' },
     { instances: lingering, why: 'the other containers of the ended task are being stopped' },

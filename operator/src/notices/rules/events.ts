@@ -2,7 +2,7 @@ import { isSuspension } from '../../../../common/model/dependencies/linkedJob.ts
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_LONG_WAIT_SECONDS } from '../../../../common/schema/crd/notices.ts';
-import { WAITING_FOR_OFFER } from '../../placement/decidePendingReport.ts';
+import { WAITING_FOR_TURN } from '../../placement/decidePendingReport.ts';
 import { STUCK_REASONS } from '../../tasks/rules/podState.ts';
 import type { Outbox, Receiver, Subject, UnsentNotice } from '../types.ts';
 
@@ -140,7 +140,7 @@ function isTakingTurns({ spec: { parallelism }, status }: Subject): boolean {
   const { assigned = 0, starting = 0, running = 0, killing = 0 } = status?.counts ?? {};
   return (
     assigned + starting + running + killing >= parallelism ||
-    status?.pending?.summary.includes(WAITING_FOR_OFFER) === true
+    status?.pending?.summary.includes(WAITING_FOR_TURN) === true
   );
 }
 
