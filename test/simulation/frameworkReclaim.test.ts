@@ -38,7 +38,7 @@ let api: FakeApiServer;
 let framework: PretendFramework;
 let operator: Operator;
 /** The operator's requests get no further once this is true. */
-let killsAfter: () => boolean;
+let killsAfter: (call?: keyof KubeApi) => boolean;
 let restart: () => Promise<void>;
 
 function make(ref: ResourceRef, name: string, spec: object): void {
@@ -63,7 +63,7 @@ async function start(reclaim: Sharing['reclaim'], identity = 'first'): Promise<v
   killsAfter = () => false;
   const kube = new Proxy(directClient(api, identity), {
     get: (target, name: keyof KubeApi) => {
-      isDead ||= killsAfter();
+      isDead ||= killsAfter(name);
       return isDead ? () => new Promise(() => undefined) : target[name].bind(target);
     },
   });
@@ -116,6 +116,18 @@ describe('a framework on a full cluster', () => {
     await clock.advance(40_000);
     expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2', 'Completed ReclaimGuarantee 1']);
     expect(counts()).toEqual({ spark: 3, batch: 3 });
+  });
+
+  test('is not offered held room if its quota went while the evictions were tried out', async () => {
+    guarantee('spark', '1');
+    await arrive('Guarantee', 1);
+    const spec = { guarantees: { cpus: '0' }, limits: { cpus: '0' } };
+    killsAfter = (call) => {
+      if (call === 'evict') api.patch(QUOTAS, { name: 'spark' }, 'merge', { spec });
+      return false;
+    };
+    await clock.advance(15_000);
+    expect([records().length, counts().spark]).toEqual([1, 0]);
   });
 
   test('gets no room for a rest of its share that is smaller than its tasks', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
+import { IncrementalAllocator } from './incrementalAllocator.ts';
 import type { AgentReservation, Allocation, AllocatorSnapshot, PlannedOffer } from './types.ts';
 
 const reserved = (
@@ -25,17 +26,17 @@ const task = (more: Partial<Allocation>): Allocation => ({
 });
 
 /**
- * Returns the offers for one agent with 4 CPUs and 100 units of disk. 40 units of disk are reserved
+ * Returns a snapshot of one agent with 4 CPUs and 100 units of disk. 40 units of disk are reserved
  * for the role, split into the given `reservations`.
  */
-function offersOf(
+function snapshotOf(
   reservations: readonly AgentReservation[],
   allocations: readonly Allocation[] = [],
   frameworks: readonly { readonly id: string; readonly shared: boolean }[] = [
     { id: 'F', shared: false },
   ],
-): readonly PlannedOffer[] {
-  const snapshot: AllocatorSnapshot = {
+): AllocatorSnapshot {
+  return {
     agents: [
       {
         id: agentId('A'),
@@ -58,9 +59,17 @@ function offersOf(
     allocations,
     filters: [],
   };
-  const options = { nowMs: 0, seed: 1, minAllocatable: [], fairnessExclude: [] };
-  return allocate(snapshot, { ...options, mode: 'mezzo' }).offers;
 }
+
+const OPTIONS = {
+  nowMs: 0,
+  seed: 1,
+  minAllocatable: [],
+  fairnessExclude: [],
+  mode: 'mezzo',
+} as const;
+const offersOf = (...args: Parameters<typeof snapshotOf>): readonly PlannedOffer[] =>
+  allocate(snapshotOf(...args), OPTIONS).offers;
 
 /** Summarizes each offer as its framework, its total disk, and its disk per reservation. */
 const shown = (offers: readonly PlannedOffer[]): readonly unknown[] =>
@@ -104,6 +113,27 @@ describe('a shared volume', () => {
     const offers = offersOf(parts, [held, held], [{ id: 'F', shared: true }]);
     expect(shown(offers)).toEqual([['F', 84, { r: 24, v: 16 }]]);
     expect(offers[0]?.resources['cpus']).toBe(2000);
+  });
+
+  test('is offered in a turn, and again after that offer has ended', () => {
+    const { agents, frameworks } = snapshotOf(parts, [], [{ id: 'F', shared: true }]);
+    const [allocator, offers] = [new IncrementalAllocator(OPTIONS), [] as PlannedOffer[]];
+    const role = rolePath('jobs');
+    for (const framework of frameworks) allocator.setFramework(framework);
+    for (const cpus of [2000, 1000]) {
+      const allocations = [task({ role, resources: { cpus } })];
+      allocator.setAgent(agentId('A'), { agent: agents[0], allocations });
+      allocator.takeTurns({
+        ...OPTIONS,
+        roles: [role],
+        ask: () => 'none',
+        defers: () => false,
+        offered: new Map(),
+        onOffer: (offer) => void offers.push(offer),
+      });
+    }
+    const whole = ['F', 84, { r: 24, v: 16 }];
+    expect(shown(offers)).toEqual([whole, whole]);
   });
 
   test('is offered to only one framework per cycle', () => {

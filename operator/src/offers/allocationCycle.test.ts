@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { agentId, frameworkId, offerId, rolePath, taskId } from '../../../common/model/ids.ts';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
@@ -10,6 +10,7 @@ import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { AllocationLoop } from './allocationLoop.ts';
+import { LedgerUpdater } from './ledgerUpdater.ts';
 
 const FRAMEWORK = {
   id: frameworkId('f'),
@@ -153,7 +154,9 @@ test('room whose planned offer was not sent goes to another framework in the nex
   const loop = pausingLoop(all, clock);
   loop.start();
   loop.scheduling.register(FRAMEWORK, first);
-  await clock.runUntil(() => loop.state.isOffering(), 100);
+  const begin = jest.spyOn(LedgerUpdater.prototype, 'begin');
+  await clock.runUntil(() => begin.mock.calls.length > 0, 100);
+  begin.mockRestore();
   loop.scheduling.suppress(FRAMEWORK.id, FRAMEWORK.roles);
   loop.scheduling.register({ ...FRAMEWORK, id: frameworkId('g') }, second);
   await clock.advance(20);

@@ -41,6 +41,8 @@ export class AllocationCycle {
   readonly #parts: CycleParts;
   readonly #turns: SchedulerTurns;
   #number = 0;
+  /** The cycle whose rounds ran out in vain searches. The next one continues it, behind those tasks. */
+  #unfinished: number | undefined;
   #unavailable: ReadonlyMap<string, Unavailability> = new Map();
   #offered = 0;
 
@@ -95,13 +97,17 @@ export class AllocationCycle {
    */
   *#place(): Generator<void, void> {
     const { options, scheduler } = this.#parts;
-    const cycle = { number: this.#number, offered: new Map() };
+    const cycle = { number: this.#unfinished ?? this.#number, offered: new Map() };
     for (let round = 0; round < MAX_ROUNDS; round++) {
+      this.#unfinished = undefined;
       if (scheduler?.hasWork(cycle.number) !== true || !options.mayAct()) return;
       atOnce(this.#update());
-      const { isComplete, issued } = this.#turns.round(cycle, (offer) => this.#issue([offer]));
+      const { isComplete, hasPlaced, issued } = this.#turns.round(cycle, (offer) =>
+        this.#issue([offer]),
+      );
       this.#send(issued);
       if (isComplete) return;
+      if (!hasPlaced) this.#unfinished = cycle.number;
       yield;
     }
   }

@@ -74,11 +74,6 @@ export class AllocationState {
     for (const { facts } of this.#parts.agentCache.records.values()) yield facts;
   }
 
-  /** True while a cycle may have planned offers that it has not sent yet. */
-  isOffering(): boolean {
-    return this.#parts.updater.isRunning;
-  }
-
   offers(): readonly Offer[] {
     return this.#parts.outstanding.all();
   }

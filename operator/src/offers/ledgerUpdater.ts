@@ -248,10 +248,6 @@ export class LedgerUpdater {
     return this.#allocator.lastExpiryMs(framework, role);
   }
 
-  get isRunning(): boolean {
-    return this.#allocator.isRunning;
-  }
-
   shareTree(): ShareTree {
     return this.#allocator.shareTree();
   }

@@ -31,7 +31,7 @@ export class SchedulerTurns {
   round(
     { number, offered }: { readonly number: number } & Pick<TurnOptions, 'offered'>,
     issue: (planned: PlannedOffer) => readonly OutstandingOffer[],
-  ): { readonly isComplete: boolean; readonly issued: readonly OutstandingOffer[] } {
+  ): Readonly<{ isComplete: boolean; hasPlaced: boolean; issued: readonly OutstandingOffer[] }> {
     const { scheduler, updater, agentCache, options, operations, tiers } = this.#parts;
     const issued: OutstandingOffer[] = [];
     const onOffer = (planned: PlannedOffer): void => {
@@ -42,6 +42,7 @@ export class SchedulerTurns {
       agentCache.invalidateOffers(planned.agent);
     };
     const turns = { nowMs: options.clock.nowMs(), seed: ++this.#rounds, offered, onOffer };
+    let hasPlaced = false;
     const isComplete = scheduler?.place({
       cycle: number,
       rooms: updater.rooms(scheduler.roles()),
@@ -49,8 +50,11 @@ export class SchedulerTurns {
       tiers: () => tiers.meter(),
       takeTurns: (own) => updater.takeTurns({ ...turns, ...own }),
       charge: (placed) => updater.amend(placed.agent, (before) => withPlacement(before, placed)),
-      launch: (...args) => operations.start(...args),
+      launch: (...args) => {
+        hasPlaced = true;
+        operations.start(...args);
+      },
     });
-    return { isComplete: isComplete ?? true, issued };
+    return { isComplete: isComplete ?? true, hasPlaced, issued };
   }
 }

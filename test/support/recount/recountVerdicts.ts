@@ -11,6 +11,7 @@ import {
   simulateAll,
 } from '../../../operator/src/scheduler/verdicts/simulate.ts';
 import type { Recount } from './recount.ts';
+import { unhindered } from './unhindered.ts';
 
 /** A task may fit for this many passes before it is placed. All safety timers take longer. */
 const MAX_IDLE_PASSES = 8;
@@ -30,8 +31,12 @@ export const recountVerdicts: Recount = ({ controllers }, operator) => {
   return () => differences.shift();
 };
 
-/** Evaluates every agent, and remembers nothing. */
-function freshObstacle(sources: ClusterSources, group: TaskGroup): Obstacle | undefined {
+/** Evaluates every agent that is not `busy`, and remembers nothing. */
+function freshObstacle(
+  sources: ClusterSources,
+  group: TaskGroup,
+  busy?: ReadonlySet<string>,
+): Obstacle | undefined {
   const simulation = simulateAll(sources, group);
   const context = simulation.contextOf(group);
   const possible = simulation.hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
@@ -41,7 +46,7 @@ function freshObstacle(sources: ClusterSources, group: TaskGroup): Obstacle | un
     (host) => fits(group.resources, host.resources) && fits(group.revocable, host.revocable),
   );
   if (roomy.length === 0) return 'room';
-  const allowed = roomy.filter((host) => !failedCheck(host, context));
+  const allowed = roomy.filter((host) => !busy?.has(host.agent.id) && !failedCheck(host, context));
   if (allowed.length === 0) return 'rule';
   const isKept = allowed.every((host) => quotaVeto(simulation.quota, requestOn(host, group)));
   return isKept ? 'guarantee' : undefined;
@@ -90,10 +95,10 @@ function checkPlacement(controllers: ControllerSet, fail: Fail): void {
   let idle = new Map<string, number>();
   let checkedAt: string | undefined;
   verdicts.wake = (version) => {
-    const tasks = unhindered(controllers);
-    const state = `${version} ${tasks.map(({ podName }) => podName).join()}`;
+    const { tasks, busy } = unhindered(controllers);
+    const state = `${version} ${[...busy].join()} ${tasks.map(({ podName }) => podName).join()}`;
     if (state !== checkedAt || idle.size > 0) {
-      const fitting = tasks.filter(({ group }) => !freshObstacle(verdicts.sources, group));
+      const fitting = tasks.filter(({ group }) => !freshObstacle(verdicts.sources, group, busy));
       idle = new Map(fitting.map(({ podName }) => [podName, (idle.get(podName) ?? 0) + 1]));
     }
     checkedAt = state;
@@ -102,15 +107,4 @@ function checkPlacement(controllers: ControllerSet, fail: Fail): void {
         fail(`${podName} has had room for ${passes} passes, but is not placed`);
     return wake(version);
   };
-}
-
-/**
- * Returns one ready task of each group that must start if it fits. A gang needs more than one
- * place. Offers, launches and the quota that holds await take room that the checks count as free.
- */
-function unhindered({ scheduler, allocation, launcher, holds }: ControllerSet) {
-  if (allocation.offers().length + launcher.assumed().length + holds.requests().length > 0)
-    return [];
-  const tasks = scheduler.waiting().filter(({ group }) => group.gang === undefined);
-  return [...new Map(tasks.map((task) => [task.group, task])).values()];
 }

@@ -35,6 +35,8 @@ export function leaveIdleRoles(core: Core, pending: ReadonlySet<string>): void {
 export function takeTurns(core: Core, options: TurnOptions): boolean {
   const own = new Set(options.roles.map((role) => ownClient(core, role)));
   const rng = createSeededRng(String(options.seed));
+  // A shared volume is offered once in each run.
+  core.ledger.run++;
   core.cycle.start(rng);
   for (const client of own) setEligible(core, client, true);
   const stages: Stage[] = core.ledger.quota.hasUnmet() ? ['guarantees', 'rest'] : ['rest'];

@@ -34,6 +34,8 @@ interface Launch {
 const MAX_IN_FLIGHT = 500;
 /** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
+/** It waits no longer for that, because the launches of one namespace may hang. */
+const MAX_WAIT_MS = 2_000;
 
 /**
  * Tracks the launches in flight. A launch is *in flight* from the moment its task is placed
@@ -45,6 +47,7 @@ export class Launches {
   readonly #inFlight = new Map<string, Launch>();
   /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
   #cutOff: TaskGroup | undefined;
+  #fullAtMs = 0;
 
   constructor(options: LaunchOptions) {
     this.#options = options;
@@ -61,6 +64,11 @@ export class Launches {
     return MAX_IN_FLIGHT - this.#inFlight.size;
   }
 
+  /** True if the tasks that are cut off have waited long enough, and may use the free capacity. */
+  get isOverdue(): boolean {
+    return this.#options.clock.monotonicMs() - this.#fullAtMs >= MAX_WAIT_MS;
+  }
+
   /** True if the group's tasks must wait for launches to end. A higher rank need not wait long. */
   isCutOff({ tier, priority }: TaskGroup): boolean {
     const last = this.#cutOff;
@@ -73,7 +81,10 @@ export class Launches {
   /** Begins the launch of a placed task, and returns the request for it. */
   begin(task: PendingTask, agent: AgentId, pod: Pod): LaunchRequest {
     this.#inFlight.set(taskKey(task), { task, agent, sinceMs: this.#options.starts.sinceOf(task) });
-    if (this.capacity === 0) this.#cutOff ??= task.group;
+    if (this.capacity === 0) {
+      this.#cutOff ??= task.group;
+      this.#fullAtMs = this.#options.clock.monotonicMs();
+    }
     return this.#requestFor(task, pod);
   }
 

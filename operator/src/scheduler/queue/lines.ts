@@ -3,6 +3,7 @@ import type { AgentId, RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
+import { holdKey } from '../../capacity/hold.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import type { Miss } from '../../placement/matcher.ts';
@@ -25,6 +26,8 @@ export interface Line {
   among?: Set<AgentId> | undefined;
   /** The cycle in which the line last searched all agents in vain. */
   searchedIn?: number | undefined;
+  /** True if an event has asked for a search of all agents since the line was last tried. */
+  isWoken?: boolean;
   /** When the line is woken without an event. */
   wakeAtMs?: number | undefined;
 }
@@ -49,6 +52,8 @@ export class Lines {
   readonly #byWorkload = new Map<string, readonly Line[]>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
+  /** The workloads with a hold. Their waiting tasks count for the rules of others on its agent. */
+  readonly #holders = new Set<string>();
 
   /** Replaces the tasks of a workload. A line sleeps on if its group is equal and it has no new task. */
   set(key: string, pending: readonly Demand[]): void {
@@ -77,6 +82,7 @@ export class Lines {
         return line;
       },
     );
+    if ([...former].some(({ miss }) => miss) && this.#holders.has(key)) this.wake(this.ruled);
     for (const line of former) this.#rest(line);
     if (lines.length === 0) this.#byWorkload.delete(key);
     else this.#byWorkload.set(key, lines);
@@ -96,10 +102,12 @@ export class Lines {
     return this.#roles;
   }
 
-  /** Returns the awake lines with a ready task. Only more quota repeats a vain search in a cycle. */
+  /** Returns the awake lines with a ready task. Only an event repeats a vain search in a cycle. */
   toTry(cycle: number, isReady: (demand: Demand) => boolean): readonly Line[] {
     for (const line of this.awake) if (!line.demands.some(isReady)) this.#rest(line);
-    return [...this.awake].filter(({ among, searchedIn }) => among || searchedIn !== cycle);
+    return [...this.awake].filter(
+      ({ among, isWoken, searchedIn }) => among || isWoken || searchedIn !== cycle,
+    );
   }
 
   /** Records that all ready tasks of the line were tried, and that these ones found no place. */
@@ -120,6 +128,7 @@ export class Lines {
   wake(lines: Iterable<Line>): void {
     for (const line of lines) {
       line.among = undefined;
+      line.isWoken = true;
       line.wakeAtMs = undefined;
       this.awake.add(line);
     }
@@ -144,7 +153,7 @@ export class Lines {
         fits(group.resources, largest().resources) &&
         fits(group.revocable, largest().revocable)
       ) {
-        if (isMass) line.among = undefined;
+        if (isMass) this.wake([line]);
         else for (const agent of changed) among.add(agent);
         this.awake.add(line);
       }
@@ -152,19 +161,23 @@ export class Lines {
   }
 
   #wakeHolders(now: LedgerNews['holds']): void {
+    this.#holders.clear();
     for (const agent of new Set([...this.#holds.keys(), ...now.keys()])) {
       const [before = [], holds = []] = [this.#holds.get(agent), now.get(agent)];
+      for (const { jobKey } of holds) this.#holders.add(jobKey);
       if (equalJson(before, holds)) continue;
       const holders = [...before, ...holds].flatMap(({ jobKey }) => this.of(jobKey));
       this.wake(holders);
-      // A waiting task counts for the rules of others on the agent of its hold.
-      if (holds.length < before.length && holders.some(({ miss }) => miss)) this.wake(this.ruled);
+      const kept = new Set(holds.map(holdKey));
+      const hasEnded = before.some((hold) => !kept.has(holdKey(hold)));
+      if (hasEnded && holders.some(({ miss }) => miss)) this.wake(this.ruled);
     }
     this.#holds = now;
   }
 
   #rest(line: Line): void {
     line.miss = undefined;
+    line.isWoken = false;
     line.among = undefined;
     this.awake.delete(line);
     this.ruled.delete(line);

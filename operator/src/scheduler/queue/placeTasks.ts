@@ -65,6 +65,8 @@ class Placing {
   readonly #queues = new Map<RolePath, Cursor[]>();
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
+  /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
+  #rescanned = 0;
 
   constructor(input: PlaceInput) {
     const { lines, toTry, holds, isReady } = input;
@@ -131,11 +133,12 @@ class Placing {
     while (queue.some(isOwed)) {
       if (this.#isFull()) return 'stop';
       const { line, at } = queue.pop() as Cursor;
+      this.#starting.delete(line);
+      if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) continue;
       const isPlaced = this.#try(line, line.demands[at] as Demand);
       const next = this.#cursorOf(line, at + 1);
       queue.push(...next);
       if (isPlaced && next.length > 0 && preemptsByTier(line.group)) this.#starting.add(line);
-      else this.#starting.delete(line);
       if (isPlaced && this.#input.jobShares.isFair(role))
         for (const cursor of queue)
           if (cursor.task.group.jobUid === line.group.jobUid)
@@ -153,8 +156,10 @@ class Placing {
     // If an equal task has found no room, this one can start only in its own hold.
     const last = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
     const among = last && !last.isRuled && !last.recheck?.length ? [] : line.among;
+    const { scanned } = this.#matcher;
     const found = this.#matcher.place(task, { count, among });
     if (found.kind === 'missed') {
+      if (this.#isRepeat(line)) this.#rescanned += this.#matcher.scanned - scanned;
       this.#noteMiss(line, found);
       if (!this.#holders.has(task)) this.#blocked.add(line);
       return false;
@@ -178,9 +183,13 @@ class Placing {
       // A member waits for the holds of its gang, or for the Pods of the other members.
       this.#noteMiss(line, { kind: 'missed', isRuled: true });
     }
-    this.#hasProgress ||= line.among === undefined;
+    this.#hasProgress ||= line.among === undefined && !this.#isRepeat(line);
     lines.sleep(line, this.#misses.get(line) ?? [], cycle);
     return [];
+  }
+
+  #isRepeat({ among, searchedIn }: Line): boolean {
+    return among === undefined && searchedIn === this.#input.cycle;
   }
 
   #noteMiss(line: Line, miss: Miss): void {
@@ -206,7 +215,7 @@ class Placing {
     const maxTasks = Math.min(MAX_PER_ROUND.tasks, this.#input.capacity);
     return (
       this.#placed.size >= maxTasks ||
-      (this.#hasProgress && this.#matcher.scanned >= MAX_PER_ROUND.agents)
+      (this.#hasProgress && this.#matcher.scanned - this.#rescanned >= MAX_PER_ROUND.agents)
     );
   }
 }

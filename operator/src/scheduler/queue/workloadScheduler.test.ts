@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { frameworkId, rolePath } from '../../../../common/model/ids.ts';
+import { agentId, frameworkId, rolePath } from '../../../../common/model/ids.ts';
 import type { PlacementConstraint, Tier } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
@@ -13,6 +14,7 @@ import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { Matcher } from '../../placement/matcher.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { createFrameworkReservations } from '../../reservations/frameworkReservations.ts';
 import { createLauncher } from '../../tasks/launcher.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
@@ -157,6 +159,7 @@ interface Wish {
   readonly priority?: number;
   readonly notBeforeMs?: number;
   readonly hash?: string;
+  readonly placement?: PodPlacement;
   readonly constraints?: PlacementConstraint[];
 }
 
@@ -173,6 +176,7 @@ const demand = (instance: number, wish: Wish = {}): Demand => {
         resources: { cpus: wish.cpus ?? 1000 },
         revocable: {},
         constraints: wish.constraints ?? [],
+        ...(wish.placement && { placement: wish.placement }),
       },
       instance,
       generation: 0,
@@ -198,6 +202,14 @@ function equals(length: number, wish: Wish): Demand[] {
     task: { ...each.task, group },
   }));
 }
+/** Returns a rule about the Pods of a job in the same zone. */
+function zoneRule(kind: 'podAffinity' | 'podAntiAffinity', job: string): PodPlacement {
+  const term = { topologyKey: 'zone', labelSelector: { matchLabels: { 'mezzo.dev/job': job } } };
+  const affinity = { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  return readPlacement({ spec: { affinity } }, 'apps');
+}
+const setZone = (name: string, zone: string) =>
+  all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { zone } } });
 const pods = (): string[] => [...all.api.all(PODS)].map((pod) => pod.metadata.name);
 const waiting = (): string[] => scheduler.waiting().map((task) => task.podName);
 
@@ -287,6 +299,17 @@ describe('launches in flight', () => {
     setPending('Batch/apps/vip', [demand(0, { job: 'vip', priority: 1 })]);
     expect([await answer(249), await answer(2)]).toEqual([252, 350]);
   });
+  test('keep other jobs waiting for only two seconds if more than half of them hang', async () => {
+    replies = [];
+    setPending(SHOP, equals(500, { cpus: 1 }));
+    await cycle();
+    replies[0]?.();
+    replies = undefined;
+    setPending('Batch/apps/other', [demand(0, { job: 'other', role: 'other' })]);
+    await clock.advance(2_000);
+    await cycle();
+    expect(pods()).toContain('other-0-0');
+  });
 });
 
 describe('a task without room', () => {
@@ -315,6 +338,42 @@ describe('a task without room', () => {
     // Each round has its own matcher.
     expect([place.mock.calls.length, new Set(place.mock.contexts).size]).toEqual([100, 3]);
   });
+  test('does not starve later tasks if its like are woken for every cycle, and fill its rounds', async () => {
+    // Each search counts as one of a large cluster.
+    const { place } = Object.getOwnPropertyDescriptors(Matcher.prototype);
+    jest.spyOn(Matcher.prototype, 'place').mockImplementation(function (this: Matcher, ...args) {
+      if (args[1].among === undefined) this.scanned += 8_000;
+      return (place.value as Matcher['place']).apply(this, args);
+    });
+    const wish = { priority: 1, placement: zoneRule('podAffinity', 'absent') };
+    for (let at = 0; at < 110; at++)
+      setPending(`Batch/apps/job-${at}`, [demand(0, { job: `job-${at}`, ...wish })]);
+    setPending(SHOP, [demand(0)]);
+    for (const zone of ['a', 'b', 'c']) {
+      setZone('node-1', zone);
+      await cycle();
+    }
+    expect(pods()).toEqual(['shop-0-0']);
+  });
+  test.each([
+    { how: 'is deleted', pending: [], heirs: [] },
+    { how: 'loses its hold to another', pending: undefined, heirs: ['Batch/apps/heir'] },
+  ])('starts when a waiting job that kept it from the zone $how', async ({ pending, heirs }) => {
+    all.node('small', { cpu: '500m', memory: '4Gi' });
+    for (const name of ['node-1', 'small']) setZone(name, 'z');
+    const room = { agent: agentId('small'), role: WEB, instance: 0, resources: { cpus: 500 } };
+    const holdFor = (jobKey: string): Hold => ({ ...USABLE_HOLD, ...room, jobKey });
+    const placement = zoneRule('podAntiAffinity', 'shop');
+    holds = [holdFor('Batch/apps/vip')];
+    setPending('Batch/apps/vip', [demand(0, { job: 'vip', cpus: 9000, placement })]);
+    setPending(SHOP, [demand(0)]);
+    for (let times = 0; times < 2; times++) await cycle();
+    expect(pods()).toEqual([]);
+    if (pending) setPending('Batch/apps/vip', pending);
+    holds = heirs.map(holdFor);
+    await cycle();
+    expect(pods()).toEqual(['shop-0-0']);
+  });
   test('does not use capacity that is held for another instance', async () => {
     holds = [
       {
@@ -342,6 +401,17 @@ describe('the order of tasks', () => {
     queue('low', 200, { role: 'b', cpus: 20 });
     await cycle();
     expect([countOf('prod'), countOf('low')]).toEqual([200, 0]);
+  });
+
+  test('room that a Pod rule opens between two rounds goes to the higher priority', async () => {
+    setZone('node-1', 'z');
+    const wish = { cpus: 3000, placement: zoneRule('podAffinity', 'many') };
+    queue('low', 1, wish);
+    await cycle();
+    queue('high', 1, { ...wish, priority: 2 });
+    queue('many', 100, { cpus: 1, priority: 1 });
+    for (let times = 0; times < 2; times++) await cycle();
+    expect([countOf('high'), countOf('low')]).toEqual([1, 0]);
   });
 
   test('quota that is freed between two rounds goes to the higher priority', async () => {

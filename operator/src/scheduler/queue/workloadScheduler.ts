@@ -212,6 +212,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   #linesToTry(cycle: number): readonly Line[] {
     if (this.#launches.capacity === 0) return [];
     const lines = this.#queue.lines.toTry(cycle, this.#queue.isReady());
+    if (this.#launches.isOverdue) return lines;
     return lines.filter(({ group }) => !this.#launches.isCutOff(group));
   }
 

@@ -253,7 +253,8 @@ export class FrameworkPasses {
       agent: plan.agent.id,
       instance: 0,
     };
-    tools.holds.expect([{ target, state: plan.awaitsQuota ? 'waiting' : 'usable' }]);
+    // Others may take quota during the calls to the API server, so the next pass must check it.
+    tools.holds.expect([{ target, state: forecast.quota === undefined ? 'usable' : 'waiting' }]);
     await record(tools, workloads.inRole(current, role), { planned: [planned] }, forecast);
     tools.rescind(plan.rescind);
     trigger();
