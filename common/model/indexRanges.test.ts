@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import * as fc from '../../test/support/fastCheck.ts';
-import { decodeIndexRanges, encodeIndexRanges, MAX_INDEX } from './indexRanges.ts';
+import { decodeIndexRanges, encodeIndexRanges, IndexRanges, MAX_INDEX } from './indexRanges.ts';
 
 describe('index ranges', () => {
   test.each([
@@ -31,4 +31,17 @@ describe('index ranges', () => {
       }),
     );
   });
+});
+
+test('IndexRanges agrees with the decoded set, whatever the order and overlap of its ranges', () => {
+  const part = fc.array(fc.integer({ min: 0, max: 40 }), { maxLength: 3 });
+  const text = fc.array(part).map((parts) => parts.map((ends) => ends.join('-')).join());
+  fc.assert(
+    fc.property(text, text, (left, right) => {
+      const ranges = new IndexRanges(left, right);
+      const set = decodeIndexRanges(`${left},${right}`);
+      expect([ranges.text, ranges.size]).toEqual([encodeIndexRanges(set), set.size]);
+      for (let index = 0; index <= 41; index++) expect(ranges.has(index)).toBe(set.has(index));
+    }),
+  );
 });

@@ -20,7 +20,7 @@ export function encodeIndexRanges(indices: Iterable<number>): string {
     );
     let last = first;
     for (at++; sorted[at] === last + 1; at++) last++;
-    ranges.push(first === last ? `${first}` : `${first}-${last}`);
+    ranges.push(formatRange(first, last));
   }
   return ranges.join(',');
 }
@@ -31,12 +31,57 @@ export function encodeIndexRanges(indices: Iterable<number>): string {
  */
 export function decodeIndexRanges(text: string): ReadonlySet<number> {
   const indices = new Set<number>();
+  for (const [first, last] of parseRanges(text))
+    for (let index = first; index <= last; index++) indices.add(index);
+  return indices;
+}
+
+type Range = [first: number, last: number];
+
+function parseRanges(text: string): Range[] {
+  const ranges: Range[] = [];
   for (const part of text.split(',', MAX_RANGES)) {
     const match = /^(\d{1,7})(?:-(\d{1,7}))?$/.exec(part);
     if (match === null) continue;
     const first = Number(match[1]);
     const last = Math.min(MAX_INDEX, Number(match[2] ?? match[1]));
-    for (let index = first; index <= last; index++) indices.add(index);
+    if (first <= last) ranges.push([first, last]);
   }
-  return indices;
+  return ranges;
 }
+
+/** The union of encoded sets. Its cost depends on the number of ranges, not of indices. */
+export class IndexRanges {
+  /** Sorted, with a gap between any two. */
+  readonly #ranges: Range[] = [];
+
+  constructor(...texts: readonly string[]) {
+    for (const range of texts.flatMap(parseRanges).sort(([left], [right]) => left - right)) {
+      const previous = this.#ranges.at(-1);
+      if (previous === undefined || range[0] > previous[1] + 1) this.#ranges.push(range);
+      else previous[1] = Math.max(previous[1], range[1]);
+    }
+  }
+
+  get size(): number {
+    return this.#ranges.reduce((sum, [first, last]) => sum + last - first + 1, 0);
+  }
+
+  get text(): string {
+    return this.#ranges.map(([first, last]) => formatRange(first, last)).join(',');
+  }
+
+  has(index: number): boolean {
+    for (let low = 0, high = this.#ranges.length; low < high; ) {
+      const middle = (low + high) >> 1;
+      const range = this.#ranges[middle] as Range;
+      if (index < range[0]) high = middle;
+      else if (index > range[1]) low = middle + 1;
+      else return true;
+    }
+    return false;
+  }
+}
+
+const formatRange = (first: number, last: number): string =>
+  first === last ? `${first}` : `${first}-${last}`;

@@ -509,8 +509,8 @@ export const FAULTS: readonly Fault[] = [
     name: 'finishedIsForgotten',
     bug: 'an instance counts as finished only while its Pod exists',
     file: 'jobs/shared/rules/jobSlots.ts',
-    text: 'const finished = new Set(recordedFinished);',
-    replacement: 'const finished = new Set();',
+    text: 'restart.finished, encodeIndexRanges(seen)',
+    replacement: 'encodeIndexRanges(seen)',
     scenario: 'faults',
   },
   {

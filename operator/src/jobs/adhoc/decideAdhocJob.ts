@@ -1,5 +1,5 @@
 import { STOPPED } from '../../../../common/model/dependencies/stop.ts';
-import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type Reason, relayed } from '../../../../common/model/reason.ts';
 import { resultRecordedAt } from '../../../../common/model/resultRecordedAt.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
@@ -45,12 +45,12 @@ export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan
   // Evaluate this in every reconcile. Tasks are killed after the job's end is recorded, and those
   // kills may fail or be interrupted.
   const planned = planInstances(facts, isStopped ? STOP_TEXT : overReason(facts, timedOut));
-  const broken = whyGangFailed(facts.spec, decodeIndexRanges(planned.slots.failed).size);
+  const broken = whyGangFailed(facts.spec, new IndexRanges(planned.slots.failed).size);
   const common = broken === undefined ? planned : planInstances(facts, broken);
   const isCutShort = isStopped || timedOut || broken !== undefined;
   const done = facts.status.result !== undefined || isCutShort;
-  const finished = [...decodeIndexRanges(common.slots.finished)].length;
-  const failed = [...decodeIndexRanges(common.slots.failed)].length;
+  const finished = new IndexRanges(common.slots.finished).size;
+  const failed = new IndexRanges(common.slots.failed).size;
   const pending = done ? 0 : Math.max(desired - finished - failed - common.live.length, 0);
   const slots = pending === 0 ? [] : common.slots.pending;
   const { parallelism } = facts.spec;
@@ -181,8 +181,8 @@ function failuresOf(
   { tasks, status }: AdhocJobFacts,
   ended: { readonly finished: string; readonly failed: string },
 ): Pick<Status, 'failures' | 'settledFailures'> {
-  const before = endedInstances({ finished: status.finished ?? '', failed: status.failed ?? '' });
-  const after = endedInstances(ended);
+  const before = new IndexRanges(status.finished ?? '', status.failed ?? '');
+  const after = new IndexRanges(ended.finished, ended.failed);
   const maxFailures = new Map<number, number>();
   for (const task of tasks) {
     if (before.has(task.instance)) continue;
@@ -196,13 +196,6 @@ function failuresOf(
     else open += failures;
   }
   return { failures: Math.max(status.failures ?? 0, closed + open), settledFailures: closed };
-}
-
-function endedInstances(ranges: {
-  readonly finished: string;
-  readonly failed: string;
-}): ReadonlySet<number> {
-  return new Set([...decodeIndexRanges(ranges.finished), ...decodeIndexRanges(ranges.failed)]);
 }
 
 function resultOf(counts: {

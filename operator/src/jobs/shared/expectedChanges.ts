@@ -21,6 +21,7 @@ export function expectedChanges(
   // The first task starts a job's run time, and with `starts` each task admits the next.
   if (live.length === 0 || starts !== undefined) return () => false;
   const occupied = new Set(live.map(({ instance }) => instance));
+  const { running = 0, pending = 0 } = status.counts ?? {};
   return testFor({
     starting: new Set([
       ...demand.map(({ task }) => task.podName),
@@ -30,6 +31,7 @@ export function expectedChanges(
     released: new Set(releases.filter(({ instance }) => occupied.has(instance)).map(nameOf)),
     creating: demand.length,
     finishing: kind === 'AdhocJob' && status.pending === undefined ? live.length : 0,
+    hasBacklog: kind === 'AdhocJob' && running > 0 && pending > demand.length,
     isWatched: isUpdating({ status }),
   });
 }
@@ -41,22 +43,24 @@ interface Expected {
   creating: number;
   /** The number of tasks that may finish without making way for another instance. */
   finishing: number;
+  /** True if further instances wait behind those of the plan, so none of these is the last. */
+  readonly hasBacklog: boolean;
   /** True if an update measures how long each task has been ready. */
   readonly isWatched: boolean;
 }
 
 const testFor = (expected: Expected) => (event: CacheEvent<Pod>) => {
-  const { starting, stopped, released, isWatched } = expected;
+  const { starting, stopped, released, hasBacklog, isWatched } = expected;
   const task = taskViewOf(event.object);
   const name = nameOf(task);
   if (released.has(name)) return task.terminal;
   if (event.kind === 'deleted') return false;
-  if (event.kind === 'added' && --expected.creating <= 0) return false;
+  if (event.kind === 'added' && --expected.creating <= 0 && !hasBacklog) return false;
   if (stopped.has(name)) return !task.terminal;
   if (task.state.state === 'FINISHED')
     return --expected.finishing > 0 && !task.deleting && !isLingering(task.pod);
   if (task.state.state === 'RUNNING')
-    return !isWatched && starting.delete(name) && starting.size > 0;
+    return !isWatched && starting.delete(name) && (starting.size > 0 || hasBacklog);
   return starting.has(name) && isOnItsWay(task);
 };
 

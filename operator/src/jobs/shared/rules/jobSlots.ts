@@ -1,5 +1,9 @@
 import { backOffMs } from '../../../../../common/model/backOff.ts';
-import { decodeIndexRanges, encodeIndexRanges } from '../../../../../common/model/indexRanges.ts';
+import {
+  decodeIndexRanges,
+  encodeIndexRanges,
+  IndexRanges,
+} from '../../../../../common/model/indexRanges.ts';
 import type { PendingSlot } from '../../../../../common/model/job.ts';
 import { isTerminal } from '../../../../../common/model/taskState.ts';
 import { isFlap } from './flapping.ts';
@@ -97,7 +101,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
     vacating: [...vacated].filter(isWanted).length,
     kill: killsOf(input, slots, isWanted),
     release,
-    finished: encodeIndexRanges(ended.finished),
+    finished: ended.finished.text,
     failed: encodeIndexRanges(ended.failed),
     ...(wakes.length === 0 ? {} : { nextWakeMs: Math.min(...wakes) }),
   };
@@ -122,21 +126,17 @@ function slotsOf(own: readonly SlotPod[]): ReadonlyMap<number, Slot> {
   return slots;
 }
 
-function endedInstances(input: SlotsInput, own: readonly SlotPod[]): Ended {
-  if (input.restart.kind === 'service')
-    return { finished: new Set(), failed: new Set(), recorded: new Set() };
-  const recordedFinished = decodeIndexRanges(input.restart.finished);
-  const recordedFailed = decodeIndexRanges(input.restart.failed);
-  const finished = new Set(recordedFinished);
-  const failed = new Set(recordedFailed);
-  for (const pod of own) {
-    if (pod.state === 'FINISHED') finished.add(pod.instance);
-    if (pod.state === 'FAILED' && pod.failures + 1 > input.restart.maxRetries)
-      failed.add(pod.instance);
-  }
+function endedInstances({ restart }: SlotsInput, own: readonly SlotPod[]): Ended {
+  if (restart.kind === 'service')
+    return { finished: new IndexRanges(), failed: new Set(), recorded: new IndexRanges() };
+  const seen = own.filter(({ state }) => state === 'FINISHED').map(({ instance }) => instance);
+  const finished = new IndexRanges(restart.finished, encodeIndexRanges(seen));
+  const failed = new Set(decodeIndexRanges(restart.failed));
+  for (const pod of own)
+    if (pod.state === 'FAILED' && pod.failures + 1 > restart.maxRetries) failed.add(pod.instance);
   // An instance with both a finished and a failed attempt counts as finished.
-  for (const instance of finished) failed.delete(instance);
-  return { finished, failed, recorded: new Set([...recordedFinished, ...recordedFailed]) };
+  for (const instance of failed) if (finished.has(instance)) failed.delete(instance);
+  return { finished, failed, recorded: new IndexRanges(restart.finished, restart.failed) };
 }
 
 function pendingSlots(
@@ -147,7 +147,10 @@ function pendingSlots(
   let occupied = 0;
   const open: PendingSlot[] = [];
   const coming = highestComing(input);
+  const limit = input.restart.kind === 'service' ? undefined : input.restart.parallelism;
   for (const instance of numbersOf(input)) {
+    // Only slots with Pods can be throttled, so `open` already has enough that can start.
+    if (limit !== undefined && open.length >= limit + slots.size && !slots.has(instance)) continue;
     const pods = slots.get(instance)?.pods ?? [];
     if (pods.some((pod) => !isTerminal(pod.state))) occupied++;
     else if (isWanted(instance))
@@ -155,8 +158,8 @@ function pendingSlots(
         replacementFor(input, { instance, coming: coming.get(instance), last: pods.at(-1) }),
       );
   }
-  if (input.restart.kind === 'service' || input.restart.parallelism === undefined) return open;
-  let free = input.restart.parallelism - occupied;
+  if (limit === undefined) return open;
+  let free = limit - occupied;
   // Throttled slots do not count against the parallelism. They are evaluated again when their
   // back-off ends.
   return open.filter((slot) => slot.notBeforeMs !== undefined || free-- > 0);

@@ -1,3 +1,4 @@
+import type { IndexRanges } from '../../../../../common/model/indexRanges.ts';
 import type { TaskState } from '../../../../../common/model/taskState.ts';
 import type { BackoffPolicy } from './flapping.ts';
 
@@ -107,10 +108,10 @@ export interface Slot {
 }
 
 export interface Ended {
-  readonly finished: ReadonlySet<number>;
+  readonly finished: IndexRanges;
   readonly failed: ReadonlySet<number>;
   /** Instances already in the job's status as finished or failed. */
-  readonly recorded: ReadonlySet<number>;
+  readonly recorded: IndexRanges;
 }
 
 export function hasInstance({ replicas }: SlotsInput, instance: number): boolean {
@@ -122,5 +123,8 @@ export function isStopping(input: SlotsInput): boolean {
 }
 
 /** Returns the numbers from 0 to `count` - 1. */
-export const firstNumbers = (count: number): readonly number[] =>
-  Array.from({ length: count }, (_, instance) => instance);
+export function firstNumbers(count: number): readonly number[] {
+  const numbers: number[] = [];
+  while (numbers.length < count) numbers.push(numbers.length);
+  return numbers;
+}
