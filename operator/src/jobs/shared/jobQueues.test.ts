@@ -4,6 +4,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
+import { kubeError } from '../../../../test/support/fakeApi/errors.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import {
@@ -14,6 +15,7 @@ import {
 } from '../../../../test/support/operatorWorld.ts';
 import { ControllerQueues } from '../../manager/controllerQueues.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
+import { JobQueues } from './jobQueues.ts';
 
 const SPEC = { role: '*', template: { image: 'app:1', resources: { cpus: '10m', mem: '16Mi' } } };
 const KEY = { namespace: 'apps', name: 'shop' };
@@ -108,4 +110,40 @@ test('a new job does not wait for the jobs that a new leader has inherited', asy
   const order = [...new Set(world.decided())];
   expect(order).toHaveLength(101);
   expect(order.slice(0, 25)).toContain('ServiceJob/apps/shop');
+});
+
+test('with a backlog, the creation and the start of the next task need no decision', async () => {
+  const spec = { ...SPEC, instances: 1_000, parallelism: 30 };
+  const { all, clock, ...world } = jobWorld((seeded) => seeded.make(ADHOC_JOBS, KEY.name, spec));
+  await world.reportEach('Pending', RUNNING);
+  await clock.advance(20_000);
+  world.decided();
+  for (const { metadata } of all.world.pods.list().slice(0, 10)) {
+    all.report(metadata.name, ended(0, isoTime(clock.nowMs())));
+    await world.reportEach('Pending', RUNNING);
+  }
+  expect(world.decided().length).toBeLessThanOrEqual(20);
+  await clock.advance(1_000);
+  expect(all.world.adhocJobs.get(KEY)?.status?.counts).toMatchObject({ running: 30, finished: 10 });
+});
+
+test('Retry-After delays every reconcile of its job, and loses none', async () => {
+  const clock = new FakeClock();
+  const causes = ['instances', 'job', 'step'] as const;
+  const runs: string[] = [];
+  const refusal = kubeError('tooManyRequests', 'slow down', { retryAfterMs: 5_000 });
+  const jobs = new JobQueues(clock, (_key, cause) =>
+    runs.push(cause) === 1 ? Promise.reject(refusal) : Promise.resolve(),
+  );
+  const queues = new ControllerQueues(
+    causes.map((cause) => jobs.controller('job', cause)),
+    { clock, rng: createSeededRng('jobs'), log: silentLog, metrics: NO_METRICS },
+  );
+  atOnce(queues.fill());
+  queues.start();
+  for (const cause of causes) jobs.add('apps/shop', cause);
+  await clock.advance(4_999);
+  expect(runs).toHaveLength(1);
+  await clock.advance(1);
+  expect(runs.slice(1).toSorted()).toEqual(causes);
 });

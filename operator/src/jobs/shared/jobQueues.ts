@@ -1,6 +1,8 @@
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { toOperatorError } from '../../../../common/system/errors.ts';
 import { Semaphore } from '../../../../common/system/semaphore.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
 
 /**
  * The causes for which a job is reconciled. Each has its own workers, so that neither a new job nor
@@ -12,8 +14,8 @@ const CAUSES = {
   job: { suffix: '', concurrency: 16 },
   /** One of the job's instances has changed or has something due, or their limits have changed. */
   instances: { suffix: 'Instances', concurrency: 24 },
-  /** An update takes its next step. */
-  step: { suffix: 'Update', concurrency: 8 },
+  /** An update takes its next step. `JobContext.restarts` limits the stops of all these workers. */
+  step: { suffix: 'Update', concurrency: 24 },
 } as const;
 
 export type Cause = keyof typeof CAUSES;
@@ -26,6 +28,8 @@ export class JobQueues {
   /** The jobs that are being reconciled, and the causes that wait for that to end. */
   readonly #running = new Map<string, { lock: Semaphore; waiting: Set<Cause> }>();
   readonly #timers = new Map<string, { readonly dueMs: number; readonly cancel: CancelTimer }>();
+  /** When the `Retry-After` of a job ends. It applies to all causes. */
+  readonly #barred = new Map<string, number>();
 
   constructor(clock: Clock, reconcile: (key: string, cause: Cause) => Promise<void>) {
     this.#clock = clock;
@@ -45,7 +49,7 @@ export class JobQueues {
       name: name + suffix,
       concurrency,
       watches: [connect, ...watches],
-      reconcile: (key) => this.#run(key, cause).then(() => ({ kind: 'awaitChange' })),
+      reconcile: (key) => this.#run(key, cause),
     };
   }
 
@@ -72,18 +76,32 @@ export class JobQueues {
     this.#timers.delete(key);
   }
 
-  async #run(key: string, cause: Cause): Promise<void> {
+  async #run(key: string, cause: Cause): Promise<WorkResult> {
     const job = this.#running.get(key) ?? { lock: new Semaphore(1), waiting: new Set<Cause>() };
     this.#running.set(key, job);
     const release = await job.lock.acquire();
-    this.#cancel(key);
-    // Every reconcile decides the instances that have changed so far.
-    job.waiting.delete('instances');
-    job.waiting.delete(cause);
-    await this.#reconcile(key, cause).finally(() => {
+    return await this.#runUnlessBarred(key, cause, job.waiting).finally(() => {
       if (job.lock.waiting > 0) return release();
       this.#running.delete(key);
       for (const next of job.waiting) this.add(key, next);
     });
+  }
+
+  async #runUnlessBarred(key: string, cause: Cause, waiting: Set<Cause>): Promise<WorkResult> {
+    const delayMs = Math.ceil((this.#barred.get(key) ?? -Infinity) - this.#clock.monotonicMs());
+    if (delayMs > 0) return { kind: 'requeueAfter', delayMs };
+    this.#barred.delete(key);
+    this.#cancel(key);
+    // Every reconcile decides the instances that have changed so far.
+    waiting.delete('instances');
+    waiting.delete(cause);
+    try {
+      await this.#reconcile(key, cause);
+      return { kind: 'awaitChange' };
+    } catch (error) {
+      const { retryAfterMs } = toOperatorError(error);
+      if (retryAfterMs) this.#barred.set(key, this.#clock.monotonicMs() + retryAfterMs);
+      throw error;
+    }
   }
 }
