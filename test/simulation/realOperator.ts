@@ -1,13 +1,17 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG } from '../../operator/src/manager/operatorConfig.ts';
 import type { FakeClock, ProcessClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { NO_METRICS } from '../support/operatorWorld.ts';
-import { createTestOperator } from '../support/testOperator.ts';
-import { type LaunchOperator, type ProcessPorts, seededIds } from './process.ts';
+import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
+import { type ProcessPorts, seededIds } from './process.ts';
 
 /** Runs the real operator, without its sockets, on simulated dependencies. */
-export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...ports }) =>
+export const realOperator = (
+  { identity, illegalTransition, ...ports }: ProcessPorts,
+  config: ConfigChanges = {},
+): Operator =>
   createTestOperator({
     ...ports,
     metrics: { ...NO_METRICS, illegalTransition },
@@ -25,20 +29,26 @@ export const realOperator: LaunchOperator = ({ identity, illegalTransition, ...p
       runner: { image: 'mezzo:1', pullSecrets: [], volume: 'copy' },
       updateWebhooks: ['https://gate.test'],
       noticeWebhooks: ['https://gate.test'],
+      ...config,
     },
   });
 
-/** Starts an operator for an example test. The clock that it returns can pause and kill it. */
+/** Starts an operator for an example test. The clock that it returns can pause, kill and stop it. */
 export function startRealOperator(
   world: FakeClock,
   ports: Pick<ProcessPorts, 'identity' | 'kube' | 'webhook'>,
-): ProcessClock {
+): ProcessClock & Pick<Operator, 'stop'> {
   const clock = world.forProcess();
   const rng = createSeededRng(ports.identity);
   const illegalTransition = (from: string, to: string): void => {
     throw new Error(`a task that was ${from} is ${to}`);
   };
   const given = { ...ports, clock, rng, ids: seededIds(rng), log: silentLog, illegalTransition };
-  void realOperator(given).start();
-  return clock;
+  const operator = realOperator(given);
+  void operator.start();
+  return Object.assign(clock, { stop: () => operator.stop() });
 }
+
+/** In the seeds 1,000 to 1,999, every status waits as long as it would in a busy cluster. */
+export const statusDelayOf = (seed: string): ConfigChanges =>
+  /^1\d{3}$/.test(seed) ? { fewChangingJobs: -100 } : {};

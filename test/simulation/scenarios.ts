@@ -9,7 +9,7 @@ import { OWNER_PLANTS } from './owner/plants.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
 import { runStory as runPipelineStory } from './pipelines/runStory.ts';
 import { PLANTS, type Plant } from './plants.ts';
-import { realOperator } from './realOperator.ts';
+import { realOperator, statusDelayOf } from './realOperator.ts';
 import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
 import { SHARING_PLANTS } from './sharing/plants.ts';
 import { runStory as runSharingStory } from './sharing/runStory.ts';
@@ -41,7 +41,11 @@ export const SCENARIOS = {
   faults: {
     plants: { ...PLANTS, ...GUEST_PLANTS },
     run: (options) =>
-      runSeed({ ...options, launch: realOperator, hasGuests: Number(options.seed) % 2 === 1 }),
+      runSeed({
+        ...options,
+        launch: (ports) => realOperator(ports, statusDelayOf(options.seed)),
+        hasGuests: Number(options.seed) % 2 === 1,
+      }),
   },
   /** Quotas, reservations and preemption on small, untidy clusters, judged by a reference. */
   untidy: {

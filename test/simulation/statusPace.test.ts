@@ -88,7 +88,7 @@ test('in a busy cluster, an updated instance costs four writes of Pods and a sha
   );
 });
 
-test('a new leader continues an update whose last stop only the Pod records', async () => {
+async function withUnwrittenStop(): Promise<Shop> {
   const { shop } = await busyCluster(4);
   shop.stopMs.set('good:1', 3_000);
   shop.change({ image: 'good:2' });
@@ -98,6 +98,11 @@ test('a new leader continues an update whose last stop only the Pod records', as
       shop.images[0] === 'good:2' && shop.live.some(({ metadata }) => metadata.deletionTimestamp),
   );
   expect(shop.job.status?.update?.replaced).toBe('0');
+  return shop;
+}
+
+test('a new leader continues an update whose last stop only the Pod records', async () => {
+  const shop = await withUnwrittenStop();
   shop.replaceOperator('two');
   // A pause leaves an instance that the update has not stopped with its former template.
   shop.change({ update: { paused: true } });
@@ -193,4 +198,28 @@ test('a status that waits does not extend the progress deadline that a new leade
   const since = isoTime(shop.clock.nowMs());
   await shop.until('the deadline', () => shop.job.status?.update?.unproven !== undefined);
   expect(shop.job.status?.update?.unproven).toEqual({ instances: '0', since });
+});
+
+test('an update passes 23 others whose second stop is never answered', async () => {
+  const shop = new Shop();
+  const names = Array.from({ length: 23 }, (_, index) => `hung-${index}`);
+  for (const name of names)
+    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances: 2, template: TEMPLATE });
+  await shop.untilRolledOut('good:1');
+  shop.hangs = (what) => /^patch pods hung-.*-1-0$/.test(what);
+  const change = { spec: { template: { image: 'good:3' } } };
+  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  shop.change({ image: 'good:2' });
+  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  expect(shop.images.filter((image) => image === 'good:1')).toHaveLength(names.length);
+});
+
+test.each([
+  ['writes the last stop of an update to its status, for earlier releases', false, '1'],
+  ['does not wait long for a status write', true, '0'],
+])('a leader that shuts down %s', async (_what, hangs, replaced) => {
+  const shop = await withUnwrittenStop();
+  shop.hangs = (what) => hangs && what.includes('servicejobs');
+  await shop.stopOperator(3_000);
+  expect(shop.job.status?.update?.replaced).toBe(replaced);
 });

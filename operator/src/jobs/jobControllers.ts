@@ -12,13 +12,9 @@ import type { PreparationOptions } from './service/prepareServiceJobs.ts';
 import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
 import { PodTrials } from './shared/podTrials.ts';
-import { StatusPace } from './shared/statusPace.ts';
 
 interface Options
-  extends Omit<
-      JobContext,
-      'snapshot' | 'currentSnapshot' | 'pace' | 'restarts' | 'trials' | 'probes'
-    >,
+  extends Omit<JobContext, 'snapshot' | 'currentSnapshot' | 'restarts' | 'trials' | 'probes'>,
     PreparationOptions {
   readonly allocation: Pick<AllocationState, 'snapshot'>;
   readonly priorityClasses: PriorityClasses;
@@ -39,7 +35,6 @@ export function createJobControllers(options: Options): readonly Controller[] {
     ...shared,
     snapshot: rememberFor(clock, REPORT_SNAPSHOT_MS, () => allocation.snapshot()),
     currentSnapshot: () => allocation.snapshot(),
-    pace: new StatusPace(clock),
     restarts: new Semaphore(CONCURRENT_CREATIONS),
     trials,
     probes: new ProbeResults(kube, clock),

@@ -15,6 +15,7 @@ import { previewAdmission } from '../guests/previewAdmission.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
+import { StatusPace } from '../jobs/shared/statusPace.ts';
 import { createGuestSizingStore } from '../jobs/sizing/guestSizingStore.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import { VolumeHolds } from '../jobs/state/volumeHolds.ts';
@@ -98,6 +99,7 @@ export interface ControllerSetOptions {
 /** The controllers of one process, wired to each other. Nothing runs until it is started. */
 export interface ControllerSet {
   readonly jobs: Pick<JobWorkloads, 'memory'>;
+  readonly pace: Pick<StatusPace, 'flush'>;
   readonly controllers: readonly Controller[];
   readonly loop: AllocationLoop;
   readonly scheduling: Scheduling;
@@ -126,8 +128,10 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const { world, kube, clock, log, recorder, causes, usage, webhook, config, epoch } = options;
   const { priorityClasses, runner, clusterPicksUser } = config;
   const podSettings = { priorityClasses, runner, clusterPicksUser };
+  const ports = { world, kube, clock, log, recorder, causes, webhook };
   const jobChanges = new Channel();
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
+  const pace = new StatusPace(clock, config.fewChangingJobs);
   const podSets = new PodSetWorkloads(options);
   const workloads = combineWorkloads([jobs, podSets]);
   const { standIns, ...allocating } = createAllocation(options, [jobs, podSets]);
@@ -156,6 +160,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
   return {
     ...parts,
+    pace,
     loop,
     holds,
     placeholders,
@@ -163,19 +168,14 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     controllers: [
       ...createJobControllers({
         ...podSettings,
-        world,
-        kube,
-        clock,
-        log,
-        recorder,
-        causes,
-        webhook,
+        ...ports,
         allocation,
         scheduler,
         preemption,
         workloads: jobs,
         sizing,
         lateCreates,
+        pace,
         jobChanges,
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,

@@ -28,6 +28,8 @@ export interface OperatorConfig {
    * then ignore the `TurnBudget` too.
    */
   readonly workSliceMs?: number;
+  /** Statuses wait longer above this many changing jobs. Only simulations set it. */
+  readonly fewChangingJobs?: number;
   /** A cycle runs at least this often. */
   readonly safetyNetMs: number;
   readonly offerTimeoutMs: number;

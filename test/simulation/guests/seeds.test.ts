@@ -8,6 +8,8 @@ const range = (count: number): number[] => [...Array(count).keys()];
 // The single seeds have found faults.
 test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   { scenario: 'faults', seeds: [1, 3, 91_026, 64_000_142, 66_000_915, 77_001_399, 77_001_427] },
+  // In these seeds statuses wait long: see `statusDelayOf`.
+  { scenario: 'faults', seeds: range(10).map((at) => 1_000 + at) },
   {
     scenario: 'untidy-guests',
     seeds: [

@@ -13,6 +13,7 @@ import { FakeClock } from '../../support/fakeClock.ts';
 import { createTestOperator } from '../../support/testOperator.ts';
 import { History } from '../history.ts';
 import type { Violation } from '../oracles.ts';
+import { statusDelayOf } from '../realOperator.ts';
 import { watchSafety } from '../safety/safety.ts';
 import type { StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -301,7 +302,7 @@ class StoryRun {
       kube: sabotage(directClient(this.#api, identity, refusal), identity),
       clock,
       rng: createSeededRng(`${seed}/${identity}`),
-      config: { identity, ...OPERATOR_CONFIG, ...this.#lease },
+      config: { identity, ...OPERATOR_CONFIG, ...this.#lease, ...statusDelayOf(seed) },
     }).start();
   }
 

@@ -14,11 +14,17 @@ const RARE = [
   215, 239, 365, 418, 3125, 4532, 16553, 19777, 73_000_658, 73_000_970, 73_001_449, 76_000_352,
   77_000_915, 77_001_224, 77_001_936, 78_000_648, 79_000_370, 80_001_000,
 ];
+/** See `statusDelayOf`. */
+const LATE_STATUSES = Array.from({ length: 20 }, (_item, at) => 1_000 + at);
 
 // `npm run sim -- --scenario owner --seed S` prints the story of a seed that fails.
-test(`the oracles find nothing in ${SEEDS + RARE.length} stories of an owner`, async () => {
+test(`the oracles find nothing in ${SEEDS + RARE.length + LATE_STATUSES.length} stories of an owner`, async () => {
   const failures: string[] = [];
-  for (const seed of [...Array.from({ length: SEEDS }, (_item, at) => at), ...RARE]) {
+  for (const seed of [
+    ...Array.from({ length: SEEDS }, (_item, at) => at),
+    ...RARE,
+    ...LATE_STATUSES,
+  ]) {
     const { violations } = await runOne({
       scenario: 'owner',
       seed,

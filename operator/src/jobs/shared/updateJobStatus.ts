@@ -1,7 +1,9 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { decideStatusDelay, MAX_DELAY_MS } from './decideStatusDelay.ts';
+import { isUpdating } from './gatherJob.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import type { JobMemory } from './jobMemory.ts';
 import { recordDropped } from './recordDropped.ts';
@@ -49,7 +51,10 @@ export async function updateJobStatus<T extends JobObject>(
       ? 'record'
       : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
   const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
-  if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
+  const write = () => writeStatus<JobObject>(kube, ref, object, status);
+  if (waitMs === 0) await write();
+  // After a rollback of Mezzo, the next leader reads an update's stops only from the status.
+  else if (isUpdating(plan)) pace.onFlush(facts.key, write);
   // Instances that wait only for their next offer need no event.
   const isNews = isNew && waitMs === 0 && !(isQueued && condition.reason === 'InstancesPending');
   if ((warns || isNews) && memory.warned !== condition.reason)
@@ -59,9 +64,13 @@ export async function updateJobStatus<T extends JobObject>(
   if (waitMs > 0) return options.clock.nowMs() + waitMs;
   pace.forget(facts.key);
   memory.isQueued = isQueued;
-  const [from, to] = [stored.counts?.desired, status.counts?.desired];
-  if (from !== undefined && to !== undefined && from !== to)
-    recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
+  recordScaling(recorder, object, status);
   recordDropped(recorder, object, status);
   return undefined;
+}
+
+function recordScaling(recorder: Recorder, object: JobObject, status: JobStatus): void {
+  const [from, to] = [object.status?.counts?.desired, status.counts?.desired];
+  if (from !== undefined && to !== undefined && from !== to)
+    recorder.event(object, 'Normal', 'Scaled', `from ${from} to ${to} instances`);
 }
