@@ -230,6 +230,10 @@ describe('metric values', () => {
 });
 
 describe('absent series', () => {
+  test('offers have a series in a cluster without external frameworks', async () => {
+    const series = 'mezzo_offers_total{event="sent",framework="mezzo-jobs"} 0';
+    expect(await metrics.render(views())).toContain(series);
+  });
   test('a removed framework has no series, even for offers that end after its removal', async () => {
     for (const framework of ['f', 'gone']) {
       metrics.offer('sent', framework, 2);

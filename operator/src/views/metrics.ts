@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { add, NO_RESOURCES, type Resources, times } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
@@ -187,6 +188,8 @@ export function createMetrics(figures = processFigures): PromMetrics {
       behind.set(journalBehindMs() / 1000);
       const known = views.frameworks();
       for (const counted of [offers, backOffs]) await forgetOthers(counted, known);
+      // Without external frameworks, dashboards show zero offers instead of no data.
+      offers.inc({ event: 'sent', framework: JOBS_FRAMEWORK }, 0);
       return (await registry.metrics()) + state;
     },
   };
