@@ -11,6 +11,7 @@ import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
@@ -111,10 +112,10 @@ export class Replacements {
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
     const starts = [...lastStartsByRole(others.filter(this.#mayHaveTakenQuota()))];
     for (const replacement of this.byInstance.values()) {
-      const { role, pod, terminal, terminalAtMs } = replacement.old;
+      const { role, pod, terminal } = replacement.old;
       const isGone = world.pods.get(pod.metadata)?.metadata.uid !== pod.metadata.uid;
       const stoppedAtMs = clock.nowMs() - (clock.monotonicMs() - replacement.stoppedMs);
-      const endedAtMs = terminalAtMs ?? (isGone ? stoppedAtMs : 0);
+      const endedAtMs = endOf(replacement.old) ?? (isGone ? stoppedAtMs : 0);
       replacement.hasGap = true;
       replacement.hasLapsed =
         (terminal || isGone) &&
@@ -133,7 +134,7 @@ export class Replacements {
     return (pod) => {
       const { jobKey = '', generation = 0, createdAtMs = 0 } = chargedTaskOf(pod) ?? {};
       const isSibling = ({ old }: Replacement): boolean =>
-        createdAtMs < (old.terminalAtMs ?? Number.POSITIVE_INFINITY) + MAX_VACANT_MS;
+        createdAtMs < (endOf(old) ?? Number.POSITIVE_INFINITY) + MAX_VACANT_MS;
       return generation === 0 || pod.guest !== undefined || !byJob.get(jobKey)?.every(isSibling);
     };
   }
@@ -231,6 +232,19 @@ export const FIRST_SUCCESSOR = MAX_INDEX / 2;
 
 const byGeneration = (left: Pod, right: Pod): number =>
   (chargedTaskOf(left)?.generation ?? 0) - (chargedTaskOf(right)?.generation ?? 0);
+
+/**
+ * Returns when an old task ended. Its node's clock may be behind, so a task that an update has
+ * stopped counts as running until the API server recorded its deletion.
+ */
+function endOf({ pod, terminalAtMs }: OldTask): number | undefined {
+  if (terminalAtMs === undefined || !isReplaced(pod)) return terminalAtMs;
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
+  return Math.max(
+    terminalAtMs,
+    (timeOf(deletionTimestamp) ?? 0) - 1000 * deletionGracePeriodSeconds,
+  );
+}
 
 function isNews(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
