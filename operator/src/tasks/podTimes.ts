@@ -66,3 +66,10 @@ export function readySince(pod: Pod): number | undefined {
   );
   return ready === undefined ? undefined : (timeOf(ready.lastTransitionTime) ?? 0);
 }
+
+/** When the deletion was requested; the deletion timestamp is one grace period later. */
+export function killRequestedMs(pod: Pod): number | undefined {
+  const deadlineMs = timeOf(pod.metadata.deletionTimestamp);
+  if (deadlineMs === undefined) return undefined;
+  return deadlineMs - (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+}

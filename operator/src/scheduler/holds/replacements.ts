@@ -11,7 +11,7 @@ import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
+import { killRequestedMs } from '../../tasks/podTimes.ts';
 import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
@@ -239,11 +239,7 @@ const byGeneration = (left: Pod, right: Pod): number =>
  */
 function endOf({ pod, terminalAtMs }: OldTask): number | undefined {
   if (terminalAtMs === undefined || !isReplaced(pod)) return terminalAtMs;
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
-  return Math.max(
-    terminalAtMs,
-    (timeOf(deletionTimestamp) ?? 0) - 1000 * deletionGracePeriodSeconds,
-  );
+  return Math.max(terminalAtMs, killRequestedMs(pod) ?? 0);
 }
 
 function isNews(event: CacheEvent<Pod>): boolean {

@@ -13,7 +13,7 @@ import { resourcesFromKube } from '../../../../../common/schema/quantity.ts';
 import { specOf, startedAtOf, stateOf, TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { endOf } from '../../../tasks/endCause.ts';
 import { hasEndedFirst } from '../../../tasks/endedFirst.ts';
-import { timeOf } from '../../../tasks/podTimes.ts';
+import { killRequestedMs, timeOf } from '../../../tasks/podTimes.ts';
 import { type HealthVerdict, verdictOf } from '../../../tasks/taskHealth.ts';
 import { ENDINGS, type EndingRule } from './endings.ts';
 
@@ -115,13 +115,6 @@ function healthUpdate({ kind, passing, key, atMs, checkStatus }: HealthVerdict):
     ...(kind === 'check' ? {} : { healthy: passing }),
     ...(checkStatus === undefined ? {} : { checkStatus }),
   };
-}
-
-/** When the deletion was requested; the deletion timestamp is one grace period later. */
-function killRequestedMs(pod: Pod): number | undefined {
-  const deadlineMs = timeOf(pod.metadata.deletionTimestamp);
-  if (deadlineMs === undefined) return undefined;
-  return deadlineMs - (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
 }
 
 /** The limit that was exceeded, in Mesos's units. */
