@@ -1,4 +1,5 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import { PretendFramework } from '../support/pretendFramework.ts';
 import { Stage, type StoryOptions } from './stage.ts';
 import type { Change, JobPlan } from './untidy/changes.ts';
 import { readCluster, waitingCount } from './untidy/cluster.ts';
@@ -70,10 +71,27 @@ function readVerdicts({ operator }: Stage): void {
   for (const { group } of scheduler?.waiting() ?? []) preemption?.verdicts.read(group);
 }
 
-/** Plays one of `WAKES`. The seed chooses the row, and how long the task sleeps. */
+/** A framework declines an agent as too small for an hour, and revives for a smaller task. */
+async function runRevival(stage: Stage): Promise<RunResult> {
+  const framework = new PretendFramework(stage.clock, '*');
+  Object.assign(framework, { wanted: 1, cpus: 8, filters: { refuse_seconds: 3_600 } });
+  stage.apply([{ kind: 'node', name: 'node-1', cpus: 4, zone: 'a' }]);
+  await stage.clock.advance(START_MS);
+  const subscribed = stage.operator && framework.subscribe(stage.operator);
+  await Promise.all([subscribed, stage.clock.advance(START_MS)]);
+  framework.cpus = 1;
+  framework.call({ type: 'REVIVE' });
+  await stage.clock.advance(START_MS);
+  const kind = 'a framework still waits after it revives';
+  return stage.close(framework.wanted === 0 ? [] : [{ oracle: 'waiting', kind, message: kind }]);
+}
+
+/** Plays one of `WAKES`, or the revival. The seed chooses the row, and how long the task sleeps. */
 export async function runWake(options: StoryOptions): Promise<RunResult> {
-  const { name, obstacle, sleeper, event } = WAKES[Number(options.seed) % WAKES.length] as Wake;
+  const wake = WAKES[Number(options.seed) % (WAKES.length + 1)];
   const stage = new Stage(options);
+  if (wake === undefined) return await runRevival(stage);
+  const { name, obstacle, sleeper, event } = wake;
   const waitsAfter = async (change: Change, ms: number): Promise<boolean> => {
     stage.apply([change]);
     await stage.clock.advance(ms);

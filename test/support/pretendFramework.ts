@@ -10,6 +10,8 @@ export class PretendFramework extends RecordingSink {
   /** The number of tasks that it has yet to launch. */
   wanted = 0;
   cpus = 1;
+  /** The filters of its declines. */
+  filters: { readonly refuse_seconds: number } | undefined;
   /** True while it answers no offer. */
   isSilent = false;
   call: (body: object) => void = () => undefined;
@@ -74,6 +76,6 @@ export class PretendFramework extends RecordingSink {
     });
     this.wanted -= tasks.length;
     if (tasks.length > 0) this.call({ type: 'ACCEPT', accept: launchOf([id.value], tasks) });
-    else this.call({ type: 'DECLINE', decline: { offer_ids: [id] } });
+    else this.call({ type: 'DECLINE', decline: { offer_ids: [id], filters: this.filters } });
   }
 }

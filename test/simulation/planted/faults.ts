@@ -285,7 +285,7 @@ export const FAULTS: readonly Fault[] = [
     file: 'offers/frameworkCalls.ts',
     text: 'this.#parts.updater.clearRefusals(framework, revived);',
     replacement: '',
-    scenario: 'untidy',
+    scenario: 'wakes',
   },
   {
     name: 'reviveChangesNothing',
@@ -293,7 +293,7 @@ export const FAULTS: readonly Fault[] = [
     file: 'offers/frameworkCalls.ts',
     text: 'this.#parts.connected.revive(framework, roles);',
     replacement: 'new Set(roles);',
-    scenario: 'sharing',
+    scenario: 'everything',
   },
   {
     name: 'preemptionCannotBeDisabled',
