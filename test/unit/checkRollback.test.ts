@@ -164,11 +164,15 @@ test.each<[string, object, readonly string[]]>([
 });
 
 test('a running update is listed even if the release knows all its fields', async () => {
-  const job = {
+  const updating = {
     kind: 'ServiceJob',
     metadata: { name: 'a', generation: 2 },
     status: { observedGeneration: 2, update: ROLLING },
   };
-  const harms = decideHarms({ release: await readRelease('8c42a8d9'), crds: CRDS, objects: [job] });
+  const harms = decideHarms({
+    release: await readRelease('8c42a8d9'),
+    crds: CRDS,
+    objects: [updating],
+  });
   expect(harms.map(({ reason }) => reason)).toEqual(['UpdateRunning']);
 });

@@ -68,7 +68,7 @@ export function readySince(pod: Pod): number | undefined {
 }
 
 /** When the deletion was requested; the deletion timestamp is one grace period later. */
-export function killRequestedMs(pod: Pod): number | undefined {
+export function killRequestedMs(pod: Pick<Pod, 'metadata'>): number | undefined {
   const deadlineMs = timeOf(pod.metadata.deletionTimestamp);
   if (deadlineMs === undefined) return undefined;
   return deadlineMs - (pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;

@@ -20,7 +20,7 @@ export interface Successor {
 }
 
 /** True if an update or a restart has stopped the Pod in order to replace it. */
-export const isReplaced = ({ metadata }: Pod): boolean =>
+export const isReplaced = ({ metadata }: Pick<Pod, 'metadata'>): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
 const Amounts = z.record(z.string(), z.string());
