@@ -35,7 +35,7 @@ const SCHEDULER_FOLDERS = [
   'records',
   'holds',
   'queue',
-  'verdicts',
+  'obstacles',
   'passes',
   'answers',
   'placeholders',

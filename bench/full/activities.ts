@@ -5,7 +5,7 @@ const ACTIVITIES = {
   // The views run in slices, so their callers are not on the stack. Most are those of scrapes.
   scrape: /views\/(metrics|gatherViews|gatherHealth)|prom-client\/lib\/registry/,
   quotaRefresh: /platform\/role\//,
-  preemptionPass: /scheduler\/(passes|verdicts)\//,
+  preemptionPass: /scheduler\/(passes|obstacles)\//,
   whatIf: /whatIf/,
   allocation: /offers\/cyclePacer/,
   placement: /scheduler\/queue\//,

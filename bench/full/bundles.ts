@@ -27,7 +27,7 @@ const SCANS: { readonly [name: string]: Scan } = {
     opening: /^function screenAgents\d*\(.*\b(agents\d*)\b.*\) \{/gm,
     agents: '$1.length',
   },
-  verdicts: { opening: /\bof log\d*\.since\(\w+\)\) \{/g, isOptional: true },
+  obstacles: { opening: /\bof log\d*\.since\(\w+\)\) \{/g, isOptional: true },
   spreading: {
     opening: /\bof (?:input\d*\.agents|cluster\d*\.nodes)\(\)\) \{/g,
     isOptional: true,

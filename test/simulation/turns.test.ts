@@ -163,7 +163,7 @@ test('a task starts when a Pod that it avoids ends on another agent of the zone'
   await world.untilStarts(2, 2_500);
 });
 
-test('the verdict of a job that has started is forgotten', async () => {
+test('the obstacle of a job that has started is forgotten', async () => {
   const set = jest.spyOn(BoundedMap.prototype, 'set');
   const world = await new QueueWorld({ team: {} }).nodes('node', 1).start();
   world.batch('large', 'team', 1, taskOf(0, { cpus: '3' }));

@@ -65,10 +65,10 @@ export const WAKES: readonly Wake[] = [
 
 const START_MS = 10_000;
 
-/** Lets the recount see the verdicts between an event and the launch, when no pass may run. */
-function readVerdicts({ operator }: Stage): void {
+/** Lets the recount see the obstacles between an event and the launch, when no pass may run. */
+function readObstacles({ operator }: Stage): void {
   const { scheduler, preemption } = operator?.parts().controllers ?? {};
-  for (const { group } of scheduler?.waiting() ?? []) preemption?.verdicts.read(group);
+  for (const { group } of scheduler?.waiting() ?? []) preemption?.obstacles.read(group);
 }
 
 /** A framework declines an agent as too small for an hour, and revives for a smaller task. */
@@ -108,7 +108,7 @@ export async function runWake(options: StoryOptions): Promise<RunResult> {
   for (const change of obstacle) await waitsAfter(change, 5_000);
   const sleepMs = START_MS + createSeededRng(options.seed).int(60_000);
   const hasSlept = await waitsAfter(job('sleeper', 4, sleeper), sleepMs);
-  stage.clock.afterEachStep(() => readVerdicts(stage));
+  stage.clock.afterEachStep(() => readObstacles(stage));
   if (hasSlept && !(await waitsAfter(event, START_MS))) return stage.close([]);
   const kind = `a task ${hasSlept ? 'still waits after' : 'starts before'} ${name}`;
   return stage.close([{ oracle: 'waiting', kind, message: kind }]);

@@ -10,7 +10,7 @@ import type { Recorder } from '../runtime/recorder.ts';
 import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
-import type { ClusterSources } from '../scheduler/verdicts/simulate.ts';
+import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';

@@ -371,7 +371,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'agentsWakeNothing',
     bug: 'a task that no agent can take sleeps on when a known agent changes',
-    file: 'scheduler/verdicts/agentChanges.ts',
+    file: 'scheduler/obstacles/agentChanges.ts',
     text: 'if (isOther) this.agents.set',
     replacement: 'if (!before || !agent) this.agents.set',
     scenario: 'wakes',
@@ -379,7 +379,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'roomWakesNothing',
     bug: 'a task sleeps on when enough room becomes free',
-    file: 'scheduler/verdicts/changeLog.ts',
+    file: 'scheduler/obstacles/changeLog.ts',
     text: 'max(most, roomOf(value))',
     replacement: "('room' in value ? most : max(most, roomOf(value)))",
     scenario: 'untidy',
@@ -387,7 +387,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'limitWakesNothing',
     bug: 'a task that has met a limit sleeps on when the role uses less',
-    file: 'scheduler/verdicts/obstacles.ts',
+    file: 'scheduler/obstacles/obstacleTable.ts',
     text: '({ simulation, group }) => limitOnAllAgents(simulation, group) === undefined',
     replacement:
       '({ simulation, group }, search) => !(search.veto ??= limitOnAllAgents(simulation, group))',
@@ -396,7 +396,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'podsWakeNothing',
     bug: 'a task sleeps on when a Pod that its rules count changes on another agent',
-    file: 'scheduler/verdicts/obstacles.ts',
+    file: 'scheduler/obstacles/obstacleTable.ts',
     text: '[counts, cluster.domains, countedValues(context, live)]',
     replacement: '[]',
     scenario: 'wakes',
@@ -404,7 +404,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'quotaWakesNothing',
     bug: 'a task sleeps on when a guarantee no longer needs the free room',
-    file: 'scheduler/verdicts/obstacles.ts',
+    file: 'scheduler/obstacles/obstacleTable.ts',
     text: '[...allowed].join()',
     replacement: '0',
     scenario: 'wakes',
@@ -412,7 +412,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'tasksWakeNothing',
     bug: 'a hopeless task does not preempt when the tasks in its way have gone',
-    file: 'scheduler/verdicts/agentChanges.ts',
+    file: 'scheduler/obstacles/agentChanges.ts',
     text: 'this.tasks.get(agent.id)?.stock !== stock',
     replacement: '!this.tasks.get(agent.id)',
     scenario: 'wakes',

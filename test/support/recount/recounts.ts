@@ -2,12 +2,12 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
+import { recountObstacles } from './recountObstacles.ts';
 import { recountOpenSlots } from './recountOpenSlots.ts';
 import { recountTaskSums } from './recountTaskSums.ts';
 import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
 import { recountUpdates } from './recountUpdates.ts';
-import { recountVerdicts } from './recountVerdicts.ts';
 
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
@@ -15,7 +15,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTotals,
   recountTopologies,
   recountUpdates,
-  recountVerdicts,
+  recountObstacles,
   recountOpenSlots,
 ];
 

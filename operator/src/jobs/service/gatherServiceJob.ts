@@ -8,7 +8,7 @@ import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
 import { explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
 import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
-import type { ClusterSources } from '../../scheduler/verdicts/simulate.ts';
+import type { ClusterSources } from '../../scheduler/obstacles/simulate.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { gatherDomain, withDomain } from '../gang/gangDomain.ts';

@@ -5,18 +5,18 @@ import type { FitContext } from '../fitChecks.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
 
-/** Maximum number of cache entries (see `shapeOf`). An entry takes up to 9 bytes per agent. */
-const MAX_SHAPES = 256;
+/** Maximum number of cache entries (see `keyOf`). An entry takes up to 9 bytes per agent. */
+const MAX_ENTRIES = 256;
 
-interface Verdicts {
+interface Entry {
   readonly all: readonly AllocatorAgent[];
   /** Has one entry for each agent of `all`: 1 if the agent is in `possible`, and 0 otherwise. */
   readonly fits: Uint8Array;
   readonly possible: readonly AllocatorAgent[];
 }
 
-/** Returns the group's *shape*: a cache key made of every field that `fitsWhenEmpty` reads. */
-function shapeOf(group: TaskGroup): string {
+/** Returns a cache key made of every field that `fitsWhenEmpty` reads. */
+function keyOf(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
   return JSON.stringify([group.resources, group.constraints, rules]);
@@ -28,39 +28,37 @@ function shapeOf(group: TaskGroup): string {
  * and checks an agent again only after the agent has changed.
  */
 export class PossibleAgents {
-  readonly #byShape = new BoundedMap<string, Verdicts>(MAX_SHAPES);
+  readonly #entries = new BoundedMap<string, Entry>(MAX_ENTRIES);
 
   /**
    * Empties the cache. Call it when the labels or taints of a node change. The cache cannot notice
    * such a change by itself, because the agent object may stay the same.
    */
   clear(): void {
-    this.#byShape.clear();
+    this.#entries.clear();
   }
 
   /** Returns the possible agents among `all`. The field `visits` is the number of cache misses. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
-    const shape = shapeOf(context.group);
-    let verdicts = this.#byShape.get(shape);
+    const key = keyOf(context.group);
+    let entry = this.#entries.get(key);
     let visits = 0;
-    if (verdicts?.all !== all) {
+    if (entry?.all !== all) {
       const fits = new Uint8Array(all.length);
-      const ofShape = { ...context, refusals: undefined };
+      const shared = { ...context, refusals: undefined };
       for (let at = 0; at < all.length; at += 1) {
         const agent = all[at] as AllocatorAgent;
-        const known = verdicts?.all[at] === agent ? verdicts.fits[at] : undefined;
+        const known = entry?.all[at] === agent ? entry.fits[at] : undefined;
         if (known === undefined) visits += 1;
-        fits[at] = known ?? Number(fitsWhenEmpty(agent, ofShape));
+        fits[at] = known ?? Number(fitsWhenEmpty(agent, shared));
       }
-      verdicts = { all, fits, possible: all.filter((_agent, at) => fits[at] === 1) };
+      entry = { all, fits, possible: all.filter((_agent, at) => fits[at] === 1) };
     }
-    this.#byShape.set(shape, verdicts);
+    this.#entries.set(key, entry);
     const { refusals } = context;
     const agents = refusals?.size
-      ? verdicts.possible.filter(
-          (agent) => !refusals.has(agent.id) || fitsWhenEmpty(agent, context),
-        )
-      : verdicts.possible;
+      ? entry.possible.filter((agent) => !refusals.has(agent.id) || fitsWhenEmpty(agent, context))
+      : entry.possible;
     return { agents, visits };
   }
 }

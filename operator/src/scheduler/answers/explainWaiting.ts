@@ -17,11 +17,11 @@ import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { describeShare } from '../../sharing/describeShare.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
+import type { Figures } from '../obstacles/obstacles.ts';
+import { type ClusterSources, simulateAll, simulateQuota } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
-import { type ClusterSources, simulateAll, simulateQuota } from '../verdicts/simulate.ts';
-import type { Figures } from '../verdicts/verdicts.ts';
 import type { Gathering, Preemption } from '../workload.ts';
 
 /** Pending tasks of one workload that have the same requirements. */
@@ -39,7 +39,7 @@ const DATED_FROM_MS = 10_000;
 
 /**
  * Explains why a workload's tasks wait: which checks the agents fail, and whether preemption is
- * making room. The agents' part comes from the stored verdict. Without `preemption`, every agent is
+ * making room. The agents' part comes from `Obstacles`. Without `preemption`, every agent is
  * evaluated.
  */
 export function explainWaiting(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
@@ -47,12 +47,12 @@ export function explainWaiting(sources: ClusterSources, waiting: WaitingGroup): 
   const notes = { roomBeingMade: roomBeingMade(preemptions) };
   if (preemption === undefined)
     return decidePendingReport(simulateAll(sources, group), group, notes);
-  const verdict = preemption.verdicts.read(group);
-  if ((verdict.obstacle ?? group.gang ?? gathering) === undefined)
+  const found = preemption.obstacles.read(group);
+  if ((found.obstacle ?? group.gang ?? gathering) === undefined)
     return wordReport(UNCOUNTED, undefined, notes);
-  const figures = verdict.figures();
+  const figures = found.figures();
   const report = explainFrom(figures, waiting, preemption);
-  if (sources.nowMs - figures.atMs < DATED_FROM_MS || preemption.verdicts.areCurrent(figures))
+  if (sources.nowMs - figures.atMs < DATED_FROM_MS || preemption.obstacles.areCurrent(figures))
     return report;
   const date = `; the agents were counted at ${isoTime(figures.atMs)}`;
   return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - date.length) + date };
@@ -65,7 +65,7 @@ function explainFrom(
   preemption: PreemptionAnswers,
 ): PendingReport {
   const { group, preemptions, gathering } = waiting;
-  const { sources } = preemption.verdicts;
+  const { sources } = preemption.obstacles;
   const beingMade = roomBeingMade(preemptions);
   const simulation = simulateQuota(sources, group);
   const why = whyForbidden(sources, waiting);

@@ -38,9 +38,9 @@ import type { Simulation } from '../../placement/simulation.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
+import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { ProposedVictims } from '../passes/proposeVictims.ts';
-import { type ClusterSources, simulate } from '../verdicts/simulate.ts';
 import { quotaOwedToOthers } from './owedQuota.ts';
 
 /** The tasks of a workload that an update wants to replace. */

@@ -14,12 +14,12 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
+import type { Obstacles } from '../obstacles/obstacles.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
 import { encodePlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
-import type { Verdicts } from '../verdicts/verdicts.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
@@ -37,7 +37,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     'waiting' | 'nudge' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
   >;
   readonly refusedEvictions: RefusedEvictions;
-  readonly verdicts: Verdicts;
+  readonly obstacles: Obstacles;
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;

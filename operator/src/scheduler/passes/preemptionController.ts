@@ -18,12 +18,12 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask } from '../../tasks/taskWrites.ts';
+import { Obstacles } from '../obstacles/obstacles.ts';
+import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
-import type { ClusterSources } from '../verdicts/simulate.ts';
-import { Verdicts } from '../verdicts/verdicts.ts';
 import type { Preemption, Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
@@ -41,7 +41,7 @@ import { taskShareOf } from './taskShare.ts';
 export interface PreemptionOptions
   extends Omit<
     PlanTools,
-    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'verdicts'
+    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'obstacles'
   > {
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
@@ -62,7 +62,7 @@ export interface PreemptionOptions
 
 /** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
 export interface PreemptionController extends Controller {
-  readonly verdicts: Verdicts;
+  readonly obstacles: Obstacles;
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
@@ -91,7 +91,7 @@ export interface PreemptionController extends Controller {
 /** The methods of the controller that change nothing in the cluster. */
 export type PreemptionAnswers = Pick<
   PreemptionController,
-  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares' | 'verdicts'
+  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares' | 'obstacles'
 >;
 
 const CHECK_MS = 1_000;
@@ -111,7 +111,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       waiting: () => scheduler.waiting(),
       ofFrameworks: () => options.frameworks?.wants.demand() ?? [],
     }),
-    verdicts: new Verdicts(options),
+    obstacles: new Obstacles(options),
     pace: new ReclaimPace(options.clock),
     refusedEvictions: new RefusedEvictions(options.clock),
   };
@@ -122,7 +122,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   return {
     name: 'preemption',
     watches: options.watches,
-    verdicts: tools.verdicts,
+    obstacles: tools.obstacles,
     async consider() {
       if (isConsidering) return;
       isConsidering = true;

@@ -5,10 +5,10 @@ import { byUrgency } from '../../placement/jobOrder.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
+import { FixedTasks } from '../obstacles/fixedTasks.ts';
+import type { Obstacle } from '../obstacles/obstacleTable.ts';
 import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
-import { FixedTasks } from '../verdicts/fixedTasks.ts';
-import type { Obstacle } from '../verdicts/obstacles.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { VersionWatch } from './clusterVersion.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
@@ -47,7 +47,7 @@ interface Outcome {
   readonly tasks?: number | undefined;
   /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
   readonly hopeless?: Obstacle | undefined;
-  /** `Verdicts.countedAtMs` at the time of the search. */
+  /** `Obstacles.countedAtMs` at the time of the search. */
   readonly countedAtMs?: number;
 }
 
@@ -58,7 +58,7 @@ interface Outcome {
  * 2. Give the room of terminating tasks to waiting production tasks (`divideComingRoom`).
  * 3. Give each waiting group a *turn*, unless nothing has changed since its last one. A turn
  *    searches for room and victims (`planRoom`). `BUDGETS` and `decideTurns` set the order of the
- *    turns. A group that no eviction can help *sleeps*, and does not search (`Verdicts`).
+ *    turns. A group that no eviction can help *sleeps*, and does not search (`Obstacles`).
  * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
  *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
  *    (`applyPlans`).
@@ -82,7 +82,7 @@ export class PreemptionPasses {
   readonly #turns = new Map<string, number>();
   /** The last outcome of each waiting task group. The key is the last element of `queuesOf`. */
   readonly #outcomes = new Map<string, Outcome>();
-  /** The result of `Verdicts.whyHopeless` in this pass, with the keys of `#outcomes`. */
+  /** The result of `Obstacles.whyHopeless` in this pass, with the keys of `#outcomes`. */
   readonly #hopeless = new Map<string, Obstacle | undefined>();
   readonly #whyByJob = new Map<string, NoPlan>();
   readonly #errors: unknown[] = [];
@@ -107,13 +107,13 @@ export class PreemptionPasses {
    * Errors: a failed write does not stop the pass. The first such error is thrown at the end.
    */
   async run(): Promise<void> {
-    const { refusedEvictions, scheduler, holds, shares, verdicts, index } = this.#tools;
+    const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
     await pass.run(shares.catchUp());
-    verdicts.prune();
+    obstacles.prune();
     if (!holds.gathered.isEmpty || holds.requests().length > 0 || scheduler.waiting().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
-      verdicts.refresh(index);
+      obstacles.refresh(index);
       if (pass.isSliceOver) await pass.yield();
       this.#errors.push(...(await this.#holdChecks.run(pass, version)));
       if (pass.isSliceOver) await pass.yield();
@@ -121,7 +121,7 @@ export class PreemptionPasses {
       await this.#holdComingRoom(pass, version);
       await this.#decide(pass, version);
       await this.#tolerate(this.#gathering.begin(pass, version));
-      await pass.run(verdicts.wake(version));
+      await pass.run(obstacles.wake(version));
     } else {
       this.#contenders([]);
       holds.judge([]);
@@ -181,13 +181,13 @@ export class PreemptionPasses {
   }
 
   *#findHopeless(pass: Pass, version: number): Generator<void, void> {
-    const { verdicts, index } = this.#tools;
+    const { obstacles, index } = this.#tools;
     const fixed = new FixedTasks(index, ({ deleting }) => deleting);
     const hasOffers = this.#tools.allocation.offers().length > 0;
     this.#hopeless.clear();
     for (const contender of pass.contenders()) {
       if (!this.#isDue(contender, version, hasOffers)) continue;
-      const obstacle = verdicts.whyHopeless(contender.tasks[0].group, 'preemption', fixed);
+      const obstacle = obstacles.whyHopeless(contender.tasks[0].group, 'preemption', fixed);
       this.#hopeless.set(keyOf(contender), obstacle);
       yield;
     }
@@ -329,7 +329,7 @@ export class PreemptionPasses {
     if (hopeless !== this.#hopeless.get(keyOf(contender))) return false;
     if (openPreemptions(this.#tools.workloads, jobKey).length > 0) return false;
     // The sentence of a failed search has figures, which must be as new as those of the report.
-    return noPlan?.kind === 'noAgent' || countedAtMs === this.#tools.verdicts.countedAtMs(jobKey);
+    return noPlan?.kind === 'noAgent' || countedAtMs === this.#tools.obstacles.countedAtMs(jobKey);
   }
 
   #isPaused({ queues, tasks: [{ group }] }: Contender): boolean {
@@ -366,7 +366,7 @@ export class PreemptionPasses {
       stopsNothing,
       tasks: group.gang && tasks.length,
       hopeless: this.#hopeless.get(queue),
-      countedAtMs: this.#tools.verdicts.countedAtMs(jobKey),
+      countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
     });
     const useless = this.#uselessOf(contender, turn);
     if (useless.length > 0) {

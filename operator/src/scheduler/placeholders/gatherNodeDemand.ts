@@ -26,7 +26,7 @@ export interface DemandSources {
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'member' | 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
-  readonly preemption: Pick<PreemptionAnswers, 'verdicts'>;
+  readonly preemption: Pick<PreemptionAnswers, 'obstacles'>;
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
@@ -57,8 +57,8 @@ export function gatherNodeDemand(
     ...frameworkApplicants(sources),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
-  const { verdicts } = sources.preemption;
-  const gathered = verdicts.refresh().snapshot();
+  const { obstacles } = sources.preemption;
+  const gathered = obstacles.refresh().snapshot();
   // Remove the holds from the snapshot. The waiting tasks are counted separately below, so a task
   // with a hold would otherwise count twice against its role's limits.
   const snapshot = gathered.snapshot.sums?.withoutHolds() ?? {
@@ -82,7 +82,7 @@ export function gatherNodeDemand(
   return decideHeldRoom(sources.perAgentRoom.addTo(demands, state), {
     maxPods,
     agents: snapshot.agents,
-    hasNoAgent: (group) => verdicts.obstacleOf(group) === 'agents',
+    hasNoAgent: (group) => obstacles.obstacleOf(group) === 'agents',
     free: new Map(snapshot.agents.map((agent) => [agent.id, roomOn(agent).resources])),
     simulate: ({ role, jobUid }) =>
       gatherSimulation({ ...state, role, tasks: placedTasks(world, jobUid) }),

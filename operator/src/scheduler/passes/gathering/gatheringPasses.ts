@@ -8,8 +8,8 @@ import { isOvertaken } from '../../../placement/gathering/rules.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
+import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
-import { FixedTasks } from '../../verdicts/fixedTasks.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -100,7 +100,7 @@ export class GatheringPasses {
    * group that finds suitable agents, and then returns.
    */
   async begin(pass: Pass, version: number): Promise<void> {
-    const { clock, workloads, verdicts, index } = this.#tools;
+    const { clock, workloads, obstacles, index } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
@@ -119,7 +119,7 @@ export class GatheringPasses {
       if (pass.visits >= maxVisits) return;
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
-      if (verdicts.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
+      if (obstacles.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
       const isStarving = isOvertaken(pass.state(), group, Math.max(sinceMs, nowMs - PROGRESS_MS));
       if (!isStarving && next !== first) continue;
       const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();

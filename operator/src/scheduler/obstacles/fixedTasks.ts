@@ -11,7 +11,7 @@ import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { WithStock } from './agentChanges.ts';
 import type { AgentSearch } from './changeLog.ts';
-import { countedValues, type Subject } from './obstacles.ts';
+import { countedValues, type Subject } from './obstacleTable.ts';
 
 /**
  * Tests whether *fixed* tasks alone keep a waiting task out. A task is fixed if it does not end by

@@ -5,11 +5,11 @@ import { limitOnAllAgents } from '../../../operator/src/placement/describeLimit.
 import { failedCheck } from '../../../operator/src/placement/fitChecks.ts';
 import { quotaVeto, requestOn } from '../../../operator/src/placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../../operator/src/placement/roomWhenEmpty.ts';
-import type { Obstacle } from '../../../operator/src/scheduler/verdicts/obstacles.ts';
+import type { Obstacle } from '../../../operator/src/scheduler/obstacles/obstacleTable.ts';
 import {
   type ClusterSources,
   simulateAll,
-} from '../../../operator/src/scheduler/verdicts/simulate.ts';
+} from '../../../operator/src/scheduler/obstacles/simulate.ts';
 import type { Recount } from './recount.ts';
 import { unhindered } from './unhindered.ts';
 
@@ -19,10 +19,10 @@ const MAX_IDLE_PASSES = 8;
 type Fail = (difference: string) => void;
 
 /**
- * Finds missed wakes. The checks run when the operator uses a verdict, because it has then just
+ * Finds missed wakes. The checks run when the operator reads an obstacle, because it has then just
  * refreshed its caches, so that they change nothing by reading them.
  */
-export const recountVerdicts: Recount = ({ controllers }, operator) => {
+export const recountObstacles: Recount = ({ controllers }, operator) => {
   const differences: string[] = [];
   const fail: Fail = (difference) => void (operator.isLeader() && differences.push(difference));
   checkObstacles(controllers, fail);
@@ -52,13 +52,13 @@ function freshObstacle(
   return isKept ? 'guarantee' : undefined;
 }
 
-function checkObstacles({ preemption: { verdicts } }: ControllerSet, fail: Fail): void {
-  const obstacleOf = verdicts.obstacleOf.bind(verdicts);
-  verdicts.obstacleOf = (group) => {
-    const [stored, fresh] = [obstacleOf(group), freshObstacle(verdicts.sources, group)];
+function checkObstacles({ preemption: { obstacles } }: ControllerSet, fail: Fail): void {
+  const obstacleOf = obstacles.obstacleOf.bind(obstacles);
+  obstacles.obstacleOf = (group) => {
+    const [stored, fresh] = [obstacleOf(group), freshObstacle(obstacles.sources, group)];
     if (stored !== fresh)
       fail(
-        `the obstacle of ${group.jobKey} is ${fresh ?? 'gone'}, but its verdict has ${stored ?? 'none'}`,
+        `the obstacle of ${group.jobKey} is ${fresh ?? 'gone'}, but the operator has ${stored ?? 'none'}`,
       );
     return stored;
   };
@@ -66,14 +66,14 @@ function checkObstacles({ preemption: { verdicts } }: ControllerSet, fail: Fail)
 
 /** A real search for victims must fail for each group that counts as hopeless. */
 function checkHopeless({ preemption, holds }: ControllerSet, fail: Fail): void {
-  const { verdicts } = preemption;
+  const { obstacles } = preemption;
   const [refresh, whyHopeless] = [
-    verdicts.refresh.bind(verdicts),
-    verdicts.whyHopeless.bind(verdicts),
+    obstacles.refresh.bind(obstacles),
+    obstacles.whyHopeless.bind(obstacles),
   ];
   let indexed: ClusterSources | undefined;
-  verdicts.refresh = (index) => (index ? (indexed = refresh(index)) : refresh());
-  verdicts.whyHopeless = (group, remedy, fixed) => {
+  obstacles.refresh = (index) => (index ? (indexed = refresh(index)) : refresh());
+  obstacles.whyHopeless = (group, remedy, fixed) => {
     const obstacle = whyHopeless(group, remedy, fixed);
     if (obstacle === undefined || remedy !== 'preemption') return obstacle;
     // A search counts the victims of others as gone. They wake a task only with their eviction.
@@ -90,15 +90,15 @@ function checkHopeless({ preemption, holds }: ControllerSet, fail: Fail): void {
 }
 
 function checkPlacement(controllers: ControllerSet, fail: Fail): void {
-  const { verdicts } = controllers.preemption;
-  const wake = verdicts.wake.bind(verdicts);
+  const { obstacles } = controllers.preemption;
+  const wake = obstacles.wake.bind(obstacles);
   let idle = new Map<string, number>();
   let checkedAt: string | undefined;
-  verdicts.wake = (version) => {
+  obstacles.wake = (version) => {
     const { tasks, busy } = unhindered(controllers);
     const state = `${version} ${[...busy].join()} ${tasks.map(({ podName }) => podName).join()}`;
     if (state !== checkedAt || idle.size > 0) {
-      const fitting = tasks.filter(({ group }) => !freshObstacle(verdicts.sources, group, busy));
+      const fitting = tasks.filter(({ group }) => !freshObstacle(obstacles.sources, group, busy));
       idle = new Map(fitting.map(({ podName }) => [podName, (idle.get(podName) ?? 0) + 1]));
     }
     checkedAt = state;

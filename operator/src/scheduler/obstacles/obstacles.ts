@@ -10,11 +10,11 @@ import type { Workloads } from '../workload.ts';
 import { AgentChanges } from './agentChanges.ts';
 import { AgentSearch } from './changeLog.ts';
 import type { FixedTasks } from './fixedTasks.ts';
-import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacles.ts';
+import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacleTable.ts';
 import { needsOf, shapeOf } from './shape.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 
-/** A verdict starts afresh after this time, so no figures are older, however many shapes wait. */
+/** The findings of a shape start afresh after this time, in case a change was missed. */
 const SAFETY_MS = 300_000;
 /**
  * Every task that starts or ends changes the figures of a report. They are counted again at this
@@ -44,7 +44,8 @@ export interface Figures extends AgentCount {
 /** The ways in which a pass makes room. */
 type Remedy = 'preemption' | 'gathering';
 
-interface Verdict {
+/** The results of the searches and counts for one shape. */
+interface Findings {
   readonly sinceMs: number;
   readonly searches: Map<Obstacle | Remedy, AgentSearch>;
   /** An obstacle may come and go every second, so each keeps its figures. */
@@ -60,14 +61,14 @@ interface Reader {
 }
 
 /**
- * Stores why tasks wait, in one *verdict* per shape. Pending reports and passes read it, and examine
- * only the agents whose changes could remove the obstacle; `obstacles.ts` has the table.
+ * Knows the obstacle of each shape of waiting task. Pending reports and passes read it, and examine
+ * only the agents whose changes could remove the obstacle; `obstacleTable.ts` has the table.
  * Guarantees: an obstacle is exact for the snapshot of the last `refresh`. Only figures may be older.
  */
-export class Verdicts {
+export class Obstacles {
   readonly #options: Options;
   readonly #changes: AgentChanges;
-  readonly #verdicts = new BoundedMap<string, Verdict>(MAX_SHAPES);
+  readonly #byShape = new BoundedMap<string, Findings>(MAX_SHAPES);
   readonly #readers = new Map<string, BoundedMap<string, Reader>>();
   #sources: ClusterSources | undefined;
   #blockedShapes = 0;
@@ -95,19 +96,19 @@ export class Verdicts {
 
   /** Returns undefined if one task of the group could start. */
   obstacleOf(group: TaskGroup): Obstacle | undefined {
-    const [verdict, subject] = [this.#verdictOf(group), this.#subjectOf(group)];
-    return OBSTACLES.find((obstacle) => !PASSES[obstacle](subject, searchIn(verdict, obstacle)));
+    const [findings, subject] = [this.#findingsOf(group), this.#subjectOf(group)];
+    return OBSTACLES.find((obstacle) => !PASSES[obstacle](subject, searchIn(findings, obstacle)));
   }
 
   /** Returns an obstacle that the remedy cannot remove, if there is one. */
   whyHopeless(group: TaskGroup, remedy: Remedy, fixed: FixedTasks): Obstacle | undefined {
-    const [verdict, subject] = [this.#verdictOf(group), this.#subjectOf(group)];
-    if (!PASSES.agents(subject, searchIn(verdict, 'agents'))) return 'agents';
+    const [findings, subject] = [this.#findingsOf(group), this.#subjectOf(group)];
+    if (!PASSES.agents(subject, searchIn(findings, 'agents'))) return 'agents';
     if (fixed.fillLimit(subject)) return 'limit';
-    return fixed.fillAgents(subject, searchIn(verdict, remedy)) ? 'room' : undefined;
+    return fixed.fillAgents(subject, searchIn(findings, remedy)) ? 'room' : undefined;
   }
 
-  /** Returns the verdict for a report. The workload is asked for another when the obstacle changes. */
+  /** Returns the obstacle for a report. The workload is asked for another when the obstacle changes. */
   read(group: TaskGroup) {
     this.refresh();
     const obstacle = this.obstacleOf(group);
@@ -134,11 +135,11 @@ export class Verdicts {
     return Math.max(0, ...readers.map(({ countedAtMs = 0 }) => countedAtMs));
   }
 
-  /** Forgets the workloads that no longer wait, and the expired verdicts, which come first. */
+  /** Forgets the workloads that no longer wait, and the expired findings, which come first. */
   prune(): void {
-    for (const [shape, verdict] of this.#verdicts) {
-      if (this.#isValid(verdict)) break;
-      this.#verdicts.delete(shape);
+    for (const [shape, findings] of this.#byShape) {
+      if (this.#isValid(findings)) break;
+      this.#byShape.delete(shape);
     }
     for (const key of this.#readers.keys())
       if (!this.#options.workloads.get(key)?.pending.length) this.#readers.delete(key);
@@ -171,7 +172,7 @@ export class Verdicts {
   }
 
   #figuresOf(group: TaskGroup, obstacle: Obstacle | undefined): Figures {
-    const { figures } = this.#verdictOf(group);
+    const { figures } = this.#findingsOf(group);
     const { agents, rooms } = this.#changes;
     const { nowMs } = this.sources;
     const known = figures.get(obstacle);
@@ -194,16 +195,16 @@ export class Verdicts {
     return (1000 * visits) / RECOUNT_RATE[change];
   }
 
-  #verdictOf(group: TaskGroup): Verdict {
+  #findingsOf(group: TaskGroup): Findings {
     const [shape, nowMs] = [shapeOf(this.sources, group), this.#options.clock.monotonicMs()];
-    const known = this.#verdicts.get(shape);
+    const known = this.#byShape.get(shape);
     if (known && this.#isValid(known)) return known;
-    const verdict = { sinceMs: nowMs, searches: new Map(), figures: new Map() };
-    this.#verdicts.set(shape, verdict);
-    return verdict;
+    const findings = { sinceMs: nowMs, searches: new Map(), figures: new Map() };
+    this.#byShape.set(shape, findings);
+    return findings;
   }
 
-  #isValid({ sinceMs }: Verdict): boolean {
+  #isValid({ sinceMs }: Findings): boolean {
     return this.#options.clock.monotonicMs() - sinceMs < SAFETY_MS;
   }
 
@@ -215,5 +216,5 @@ export class Verdicts {
   }
 }
 
-const searchIn = ({ searches }: Verdict, question: Obstacle | Remedy): AgentSearch =>
+const searchIn = ({ searches }: Findings, question: Obstacle | Remedy): AgentSearch =>
   entryOf(searches, question, () => new AgentSearch());
