@@ -1,5 +1,6 @@
 # promtool test rules allocated_unused_test.yaml
 rule_files: [../files/rules.yaml]
+group_eval_order: [mezzo.roles, mezzo.alerts]
 # These tests play days. Each gap and peak in them lasts at least three minutes.
 evaluation_interval: 3m
 tests:

@@ -1,5 +1,6 @@
 # promtool test rules gate_test.yaml
 rule_files: [../files/rules.yaml]
+group_eval_order: [mezzo.roles, mezzo.alerts]
 evaluation_interval: 1m
 tests:
   - name: MezzoGateFails ignores a single failure and refused dry runs, fires when failures repeat, and resolves

@@ -1,5 +1,6 @@
 # promtool test rules operator_test.yaml
 rule_files: [../files/rules.yaml]
+group_eval_order: [mezzo.roles, mezzo.alerts]
 evaluation_interval: 1m
 tests:
   - name: RoleNearLimit fires after 15 min over 90 % of any resource, counts sub-roles, and needs a limit

@@ -1,5 +1,6 @@
 # promtool test rules starts_test.yaml
 rule_files: [../files/rules.yaml]
+group_eval_order: [mezzo.roles, mezzo.alerts]
 evaluation_interval: 1m
 tests:
   - name: production instances that start late

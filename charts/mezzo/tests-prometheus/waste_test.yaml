@@ -1,5 +1,6 @@
 # promtool test rules waste_test.yaml
 rule_files: [../files/rules.yaml]
+group_eval_order: [mezzo.roles, mezzo.alerts]
 evaluation_interval: 1m
 tests:
   - name: a job that asks for ten times what it uses

@@ -13,6 +13,8 @@ import type { GuestWorld } from '../../simulation/guests/guestWorld.ts';
 import { serveOperator } from '../../support/wholeOperator.ts';
 
 const RULES = join(REPOSITORY, 'charts/mezzo/files/rules.yaml');
+/** Without an order, promtool sometimes evaluates the alerts first, and they fire one step later. */
+const GROUP_ORDER = ['mezzo.roles', 'mezzo.alerts'];
 const SCRAPED =
   /^(mezzo_leader|mezzo_(?:role|job)_(?:allocated|used|unmeasured|saves)_\w+)(?:\{(.*)\})? (\S+)$/gm;
 
@@ -76,7 +78,8 @@ export class ScrapedCluster {
     const folder = await mkdtemp(join(tmpdir(), 'mezzo-alerts-'));
     try {
       const file = join(folder, 'test.json');
-      await writeFile(file, JSON.stringify({ rule_files: [RULES], tests }));
+      const suite = { rule_files: [RULES], group_eval_order: GROUP_ORDER, tests };
+      await writeFile(file, JSON.stringify(suite));
       const { code, stdout, stderr } = await tryExec(promtool, ['test', 'rules', file], {
         timeoutMs: 240_000,
       });
