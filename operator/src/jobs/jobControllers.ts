@@ -11,6 +11,7 @@ import { createCronJobController } from './cron/cronJobController.ts';
 import type { PreparationOptions } from './service/prepareServiceJobs.ts';
 import { createServiceJobController } from './service/serviceJobController.ts';
 import type { JobContext } from './shared/jobContext.ts';
+import { joinKinds } from './shared/jobQueues.ts';
 import { PodTrials } from './shared/podTrials.ts';
 
 interface Options
@@ -39,9 +40,12 @@ export function createJobControllers(options: Options): readonly Controller[] {
     trials,
     probes: new ProbeResults(kube, clock),
   };
+  const preparation = { log, causes, sizing, webhook, updateWebhooks };
   return [
-    ...createServiceJobController(context, { log, causes, sizing, webhook, updateWebhooks }),
-    ...createAdhocJobController(context),
+    ...joinKinds({
+      ServiceJob: createServiceJobController(context, preparation),
+      AdhocJob: createAdhocJobController(context),
+    }),
     createCronJobController({ world, kube, clock, recorder, sizing, jobChanges, trials }),
   ];
 }

@@ -58,14 +58,14 @@ function createQueue(
   controller: Controller,
   { clock, rng, log, metrics, budget }: QueueOptions,
 ): WorkQueue {
-  const { name, groupOf, concurrency = DEFAULT_CONCURRENCY } = controller;
+  const { name, isUrgent, concurrency = DEFAULT_CONCURRENCY } = controller;
   return new WorkQueue({
     name,
     clock,
     rng,
     log: log.child({ controller: name }),
     concurrency,
-    groupOf,
+    isUrgent,
     budget,
     work: async (key): Promise<WorkResult> => {
       const startedMs = clock.monotonicMs();

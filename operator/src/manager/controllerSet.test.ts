@@ -266,10 +266,10 @@ test('enqueues nothing after the watches are stopped', () => {
 test('the queues keep the names that metrics and dashboards use', () => {
   expect(operator.set.controllers.map(({ name }) => name).toSorted()).toEqual([
     'adhocJob',
-    'adhocJobInstances',
     'agent',
     'cronJob',
     'guestSizing',
+    'jobInstances',
     'maintenance',
     'notice',
     'podSet',
@@ -279,7 +279,6 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'role',
     'schedulerVictim',
     'serviceJob',
-    'serviceJobInstances',
     'serviceJobUpdate',
     'stage',
     'standIn',

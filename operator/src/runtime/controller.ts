@@ -10,8 +10,8 @@ export interface Controller {
   readonly watches: readonly Watch[];
   /** Number of keys that are reconciled concurrently. Omit it to use the default. */
   readonly concurrency?: number;
-  /** Groups of keys take turns in the queue. By default, each namespace is one group. */
-  readonly groupOf?: (key: string) => string;
+  /** Selects the keys that get a head start in the queue: see `FairKeys`. */
+  readonly isUrgent?: (key: string) => boolean;
   reconcile(key: string): Promise<WorkResult>;
 }
 

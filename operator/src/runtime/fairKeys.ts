@@ -1,64 +1,83 @@
-/** Distinct keys in groups. Groups take turns; within a group, keys are first in, first out. */
-export class FairKeys {
-  readonly #groupOf: (key: string) => string;
-  /** Groups in the order of their turns: after its turn, a group moves to the end. */
-  readonly #groups = new Map<string, Map<string, number>>();
-  readonly #groupByKey = new Map<string, string>();
+/** An urgent key counts as having waited this much longer than it has. */
+const HEAD_START_MS = 30_000;
 
-  constructor(groupOf: (key: string) => string) {
-    this.#groupOf = groupOf;
+/**
+ * Distinct keys that wait for a worker. Urgent keys go first, unless another key has waited
+ * `HEAD_START_MS` longer than all of them, so none starves.
+ */
+export class FairKeys {
+  readonly #isUrgent: (key: string) => boolean;
+  readonly #urgent = new NamespaceTurns();
+  readonly #others = new NamespaceTurns();
+
+  constructor(isUrgent: (key: string) => boolean = () => false) {
+    this.#isUrgent = isUrgent;
   }
 
   get size(): number {
-    return this.#groupByKey.size;
+    return this.#urgent.addedMs.size + this.#others.addedMs.size;
   }
 
   has(key: string): boolean {
-    return this.#groupByKey.has(key);
+    return this.#urgent.addedMs.has(key) || this.#others.addedMs.has(key);
   }
 
-  /** A key that is already queued keeps its place, unless its group has changed. */
+  /** A key that is already queued keeps its place, unless it has become urgent. */
   push(key: string, addedMs: number): void {
-    const name = this.#groupOf(key);
-    const group = this.#groups.get(name);
-    if (group?.has(key)) return;
-    this.#remove(key);
-    if (group === undefined) this.#groups.set(name, new Map([[key, addedMs]]));
-    else group.set(key, addedMs);
-    this.#groupByKey.set(key, name);
+    if (this.#isUrgent(key)) {
+      this.#others.delete(key);
+      if (!this.has(key)) this.#urgent.push(key, addedMs);
+    } else if (!this.has(key)) this.#others.push(key, addedMs);
   }
 
-  #remove(key: string): void {
-    const name = this.#groupByKey.get(key);
-    if (name === undefined) return;
-    this.#groups.get(name)?.delete(key);
-    if (this.#groups.get(name)?.size === 0) this.#groups.delete(name);
-  }
-
-  shift(): string | undefined {
-    const first = this.#groups.entries().next();
-    if (first.done === true) return undefined;
-    const [name, group] = first.value;
-    const next = group.keys().next();
-    this.#groups.delete(name);
-    if (next.done === true) return undefined;
-    group.delete(next.value);
-    if (group.size > 0) this.#groups.set(name, group);
-    this.#groupByKey.delete(next.value);
-    return next.value;
+  shift(mayTake: (namespace: string) => boolean = () => true): string | undefined {
+    return this.#urgent.oldestMs - HEAD_START_MS <= this.#others.oldestMs
+      ? (this.#urgent.shift(mayTake) ?? this.#others.shift(mayTake))
+      : (this.#others.shift(mayTake) ?? this.#urgent.shift(mayTake));
   }
 
   oldestAddedMs(): number | undefined {
-    let oldest: number | undefined;
-    for (const group of this.#groups.values()) {
-      const head = group.values().next();
-      if (head.done !== true && (oldest === undefined || head.value < oldest)) oldest = head.value;
-    }
-    return oldest;
+    return this.size === 0 ? undefined : Math.min(this.#urgent.oldestMs, this.#others.oldestMs);
   }
 
   clear(): void {
-    this.#groups.clear();
-    this.#groupByKey.clear();
+    while (this.size > 0) this.shift();
   }
 }
+
+/** Namespaces take turns. Within a namespace, keys are first in, first out. */
+class NamespaceTurns {
+  /** When each key was added, the oldest first. */
+  readonly addedMs = new Map<string, number>();
+  /** The first namespace has the next turn. */
+  readonly #namespaces = new Map<string, Set<string>>();
+
+  get oldestMs(): number {
+    return this.addedMs.values().next().value ?? Infinity;
+  }
+
+  push(key: string, addedMs: number): void {
+    const namespace = namespaceOfKey(key);
+    this.#namespaces.set(namespace, (this.#namespaces.get(namespace) ?? new Set()).add(key));
+    this.addedMs.set(key, addedMs);
+  }
+
+  delete(key: string): void {
+    this.addedMs.delete(key);
+    const keys = this.#namespaces.get(namespaceOfKey(key));
+    if (keys?.delete(key) && keys.size === 0) this.#namespaces.delete(namespaceOfKey(key));
+  }
+
+  shift(mayTake: (namespace: string) => boolean): string | undefined {
+    for (const [namespace, keys] of this.#namespaces) {
+      const [key] = keys;
+      if (key === undefined || !mayTake(namespace)) continue;
+      this.delete(key);
+      if (this.#namespaces.delete(namespace)) this.#namespaces.set(namespace, keys);
+      return key;
+    }
+    return undefined;
+  }
+}
+
+const namespaceOfKey = (key: string): string => key.slice(0, Math.max(key.indexOf('/'), 0));

@@ -36,11 +36,7 @@ export interface WorkQueueOptions {
    * this failure.
    */
   readonly onFailure?: (error: OperatorError, failures: number) => RequeueRule;
-  /**
-   * Returns a key's group. Keys of one group are processed in order, and groups take turns. By
-   * default, the group is the part of the key before the first slash.
-   */
-  readonly groupOf?: ((key: string) => string) | undefined;
+  readonly isUrgent?: ((key: string) => boolean) | undefined;
   readonly retry?: BackOff;
   /** A failed key waits for its full back-off, even if it is added again. */
   readonly keepsDelay?: boolean;
@@ -78,8 +74,8 @@ interface Delayed {
  * A work queue of keys. The same key is never processed concurrently.
  *
  * Guarantees: a key that is added while queued is processed once. A key that is added during its
- * processing is processed once more. Of several delayed adds, the earliest applies. Groups
- * (see `groupOf`) are served round-robin, so a busy group does not block others. A delay requested by
+ * processing is processed once more. Of several delayed adds, the earliest applies. `FairKeys`
+ * gives the order, so a busy namespace does not block others. A delay requested by
  * the API server or by the key's last result is honoured even if the key is added again.
  */
 export class WorkQueue {
@@ -103,7 +99,7 @@ export class WorkQueue {
 
   constructor(options: WorkQueueOptions) {
     this.#options = options;
-    this.#ready = new FairKeys(options.groupOf ?? namespaceOfKey);
+    this.#ready = new FairKeys(options.isUrgent);
   }
 
   /** Starts processing. Keys may be added before this call. */
@@ -262,8 +258,3 @@ export class WorkQueue {
 
 /** The default failure policy: the table in `errors.ts`. */
 const requeueByCode = (error: OperatorError): RequeueRule => REQUEUE_RULES[error.code];
-
-function namespaceOfKey(key: string): string {
-  const slash = key.indexOf('/');
-  return slash < 0 ? '' : key.slice(0, slash);
-}

@@ -1,5 +1,4 @@
 import { ADHOC_JOBS, type AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Controller } from '../../runtime/controller.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { decideLinkedAdhocJob } from '../dependencies/decideLinkedAdhocJob.ts';
 import { watchFollowerRuns, watchParents } from '../dependencies/dependencyWatches.ts';
@@ -9,6 +8,7 @@ import { withDiscoverable } from '../discovery/withDiscoverable.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { createJobController } from '../shared/jobController.ts';
+import type { KindControllers } from '../shared/jobQueues.ts';
 
 interface AdhocJobReads extends Prepared {
   /** The condition that describes the job's Service, if it has one. */
@@ -16,7 +16,7 @@ interface AdhocJobReads extends Prepared {
 }
 
 /** Runs each instance of an AdhocJob to completion, and deletes the job when it expires. */
-export function createAdhocJobController(context: JobContext): readonly Controller[] {
+export function createAdhocJobController(context: JobContext): KindControllers {
   const { world } = context;
   const services = new ServiceReconciler('AdhocJob', context);
   return createJobController<AdhocJobObject, AdhocJobReads>({

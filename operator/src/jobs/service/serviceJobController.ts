@@ -6,7 +6,7 @@ import {
 import { isNodeReady } from '../../capacity/agents.ts';
 import { emptiedBy } from '../../capacity/emptiedAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
-import { Channel, type Controller, watch } from '../../runtime/controller.ts';
+import { Channel, watch } from '../../runtime/controller.ts';
 import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { USER_BUDGETS } from '../../tasks/rules/jobBudget.ts';
 import { isCordonChange, watchBudgets } from '../budget/budgetWatches.ts';
@@ -22,6 +22,7 @@ import { withPerAgent } from '../perAgent/withPerAgent.ts';
 import { deleteRevisions } from '../shared/deleteRevisions.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { createJobController } from '../shared/jobController.ts';
+import type { KindControllers } from '../shared/jobQueues.ts';
 import { jobOfKind } from '../shared/jobWatches.ts';
 import { InstanceClaims } from '../state/instanceClaims.ts';
 import { withState } from '../state/withState.ts';
@@ -37,7 +38,7 @@ import { NO_SUCCESSORS, type ServiceJobPlan, type SharedFacts } from './types.ts
 export function createServiceJobController(
   context: JobContext,
   preparation: PreparationOptions,
-): readonly Controller[] {
+): KindControllers {
   const { world } = context;
   const webhookAnswers = new Channel();
   const observers = { readiness: new ReadinessWatch(context.clock), stops: new RepeatedStops() };

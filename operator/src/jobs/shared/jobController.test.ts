@@ -125,7 +125,8 @@ test('instances replaced by an update are reported in a single event', async () 
   expect([...all.api.all(PODS)].filter(({ metadata }) => metadata.deletionTimestamp)).toHaveLength(
     2,
   );
-  expect(operator.events.lines).toEqual([expect.stringContaining('shop: Normal Updating: ')]);
+  const killed = 'shop: Normal TaskKilled: killed an instance to replace it: its template changed';
+  expect(operator.events.lines).toEqual([expect.stringContaining(' Updating: '), killed, killed]);
 });
 
 test('stopping a deleted job takes one API write per task and one bulk deletion, and leaves Pod removal to the kubelets', async () => {
@@ -278,7 +279,7 @@ test('refreshes the pending report after one second, then at growing intervals',
     await operator.reconcile('serviceJob', 'apps/shop');
     const fromMs = clock.nowMs();
     keys.length = 0;
-    while (!keys.includes('serviceJobInstances apps/shop') && clock.nowMs() < fromMs + 20_000)
+    while (!keys.includes('jobInstances apps/shop/ServiceJob') && clock.nowMs() < fromMs + 20_000)
       await clock.advance(500);
     delays.push(clock.nowMs() - fromMs);
   }
@@ -383,7 +384,7 @@ test('a job above its limit starts once a reservation for it is bound', async ()
   keys.length = 0;
   const bound = { ...kept, status: { agents: ['node-1'] } };
   all.api.update(RESERVATIONS, bound, { subresource: 'status' });
-  expect(keys).toContain('serviceJobInstances apps/shop');
+  expect(keys).toContain('jobInstances apps/shop/ServiceJob');
   await operator.reconcile('serviceJob', 'apps/shop');
   await clock.advance(100);
   expect([...all.api.all(PODS)]).toHaveLength(1);

@@ -5,12 +5,13 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { refusalReason } from '../../runtime/explainRefusal.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import { adoptTasks } from './adoptTasks.ts';
 import { decideOrphan } from './decideOrphan.ts';
-import { type Prepared } from './gatherJob.ts';
+import { isUpdating, type Prepared } from './gatherJob.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import { setPending } from './jobDemand.ts';
-import { type Cause, JobQueues } from './jobQueues.ts';
+import { type Cause, JobQueues, type KindControllers } from './jobQueues.ts';
 import {
   isLeaving,
   jobOfKind,
@@ -28,7 +29,7 @@ import { STATUS_GAP_MS } from './statusPace.ts';
  */
 export function createJobController<T extends JobObject, Reads extends Prepared>(
   options: JobControllerOptions<T, Reads>,
-): readonly Controller[] {
+): KindControllers {
   const { world, name, kind, cache, jobChanges, otherWatches = [] } = options;
   const { memory } = options.workloads;
   const queues: JobQueues = new JobQueues(options.clock, (key, cause) =>
@@ -44,26 +45,44 @@ export function createJobController<T extends JobObject, Reads extends Prepared>
     (watch: Watch): Watch =>
     () =>
       watch((key) => queues.add(key, memory.has(`${kind}/${key}`) ? cause : firstCause(key)));
-  const watchPods: Watch = (enqueue) =>
+  const controller = (queue: string, cause: Cause, watches?: readonly Watch[]): Controller => ({
+    ...queues.controller(queue, cause, watches),
+    isUrgent: (key) => cache.get(parseKey(key))?.spec.tier === 'production',
+  });
+  return {
+    instances: controller('jobInstances', 'instances'),
+    others: [
+      ...(kind === 'ServiceJob' ? [controller(`${name}Update`, 'step')] : []),
+      // The watches start last, because they feed all the queues.
+      controller(name, 'job', [
+        ...[watchEdits(cache), ...otherWatches].map(wakes('job')),
+        ...watchRecordsAndLimits(world, cache).map(wakes('instances')),
+        ...[watchPods(options, queues), watchJobKeys(jobChanges, kind)].map(wakes('instances')),
+      ]),
+    ],
+  };
+}
+
+function watchPods<T extends JobObject>(
+  { world, kind, cache, workloads }: JobControllerOptions<T>,
+  queues: JobQueues,
+): Watch {
+  return (enqueue) =>
     world.pods.subscribe((event) => {
       const former = event.kind === 'modified' ? event.previous : undefined;
       const [key = former && jobOfKind(kind, former)[0]] = jobOfKind(kind, event.object);
-      if (key === undefined || (isLeaving(event) && !cache.get(parseKey(key)))) return;
-      const { slots, isExpected } = memory.get(`${kind}/${key}`) ?? {};
+      if (key === undefined) return;
+      const job = cache.get(parseKey(key));
+      if (job === undefined && isLeaving(event)) return;
+      const { slots, isExpected } = workloads.memory.get(`${kind}/${key}`) ?? {};
       slots?.see(event);
+      // A ready task needs no replacement, so its watch must not begin behind a backlog of those.
+      const beginsWatch =
+        former && job && isUpdating(job) && taskViewOf(event.object).state.state === 'RUNNING';
       if (isExpected?.(event) === true) queues.addAfter(key, 'instances', STATUS_GAP_MS);
+      else if (beginsWatch) queues.add(key, 'step');
       else enqueue(key);
     });
-  return [
-    queues.controller(name, 'instances'),
-    ...(kind === 'ServiceJob' ? [queues.controller(name, 'step')] : []),
-    // The watches start last, because they feed all the queues.
-    queues.controller(name, 'job', [
-      ...[watchEdits(cache), ...otherWatches].map(wakes('job')),
-      ...watchRecordsAndLimits(world, cache).map(wakes('instances')),
-      ...[watchPods, watchJobKeys(jobChanges, kind)].map(wakes('instances')),
-    ]),
-  ];
 }
 
 /** Decides only the open slots of a steady job, and any other job as a whole. */

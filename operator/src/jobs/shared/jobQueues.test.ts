@@ -29,7 +29,7 @@ function jobWorld(seed: (all: OperatorWorld) => unknown) {
   const { controllers } = new ControllersByHand(all, clock).set;
   const ports = { clock, rng: createSeededRng('jobs'), log: silentLog, metrics: NO_METRICS };
   const queues = new ControllerQueues(
-    controllers.filter(({ name }) => name.includes('Job')),
+    controllers.filter(({ name }) => /job/i.test(name)),
     ports,
   );
   const reads = jest.spyOn(all.world.pods, 'byIndex');

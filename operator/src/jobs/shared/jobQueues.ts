@@ -1,3 +1,4 @@
+import type { JobKind } from '../../../../common/model/job.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import { toOperatorError } from '../../../../common/system/errors.ts';
 import { Semaphore } from '../../../../common/system/semaphore.ts';
@@ -11,23 +12,27 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
  */
 const CAUSES = {
   /** The job was edited, or an object such as its parent, Service or budget has changed. */
-  job: { suffix: '', concurrency: 16 },
+  job: { concurrency: 16 },
   /** One of the job's instances has changed or has something due, or their limits have changed. */
-  instances: { suffix: 'Instances', concurrency: 24 },
-  /** An update takes its next step. `JobContext.restarts` limits the stops of all these workers. */
-  step: { suffix: 'Update', concurrency: 24 },
+  instances: { concurrency: 24 },
+  /** An update watches a successor or takes a step. `JobContext.restarts` limits the stops. */
+  step: { concurrency: 24 },
 } as const;
 
 export type Cause = keyof typeof CAUSES;
+
+interface Queue {
+  readonly enqueue: (key: string) => void;
+  readonly timers: Map<string, { readonly dueMs: number; readonly cancel: CancelTimer }>;
+}
 
 /** Reconciles the jobs of one kind. Guarantees: no job is reconciled by two workers at once. */
 export class JobQueues {
   readonly #clock: Clock;
   readonly #reconcile: (key: string, cause: Cause) => Promise<void>;
-  readonly #queues = new Map<Cause, (key: string) => void>();
+  readonly #queues = new Map<Cause, Queue>();
   /** The jobs that are being reconciled, and the causes that wait for that to end. */
   readonly #running = new Map<string, { lock: Semaphore; waiting: Set<Cause> }>();
-  readonly #timers = new Map<string, { readonly dueMs: number; readonly cancel: CancelTimer }>();
   /** When the `Retry-After` of a job ends. It applies to all causes. */
   readonly #barred = new Map<string, number>();
 
@@ -37,16 +42,17 @@ export class JobQueues {
   }
 
   controller(name: string, cause: Cause, watches: readonly Watch[] = []): Controller {
-    const { suffix, concurrency } = CAUSES[cause];
+    const { concurrency } = CAUSES[cause];
     const connect: Watch = (enqueue) => {
-      this.#queues.set(cause, enqueue);
+      const queue: Queue = { enqueue, timers: new Map() };
+      this.#queues.set(cause, queue);
       return () => {
         this.#queues.delete(cause);
-        for (const key of this.#timers.keys()) this.#cancel(key);
+        for (const { cancel } of queue.timers.values()) cancel();
       };
     };
     return {
-      name: name + suffix,
+      name,
       concurrency,
       watches: [connect, ...watches],
       reconcile: (key) => this.#run(key, cause),
@@ -55,25 +61,21 @@ export class JobQueues {
 
   add(key: string, cause: Cause): void {
     const waiting = this.#running.get(key)?.waiting;
-    if (waiting === undefined) this.#queues.get(cause)?.(key);
+    if (waiting === undefined) this.#queues.get(cause)?.enqueue(key);
     else waiting.add(cause);
   }
 
-  /** A job has one timer: the earliest that was asked for since its last reconcile began. */
+  /** A job has one timer per cause: the earliest since its last reconcile began. */
   addAfter(key: string, cause: Cause, delayMs: number): void {
     const dueMs = this.#clock.monotonicMs() + delayMs;
-    if (!this.#queues.has(cause) || dueMs >= (this.#timers.get(key)?.dueMs ?? Infinity)) return;
-    this.#cancel(key);
+    const timers = this.#queues.get(cause)?.timers;
+    if (timers === undefined || dueMs >= (timers.get(key)?.dueMs ?? Infinity)) return;
+    timers.get(key)?.cancel();
     const cancel = this.#clock.setTimer(Math.max(delayMs, 1), () => {
-      this.#timers.delete(key);
+      timers.delete(key);
       this.add(key, cause);
     });
-    this.#timers.set(key, { dueMs, cancel });
-  }
-
-  #cancel(key: string): void {
-    this.#timers.get(key)?.cancel();
-    this.#timers.delete(key);
+    timers.set(key, { dueMs, cancel });
   }
 
   async #run(key: string, cause: Cause): Promise<WorkResult> {
@@ -91,7 +93,10 @@ export class JobQueues {
     const delayMs = Math.ceil((this.#barred.get(key) ?? -Infinity) - this.#clock.monotonicMs());
     if (delayMs > 0) return { kind: 'requeueAfter', delayMs };
     this.#barred.delete(key);
-    this.#cancel(key);
+    for (const { timers } of this.#queues.values()) {
+      timers.get(key)?.cancel();
+      timers.delete(key);
+    }
     // Every reconcile decides the instances that have changed so far.
     waiting.delete('instances');
     waiting.delete(cause);
@@ -104,4 +109,32 @@ export class JobQueues {
       throw error;
     }
   }
+}
+
+/** The controllers of one kind of job. */
+export interface KindControllers {
+  readonly instances: Controller;
+  readonly others: readonly Controller[];
+}
+
+/**
+ * Gives the instances of both kinds one queue, with the keys `namespace/name/kind`. In a queue of
+ * their own, AdhocJobs would pass the production instances of ServiceJobs.
+ */
+export function joinKinds(kinds: Record<JobKind, KindControllers>): readonly Controller[] {
+  const ownerOf = (key: string) => kinds[key.slice(key.lastIndexOf('/') + 1) as JobKind].instances;
+  const withoutKind = (key: string): string => key.slice(0, key.lastIndexOf('/'));
+  const joined: Controller = {
+    ...kinds.ServiceJob.instances,
+    watches: Object.entries(kinds).flatMap(([kind, { instances }]) =>
+      instances.watches.map(
+        (watch): Watch =>
+          (enqueue) =>
+            watch((key) => enqueue(`${key}/${kind}`)),
+      ),
+    ),
+    isUrgent: (key) => ownerOf(key).isUrgent?.(withoutKind(key)) === true,
+    reconcile: (key) => ownerOf(key).reconcile(withoutKind(key)),
+  };
+  return [joined, ...Object.values(kinds).flatMap(({ others }) => others)];
 }

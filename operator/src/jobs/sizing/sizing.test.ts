@@ -517,7 +517,7 @@ test("the controller writes sizing data to the job's status, and the Role's stat
     operator.set.sizing.observe('node-1', used);
     await clock.advance(5_000);
   }
-  expect(keys).toContain('serviceJobInstances apps/shop');
+  expect(keys).toContain('jobInstances apps/shop/ServiceJob');
   await operator.reconcile('serviceJob', 'apps/shop');
   const job = all.api.get(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }) as ServiceJobObject;
   expect(job.status?.sizing?.saves).toEqual({ cpus: '1760m' });

@@ -28,13 +28,13 @@ export const nextRefresh = ({ roles, quotas }: World): WorkResult => ({
   delayMs: Math.max(REFRESH_MS, (1000 * (roles.size + quotas.size)) / CHECKS_PER_SECOND),
 });
 
-/** Queues edited objects in their own lane, which takes turns with the periodic refreshes. */
+/** Queues edited objects ahead of the periodic refreshes. */
 export const editsFirst = (
   cache: CacheReader<RoleObject | QuotaObject>,
-): Pick<Controller, 'watches' | 'groupOf'> => ({
+): Pick<Controller, 'watches' | 'isUrgent'> => ({
   watches: [watch(cache, (event) => (isSpecChange(event) ? ownKey(event) : []))],
-  groupOf(name) {
+  isUrgent(name) {
     const { metadata, status } = cache.get({ name }) ?? {};
-    return status?.observedGeneration === metadata?.generation ? 'refreshed' : 'edited';
+    return status?.observedGeneration !== metadata?.generation;
   },
 });

@@ -403,7 +403,7 @@ test('does not write a status whose values are unchanged', async () => {
 });
 
 test('an edited Quota does not wait for the refreshes of all others', async () => {
-  const queue = new FairKeys(quotaController().groupOf ?? (() => ''));
+  const queue = new FairKeys(quotaController().isUrgent);
   for (const role of ['a', 'b', 'c']) {
     all.make(QUOTAS, role, { role, limits: { cpus: '1' } });
     await reconcile(`Quota/${role}`);
@@ -411,7 +411,7 @@ test('an edited Quota does not wait for the refreshes of all others', async () =
   }
   all.api.patch(QUOTAS, { name: 'c' }, 'merge', { spec: { limits: { cpus: '2' } } });
   queue.push('c', 0);
-  expect([queue.shift(), queue.shift()]).toEqual(['a', 'c']);
+  expect([queue.shift(), queue.shift()]).toEqual(['c', 'a']);
 });
 
 test('in a large cluster, statuses show a task and a node that have only just changed', async () => {

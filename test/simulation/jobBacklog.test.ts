@@ -1,0 +1,50 @@
+import { expect, test } from '@jest/globals';
+import { isoTime } from '../../common/model/timestamps.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ended } from '../support/operatorWorld.ts';
+import { imageOf, Shop } from './shop.ts';
+
+const JOBS = 80;
+const BATCH = {
+  role: 'eng',
+  template: { image: 'good:batch', resources: { cpus: '10m', mem: '16Mi' } },
+};
+
+const having = (shop: Shop, image: string) => shop.ready().filter((pod) => imageOf(pod) === image);
+
+test('in a backlog, a production instance is replaced before batch work of either kind', async () => {
+  const shop = new Shop({ instances: 1, tier: 'production' });
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', guarantees: { cpus: '4', mem: '4Gi' } });
+  for (let at = 0; at < JOBS; at += 1) {
+    shop.all.make(SERVICE_JOBS, `service-${at}`, BATCH);
+    shop.all.make(ADHOC_JOBS, `adhoc-${at}`, { ...BATCH, instances: 2, parallelism: 1 });
+  }
+  await shop.until('started', () => shop.ready().length === 2 * JOBS + 1);
+  await shop.clock.advance(60_000);
+  const created: string[] = [];
+  shop.all.api.onCommit(({ ref, change }) => {
+    if (ref.kind === 'Pod' && change.type === 'added') created.push(change.object.metadata.name);
+  });
+  shop.callMs = 10;
+  const nowMs = shop.clock.nowMs();
+  for (const { metadata } of [...having(shop, 'good:batch'), ...having(shop, 'good:1')])
+    shop.all.report(metadata.name, ended(0, isoTime(nowMs), isoTime(nowMs - 600_000)));
+  await shop.until('all are replaced', () => created.length === 2 * JOBS + 1);
+  // The workers are busy with some jobs before the production task ends.
+  expect(created.findIndex((name) => name.startsWith('shop-'))).toBeLessThan(JOBS / 2);
+});
+
+test('an update watches its successor and takes its next step while replacements are stuck', async () => {
+  const shop = new Shop({ instances: 2, update: { watchSeconds: 2, maxSurge: 0 } });
+  for (let at = 0; at < JOBS; at += 1) shop.all.make(SERVICE_JOBS, `service-${at}`, BATCH);
+  await shop.until('started', () => shop.ready().length === JOBS + 2);
+  await shop.clock.advance(15_000);
+  shop.change({ image: 'late:2' });
+  await shop.until('the successor', () => shop.images.includes('late:2'));
+  await shop.clock.advance(5_000);
+  shop.hangs = (what) => what.includes(' service-');
+  for (const { metadata } of having(shop, 'good:batch')) shop.all.api.delete(PODS, metadata);
+  await shop.until('the next stop', () => having(shop, 'good:1').length === 0, 10_500);
+  expect(having(shop, 'good:batch')).toEqual([]);
+});
