@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { isoTime } from '../../common/model/timestamps.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { ended } from '../support/operatorWorld.ts';
@@ -80,12 +80,26 @@ test('in a busy cluster, an updated instance costs four writes of Pods and a sha
   });
   shop.change({ image: 'good:2' });
   await shop.until('updated', shop.state('ROLLED_FORWARD'), 600_000);
-  expect(writes.length / instances).toBeGreaterThan(4);
-  expect(writes.length / instances).toBeLessThanOrEqual(4.5);
+  // The recorder limits the writes of counts, for all repeated events together.
+  const own = writes.filter((what) => !what.startsWith('patch events'));
+  expect(own.length / instances).toBeGreaterThan(4);
+  expect(own.length / instances).toBeLessThanOrEqual(4.5);
   // The next change comes after a watch of 10 s at the latest, and waits 30 s.
   expect(Math.max(...shownMs.map((ms, at) => ms - (shownMs[at - 1] ?? ms)))).toBeLessThanOrEqual(
     40_000,
   );
+});
+
+test('the stops of an update are one TaskKilled event with a count', async () => {
+  const shop = new Shop();
+  await shop.untilRolledOut('good:1');
+  shop.change({ image: 'good:2' });
+  await shop.untilRolledOut('good:2');
+  await shop.clock.advance(30_000);
+  const events = [...shop.all.api.all(EVENTS)];
+  expect(events.filter((event) => 'reason' in event && event.reason === 'TaskKilled')).toMatchObject([
+    { note: 'killed an instance to replace it: its template changed', series: { count: 4 } },
+  ]);
 });
 
 async function withUnwrittenStop(): Promise<Shop> {

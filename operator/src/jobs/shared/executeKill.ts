@@ -17,11 +17,12 @@ export async function executeKill(
     graceSeconds,
     nowMs: options.clock.nowMs(),
   });
-  // An update has one event for all its instances. The journal records each kill.
-  if (kill.leavesFirst === true || kill.intent === 'restart') return;
+  if (kill.leavesFirst === true) return;
   const which = `instance ${kill.task.instance} on ${kill.task.agent}`;
+  // The kills of an update are merged into one event with a count. The journal records each kill.
+  const what = kill.intent === 'restart' ? 'an instance to replace it' : which;
   if (outcome.kind === 'stopped')
-    options.recorder.event(object, 'Normal', 'TaskKilled', `killed ${which}: ${kill.why}`);
+    options.recorder.event(object, 'Normal', 'TaskKilled', `killed ${what}: ${kill.why}`);
   else
     options.recorder.event(
       object,
