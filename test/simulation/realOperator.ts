@@ -33,20 +33,19 @@ export const realOperator = (
     },
   });
 
-/** Starts an operator for an example test. The clock that it returns can pause, kill and stop it. */
+/** Starts an operator for an example test. The clock that it returns can pause and kill it. */
 export function startRealOperator(
   world: FakeClock,
   ports: Pick<ProcessPorts, 'identity' | 'kube' | 'webhook'>,
-): ProcessClock & Pick<Operator, 'stop'> {
+): ProcessClock {
   const clock = world.forProcess();
   const rng = createSeededRng(ports.identity);
   const illegalTransition = (from: string, to: string): void => {
     throw new Error(`a task that was ${from} is ${to}`);
   };
   const given = { ...ports, clock, rng, ids: seededIds(rng), log: silentLog, illegalTransition };
-  const operator = realOperator(given);
-  void operator.start();
-  return Object.assign(clock, { stop: () => operator.stop() });
+  void realOperator(given).start();
+  return clock;
 }
 
 /** In the seeds 1,000 to 1,999, every status waits as long as it would in a busy cluster. */

@@ -6,7 +6,7 @@ import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/
 import { SlowTransport } from '../support/fakeApi/directTransport.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
-import { FakeClock } from '../support/fakeClock.ts';
+import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
 import type { PodStep } from '../support/kubelets/kubelets.ts';
 import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
@@ -92,7 +92,7 @@ export class Shop {
   gate: (question: object, url: string) => Promise<WebhookAnswer> = () =>
     Promise.reject(new Error('refused'));
   readonly asked: object[] = [];
-  #process: ReturnType<typeof startRealOperator>;
+  #process: ProcessClock;
 
   constructor(spec: Change = {}) {
     const { api } = this.all;
@@ -139,7 +139,7 @@ export class Shop {
     });
   }
 
-  start(identity: string): ReturnType<typeof startRealOperator> {
+  start(identity: string): ProcessClock {
     const refusal = (what: string) => this.refusal(what, identity);
     const transport = new SlowTransport(this.clock, refusal, (what) =>
       this.hangs(what) ? Infinity : this.callMs,
@@ -169,13 +169,6 @@ export class Shop {
   replaceOperator(identity: string): void {
     this.#process.kill();
     this.#process = this.start(identity);
-  }
-
-  /** Shuts the operator down in order. */
-  async stopOperator(withinMs: number): Promise<void> {
-    let isStopped = false;
-    void this.#process.stop().then(() => (isStopped = true));
-    await this.until('the operator has stopped', () => isStopped, withinMs);
   }
 
   get job(): ServiceJobObject {

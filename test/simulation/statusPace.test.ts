@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { decodeIndexRanges } from '../../common/model/indexRanges.ts';
+import { LABEL } from '../../common/model/labels.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
 import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -80,8 +82,8 @@ test('in a busy cluster, an updated instance costs four writes of Pods and a sha
   });
   shop.change({ image: 'good:2' });
   await shop.until('updated', shop.state('ROLLED_FORWARD'), 600_000);
-  // The recorder limits the writes of counts, for all repeated events together.
-  const own = writes.filter((what) => !what.startsWith('patch events'));
+  // The stops are one event. The recorder limits how often it writes the counts of all events.
+  const own = writes.filter((what) => !what.includes(' events '));
   expect(own.length / instances).toBeGreaterThan(4);
   expect(own.length / instances).toBeLessThanOrEqual(4.5);
   // The next change comes after a watch of 10 s at the latest, and waits 30 s.
@@ -97,32 +99,47 @@ test('the stops of an update are one TaskKilled event with a count', async () =>
   await shop.untilRolledOut('good:2');
   await shop.clock.advance(30_000);
   const events = [...shop.all.api.all(EVENTS)];
-  expect(events.filter((event) => 'reason' in event && event.reason === 'TaskKilled')).toMatchObject([
+  expect(
+    events.filter((event) => 'reason' in event && event.reason === 'TaskKilled'),
+  ).toMatchObject([
     { note: 'killed an instance to replace it: its template changed', series: { count: 4 } },
   ]);
 });
 
-async function withUnwrittenStop(): Promise<Shop> {
+test.each([{}, { batchSize: 3 }, { batchSize: 2, waitForBatch: true }])(
+  'the stored status names each stopped instance, which earlier releases rely on: %j',
+  async (update) => {
+    const { shop } = await busyCluster(7);
+    const named = new Set<boolean>();
+    shop.all.api.onCommit(() => {
+      const replaced = decodeIndexRanges(shop.job.status?.update?.replaced ?? '');
+      for (const { metadata } of stoppingIn(shop))
+        named.add(replaced.has(Number(metadata.labels?.[LABEL.instance])));
+    });
+    shop.stopMs.set('good:1', 2_000);
+    shop.change({ image: 'good:2', update });
+    await shop.until('updated', shop.state('ROLLED_FORWARD'));
+    expect([...named]).toEqual([true]);
+  },
+);
+
+const stoppingIn = (shop: Shop) => shop.live.filter(({ metadata }) => metadata.deletionTimestamp);
+
+test('a new leader tells a stopped instance from a lost one, although the status names both', async () => {
   const { shop } = await busyCluster(4);
   shop.stopMs.set('good:1', 3_000);
   shop.change({ image: 'good:2' });
   await shop.until(
     'the second stop',
-    () =>
-      shop.images[0] === 'good:2' && shop.live.some(({ metadata }) => metadata.deletionTimestamp),
+    () => shop.images[0] === 'good:2' && stoppingIn(shop).length > 0,
   );
-  expect(shop.job.status?.update?.replaced).toBe('0');
-  return shop;
-}
-
-test('a new leader continues an update whose last stop only the Pod records', async () => {
-  const shop = await withUnwrittenStop();
+  expect(shop.job.status?.update?.replaced).toBe('1-3');
   shop.replaceOperator('two');
   // A pause leaves an instance that the update has not stopped with its former template.
   shop.change({ update: { paused: true } });
-  await shop.until('the successor', () => shop.ready().length === 4);
+  await shop.lose(1);
+  await shop.until('the successors', () => shop.ready().length === 4);
   expect(shop.images).toEqual(['good:2', 'good:2', 'good:1', 'good:1']);
-  expect(shop.fewestReady).toBe(3);
 });
 
 test('an update whose status waits stops no instance after a pause that its plan did not know', async () => {
@@ -134,7 +151,7 @@ test('an update whose status waits stops no instance after a pause that its plan
   shop.change({ image: 'good:2' });
   await shop.until('paused', shop.state('ROLL_FORWARD_PAUSED'));
   await shop.clock.advance(5_000);
-  expect(shop.images).toEqual(['good:2', 'good:1', 'good:1', 'good:1']);
+  expect(shop.images).toEqual(['good:2', 'good:2', 'good:1', 'good:1']);
 });
 
 test.each<[string, (shop: Shop, pod: Pod) => unknown]>([
@@ -179,7 +196,7 @@ test('in a busy cluster, an instance whose stop meets a conflict stays in its ba
   const { shop } = await busyCluster(4);
   shop.change({ image: 'good:2', update: { batchSize: 2, waitForBatch: true } });
   shop.stopMs.set('good:1', 5_000);
-  const stopping = () => shop.live.filter(({ metadata }) => metadata.deletionTimestamp).length;
+  const stopping = () => stoppingIn(shop).length;
   await shop.until('the first batch', () => shop.images[1] === 'good:2' && stopping() === 0);
   const { metadata } = shop.live.findLast((pod) => imageOf(pod) === 'good:1') as Pod;
   const edit = { metadata: { annotations: { note: 'changed by another client' } } };
@@ -228,12 +245,16 @@ test('an update passes 23 others whose second stop is never answered', async () 
   expect(shop.images.filter((image) => image === 'good:1')).toHaveLength(names.length);
 });
 
-test.each([
-  ['writes the last stop of an update to its status, for earlier releases', false, '1'],
-  ['does not wait long for a status write', true, '0'],
-])('a leader that shuts down %s', async (_what, hangs, replaced) => {
-  const shop = await withUnwrittenStop();
-  shop.hangs = (what) => hangs && what.includes('servicejobs');
-  await shop.stopOperator(3_000);
-  expect(shop.job.status?.update?.replaced).toBe(replaced);
+test('a new leader completes the batch that the former one had begun to stop', async () => {
+  const shop = new Shop({ instances: 6 });
+  await shop.untilRolledOut('good:1');
+  shop.hangs = (what) => /^patch pods shop-.*-3-0$/.test(what);
+  shop.change({ image: 'good:2', update: { batchSize: 2, waitForBatch: true } });
+  const old = () => shop.images.filter((image) => image === 'good:1').length;
+  await shop.until('half of the second batch', () => old() === 3);
+  shop.hangs = () => false;
+  shop.replaceOperator('two');
+  await shop.until('the successor', () => shop.ready().length === 6);
+  await shop.clock.advance(5_000);
+  expect(old()).toBe(2);
 });

@@ -162,17 +162,3 @@ test.each<[string, object, readonly string[]]>([
     fields.map((field) => ['UpdateUnfinished', field]),
   );
 });
-
-test('a running update is listed even if the release knows all its fields', async () => {
-  const updating = {
-    kind: 'ServiceJob',
-    metadata: { name: 'a', generation: 2 },
-    status: { observedGeneration: 2, update: ROLLING },
-  };
-  const harms = decideHarms({
-    release: await readRelease('8c42a8d9'),
-    crds: CRDS,
-    objects: [updating],
-  });
-  expect(harms.map(({ reason }) => reason)).toEqual(['UpdateRunning']);
-});

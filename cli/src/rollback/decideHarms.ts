@@ -20,7 +20,7 @@ export interface ClusterObject extends KubeObject {
   readonly status?: {
     readonly result?: string;
     readonly observedGeneration?: number;
-    readonly update?: { readonly state?: string; readonly finishedAt?: string };
+    readonly update?: { readonly finishedAt?: string };
   };
 }
 
@@ -53,11 +53,6 @@ export const REASONS = {
   UpdateUnfinished: {
     effect: 'tasks may still run an earlier template with these fields, which the release lacks',
     remedy: 'wait until the update has finished; mezzo job why says what holds it back',
-  },
-  UpdateRunning: {
-    effect:
-      'the release may take an instance that the update has just stopped for lost, and stop the next batch early',
-    remedy: 'wait until the update has finished, or stop it with mezzo job pause',
   },
   FieldLost: {
     effect: 'the release ignores these fields, and its CRDs delete them for good',
@@ -139,12 +134,10 @@ function findingsOf(object: ClusterObject, facts: RollbackFacts): readonly Findi
     ],
   );
   if (findings.length > 0 || release.keepsLaterSettings || !mayBeUpdating(object)) return findings;
-  const earlier = revisions
+  return revisions
     .filter(({ metadata }) => metadata.labels?.[LABEL.jobUid] === object.metadata.uid)
     .flatMap(({ data }) => compareFields({ spec: { ...object.spec, ...data } }, released))
-    .map(({ path }): Finding => ['UpdateUnfinished', path]);
-  const isRolling = object.status?.update?.state?.startsWith('ROLLING_') === true;
-  return earlier.length === 0 && isRolling ? [['UpdateRunning']] : earlier;
+    .map(({ path }) => ['UpdateUnfinished', path]);
 }
 
 const mayBeUpdating = ({ kind, metadata, status = {} }: ClusterObject): boolean =>

@@ -99,7 +99,6 @@ export interface ControllerSetOptions {
 /** The controllers of one process, wired to each other. Nothing runs until it is started. */
 export interface ControllerSet {
   readonly jobs: Pick<JobWorkloads, 'memory'>;
-  readonly pace: Pick<StatusPace, 'flush'>;
   readonly controllers: readonly Controller[];
   readonly loop: AllocationLoop;
   readonly scheduling: Scheduling;
@@ -160,7 +159,6 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
   return {
     ...parts,
-    pace,
     loop,
     holds,
     placeholders,

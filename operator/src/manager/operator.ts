@@ -257,10 +257,6 @@ class OperatorProcess implements Operator {
 
   async stop(): Promise<void> {
     this.#leave('stopped');
-    if (this.isLeader())
-      await this.#controllers.pace.flush().catch((error: unknown) => {
-        this.#options.log.info("a job's status is left to the next leader", { error });
-      });
     await this.#journal?.flush();
     await this.#election.stop();
     await Promise.all([this.#watches.stop(), this.#recorder.stop()]);

@@ -19,6 +19,7 @@ import { type StepEnd, stepEnd } from './updateSteps.ts';
 
 export interface RollingPlan {
   readonly restart: readonly TaskView[];
+  readonly upcoming?: readonly number[];
   /** A successor without an entry in `successors.agents` takes its old task's agent. */
   readonly successors: SuccessorRoom;
   readonly status: UpdateStatus | undefined;
@@ -242,7 +243,7 @@ function replaceNext(
       held === undefined ? decision.nextWakeMs : facts.nowMs + ROOM_CHECK_MS,
       catchUp.size === 0 ? undefined : facts.nowMs,
     ]),
-    ...(held === undefined ? {} : { held }),
+    ...(held === undefined ? { upcoming: decision.upcoming } : { held }),
     catchUp,
     isProven: false,
   };

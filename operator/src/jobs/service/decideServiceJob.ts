@@ -97,7 +97,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
   return {
     status,
     kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
-    beginsBatch: facts.spec.update?.waitForBatch === true && restarts.length > 1,
+    upcoming: rolling.upcoming,
     spared: common.spared,
     releases: common.releases,
     demand: startable(forRolling, withProbation(forRolling, common.demand), { numbers, rolling }),

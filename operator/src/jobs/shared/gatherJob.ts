@@ -110,7 +110,7 @@ export function gatherJob<T extends JobObject>(
     // A deletion with `--cascade=orphan` has taken the owner from the other Pods.
     .filter(({ pod }) => !stopping || ownerOf(pod) !== undefined)
     .map((task) => withProbeResult(task, prepared.probes));
-  const status = withStoppedInstances(object.status ?? {}, tasks) as NonNullable<T['status']>;
+  const status = withStoppedInstances(object, tasks) as NonNullable<T['status']>;
   const late = comingOf(options.lateCreates, anywhere.jobUid);
   const placed = withComing(tasks, late.coming);
   const domain = gatherDomain(options.world, object.spec, placed, nowMs);

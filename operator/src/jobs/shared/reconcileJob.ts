@@ -24,7 +24,7 @@ import type { Cause, JobQueues } from './jobQueues.ts';
 import { OpenSlots } from './openSlots.ts';
 import { recordClosure } from './recordClosure.ts';
 import type { JobFacts, JobPart, JobPlan, JobStatus } from './types.ts';
-import { hasUnwrittenFailure } from './unwritten.ts';
+import { hasUnwrittenFailure, withUpcomingStops } from './unwritten.ts';
 import { updateJobStatus } from './updateJobStatus.ts';
 import { withPosition } from './withPosition.ts';
 import { beginsRestart, type ReconciledJob, writeTasks } from './writeTasks.ts';
@@ -139,7 +139,8 @@ function planOf<T extends JobObject>(
   kept: string | undefined,
 ): JobPlan<NonNullable<T['status']>> {
   const decided = options.decide(facts, object, prepared);
-  const checked = withDropped(withGangStatus(decided.status, facts.gang), facts, prepared?.trial);
+  const announced = withUpcomingStops(decided);
+  const checked = withDropped(withGangStatus(announced, facts.gang), facts, prepared?.trial);
   // An AdhocJob cannot grow, so its status needs no record of its size.
   const status = options.kind === 'ServiceJob' ? withAllowance(checked, facts.closure) : checked;
   const closed = closureRemark(facts.closure, decided.condition);

@@ -1,13 +1,10 @@
 import type { Clock } from '../../../../common/ports/clock.ts';
-import { tryEach } from '../../runtime/tryEach.ts';
 import { MAX_DELAY_MS } from './decideStatusDelay.ts';
 
 /** The minimum time between two writes of one job's status, unless the second cannot wait. */
 export const STATUS_GAP_MS = 1_000;
 /** A change waits `perJobMs` for each changing job beyond `fewJobs`, so that others can join it. */
 const LIMIT = { fewJobs: 20, perJobMs: 1_000 };
-/** The next leader waits for the flush, so it must be short. */
-const FLUSH = { maxMs: 2_000, concurrency: 32 };
 
 /** Limits the status writes of all jobs together. Times are on the monotonic clock. */
 export class StatusPace {
@@ -16,9 +13,7 @@ export class StatusPace {
   readonly #changing = new Map<string, { seenMs: number; writtenMs: number }>();
   /** Since when each job's status has waited, and when each of the `MAX_DELAY_MS` ends for it. */
   readonly #delays = new Map<string, { firstMs: number; deadlines: readonly number[] }>();
-  readonly #lastWrites = new Map<string, () => Promise<unknown>>();
   readonly #fewJobs: number;
-  #isFlushed = false;
 
   constructor(clock: Clock, fewJobs = LIMIT.fewJobs) {
     this.#fewJobs = fewJobs;
@@ -27,7 +22,6 @@ export class StatusPace {
 
   /** Returns how long a changed status still waits. If the result is 0, the caller writes it. */
   waitMs(jobKey: string, maxMs: number): number {
-    if (this.#isFlushed) return 0;
     const nowMs = this.#clock.monotonicMs();
     const { writtenMs = -Infinity } = this.#changing.get(jobKey) ?? {};
     this.#changing.delete(jobKey);
@@ -50,21 +44,5 @@ export class StatusPace {
   /** Call it when the job's stored status is up to date, or the job is gone. */
   forget(jobKey: string): void {
     this.#delays.delete(jobKey);
-    this.#lastWrites.delete(jobKey);
-  }
-
-  /** Sets how `flush` writes the waiting status of a job. */
-  onFlush(jobKey: string, write: () => Promise<unknown>): void {
-    this.#lastWrites.set(jobKey, write);
-  }
-
-  /** Call it before the lease is released. Afterwards no status waits. Errors: as `tryEach`. */
-  async flush(): Promise<void> {
-    this.#isFlushed = true;
-    const writes = [...this.#lastWrites.values()];
-    const written = tryEach(writes, async (write) => void (await write()), FLUSH.concurrency);
-    const late = Promise.withResolvers<void>();
-    const cancel = this.#clock.setTimer(FLUSH.maxMs, late.resolve);
-    await Promise.race([written, late.promise]).finally(cancel);
   }
 }

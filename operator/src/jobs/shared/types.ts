@@ -131,8 +131,8 @@ export interface JobPlan<Status> {
   readonly isQueued: boolean;
   /** True if the job is to be deleted, because its time to live has expired. */
   readonly isExpired?: boolean;
-  /** True if `kills` must be completed together. If they are interrupted, only the status says so. */
-  readonly beginsBatch?: boolean;
+  /** The instances that an update is going to stop after those in `kills`. */
+  readonly upcoming?: readonly number[] | undefined;
   readonly steady?: SteadyJob | undefined;
   readonly wakeAtMs: number | undefined;
 }

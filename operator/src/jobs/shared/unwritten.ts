@@ -1,21 +1,48 @@
-/** Until a job's status is written, its Pods are the record of stops and failures. */
-import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+/** Rules for a status that is written late. Meanwhile the Pods record stops and failures. */
+import {
+  decodeIndexRanges,
+  encodeIndexRanges,
+  IndexRanges,
+} from '../../../../common/model/indexRanges.ts';
+import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { newestTasks } from './decideSlotPlan.ts';
-import type { JobPlan, JobStatus } from './types.ts';
+import type { JobFacts, JobPlan, JobStatus } from './types.ts';
 
-/** Brings `status.update.replaced` up to date with the stops and successors that the Pods show. */
-export function withStoppedInstances(status: JobStatus, tasks: readonly TaskView[]): JobStatus {
+/**
+ * Adds the upcoming stops to `status.update.replaced`, so that they need no write of their own.
+ * Earlier releases know a stop only from that field, and ignore the instances in it that still run.
+ */
+export function withUpcomingStops<Status extends JobStatus>({
+  status,
+  upcoming = [],
+}: JobPlan<Status>): Status {
+  if (status.update === undefined || upcoming.length === 0) return status;
+  const replaced = new IndexRanges(status.update.replaced ?? '', encodeIndexRanges(upcoming)).text;
+  return { ...status, update: { ...status.update, replaced } };
+}
+
+/**
+ * Returns the job's status, with `update.replaced` reduced to the instances that are stopped and
+ * have no successor. With `waitForBatch`, the rest of their batch stays too.
+ */
+export function withStoppedInstances(job: JobObject, tasks: readonly TaskView[]): JobStatus {
+  const { spec, metadata } = job;
+  const status: JobStatus = job.status ?? {};
   if (status.update === undefined || status.update.finishedAt !== undefined) return status;
   const { replaced = '', ...update } = status.update;
   const stopped = new Set(decodeIndexRanges(replaced));
   const wanted = decodeIndexRanges(status.numbers ?? '');
   const recorded = decodeIndexRanges([update.waiting, update.behind].join());
+  const isBatch =
+    'update' in spec &&
+    spec.update?.waitForBatch &&
+    status.observedGeneration === metadata.generation;
   for (const [instance, { pod, templateHash }] of newestTasks(tasks)) {
     if (recorded.has(instance) || !wanted.has(instance)) continue;
     if (isReplaced(pod)) stopped.add(instance);
-    else if (templateHash === status.templateHash) stopped.delete(instance);
+    else if (!isBatch || templateHash === status.templateHash) stopped.delete(instance);
   }
   const ranges = stopped.size === 0 ? {} : { replaced: encodeIndexRanges(stopped) };
   return { ...status, update: { ...update, ...ranges } };
@@ -28,16 +55,16 @@ export function hasUnwrittenFailure(stored: JobStatus, next: JobStatus) {
   return (task: TaskView): boolean => timeIn(next, task) > timeIn(stored, task);
 }
 
-/** True if the Pods may fail to show a batch, a stop or a failure that the stored status lacks. */
+/** True if the stored status lacks a stop that begins now, or a failure that its Pod may lose. */
 export function isRecordAtRisk(
   stored: JobStatus,
-  { status, releases, beginsBatch = false }: JobPlan<JobStatus>,
-  tasks: readonly TaskView[],
+  { status, kills }: JobPlan<JobStatus>,
+  { tasks, defersRestarts }: JobFacts<unknown, unknown>,
 ): boolean {
-  const stopped = decodeIndexRanges(status.update?.replaced ?? '');
+  const recorded = new IndexRanges(stored.update?.replaced ?? '');
+  const restarts = defersRestarts ? [] : kills.filter(({ intent }) => intent === 'restart');
   return (
-    beginsBatch ||
-    releases.some(({ instance }) => stopped.has(instance)) ||
+    restarts.some(({ task }) => !recorded.has(task.instance)) ||
     tasks
       .filter(hasUnwrittenFailure(stored, status))
       .some((task) => !task.terminal || task.deleting)

@@ -3,7 +3,6 @@ import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { decideStatusDelay, MAX_DELAY_MS } from './decideStatusDelay.ts';
-import { isUpdating } from './gatherJob.ts';
 import type { JobControllerOptions } from './jobContext.ts';
 import type { JobMemory } from './jobMemory.ts';
 import { recordDropped } from './recordDropped.ts';
@@ -47,14 +46,11 @@ export async function updateJobStatus<T extends JobObject>(
   const type = NORMAL_REASONS.has(condition.reason) ? 'Normal' : 'Warning';
   const warns = isNew && type === 'Warning';
   const change =
-    (warns && !isQueued) || isRecordAtRisk(stored, plan, facts.tasks)
+    (warns && !isQueued) || isRecordAtRisk(stored, plan, facts)
       ? 'record'
       : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
   const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
-  const write = () => writeStatus<JobObject>(kube, ref, object, status);
-  if (waitMs === 0) await write();
-  // After a rollback of Mezzo, the next leader reads an update's stops only from the status.
-  else if (isUpdating(plan)) pace.onFlush(facts.key, write);
+  if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
   // Instances that wait only for their next offer need no event.
   const isNews = isNew && waitMs === 0 && !(isQueued && condition.reason === 'InstancesPending');
   if ((warns || isNews) && memory.warned !== condition.reason)

@@ -117,6 +117,11 @@ interface Rolling extends UpdateCounts {
   readonly kind: 'Rolling';
   /** Instances to stop now; their replacements use the target template. Add them to `replaced`. */
   readonly restart: readonly number[];
+  /**
+   * Healthy instances that this step still has to stop. Empty until the template has passed a watch,
+   * and with `waitForBatch`, where `replaced` must name only the current batch.
+   */
+  readonly upcoming: readonly number[];
   /** Instances from `behind` that are due to be updated. They start from the target template. */
   readonly catchUp: readonly number[];
   /** Instances being updated, which delay the update of healthy instances. */
@@ -223,15 +228,13 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     // An instance whose stop failed still belongs to its batch.
     (instance) => !isMidBatch || input.before.replaced.has(instance),
   );
-  const room = Math.max(
-    Math.min(
-      input.batchSize - inProgress.length - free.length,
-      batch.places - free.length - catchUp.length,
-      input.disruptionsAllowed ?? input.batchSize,
-      open - free.length - catchUp.length,
-    ),
-    0,
-  );
+  // The rest of a batch has its places, although a new leader watches the earlier batches again.
+  const places =
+    isMidBatch && input.probation?.isSuspect !== true
+      ? input.batchSize - having('Replaced').length
+      : Math.min(input.batchSize - inProgress.length, batch.places - catchUp.length);
+  const moves = Math.min(places, open - catchUp.length) - free.length;
+  const room = Math.max(Math.min(moves, input.disruptionsAllowed ?? input.batchSize), 0);
   const stopped = [...having('Replaced'), ...free];
   const replaceable =
     room === 0 || inTurn.length === 0 ? [] : input.replaceable({ inTurn, count: room, stopped });
@@ -240,6 +243,7 @@ export function decideJobUpdate(input: UpdateInput): UpdateDecision {
     kind: 'Rolling',
     ...figures,
     restart: [...free, ...replaceable],
+    upcoming: figures.arrived === 0 || input.waitForBatch ? [] : having('Outdated').slice(0, open),
     catchUp,
     waitingFor: inProgress,
     absences,
