@@ -42,6 +42,7 @@ test('IndexRanges agrees with the decoded set, whatever the order and overlap of
       const set = decodeIndexRanges(`${left},${right}`);
       expect([ranges.text, ranges.size]).toEqual([encodeIndexRanges(set), set.size]);
       for (let index = 0; index <= 41; index++) expect(ranges.has(index)).toBe(set.has(index));
+      expect([...ranges.missing(30)]).toEqual([...Array(30).keys()].filter((at) => !set.has(at)));
     }),
   );
 });

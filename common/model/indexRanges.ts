@@ -71,6 +71,16 @@ export class IndexRanges {
     return this.#ranges.map(([first, last]) => formatRange(first, last)).join(',');
   }
 
+  /** Yields the indices below `count` that are not in the set, in ascending order. */
+  *missing(count: number): Generator<number> {
+    let index = 0;
+    for (const [first, last] of this.#ranges) {
+      while (index < Math.min(first, count)) yield index++;
+      index = last + 1;
+    }
+    while (index < count) yield index++;
+  }
+
   has(index: number): boolean {
     for (let low = 0, high = this.#ranges.length; low < high; ) {
       const middle = (low + high) >> 1;

@@ -30,6 +30,7 @@ import {
   type WaitingInstances,
   whyWaiting,
 } from '../shared/whyWaiting.ts';
+import { decideSteadyRun } from './decideSteadyRun.ts';
 
 type Spec = AdhocJobObject['spec'];
 type Status = NonNullable<AdhocJobObject['status']>;
@@ -40,7 +41,6 @@ export type AdhocJobFacts = JobFacts<Spec, Status>;
  * are retried. With `isStopped`, a job that has no result yet fails.
  */
 export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan<Status> {
-  const desired = facts.spec.instances ?? 1;
   const timedOut = hasTimedOut(facts);
   // Evaluate this in every reconcile. Tasks are killed after the job's end is recorded, and those
   // kills may fail or be interrupted.
@@ -49,22 +49,14 @@ export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan
   const common = broken === undefined ? planned : planInstances(facts, broken);
   const isCutShort = isStopped || timedOut || broken !== undefined;
   const done = facts.status.result !== undefined || isCutShort;
-  const finished = new IndexRanges(common.slots.finished).size;
-  const failed = new IndexRanges(common.slots.failed).size;
-  const pending = done ? 0 : Math.max(desired - finished - failed - common.live.length, 0);
+  const counts = countsOf(facts, common, done);
+  const { pending } = counts;
   const slots = pending === 0 ? [] : common.slots.pending;
   const { parallelism } = facts.spec;
   const vacating = pending === 0 ? 0 : common.slots.vacating;
   const queue = { instances: Math.max(pending - slots.length - vacating, 0), parallelism };
   const waiting: WaitingInstances = { slots, vacating, queue, blocked: common.blocked };
-  const counts = {
-    desired,
-    ...countStates(common.live),
-    pending,
-    finished,
-    failed,
-  };
-  const result = facts.status.result ?? resultOf({ desired, finished, failed, isCutShort });
+  const result = facts.status.result ?? resultOf({ ...counts, isCutShort });
   const { live } = common;
   const condition = succeededCondition(facts, {
     counts,
@@ -81,9 +73,20 @@ export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan
     releases: common.releases,
     demand: common.demand,
     condition,
+    steady: decideSteadyRun(facts, status, common),
     isQueued: isQueued(facts, waiting),
     wakeAtMs: earliest(common.wakeAtMs, deadlineOf(facts), expiryOf(facts)),
   };
+}
+
+function countsOf({ spec, part }: AdhocJobFacts, { slots, live }: CommonPlan, done: boolean) {
+  const desired = spec.instances ?? 1;
+  const finished = new IndexRanges(slots.finished).size;
+  const failed = new IndexRanges(slots.failed).size;
+  const others = part?.others.size ?? 0;
+  const states = countStates(live);
+  const pending = done ? 0 : Math.max(desired - finished - failed - live.length - others, 0);
+  return { desired, ...states, running: states.running + others, pending, finished, failed };
 }
 
 const planInstances = (facts: AdhocJobFacts, over: string | undefined): CommonPlan =>

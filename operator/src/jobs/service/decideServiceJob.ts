@@ -84,7 +84,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     instances,
     restedAt,
     waiting,
-    replicas: common.live.length + (facts.part?.others ?? 0),
+    replicas: common.live.length + (facts.part?.others.size ?? 0),
     update: withRefusal(facts, rolling.status),
     isProven: rolling.isProven,
   });
@@ -110,7 +110,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
 }
 
 function countsOf(facts: ServiceJobFacts, { live, slots }: CommonPlan) {
-  const { others = 0 } = facts.part ?? {};
+  const others = facts.part?.others.size ?? 0;
   const states = countStates(live, slots.vacating);
   const throttled = slots.pending.filter((slot) => slot.notBeforeMs !== undefined).length;
   const updatedHash = facts.refusal === undefined ? facts.templateHash : askedHashOf(facts);

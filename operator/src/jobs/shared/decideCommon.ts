@@ -68,6 +68,7 @@ export function decideCommon<Spec, Status>(
     replicas: options.replicas,
     jobUidHash: facts.uidHash,
     pods: facts.tasks.map((task) => slotPodOf(task, facts.uidHash)),
+    others: facts.part?.others,
     nowMs: facts.nowMs,
     retentionMs: facts.retentionMs,
     coming: facts.coming,

@@ -16,10 +16,12 @@ export function decideStatusDelay(stored: Report, next: Report): keyof typeof MA
   const [before, after] = [stored.status, next.status];
   // A new leader reads `pending.since`, and deployments wait for Ready.
   const endsWait = isStuck(stored) && before.pending?.since !== after.pending?.since;
-  if (!isFiguresOnly(before, after) || endsWait || (isReady(after) && !isReady(before)))
-    return 'record';
+  // The Pod of a finished task stays until the status has its result.
+  const isRecord = !isFiguresOnly({ ...before, finished: '' }, { ...after, finished: '' });
+  if (isRecord || endsWait || (isReady(after) && !isReady(before))) return 'record';
   // The children of a job that has ended wait until its counts show no task.
   if (stateOf(stored) !== stateOf(next) || after.result !== undefined) return 'state';
+  if (before.finished !== after.finished) return 'state';
   const isSame =
     equalJson(before.counts, after.counts) && equalJson(before.conditions, after.conditions);
   return isSame || after.update?.state.startsWith('ROLLING_') ? 'progress' : 'counts';

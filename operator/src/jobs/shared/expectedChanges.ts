@@ -14,24 +14,30 @@ import type { JobFacts, JobPlan, JobStatus } from './types.ts';
  * state. Call the test once for each change.
  */
 export function expectedChanges(
-  { kind, tasks, starts }: JobFacts<unknown, unknown>,
-  { status, demand, kills, releases }: JobPlan<JobStatus>,
+  { kind, tasks, starts, part, pendingReport }: JobFacts<unknown, unknown>,
+  { status, demand, kills, releases, steady }: JobPlan<JobStatus>,
 ): (event: CacheEvent<Pod>) => boolean {
   const live = tasks.filter(({ terminal }) => !terminal);
   // The first task starts a job's run time, and with `starts` each task admits the next.
   if (live.length === 0 || starts !== undefined) return () => false;
   const occupied = new Set(live.map(({ instance }) => instance));
   const { running = 0, pending = 0 } = status.counts ?? {};
+  const hasBacklog = kind === 'AdhocJob' && pending > demand.length;
+  // Instances that already wait for room take the place of finished ones without a decision.
+  const queued = part && pendingReport ? demand.filter((slot) => !slot.notBeforeMs).length : 0;
+  const liveCount = live.length + (part?.others.size ?? 0);
+  const needsNoPod = ({ instance }: TaskView) =>
+    occupied.has(instance) || steady?.ended?.has(instance);
   return testFor({
     starting: new Set([
       ...demand.map(({ task }) => task.podName),
       ...live.filter(isOnItsWay).map(nameOf),
     ]),
     stopped: new Set(kills.flatMap(({ task, leavesFirst }) => (leavesFirst ? [] : nameOf(task)))),
-    released: new Set(releases.filter(({ instance }) => occupied.has(instance)).map(nameOf)),
+    released: new Set(releases.filter(needsNoPod).map(nameOf)),
     creating: demand.length,
-    finishing: kind === 'AdhocJob' && status.pending === undefined ? live.length : 0,
-    hasBacklog: kind === 'AdhocJob' && running > 0 && pending > demand.length,
+    finishing: kind === 'AdhocJob' ? Math.min(liveCount, hasBacklog ? queued : Infinity) : 0,
+    hasBacklog: hasBacklog && running > 0,
     isWatched: isUpdating({ status }),
   });
 }

@@ -44,6 +44,11 @@ export interface GatherOptions {
   readonly nowMs: number;
   /** Time since which instances have been pending. Used until the status records it. */
   readonly pendingSinceMs?: number | undefined;
+  /**
+   * Set for a steady AdhocJob: since when its next instance has been free to start. Its pending
+   * period also covers the wait for `spec.parallelism`, which needs no report.
+   */
+  readonly queuedSinceMs?: number | undefined;
   /** True if the pending period recorded in the status has ended. */
   readonly isWaitOver?: boolean;
   readonly retentionMs: number;
@@ -140,7 +145,8 @@ export function gatherJob<T extends JobObject>(
   };
   const report = () => withNotes(explainWaiting(cluster, waiting), prepared.waiting?.notes);
   const isReplacing = isUpdating(object) || (hold === undefined && hadAllPlaced(object));
-  const isBrief = isReplacing && nowMs - pendingSinceMs < FIRST_PENDING_REPORT_MS;
+  const briefSinceMs = isReplacing ? pendingSinceMs : hold ? undefined : options.queuedSinceMs;
+  const isBrief = nowMs - (briefSinceMs ?? -Infinity) < FIRST_PENDING_REPORT_MS;
   const mayWait = fault === undefined && !isBrief && lacksTasks(object, placed, part);
   return {
     kind,
@@ -209,7 +215,8 @@ const isRunning = ({ metadata, status = {} }: JobObject): boolean =>
 function lacksTasks(job: JobObject, placed: readonly TaskView[], part?: JobPart): boolean {
   const hasEnded = job.status !== undefined && 'result' in job.status;
   const live = new Set(placed.filter((task) => !task.terminal).map(({ pod }) => pod.metadata.name));
-  return !hasEnded && live.size < (part?.instances.length ?? instancesOf(job));
+  const wanted = part ? (job.spec.instances ?? 1) - part.others.size : instancesOf(job);
+  return !hasEnded && live.size < wanted;
 }
 
 /**

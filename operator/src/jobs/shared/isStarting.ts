@@ -26,5 +26,5 @@ export function isStarting(
   const staying = tasks.filter(
     (task) => !task.terminal && task.templateHash === templateHash && !emptied.has(task.agent),
   );
-  return staying.length < (part?.instances.length ?? job.spec.instances ?? 1);
+  return staying.length + (part?.others.size ?? 0) < (job.spec.instances ?? 1);
 }

@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, ROLES, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../test/support/controllers.ts';
 import { kubeError } from '../../../../test/support/fakeApi/errors.ts';
@@ -26,7 +26,9 @@ function jobWorld(seed: (all: OperatorWorld) => unknown) {
   const all = new OperatorWorld(clock);
   all.node('node-1', { cpu: '64', memory: '64Gi', pods: '1000' });
   seed(all);
-  const { controllers } = new ControllersByHand(all, clock).set;
+  const { controllers, scheduler, loop } = new ControllersByHand(all, clock).set;
+  all.world.pods.subscribeToChanges(() => loop.trigger());
+  const decisions = jest.spyOn(scheduler, 'pendingSinceMs');
   const ports = { clock, rng: createSeededRng('jobs'), log: silentLog, metrics: NO_METRICS };
   const queues = new ControllerQueues(
     controllers.filter(({ name }) => /job/i.test(name)),
@@ -38,6 +40,8 @@ function jobWorld(seed: (all: OperatorWorld) => unknown) {
   return {
     clock,
     all,
+    /** Called once for each decision, about a whole job or some slots. */
+    decisions,
     /** Returns the jobs that were decided as a whole since the last call. Each looks for orphans. */
     decided() {
       const keys = reads.mock.calls.flatMap(([index, key]) => (index === 'job' ? key : []));
@@ -94,7 +98,7 @@ test('a job is not decided for each task that starts or finishes, but at once fo
   await world.reportEach('Pending', RUNNING);
   await world.reportEach('Running', ended(0));
   expect(world.all.world.adhocJobs.get(KEY)?.status?.result).toBe('Succeeded');
-  expect(world.decided().length).toBeLessThan(20);
+  expect(world.decisions.mock.calls.length).toBeLessThan(20);
 });
 
 test('a new job does not wait for the jobs that a new leader has inherited', async () => {
@@ -112,19 +116,44 @@ test('a new job does not wait for the jobs that a new leader has inherited', asy
   expect(order.slice(0, 25)).toContain('ServiceJob/apps/shop');
 });
 
-test('with a backlog, the creation and the start of the next task need no decision', async () => {
-  const spec = { ...SPEC, instances: 1_000, parallelism: 30 };
+test.each([
+  ['spec.parallelism', { parallelism: 100 }, 100, 80],
+  ['room', { template: { image: 'app:1', resources: { cpus: '1', mem: '16Mi' } } }, 64, 20],
+])(
+  '60 finishes never decide a whole AdhocJob that waits for %s',
+  async (_what, more, running, maxDecisions) => {
+    const spec = { ...SPEC, instances: 1_000, ...more };
+    const { all, clock, ...world } = jobWorld((seeded) => seeded.make(ADHOC_JOBS, KEY.name, spec));
+    await world.reportEach('Pending', RUNNING);
+    await clock.advance(20_000);
+    world.decided();
+    world.decisions.mockClear();
+    let statuses = 0;
+    all.api.onCommit(({ ref }) => void (statuses += ref.kind === 'AdhocJob' ? 1 : 0));
+    for (const { metadata } of all.world.pods.list().slice(0, 60)) {
+      all.report(metadata.name, ended(0, isoTime(clock.nowMs())));
+      await clock.advance(50);
+    }
+    await world.reportEach('Pending', RUNNING);
+    await clock.advance(2_000);
+    expect(all.world.adhocJobs.get(KEY)?.status?.counts).toMatchObject({ running, finished: 60 });
+    expect(world.decisions.mock.calls.length).toBeLessThan(maxDecisions);
+    expect(statuses).toBeLessThan(10);
+    await clock.advance(120_000);
+    expect([...all.api.all(PODS)]).toHaveLength(running);
+    expect(world.decided()).toEqual([]);
+  },
+);
+
+test('a steady AdhocJob soon reports why its next instance finds no room', async () => {
+  const spec = { ...SPEC, instances: 10, parallelism: 3 };
   const { all, clock, ...world } = jobWorld((seeded) => seeded.make(ADHOC_JOBS, KEY.name, spec));
   await world.reportEach('Pending', RUNNING);
-  await clock.advance(20_000);
-  world.decided();
-  for (const { metadata } of all.world.pods.list().slice(0, 10)) {
-    all.report(metadata.name, ended(0, isoTime(clock.nowMs())));
-    await world.reportEach('Pending', RUNNING);
-  }
-  expect(world.decided().length).toBeLessThanOrEqual(20);
-  await clock.advance(1_000);
-  expect(all.world.adhocJobs.get(KEY)?.status?.counts).toMatchObject({ running: 30, finished: 10 });
+  all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+  await clock.advance(60_000);
+  all.report(all.world.pods.list()[0]?.metadata.name ?? '', ended(0, isoTime(clock.nowMs())));
+  await clock.advance(3_000);
+  expect(all.world.adhocJobs.get(KEY)?.status?.pending?.heldBack).toHaveLength(1);
 });
 
 test('Retry-After delays every reconcile of its job, and loses none', async () => {

@@ -1,4 +1,4 @@
-import type { JobFault } from '../../../../common/model/job.ts';
+import type { JobFault, JobKind } from '../../../../common/model/job.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
@@ -42,16 +42,20 @@ export interface Reconcile {
 }
 
 function gatherOptions(
-  options: JobContext,
+  options: JobContext & { readonly kind: JobKind },
   jobKey: string,
-  { forbidden, isWaitOver = false }: JobMemory,
+  { forbidden, slots, isWaitOver = false }: JobMemory,
 ): GatherOptions {
+  const nowMs = options.clock.nowMs();
+  const queuedSinceMs = () =>
+    [...options.scheduler.queuedSince(jobKey).values()].reduce<number>((first, ms) => earliest(first, ms), nowMs);
   return {
     world: options.world,
     snapshot: options.snapshot,
     preemption: options.preemption,
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
-    nowMs: options.clock.nowMs(),
+    nowMs,
+    queuedSinceMs: slots && options.kind === 'AdhocJob' ? queuedSinceMs() : undefined,
     // The status may be written seconds later.
     pendingSinceMs: options.scheduler.pendingSinceMs(jobKey),
     isWaitOver,
@@ -121,10 +125,12 @@ function setTimer<T extends JobObject>(
   run: Reconcile,
 ): void {
   const checkMs = plan.demand.length === 0 ? undefined : pendingReportMs(facts, options.world);
+  const isUnexplained = facts.part && plan.isQueued && facts.pendingReport === undefined;
+  const firstMs = isUnexplained ? facts.nowMs + FIRST_PENDING_REPORT_MS : undefined;
   const retryMs = (facts.fault ?? prepared?.refusal)?.retryAtMs;
   const stallMs = stallsAtMs(options.kind, plan.status.conditions);
   const probeMs = prepared?.probes?.dueAtMs;
-  const wakeMs = earliest(plan.wakeAtMs, checkMs, retryMs, stallMs, probeMs);
+  const wakeMs = earliest(plan.wakeAtMs, firstMs, checkMs, retryMs, stallMs, probeMs);
   const isBetweenSteps = isUpdating(plan) && !plan.status.pending && !plan.status.counts?.killing;
   run.queues.addAfter(
     run.key,

@@ -1,3 +1,4 @@
+import type { IndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { JobFault, JobKind, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Closure } from '../../capacity/allowance.ts';
@@ -25,18 +26,20 @@ export type JobStatus = NonNullable<AdhocJobObject['status']> &
 export interface JobPart {
   readonly instances: readonly number[];
   readonly tasks: readonly TaskView[];
-  /** The number of the job's other instances. All of them are ready, with the job's template. */
-  readonly others: number;
+  /** The job's other live instances. All of them are ready, with the job's template. */
+  readonly others: ReadonlySet<number>;
 }
 
-/** A job whose slots can be decided separately: see `decideSteady`. */
+/** A job whose slots can be decided separately: see `decideSteady` and `decideSteadyRun`. */
 export interface SteadyJob {
   /** The instances that the plan covers. */
   readonly instances: readonly number[];
   /** A ready task that is in every part, where it stands for those that are left out. */
   readonly sample: TaskView;
-  /** The names of the Pods in `status.recentFailures`, which may not be written yet. */
+  /** The names of the Pods that the failures in the status are derived from. */
   readonly failed: readonly string[];
+  /** The instances whose result is in the stored status. */
+  readonly ended?: IndexRanges;
 }
 
 /** The inputs to the decision about a job of either kind. */

@@ -10,7 +10,6 @@ import { isFlap } from './flapping.ts';
 import { releaseAtMs } from './slotRelease.ts';
 import {
   type Ended,
-  firstNumbers,
   hasInstance,
   isStopping,
   type Slot,
@@ -89,7 +88,7 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
   );
   const pending = pendingSlots(
     input,
-    slots,
+    { slots, ended },
     (instance) => isWanted(instance) && !vacated.has(instance),
   );
   const wakes = [
@@ -107,9 +106,9 @@ export function decideSlots(input: SlotsInput): SlotsDecision {
   };
 }
 
-function numbersOf({ replicas }: SlotsInput): readonly number[] {
+function numbersOf({ replicas }: SlotsInput, { finished }: Ended): Iterable<number> {
   return typeof replicas === 'number'
-    ? firstNumbers(replicas)
+    ? finished.missing(replicas)
     : [...replicas].toSorted((left, right) => left - right);
 }
 
@@ -141,25 +140,31 @@ function endedInstances({ restart }: SlotsInput, own: readonly SlotPod[]): Ended
 
 function pendingSlots(
   input: SlotsInput,
-  slots: ReadonlyMap<number, Slot>,
+  { slots, ended }: { readonly slots: ReadonlyMap<number, Slot>; readonly ended: Ended },
   isWanted: (instance: number) => boolean,
 ): readonly PendingSlot[] {
-  let occupied = 0;
-  const open: PendingSlot[] = [];
-  const coming = highestComing(input);
-  const limit = input.restart.kind === 'service' ? undefined : input.restart.parallelism;
-  for (const instance of numbersOf(input)) {
-    // Only slots with Pods can be throttled, so `open` already has enough that can start.
-    if (limit !== undefined && open.length >= limit + slots.size && !slots.has(instance)) continue;
-    const pods = slots.get(instance)?.pods ?? [];
+  if (isStopping(input)) return [];
+  const { restart, others } = input;
+  let occupied = others?.size ?? 0;
+  const vacant: number[] = [];
+  for (const { instance, pods } of slots.values()) {
+    if (!hasInstance(input, instance)) continue;
     if (pods.some((pod) => !isTerminal(pod.state))) occupied++;
-    else if (isWanted(instance))
-      open.push(
-        replacementFor(input, { instance, coming: coming.get(instance), last: pods.at(-1) }),
-      );
+    else if (isWanted(instance)) vacant.push(instance);
   }
-  if (limit === undefined) return open;
-  let free = limit - occupied;
+  let free = (restart.kind === 'service' ? Infinity : (restart.parallelism ?? Infinity)) - occupied;
+  const unused: number[] = [];
+  for (const instance of numbersOf(input, ended)) {
+    if (unused.length >= free) break;
+    if (!others?.has(instance) && !slots.has(instance) && isWanted(instance)) unused.push(instance);
+  }
+  const coming = highestComing(input);
+  const open = [...vacant, ...unused]
+    .sort((left, right) => left - right)
+    .map((instance) => {
+      const last = slots.get(instance)?.pods.at(-1);
+      return replacementFor(input, { instance, coming: coming.get(instance), last });
+    });
   // Throttled slots do not count against the parallelism. They are evaluated again when their
   // back-off ends.
   return open.filter((slot) => slot.notBeforeMs !== undefined || free-- > 0);

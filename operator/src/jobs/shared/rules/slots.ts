@@ -62,6 +62,8 @@ export interface SlotsInput {
   readonly replicas: number | ReadonlySet<number>;
   readonly jobUidHash: string;
   readonly pods: readonly SlotPod[];
+  /** Running instances that need no decision. Their Pods are left out of `pods`. */
+  readonly others?: ReadonlySet<number> | undefined;
   readonly nowMs: number;
   /** How long a dead Pod's name stays taken; longer than any API request can be in flight. */
   readonly retentionMs: number;
