@@ -23,6 +23,7 @@ import {
 } from '../shared/decideRunTime.ts';
 import { describeTrouble, describeUnready } from '../shared/describeTask.ts';
 import { recentFailures } from '../shared/recentFailures.ts';
+import { earliest } from '../shared/rules/earliest.ts';
 import type { JobFacts, JobPlan } from '../shared/types.ts';
 import {
   isQueued,
@@ -75,7 +76,7 @@ export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan
     condition,
     steady: decideSteadyRun(facts, status, common),
     isQueued: isQueued(facts, waiting),
-    wakeAtMs: earliest(common.wakeAtMs, deadlineOf(facts), expiryOf(facts)),
+    wakeAtMs: earliest([common.wakeAtMs, deadlineOf(facts), expiryOf(facts)]),
   };
 }
 
@@ -294,9 +295,4 @@ function succeededCondition(
   }
   if (counts.pending > 0) return unknown('InstancesPending', `${waits}${detail}${unready}`);
   return unknown(unreadyReason(live), describeUnready(live));
-}
-
-function earliest(...times: readonly (number | undefined)[]): number | undefined {
-  const known = times.filter((ms) => ms !== undefined);
-  return known.length === 0 ? undefined : Math.min(...known);
 }

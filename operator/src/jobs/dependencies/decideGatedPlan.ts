@@ -62,7 +62,7 @@ function heldPlan(facts: Facts, gate: Gate): JobPlan<Status> {
   const status: Status = {
     ...kept,
     after,
-    // `pending` is left out: these instances do not wait for an offer.
+    // `pending` is left out: these instances do not wait for room.
     counts: { desired: desiredInstances(facts), running: 0 },
     // The progress deadline of a ServiceJob begins when the wait ends.
     conditions: conditions.filter(

@@ -157,7 +157,7 @@ function instancesPending(facts: ServiceJobFacts, input: ReadinessInput): NotRea
   const reason = counts.pending > 0 ? 'InstancesPending' : 'InstancesThrottled';
   if (!isUnderWay(facts.status.update)) return { reason, detail };
   if (updateHeld === undefined && input.waitsOnlyForSurge) return undefined;
-  // Each successor of a healthy update waits for its offer.
+  // Each successor of a healthy update waits for its turn.
   if (updateHeld === undefined && isQueued(facts, waiting)) return { reason: 'Updating', detail };
   const progress = `the update has reached ${counts.updated} of ${counts.desired} instances`;
   return { reason, detail: `${detail}; ${progress}` };

@@ -1,5 +1,6 @@
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { earliest } from '../shared/rules/earliest.ts';
 import { isReturning, ownUpdate } from './currentUpdate.ts';
 import { heldUpdate, missedPulse, pulseDueMs } from './heldUpdate.ts';
 import { failedUpdate, judgeUpdate } from './judgeUpdate.ts';
@@ -195,11 +196,6 @@ function proceed(
   const plan = replaceNext(facts, live, { decision, held, behind, judged });
   const dueMs = judged.state === 'ROLLING_FORWARD' ? pulseDueMs(facts, judged.pulsedAt) : undefined;
   return { ...plan, successors, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };
-}
-
-function earliest(times: readonly (number | undefined)[]): number | undefined {
-  const known = times.filter((ms) => ms !== undefined);
-  return known.length === 0 ? undefined : Math.min(...known);
 }
 
 /** Replaces the instances that are next in line. */

@@ -5,6 +5,7 @@ import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { mustLeaveFirst } from '../../tasks/discovery.ts';
 import { successorAnnotations } from '../../tasks/successor.ts';
 import { type CommonPlan, countStates, decideCommon } from '../shared/decideCommon.ts';
+import { earliest } from '../shared/rules/earliest.ts';
 import type { DemandSlot, KillOrder } from '../shared/types.ts';
 import { isQueued, type WaitingInstances } from '../shared/whyWaiting.ts';
 import { whyBlocked } from '../state/decideState.ts';
@@ -88,12 +89,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     update: withRefusal(facts, rolling.status),
     isProven: rolling.isProven,
   });
-  const wakes = [
-    common.wakeAtMs,
-    rolling.nextWakeMs,
-    isOverdue ? undefined : overdueMs,
-    ...dueTimes(facts),
-  ].filter((ms) => ms !== undefined);
+  const wakes = [common.wakeAtMs, rolling.nextWakeMs, isOverdue ? undefined : overdueMs];
   return {
     status,
     kills: [...common.kills, ...restarts].map((kill) => withServiceRemoval(facts, kill)),
@@ -105,7 +101,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     steady: decideSteady(facts, status, instances),
     condition,
     isQueued: isQueued(facts, waiting),
-    wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes),
+    wakeAtMs: earliest([...wakes, ...dueTimes(facts)]),
   };
 }
 
@@ -134,7 +130,7 @@ function dueTimes(facts: ServiceJobFacts): readonly (number | undefined)[] {
   ];
   return [
     nextGivenUpMs(facts),
-    formerAtMs.filter((ms) => ms > facts.nowMs).toSorted((left, right) => left - right)[0],
+    ...formerAtMs.filter((ms) => ms > facts.nowMs),
     facts.budget?.retryAtMs,
     facts.config?.nextCheckMs,
   ];

@@ -9,7 +9,7 @@ export type StallVerdict =
   | { readonly kind: 'Failed'; readonly cause: string };
 
 const DEFAULT_MAX_WAIT_SECONDS = 3600;
-/** An instance that has room stalls its update only after waiting this long for an offer. */
+/** An instance that has room stalls its update only after waiting this long for its turn. */
 const MAX_OFFER_WAIT_MS = 10_000;
 
 /**
@@ -49,7 +49,7 @@ export function roomStall(
   const { pendingReport: report, nowMs, pendingSinceMs } = facts;
   const awaitsOffer = report?.fits === true && nowMs - pendingSinceMs < MAX_OFFER_WAIT_MS;
   const detail = held ?? facts.rejection?.message ?? (awaitsOffer ? undefined : report?.summary);
-  // Every replaced instance waits briefly for its offer, which is not worth a status write.
+  // Every replaced instance waits briefly for its turn, which is not worth a status write.
   if (detail === undefined) return undefined;
   return {
     maxWaitSeconds: maxWaitSeconds === 0 ? undefined : maxWaitSeconds,

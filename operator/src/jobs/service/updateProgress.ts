@@ -202,7 +202,7 @@ function limitOf(
   );
 }
 
-/** True if an instance has long been waiting for room, and not for its back-off or an offer. */
+/** True if an instance has long been waiting for room, and not for its back-off or its turn. */
 const hasWaitedLong = (facts: ServiceJobFacts, pending: readonly PendingSlot[]): boolean =>
   pending.some(({ notBeforeMs }) => notBeforeMs === undefined) &&
   (facts.pendingReport?.fits !== true || facts.rejection !== undefined) &&

@@ -16,6 +16,7 @@ import {
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
 import { demandOf, newestTasks, slotPodOf } from './decideSlotPlan.ts';
+import { earliest } from './rules/earliest.ts';
 import { DEFAULT_BACKOFF } from './rules/flapping.ts';
 import { decideSlots, type KillWhy, type SlotsDecision } from './rules/jobSlots.ts';
 import type { RestartPolicy, SlotsInput } from './rules/slots.ts';
@@ -128,7 +129,7 @@ export function decideCommon<Spec, Status>(
     demand: startable,
     blocked,
     live: facts.tasks.filter((task) => !task.terminal),
-    wakeAtMs: wakes.length === 0 ? undefined : Math.min(...wakes.map(Number)),
+    wakeAtMs: earliest(wakes),
   };
 }
 

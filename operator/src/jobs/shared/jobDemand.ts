@@ -28,7 +28,7 @@ export const isCalled = (
     (template.podTemplate !== undefined &&
       podTemplateOf(template).spec.containers.some(({ ports = [] }) => ports.length > 0)));
 
-/** Replaces the instances of a job that wait for an offer. */
+/** Replaces the instances of a job that wait for their turn. */
 export function setPending<T extends JobObject>(
   { workloads, scheduler }: JobControllerOptions<T>,
   jobKey: string,

@@ -10,7 +10,7 @@ export interface JobMemory {
   forbidden?: JobFault | undefined;
   slots?: OpenSlots | undefined;
   isExpected?: ReturnType<typeof expectedChanges> | undefined;
-  /** True if the stored status reports instances that only wait for an offer. */
+  /** True if the stored status reports instances that only wait for their turn. */
   isQueued?: boolean;
   /** True if the stored status still shows a pending period that has ended. */
   isWaitOver?: boolean;

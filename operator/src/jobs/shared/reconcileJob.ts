@@ -23,6 +23,7 @@ import type { JobMemory } from './jobMemory.ts';
 import type { Cause, JobQueues } from './jobQueues.ts';
 import { OpenSlots } from './openSlots.ts';
 import { recordClosure } from './recordClosure.ts';
+import { earliest } from './rules/earliest.ts';
 import type { JobFacts, JobPart, JobPlan, JobStatus } from './types.ts';
 import { hasUnwrittenFailure, withUpcomingStops } from './unwritten.ts';
 import { updateJobStatus } from './updateJobStatus.ts';
@@ -47,15 +48,14 @@ function gatherOptions(
   { forbidden, slots, isWaitOver = false }: JobMemory,
 ): GatherOptions {
   const nowMs = options.clock.nowMs();
-  const queuedSinceMs = () =>
-    [...options.scheduler.queuedSince(jobKey).values()].reduce<number>((first, ms) => earliest(first, ms), nowMs);
+  const queued = slots && options.kind === 'AdhocJob' && options.scheduler.queuedSince(jobKey);
   return {
     world: options.world,
     snapshot: options.snapshot,
     preemption: options.preemption,
     rejectionOf: (key: string) => options.scheduler.rejectionOf(key) ?? forbidden,
     nowMs,
-    queuedSinceMs: slots && options.kind === 'AdhocJob' ? queuedSinceMs() : undefined,
+    queuedSinceMs: queued ? earliest([nowMs, ...queued.values()]) : undefined,
     // The status may be written seconds later.
     pendingSinceMs: options.scheduler.pendingSinceMs(jobKey),
     isWaitOver,
@@ -113,7 +113,7 @@ export async function reconcileJob<T extends JobObject>(
       'forbidden',
       memory.forbidden?.message ?? 'missing permission to read an object',
     );
-  setTimer(options, job, { ...plan, wakeAtMs: earliest(plan.wakeAtMs, slotsMs, writeMs) }, run);
+  setTimer(options, job, { ...plan, wakeAtMs: earliest([plan.wakeAtMs, slotsMs, writeMs]) }, run);
   return true;
 }
 
@@ -130,7 +130,7 @@ function setTimer<T extends JobObject>(
   const retryMs = (facts.fault ?? prepared?.refusal)?.retryAtMs;
   const stallMs = stallsAtMs(options.kind, plan.status.conditions);
   const probeMs = prepared?.probes?.dueAtMs;
-  const wakeMs = earliest(plan.wakeAtMs, firstMs, checkMs, retryMs, stallMs, probeMs);
+  const wakeMs = earliest([plan.wakeAtMs, firstMs, checkMs, retryMs, stallMs, probeMs]) ?? Infinity;
   const isBetweenSteps = isUpdating(plan) && !plan.status.pending && !plan.status.counts?.killing;
   run.queues.addAfter(
     run.key,
@@ -160,7 +160,7 @@ async function applyPlan<T extends JobObject>(
   job: ReconciledJob<T>,
   plan: JobPlan<NonNullable<T['status']>>,
   { key, memory, queues }: Reconcile,
-): Promise<number> {
+): Promise<number | undefined> {
   const { object, facts } = job;
   const reported = withPosition(plan, () => options.scheduler.positionOf(facts.key));
   const statusMs = await updateJobStatus(options, { ...job, memory }, reported);
@@ -184,7 +184,7 @@ async function applyPlan<T extends JobObject>(
       uid: facts.uid,
       propagationPolicy: 'Background',
     });
-  return isHeld && takesSteps ? facts.nowMs : earliest(statusMs, bindingMs);
+  return isHeld && takesSteps ? facts.nowMs : earliest([statusMs, bindingMs]);
 }
 
 /**
@@ -219,9 +219,6 @@ function pendingReportMs(
   const maxMs = Math.max(PENDING_REPORT_MS, nodes.size * PENDING_REPORT_MS_PER_AGENT);
   return nowMs + Math.min(Math.max(nowMs - pendingSinceMs, FIRST_PENDING_REPORT_MS), maxMs);
 }
-
-const earliest = (...times: readonly (number | undefined)[]): number =>
-  Math.min(...times.filter((ms) => ms !== undefined));
 
 /**
  * Runs the reads that precede a decision. Returns undefined if a read lacks a permission and

@@ -130,7 +130,7 @@ export interface JobPlan<Status> {
   readonly relabels?: readonly TaskView[];
   readonly releases: readonly TaskView[];
   readonly condition: ConditionValue;
-  /** True if `status` reports instances that only wait for an offer. */
+  /** True if `status` reports instances that only wait for their turn. */
   readonly isQueued: boolean;
   /** True if the job is to be deleted, because its time to live has expired. */
   readonly isExpired?: boolean;

@@ -51,7 +51,7 @@ export async function updateJobStatus<T extends JobObject>(
       : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
   const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
   if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
-  // Instances that wait only for their next offer need no event.
+  // Instances that wait only for their turn need no event.
   const isNews = isNew && waitMs === 0 && !(isQueued && condition.reason === 'InstancesPending');
   if ((warns || isNews) && memory.warned !== condition.reason)
     recorder.event(object, type, condition.reason, condition.message);

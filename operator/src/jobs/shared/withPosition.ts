@@ -1,7 +1,7 @@
 import { roundedPosition } from '../../../../common/model/queuePosition.ts';
 import type { JobPlan } from './types.ts';
 
-/** Adds `status.pending.position`, unless the job has room and only waits for its offer. */
+/** Adds `status.pending.position`, unless the job has room and only waits for its turn. */
 export function withPosition<Status extends { readonly pending?: object | undefined }>(
   plan: JobPlan<Status>,
   positionNow: () => number | undefined,
