@@ -70,6 +70,8 @@ export class Matcher {
   scanned = 0;
   /** The holds in which a task can start now. Their tasks should be placed first. */
   readonly served = new Set<Hold>();
+  /** The holds whose task has its room, but must let other holders start first. */
+  readonly early = new Set<Hold>();
   readonly #input: MatchInput;
   /** The holds that the allocator includes in the rooms of their role, by agent. */
   readonly #held: Map<AgentId, readonly Hold[]>;
@@ -108,8 +110,9 @@ export class Matcher {
     const { group } = task;
     const hold = this.#input.holders.get(task);
     const isAllowed = (host: Room): boolean =>
-      (host.agent.id === hold?.agent && this.served.has(hold)) ||
-      this.#checks().guarantees?.allows(group, host) !== false;
+      !this.#isTooEarly(task, host.agent.id) &&
+      ((host.agent.id === hold?.agent && this.served.has(hold)) ||
+        this.#checks().guarantees?.allows(group, host) !== false);
     const known = hold
       ? undefined
       : this.#rankings
@@ -133,6 +136,20 @@ export class Matcher {
     if (hold === undefined) this.#rankings.set(group, ranking);
     const best = ranking.best(isAllowed, hold?.agent);
     return best ? this.#unlessWasteful(task, best) : { kind: 'missed', ...obstacles };
+  }
+
+  /**
+   * True if the task would keep its topology spread only thanks to holders, which may never start.
+   * The held members of a gang start together.
+   * Source: kube-scheduler's `RunFilterPluginsWithNominatedPods` also checks with and without them.
+   */
+  #isTooEarly(task: PendingTask, agent: AgentId): boolean {
+    const [{ group }, hold] = [task, this.#input.holders.get(task)];
+    if (!group.placement?.spread.length || (group.gang && hold)) return false;
+    const fault = this.#checks().withoutHolders?.contextOf(group).rules?.podFault(agent);
+    if (fault?.code !== 'TopologySpread') return false;
+    if (hold?.agent === agent) this.early.add(hold);
+    return true;
   }
 
   /** A room of an earlier turn may have been offered since, or its quota may be used up. */
@@ -192,14 +209,14 @@ export class Matcher {
   #take(task: PendingTask, host: Room): Placement {
     const [{ group }, agent] = [task, host.agent.id];
     const { rooms, holders, charge } = this.#input;
-    const { simulation, guarantees } = this.#checks();
+    const { simulation, withoutHolders, guarantees } = this.#checks();
     const own = holders.get(task);
     const hold = own?.agent === agent && own.role === group.role && isUsable(own) ? own : undefined;
     const reserved = min(group.resources, host.reserved);
     const placement = { kind: 'placed', task, agent, reserved, hold } as const;
     if (hold === undefined) guarantees?.charge(group, host);
     else this.#held.set(agent, this.#held.get(agent)?.filter((other) => other !== hold) ?? []);
-    simulation.place(group, { ...host });
+    for (const each of [simulation, withoutHolders]) each?.place(group, { ...host });
     charge(placement);
     for (const [other, ranking] of this.#rankings) {
       if (other === group && own === undefined) ranking.notePlaced(agent);
@@ -233,6 +250,10 @@ function checksOf(input: MatchInput, served: ReadonlySet<Hold>) {
   for (const [{ group }, { agent }] of holders) simulation.nominate(group, agent, 1);
   return {
     simulation,
+    withoutHolders:
+      holders.size > 0
+        ? new Simulation<Room>({ ...input, hosts: [], quota: undefined })
+        : undefined,
     guards: holds.filter(({ guard }) => guard !== undefined),
     takesAwaited: takesAwaitedQuota(holds),
     guarantees: guarantees && new GuaranteeGuard(guarantees),

@@ -101,9 +101,9 @@ class Placing {
         const hold = this.#servedHoldOf(demand.task);
         if (hold === undefined) continue;
         if (this.#isFull()) return { placed, unusable, isComplete: false };
+        if (this.#try(line, demand) || this.#matcher.early.has(hold)) continue;
         // The task of a partial hold also needs other room, which may be held for another task.
-        if (!this.#try(line, demand) && fits(line.group.resources, hold.resources))
-          unusable.push(hold);
+        if (fits(line.group.resources, hold.resources)) unusable.push(hold);
       }
     return { placed, unusable, isComplete: this.#takeTurns() };
   }
