@@ -48,6 +48,6 @@ export function startRealOperator(
   return clock;
 }
 
-/** In the seeds 1,000 to 1,999, every status waits as long as it would in a busy cluster. */
+/** In 2 of 25 seeds, and from 1,000 to 1,999, every status waits as long as in a busy cluster. */
 export const statusDelayOf = (seed: string): ConfigChanges =>
-  /^1\d{3}$/.test(seed) ? { fewChangingJobs: -100 } : {};
+  [9, 22].includes(Number(seed) % 25) || /^1\d{3}$/.test(seed) ? { fewChangingJobs: -100 } : {};

@@ -56,6 +56,25 @@ async function manyJobs(instances: number, shopInstances = 0) {
   return { shop, jobs, changeAll };
 }
 
+test('in a busy cluster, a starting job costs three status writes, whatever its size', async () => {
+  const { shop } = await busyCluster(1);
+  const writes = { small: 0, large: 0 };
+  shop.all.api.onCommit(({ ref, change: { type, object } }) => {
+    const { name } = object.metadata;
+    if (
+      ref.plural === SERVICE_JOBS.plural &&
+      type === 'modified' &&
+      (name === 'small' || name === 'large')
+    )
+      writes[name] += 1;
+  });
+  for (const [name, instances] of Object.entries({ small: 2, large: 20 }))
+    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template: TEMPLATE });
+  await shop.clock.advance(60_000);
+  // Queued, ready, and the revision is good.
+  expect(writes).toEqual({ small: 3, large: 3 });
+});
+
 /** Returns a job beside many that keep changing, and the operator's writes for that job. */
 async function busyCluster(instances: number) {
   const { shop, changeAll } = await manyJobs(0, instances);
