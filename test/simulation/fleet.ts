@@ -36,7 +36,7 @@ export class Fleet {
     this.#options = options;
     options.api.onCommit(({ ref, change }) => {
       if (ref.plural !== 'pods' || change.type !== 'added') return;
-      this.#collectWithoutNode((change.object as Pod).spec.nodeName ?? '');
+      collectOrphans(options.api, (change.object as Pod).spec.nodeName ?? '');
     });
   }
 
@@ -80,7 +80,7 @@ export class Fleet {
     this.#disrupt(name);
     kubelets.remove(name);
     tolerant(() => api.delete(NODES, { name }, { by: 'cloud' }));
-    this.#collectWithoutNode(name);
+    collectOrphans(api, name);
   }
 
   #disrupt(name: string): void {
@@ -103,32 +103,29 @@ export class Fleet {
       tolerant(() => api.delete(PODS, { name, namespace }, { by: 'pod-gc' }));
     }
   }
+}
 
-  /**
-   * Deletes the Pods of a node that no longer exists.
-   * Source: kube-controller-manager's Pod garbage collector.
-   */
-  #collectWithoutNode(nodeName: string): void {
-    const { api, clock } = this.#options;
-    if (nodeName === '' || api.peek(NODES, { name: nodeName }) !== undefined) return;
-    clock.setTimer(POD_GC_MS, () => {
-      if (api.peek(NODES, { name: nodeName }) !== undefined) return;
-      const orphans = [...(api.all(PODS) as Iterable<Pod>)].filter(
-        ({ spec }) => spec.nodeName === nodeName,
-      );
-      for (const { metadata, status } of orphans) {
-        const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
-        const by = 'pod-gc';
-        const isOver = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-        const over = { status: { phase: 'Failed', reason: 'NodeLost' } };
-        if (!isOver)
-          tolerant(() => api.patch(PODS, key, 'merge', over, { subresource: 'status', by }));
-        tolerant(() =>
-          api.delete(PODS, key, { gracePeriodSeconds: 0, uid: metadata.uid ?? '', by }),
-        );
-      }
-    });
-  }
+/**
+ * Deletes the Pods of a node that no longer exists.
+ * Source: kube-controller-manager's Pod garbage collector.
+ */
+export function collectOrphans(api: FakeApiServer, nodeName: string, afterMs = POD_GC_MS): void {
+  if (nodeName === '' || api.peek(NODES, { name: nodeName }) !== undefined) return;
+  api.clock.setTimer(afterMs, () => {
+    if (api.peek(NODES, { name: nodeName }) !== undefined) return;
+    const orphans = [...(api.all(PODS) as Iterable<Pod>)].filter(
+      ({ spec }) => spec.nodeName === nodeName,
+    );
+    for (const { metadata, status } of orphans) {
+      const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
+      const by = 'pod-gc';
+      const isOver = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+      const over = { status: { phase: 'Failed', reason: 'NodeLost' } };
+      if (!isOver)
+        tolerant(() => api.patch(PODS, key, 'merge', over, { subresource: 'status', by }));
+      tolerant(() => api.delete(PODS, key, { gracePeriodSeconds: 0, uid: metadata.uid ?? '', by }));
+    }
+  });
 }
 
 /** Sets the Ready condition and the taints of an unreachable node, as the node controller does. */

@@ -19,7 +19,7 @@ import { drawNight } from './untidy/drawNight.ts';
 import { drawStory } from './untidy/drawStory.ts';
 import { UNTIDY_PLANTS } from './untidy/plants.ts';
 import { runStory } from './untidy/runStory.ts';
-import { runWake } from './wakes.ts';
+import { runStory as runWakeStory } from './wakes/runStory.ts';
 import { type RunResult, runSeed } from './world.ts';
 
 interface Scenario {
@@ -97,8 +97,8 @@ export const SCENARIOS = {
     run: (options) =>
       runSeed({ ...options, launch: realOperator, hasGuests: true, hasDatabases: true }),
   },
-  /** One task sleeps on one obstacle, and must start soon after the event that removes it. */
-  wakes: { plants: {}, run: runWake },
+  /** Tasks sleep on obstacles, and must start soon after the events that remove them. */
+  wakes: { plants: {}, run: runWakeStory },
 } as const satisfies Record<string, Scenario>;
 export type ScenarioName = keyof typeof SCENARIOS;
 

@@ -5,7 +5,6 @@ import { Forecast } from '../../operator/src/placement/preemption/forecast.ts';
 import { startOperatorIn } from '../support/testOperator.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
-import { runWake, WAKES } from './wakes.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -44,11 +43,6 @@ test.each([
   expect(world.starts.length).toBeGreaterThan(30);
   expect(world.pendingOf('hopeless')?.heldBack).toBeDefined();
   expect(own.length).toBeLessThanOrEqual(searches);
-});
-
-test.each(WAKES)('a sleeping task starts after $name', async (wake) => {
-  const { violations } = await runWake({ seed: String(WAKES.indexOf(wake)) });
-  expect(violations).toEqual([]);
 });
 
 test('a job names a new obstacle within 3 s, whenever that appears', async () => {

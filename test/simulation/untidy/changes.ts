@@ -1,3 +1,4 @@
+import type { SpreadConstraint } from '../../../common/model/podRules.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
@@ -12,7 +13,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
-import { setNodeReady } from '../fleet.ts';
+import { collectOrphans, setNodeReady } from '../fleet.ts';
 import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type SeededKubelets } from '../kubelet.ts';
@@ -38,6 +39,7 @@ export interface PodPlan {
   readonly hostPort?: number;
   readonly near?: AppTerm;
   readonly avoids?: AppTerm;
+  readonly spreads?: readonly SpreadConstraint[];
   /** If true, the Pod stays in Terminating once it is deleted. */
   readonly neverStops?: boolean;
   /** The Pod succeeds after this time. By default it runs until it is stopped. */
@@ -88,7 +90,11 @@ export type Change =
   | ({ readonly kind: 'foreignPod'; readonly node: string } & PodPlan)
   | ({ readonly kind: 'create' | 'edit'; readonly spec: object } & Target)
   | ({ readonly kind: 'delete' } & Target)
-  | { readonly kind: 'restart' | 'nodeDies' | 'nodeReturns'; readonly name: string };
+  /** A value of null removes the label. */
+  | ({ readonly kind: 'label'; readonly labels: Record<string, string | null> } & Target)
+  /** By default the node has been silent for so long that its tasks are declared lost immediately. */
+  | { readonly kind: 'nodeDies'; readonly name: string; readonly awaySeconds?: number }
+  | { readonly kind: 'restart' | 'nodeLeaves' | 'nodeReturns'; readonly name: string };
 
 export interface Step {
   readonly changes: readonly Change[];
@@ -116,8 +122,8 @@ export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change
     const object = { ...type, metadata: { ...keyFor(ref, name), ...metadata }, spec };
     api.create(ref, object, { by: 'user' });
   };
-  const edit = (ref: ResourceRef, spec: object): void =>
-    tolerant(() => api.patch(ref, keyFor(ref, name), 'merge', { spec }, { by: 'user' }));
+  const edit = (ref: ResourceRef, patch: object): void =>
+    tolerant(() => api.patch(ref, keyFor(ref, name), 'merge', patch, { by: 'user' }));
   switch (change.kind) {
     case 'node':
       return kubelets.addNode(buildNode(change));
@@ -131,17 +137,22 @@ export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change
     case 'create':
       return create(KINDS[change.of], change.spec);
     case 'edit':
-      return edit(KINDS[change.of], change.spec);
+      return edit(KINDS[change.of], { spec: change.spec });
+    case 'label':
+      return edit(KINDS[change.of], { metadata: { labels: change.labels } });
     case 'delete':
       return tolerant(() => api.delete(KINDS[change.of], keyFor(KINDS[change.of], name)));
     case 'restart':
-      return edit(SERVICE_JOBS, { update: { restart: String(api.clock.nowMs()) } });
+      return edit(SERVICE_JOBS, { spec: { update: { restart: String(api.clock.nowMs()) } } });
     case 'nodeDies':
       kubelets.cutOff(name);
-      // The node has been silent for so long that its tasks are declared lost immediately.
-      setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 3_600_000);
+      setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 1000 * (change.awaySeconds ?? 3_600));
       markPodsUnready(api, name);
       return evictGuestsByTaint(api, name);
+    case 'nodeLeaves':
+      kubelets.remove(name);
+      api.delete(NODES, { name }, { by: 'cloud' });
+      return collectOrphans(api, name, 3_000);
     case 'nodeReturns':
       setNodeReady(api, name, 'True', api.clock.nowMs());
       return kubelets.comeBack(name, true);
@@ -220,6 +231,7 @@ export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
       containers: [container],
       terminationGracePeriodSeconds: graceFor(plan),
       ...((near ?? avoids) && { affinity }),
+      ...(plan.spreads && { topologySpreadConstraints: plan.spreads }),
       ...(tolerates && { tolerations: tolerates.map((key) => ({ key, operator: 'Exists' })) }),
     },
   };
@@ -227,7 +239,7 @@ export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
 
 function buildJobSpec(plan: JobPlan): object {
   const { role, instances, tier = 'preemptible', priority = 0, minAvailable, onePer } = plan;
-  const { gpus, hostPort, near, avoids, tolerates, neverStops } = plan;
+  const { gpus, hostPort, near, avoids, spreads, tolerates, neverStops } = plan;
   const template = {
     image: 'app:1',
     ...scriptFor(plan),
@@ -235,7 +247,9 @@ function buildJobSpec(plan: JobPlan): object {
     resources: { cpus: `${plan.cpus * 1000}m`, mem: memoryFor(plan) },
     killGraceSeconds: graceFor(plan),
   };
-  const needsPodTemplate = [gpus, hostPort, near, avoids, tolerates, neverStops].some(Boolean);
+  const needsPodTemplate = [gpus, hostPort, near, avoids, spreads, tolerates, neverStops].some(
+    Boolean,
+  );
   return {
     role,
     instances,

@@ -105,9 +105,9 @@ export class SlowTransport extends DirectTransport {
 
 /**
  * The ways in which a write fails. The client knows that a `refused` write had no effect. It cannot
- * tell a `lost` write from an `unanswered` one, which the server has applied.
+ * tell a `lost` write from an `unanswered` one, which the server has applied. A `hung` write never ends.
  */
-export type WriteFault = 'refused' | 'lost' | 'unanswered';
+export type WriteFault = 'refused' | 'lost' | 'unanswered' | 'hung';
 
 /** A network without latency on which chosen writes fail. */
 export class FailingTransport extends DirectTransport {
@@ -125,6 +125,7 @@ export class FailingTransport extends DirectTransport {
   override exchange<T>(exchange: Exchange<T>): Promise<T> {
     const fault = exchange.kind === 'write' ? this.#faultOf(exchange.what) : undefined;
     if (fault === undefined) return super.exchange(exchange);
+    if (fault === 'hung') return new Promise(() => undefined);
     const perform = (): never => {
       if (fault === 'unanswered') exchange.perform();
       const code = fault === 'refused' ? 'unavailable' : 'unknownOutcome';

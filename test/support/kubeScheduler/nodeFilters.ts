@@ -58,6 +58,7 @@ const selects = (term: Term, author: Pod, { metadata }: Pod): boolean =>
 
 const podsNear = ({ node, nodes, podsOn }: Attempt, { topologyKey }: Term): readonly Pod[] =>
   nodes
+    .filter(({ metadata }) => metadata.labels?.[topologyKey] !== undefined)
     .filter(
       ({ metadata }) => metadata.labels?.[topologyKey] === node.metadata.labels?.[topologyKey],
     )

@@ -10,8 +10,8 @@ import {
   type ClusterSources,
   simulateAll,
 } from '../../../operator/src/scheduler/obstacles/simulate.ts';
+import { dueTasks } from './dueTasks.ts';
 import type { Recount } from './recount.ts';
-import { unhindered } from './unhindered.ts';
 
 /** A task may fit for this many passes before it is placed. All safety timers take longer. */
 const MAX_IDLE_PASSES = 8;
@@ -31,12 +31,8 @@ export const recountObstacles: Recount = ({ controllers }, operator) => {
   return () => differences.shift();
 };
 
-/** Evaluates every agent that is not `busy`, and remembers nothing. */
-function freshObstacle(
-  sources: ClusterSources,
-  group: TaskGroup,
-  busy?: ReadonlySet<string>,
-): Obstacle | undefined {
+/** Evaluates every agent, and remembers nothing. */
+function freshObstacle(sources: ClusterSources, group: TaskGroup): Obstacle | undefined {
   const simulation = simulateAll(sources, group);
   const context = simulation.contextOf(group);
   const possible = simulation.hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
@@ -46,7 +42,7 @@ function freshObstacle(
     (host) => fits(group.resources, host.resources) && fits(group.revocable, host.revocable),
   );
   if (roomy.length === 0) return 'room';
-  const allowed = roomy.filter((host) => !busy?.has(host.agent.id) && !failedCheck(host, context));
+  const allowed = roomy.filter((host) => !failedCheck(host, context));
   if (allowed.length === 0) return 'rule';
   const isKept = allowed.every((host) => quotaVeto(simulation.quota, requestOn(host, group)));
   return isKept ? 'guarantee' : undefined;
@@ -94,11 +90,19 @@ function checkPlacement(controllers: ControllerSet, fail: Fail): void {
   const wake = obstacles.wake.bind(obstacles);
   let idle = new Map<string, number>();
   let checkedAt: string | undefined;
+  const { scheduler, allocation, launcher } = controllers;
+  const admittedCount = scheduler.admittedCount.bind(scheduler);
+  // A gang for which a pass has found room is awake, even if the API server then fails.
+  scheduler.admittedCount = (workload, ...rest) => {
+    for (const { task } of workload.gang ? workload.pending : []) idle.delete(task.podName);
+    return admittedCount(workload, ...rest);
+  };
   obstacles.wake = (version) => {
-    const { tasks, busy } = unhindered(controllers);
-    const state = `${version} ${[...busy].join()} ${tasks.map(({ podName }) => podName).join()}`;
+    const names = scheduler.waiting().map(({ podName }) => podName);
+    const offered = allocation.offers().map(({ agent }) => agent);
+    const state = [version, launcher.assumed().length, ...offered, ...names].join();
     if (state !== checkedAt || idle.size > 0) {
-      const fitting = tasks.filter(({ group }) => !freshObstacle(obstacles.sources, group, busy));
+      const fitting = dueTasks(controllers, obstacles.sources);
       idle = new Map(fitting.map(({ podName }) => [podName, (idle.get(podName) ?? 0) + 1]));
     }
     checkedAt = state;

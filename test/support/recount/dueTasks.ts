@@ -1,0 +1,94 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { fits } from '../../../common/model/resources.ts';
+import { isWhole } from '../../../operator/src/capacity/hold.ts';
+import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
+import { isPinned } from '../../../operator/src/placement/gangStarts.ts';
+import { isGuarded } from '../../../operator/src/placement/heldQuota.ts';
+import type { HoldRequest } from '../../../operator/src/scheduler/holds/holdBook.ts';
+import type { ClusterSources } from '../../../operator/src/scheduler/obstacles/simulate.ts';
+import { inOneGroup } from '../../../operator/src/scheduler/passes/gangs.ts';
+import { isLeaving, taskViewOf } from '../../../operator/src/tasks/taskView.ts';
+import { type Claims, UnclaimedRoom } from './unclaimedRoom.ts';
+
+/** With more launches in flight, the scheduler may pass its turns. */
+const MAX_LAUNCHES = 250;
+
+/** Returns one task of each group or gang that could start now without a victim. */
+export function dueTasks(
+  { scheduler, allocation, holds }: ControllerSet,
+  sources: ClusterSources,
+): readonly PendingTask[] {
+  const launches = sources.coming().map(taskViewOf);
+  const waiting = scheduler.waiting().filter(({ isExpected }) => !isExpected);
+  if (waiting.length === 0 || launches.length > MAX_LAUNCHES) return [];
+  const { starting = [], growing = [] } = Object.groupBy(
+    holds.gathered.gatherers(() => false),
+    ({ record }) => (record.phase === 'Starting' ? 'starting' : 'growing'),
+  );
+  const fixed = [
+    ...allocation.unspent(holds.requests()),
+    ...starting.flatMap(({ places }) => places),
+  ];
+  const requests = [...fixed, ...growing.flatMap(({ places }) => places)];
+  const podSlots = allocation.podSlots();
+  const claims = { sources, waiting, requests, podSlots, offers: allocation.offers() };
+  const lines = Map.groupBy(waiting, ({ group }) => (group.gang ? group.jobKey : group));
+  return [...lines.values()].map(inOneGroup).flatMap((tasks) => {
+    const task = tasks.at(-1) as PendingTask;
+    const { group } = task;
+    // The constraints of a job do not count its launches here.
+    if (launches.some(({ jobUid }) => jobUid === group.jobUid)) return [];
+    if (group.gang && scheduler.rejectionOf(group.jobKey)) return [];
+    if (tasks.length < quorumOf(sources, group)) return [];
+    const own = fixed.filter(({ jobKey }) => jobKey === group.jobKey);
+    const isDue = own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, group);
+    return isDue ? task : [];
+  });
+}
+
+const hasBegun = ({ world }: ClusterSources, { jobUid }: TaskGroup): boolean =>
+  world.pods
+    .byIndex('jobUid', jobUid)
+    .map(taskViewOf)
+    .some((task) => !task.terminal && !isLeaving(task));
+
+/** Returns how many tasks must start together. */
+const quorumOf = (sources: ClusterSources, group: TaskGroup): number =>
+  group.gang && !hasBegun(sources, group) ? Math.max(1, group.gang.minCount) : 1;
+
+/** A job whose agents are chosen is due when each held instance waits, and fits on its agent. */
+function fitsHeldRoom(
+  claims: Claims,
+  tasks: readonly PendingTask[],
+  own: readonly HoldRequest[],
+): boolean {
+  const { group } = tasks[0] as PendingTask;
+  const isReady = (hold: HoldRequest): boolean =>
+    (isWhole(hold) || hold.purpose.covers === 'growing') &&
+    hold.victims.length === 0 &&
+    fits(hold.resources, group.resources) &&
+    tasks.some(({ instance }) => instance === hold.instance);
+  const agents = new Map(own.map(({ instance, agent }) => [instance, agent]));
+  if (!own.every(isReady) || agents.size < quorumOf(claims.sources, group)) return false;
+  const room = new UnclaimedRoom(claims, group, 'pass');
+  return [...agents.values()].every((agent) => room.take(agent));
+}
+
+function fitsFreeRoom(claims: Claims, group: TaskGroup): boolean {
+  const { sources, requests } = claims;
+  const { agents } = sources.snapshot().snapshot;
+  const isForming = group.gang !== undefined && !hasBegun(sources, group);
+  if (!isForming && !isPinned(group)) return false;
+  if (requests.some((hold) => isGuarded({ ...hold, state: 'waiting', podSlots: 0 }, group)))
+    return false;
+  const fitsAmong = (ids: readonly AgentId[]): boolean => {
+    const room = new UnclaimedRoom(claims, group, isForming ? 'pass' : 'turn');
+    const length = quorumOf(sources, group);
+    return Array.from({ length }).every(() => ids.some((id) => room.take(id)));
+  };
+  const key = group.gang?.topologyKey;
+  return [...Map.groupBy(agents, ({ attributes }) => (key ? attributes[key] : 'all'))].some(
+    ([domain, within]) => domain !== undefined && fitsAmong(within.map(({ id }) => id)),
+  );
+}
