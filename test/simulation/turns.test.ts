@@ -106,7 +106,7 @@ test('a task chooses among a sample of many agents, or among all if it has a pre
   const { world, scanned } = await worldOf(150);
   world.batch('plain', 'a', 1);
   await world.untilStarts(1, 500);
-  expect(scanned()).toBeLessThan(20);
+  expect(scanned()).toBeLessThan(105);
   const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-77'] }];
   const preferred = [{ weight: 1, preference: { matchFields } }];
   const affinity = { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
@@ -114,6 +114,14 @@ test('a task chooses among a sample of many agents, or among all if it has a pre
   world.batch('near', 'b', 1, { podTemplate: { spec: { affinity, containers } } });
   await world.untilStarts(2, 500);
   expect(world.agentsOf('near')).toEqual(['node-77']);
+});
+
+test('small jobs leave the empty agents of a large cluster to large tasks', async () => {
+  const world = await new QueueWorld({ a: {} }).nodes('node', 150, { cpu: '8' }).start();
+  const jobs = Array.from({ length: 16 }, (_, at) => `small-${at}`);
+  for (const job of jobs) world.batch(job, 'a', 1);
+  await world.untilStarts(16, 2_000);
+  expect(new Set(jobs.flatMap((job) => world.agentsOf(job))).size).toBeLessThanOrEqual(4);
 });
 
 test('a sample finds the few agents without scarce devices', async () => {

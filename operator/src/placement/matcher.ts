@@ -125,7 +125,7 @@ export class Matcher {
     const miss = this.#quotaMiss(task, search);
     if (miss !== undefined) return miss;
     const { simulation } = this.#checks();
-    const size = sampleSize(group, hold ? 1 : scope.count, this.#input.rooms.agentCount);
+    const size = sampleSize(group, hold ? 1 : scope.count);
     const { hosts, ...obstacles } = sampleHosts(chain([first], rooms), simulation, {
       group,
       size,

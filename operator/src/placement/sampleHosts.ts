@@ -10,10 +10,11 @@ import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
- * In a cluster with more than `above` agents, tasks choose among one agent each and `spare` more.
+ * Tasks choose among one agent each and this many more. With fewer, small tasks would often miss the
+ * partly used agents, and take the empty ones that large tasks need.
  * Source: kube-scheduler's `minFeasibleNodesToFind`.
  */
-const SAMPLE = { above: 100, spare: 16 } as const;
+const SPARE_AGENTS = 100;
 
 const CHECKS = checksReading('agent', 'podCount', 'otherPods');
 
@@ -31,14 +32,13 @@ const isDefault = ({ key, effect }: Toleration): boolean =>
   (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable');
 
 /** Returns how many good hosts to find. A sample could miss a preferred agent, or a small zone. */
-export function sampleSize({ placement }: TaskGroup, tasks: number, agents: number): number {
+export function sampleSize({ placement }: TaskGroup, tasks: number): number {
   const { nodes = [], pods = [], spread = [] } = placement?.preferred ?? {};
   const apart = [...spread, ...pods.map(({ term }) => term)];
   const seesAll =
-    agents <= SAMPLE.above ||
     [...nodes, ...pods].some(({ weight }) => weight > 0) ||
     apart.some(({ topologyKey }) => topologyKey !== 'kubernetes.io/hostname');
-  return seesAll ? Number.POSITIVE_INFINITY : tasks + SAMPLE.spare;
+  return seesAll ? Number.POSITIVE_INFINITY : tasks + SPARE_AGENTS;
 }
 
 export interface Sample {
