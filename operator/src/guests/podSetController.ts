@@ -11,7 +11,6 @@ import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
-import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
@@ -50,7 +49,6 @@ type Options = QueueOptions &
   UnboundOptions & {
     readonly log: Logger;
     readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
-    readonly successors: Pick<SuccessorHolds, 'storedFor'>;
   };
 
 /** A PodSet that waits is reconciled at a quarter of its wait so far, within these bounds. */

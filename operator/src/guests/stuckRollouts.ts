@@ -1,6 +1,6 @@
-import { keyOf } from '../../../common/model/keys.ts';
+import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
-import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
+import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
@@ -24,6 +24,7 @@ import {
   type RolloutFacts,
 } from './decideRolloutStep.ts';
 import { type Rollout, replicaSetOf } from './decideSuccession.ts';
+import { newPodSet, savePodSet } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
 
@@ -31,7 +32,7 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly recorder: Recorder;
-  readonly successors: Pick<SuccessorHolds, 'expect' | 'release'>;
+  readonly successors: Pick<SuccessorHolds, 'expect' | 'release' | 'storedFor'>;
   readonly protectHolds: (agent: string) => Promise<void>;
 }
 
@@ -140,6 +141,7 @@ export class StuckRollouts {
       why,
       nowMs: clock.nowMs(),
       onAllowed: async () => {
+        await this.#storeVacancies(vacancy.jobKey, found.task.pod as GuestPod);
         const facts = await this.#confirm(rollout, pod, found.task);
         this.#beforeEviction.set(attemptOf(rollout.deployment), progressOf(facts), REPEAT_MS);
         // The event comes first, because the reply to the eviction may be lost.
@@ -155,6 +157,17 @@ export class StuckRollouts {
     const message = `the rollout needs the room of Pod ${found.task.pod.metadata.name}, but its eviction is blocked ${cause ?? `by the API server: ${outcome.message}`}`;
     recorder.event(pod, 'Warning', 'RolloutBlocked', message);
     return message;
+  }
+
+  /** Without this record, a new leader would assume that the Pod was evicted for other work. */
+  async #storeVacancies(key: string, old: GuestPod): Promise<void> {
+    const { world, kube, successors } = this.#options;
+    const object = world.podSets.get(parseJobKey(key)) ?? newPodSet(key, old);
+    await savePodSet(kube, object, { successors: successors.storedFor(key) }).catch(
+      (error: unknown) => {
+        if (!isKubeError(error, 'forbidden', 'notFound')) throw error;
+      },
+    );
   }
 
   /**

@@ -188,6 +188,18 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
+  test.each([{}, { memGi: 1 }])(
+    'keeps the room if the leader dies as it evicts a Pod (%j)',
+    async (plan) => {
+      const { world, web, rival } = await onFullNode(3, { stopSeconds: 20 });
+      web.rollOut(guestTemplate('web', { tier: 'production', ...plan }));
+      await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
+      world.startOperator();
+      await world.until(() => renewed(web) === 3, 100);
+      expect(rival.gated).toHaveLength(2);
+    },
+  );
+
   test.each([
     { what: 'a rollout begins', act: (web: Deployment) => web.rollOut() },
     { what: 'a replica is deleted', act: (web: Deployment) => web.deletePod(web.pods[0] as Pod) },
