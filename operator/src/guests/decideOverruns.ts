@@ -3,8 +3,9 @@ import { amountOf } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
-import type { TierTask } from '../allocator/tierCheck.ts';
+import { chargeTier, type TierTask } from '../allocator/tierCheck.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
+import { checkedInTier, type Hold } from '../capacity/hold.ts';
 
 /** What a Pod is charged now, and what it was charged before a change that nothing has checked. */
 export interface Growth {
@@ -20,6 +21,17 @@ interface Limit {
   readonly resource: string;
   readonly amount: number;
   readonly used: number;
+}
+
+/** Charges to their tiers the holds in which a task starts without a check of the tier's limit. */
+export function withCheckedHolds(use: RoleConsumption, holds: readonly Hold[]): RoleConsumption {
+  const tierUse = new Map(use.tierUse);
+  for (const hold of holds) {
+    const { role, tier } = hold;
+    const resources = tier && checkedInTier(hold, tier);
+    if (resources) chargeTier(tierUse, { role, tier, resources, revocable: {} });
+  }
+  return { ...use, tierUse };
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { withCheckedHolds } from '../guests/decideOverruns.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
@@ -55,7 +56,7 @@ export function guestControllers(
     new TakeBackController({
       ...options,
       ownNamespace: options.config.namespace,
-      consumption,
+      consumption: () => withCheckedHolds(consumption(), allocation.unspent(holds.list())),
       onGrowth: (roles) => holds.noteGrowth(roles),
     }),
   ];

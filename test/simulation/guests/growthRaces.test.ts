@@ -50,3 +50,24 @@ test('a role keeps its limit if a guest grows just before the victim of another 
   await world.pass(15);
   expect(cpusOfWeb()).toBe(2);
 });
+
+test.each([{ limits: { cpus: 2 } }, { tierLimits: [{ tier: 'production', limits: { cpus: 2 } }] }])(
+  'a role keeps %j if a task grows while the room of a successor is empty',
+  async (quota) => {
+    const world = await GuestWorld.start({ nodes: [16] });
+    world.quota('web', quota);
+    world.service('grows', 'web', 1, { tier: 'production' });
+    const next = await world.deploy('web/next', 1, { tier: 'production' });
+    world.network.faultOf = (what) =>
+      what.startsWith('patch pods next') ? 'forbidden' : undefined;
+    next.rollOut();
+    await world.pass(3);
+    expect(next.running).toEqual([]);
+    resize(world.api, world.runningTasks('grows')[0], '2');
+    await world.pass(0.2);
+    world.network.faultOf = () => undefined;
+    await world.pass(20);
+    const running = [...world.runningTasks('grows'), ...next.running];
+    expect(running.map((pod) => podRequests(pod)['cpus'])).toEqual([1000, 1000]);
+  },
+);
