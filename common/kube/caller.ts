@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { errorMessage } from '../model/errorMessage.ts';
 import type { CancelTimer, Clock } from '../ports/clock.ts';
 import { KubeApiError } from '../ports/kubeApi.ts';
-import { Semaphore } from '../system/semaphore.ts';
+import { FairSemaphore } from '../system/fairSemaphore.ts';
 import type { RequestKind } from './answers.ts';
 import type { Connections, Purpose } from './connections.ts';
 import type { Credentials } from './credentials.ts';
@@ -64,11 +64,11 @@ export class Caller {
    * uses several verbs: a task needs one call to start and two calls to be deleted.
    */
   readonly #rateLimiters = new Map<Verb, TokenBucket>();
-  readonly #writePermits: Semaphore;
+  readonly #writePermits: FairSemaphore;
 
   constructor(options: CallerOptions) {
     this.#options = options;
-    this.#writePermits = new Semaphore(options.concurrentWrites, MAX_WAITING);
+    this.#writePermits = new FairSemaphore(options.concurrentWrites, MAX_WAITING);
   }
 
   /** Resolves with the parsed JSON of a 2xx response. Errors: `KubeApiError` only. */
@@ -117,7 +117,8 @@ export class Caller {
   async #write(call: Call, signal: AbortSignal): Promise<unknown> {
     // Lease renewals skip the queue, so that a burst of writes cannot cause a loss of leadership.
     if (call.plural === 'leases') return this.#exchangeJson(call, 'write', signal);
-    const release = await this.#writePermits.acquire(signal).catch(notSent(call));
+    const namespace = /\/namespaces\/([^/?]+)/.exec(call.path)?.[1];
+    const release = await this.#writePermits.acquire(namespace, signal).catch(notSent(call));
     try {
       await this.#turn(call, signal);
       return await this.#exchangeJson(call, 'write', signal);

@@ -556,6 +556,16 @@ describe('limits', () => {
     expect(server.seen).toHaveLength(10);
   });
 
+  test('the hanging writes of one namespace hold up no other', async () => {
+    const { api } = await setUp(
+      ({ url }, response) => void (url.includes('/other/') && json(response, 201, pod('a'))),
+      { concurrentWrites: 2 },
+    );
+    const hung = Array.from({ length: 9 }, () => failure(api.create(PODS, newPod('a'))));
+    const other = api.create(PODS, { metadata: { name: 'a', namespace: 'other' } });
+    expect(await Promise.race([other, ...hung])).toHaveProperty('metadata.name', 'a');
+  });
+
   test('a write need not wait for the connection of the write before it', async () => {
     const batch: (() => void)[] = [];
     const { api, server } = await setUp(

@@ -35,6 +35,7 @@ export interface KubeApiOptions {
   /** Average number of calls per second for each verb, excluding watches and leases. */
   readonly qps?: number;
   readonly burst?: number;
+  /** The limit for one namespace. All namespaces together get twice as many. */
   readonly concurrentWrites?: number;
   readonly maxReplyBytes?: number;
 }
@@ -88,7 +89,7 @@ export function createKubeApi(options: KubeApiOptions): KubeApiClient {
   const credentials = new Credentials(loadKubeConfig(options.source), clock);
   const concurrentWrites = options.concurrentWrites ?? CONCURRENT_WRITES;
   const connections = new Connections(
-    CONNECTIONS_PER_WRITE * concurrentWrites + LEASE_CONNECTIONS,
+    CONNECTIONS_PER_WRITE * 2 * concurrentWrites + LEASE_CONNECTIONS,
     credentials.route,
   );
   const caller = new Caller({

@@ -11,7 +11,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
-import { Semaphore } from '../../../common/system/semaphore.ts';
+import { FairSemaphore } from '../../../common/system/fairSemaphore.ts';
 import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { AssumedPods, jobUidOf } from './assumedPods.ts';
@@ -95,7 +95,7 @@ export interface LauncherOptions {
 
 const RETRY: BackOff = { firstMs: 200, longestMs: 5_000 };
 /**
- * Maximum number of concurrent creations, well below the transport's limit. Further
+ * Maximum number of concurrent creations in a namespace, well below the transport's limit. Further
  * creations queue here. If they queued in the transport, they would delay other requests and time
  * out, so a burst of thousands of launches would fail.
  */
@@ -119,7 +119,7 @@ const UNAVAILABLE_LIMIT_MS = 30_000;
 export function createLauncher(options: LauncherOptions): LaunchQueue {
   const assumed = new AssumedPods();
   const unanswered = new UnansweredCreates(options);
-  const places = new Semaphore(CONCURRENT_CREATIONS);
+  const places = new FairSemaphore(CONCURRENT_CREATIONS);
   let withoutAgent = 0;
   const queue = { assumed, places, effects: new AdmissionEffects(options.clock) };
   return {
@@ -184,7 +184,7 @@ function annotated(pod: Pod, more: Readonly<Record<string, string>>): Pod {
 
 interface Queue {
   readonly assumed: AssumedPods;
-  readonly places: Semaphore;
+  readonly places: FairSemaphore;
   readonly effects: AdmissionEffects;
 }
 
@@ -198,7 +198,7 @@ async function judged(
   if (judge === undefined) return await started(options, launch, places);
   const effect = await effects
     .of(pod, async () => {
-      const release = await places.acquire();
+      const release = await places.acquire(launch.pod.metadata.namespace);
       return await dryRunPod(options.kube, pod, impersonate).finally(release);
     })
     .catch((error: unknown) => {
@@ -222,7 +222,7 @@ async function judged(
 async function started(
   options: AttemptOptions,
   given: Launch,
-  places: Semaphore,
+  places: FairSemaphore,
 ): Promise<LaunchResult> {
   const launch = options.prepare ? { ...given, pod: await options.prepare(given.pod) } : given;
   if (launch.pod.guest !== undefined) return await released(options, launch.pod, places);
@@ -234,7 +234,7 @@ async function started(
 async function released(
   options: LauncherOptions,
   pod: Pod,
-  places: Semaphore,
+  places: FairSemaphore,
 ): Promise<LaunchResult> {
   const startedMs = options.clock.monotonicMs();
   const outcome = await releaseGuest(options, pod, places);
@@ -276,9 +276,9 @@ class UnansweredCreates {
 async function attempt(
   options: AttemptOptions,
   launch: Launch,
-  places: Semaphore,
+  places: FairSemaphore,
 ): Promise<LaunchResult> {
-  let release = await places.acquire();
+  let release = await places.acquire(launch.pod.metadata.namespace);
   const startedMs = options.clock.monotonicMs();
   let inDoubt = false;
   let fault: ServerFault | undefined;
@@ -302,7 +302,7 @@ async function attempt(
     } catch {
       return { kind: 'stopped' };
     }
-    release = await places.acquire();
+    release = await places.acquire(launch.pod.metadata.namespace);
   }
 }
 

@@ -9,7 +9,7 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
-import type { Semaphore } from '../../../common/system/semaphore.ts';
+import type { FairSemaphore } from '../../../common/system/fairSemaphore.ts';
 import { hasAdmissionGate } from './admittedAs.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { nominate, versionOf } from './handOver.ts';
@@ -51,7 +51,7 @@ const CHANGED: LaunchFailure = {
 export async function releaseGuest(
   options: ReleaseOptions,
   placed: Pod,
-  places: Semaphore,
+  places: FairSemaphore,
 ): Promise<Outcome> {
   const { kube, clock, signal, observe, cached, standIns } = options;
   const agent = agentOfPod(placed);
@@ -91,7 +91,7 @@ export async function releaseGuest(
         throw error;
       });
   for (let tries = 1; !signal.aborted; tries += 1) {
-    const leave = await places.acquire();
+    const leave = await places.acquire(placed.metadata.namespace);
     try {
       return await tryOnce(tries > 1).finally(leave);
     } catch (error) {

@@ -1,3 +1,4 @@
+import { sleep } from '../../../common/ports/clock.ts';
 import type { WatchEnd } from '../../../common/ports/kubeApi.ts';
 import { SlowTransport } from '../../support/fakeApi/directTransport.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
@@ -15,6 +16,8 @@ export class ScriptedNetwork {
   losesReply: () => boolean = () => false;
   /** The time that each call takes. */
   delayMs = 0;
+  /** An admission webhook that delays the matching calls, and no others. */
+  webhook: { calls: RegExp; delayMs: number; fails: boolean } | undefined;
   #connection = new AbortController();
 
   /** Ends all watches, and refuses all calls until `reconnect`. */
@@ -34,8 +37,16 @@ export class ScriptedNetwork {
     );
     return {
       replicaLag: () => 0,
-      exchange: (exchange) =>
-        direct.exchange({ ...exchange, perform: () => this.#perform(exchange, clock) }),
+      exchange: (exchange) => {
+        const send = () =>
+          direct.exchange({ ...exchange, perform: () => this.#perform(exchange, clock) });
+        const { webhook } = this;
+        if (!webhook?.calls.test(exchange.what)) return send();
+        return sleep(clock, webhook.delayMs).then(() => {
+          if (webhook.fails) throw kubeError('undecided', 'failed calling webhook: timeout');
+          return send();
+        });
+      },
       watch: (exchange: WatchExchange): Promise<WatchEnd> =>
         direct.watch({
           ...exchange,

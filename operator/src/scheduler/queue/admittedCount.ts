@@ -52,6 +52,10 @@ const MAX_REFUSALS = 10_000;
 const RETRY: BackOff = { firstMs: 2_000, longestMs: 10_000 };
 /** How long a refusal stays in the cache. Each refused dry run restarts this time. */
 const REFUSAL_TTL_MS = 30_000;
+/** A pass serves all namespaces, so it waits only this long for a check. */
+const MAX_WAIT_MS = 2_000;
+/** How long a late answer is kept for a later pass. */
+const LATE_TTL_MS = 5_000;
 
 /**
  * Checks that the API server would admit a workload's Pods, so that no task is preempted for a Pod
@@ -60,10 +64,15 @@ const REFUSAL_TTL_MS = 30_000;
 export class AdmissionCheck {
   readonly #options: AdmissionOptions;
   readonly #refusals: ExpiringCache<Refusal>;
+  /** The namespaces with a check that no pass waits for any more. They get no second one. */
+  readonly #stalled = new Set<string>();
+  /** The number of Pods that such a check has admitted in the end. */
+  readonly #lateCounts: ExpiringCache<number>;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
     this.#refusals = new ExpiringCache(options.clock, MAX_REFUSALS);
+    this.#lateCounts = new ExpiringCache(options.clock, MAX_REFUSALS);
   }
 
   /**
@@ -75,20 +84,50 @@ export class AdmissionCheck {
     tasks: readonly PendingTask[],
     alreadyPlanned: number,
   ): Promise<number> {
-    const { clock } = this.#options;
     const demand = workload.pending.find(({ task }) => task.podName === tasks[0]?.podName);
     if (demand === undefined) return 0;
+    const key = keyOf(workload, demand.templateHash);
+    const late = this.#lateCounts.get(key);
+    this.#lateCounts.delete(key);
+    if (late !== undefined) return Math.max(0, Math.min(tasks.length, late - alreadyPlanned));
+    const { namespace = '' } = workload.object.metadata;
+    if (this.#stalled.has(namespace)) return 0;
+    const check = this.#check(workload, demand, { more: tasks.length, alreadyPlanned });
+    const timeout = Promise.withResolvers<number>();
+    const cancel = this.#options.clock.setTimer(MAX_WAIT_MS, () => {
+      timeout.resolve(0);
+      void this.#keepLate(check, { key, namespace, alreadyPlanned });
+    });
+    return await Promise.race([check, timeout.promise]).finally(cancel);
+  }
+
+  async #keepLate(
+    check: Promise<number>,
+    { key, namespace, alreadyPlanned }: { key: string; namespace: string; alreadyPlanned: number },
+  ): Promise<void> {
+    this.#stalled.add(namespace);
+    const count = await check.catch(() => 0);
+    this.#stalled.delete(namespace);
+    if (count > 0) this.#lateCounts.set(key, alreadyPlanned + count, LATE_TTL_MS);
+  }
+
+  async #check(
+    workload: Workload,
+    demand: Demand,
+    { more, alreadyPlanned }: Record<'more' | 'alreadyPlanned', number>,
+  ): Promise<number> {
+    const { clock } = this.#options;
     const { templateHash } = demand;
     const key = keyOf(workload, templateHash);
     const last = this.#refusals.get(key);
     if (last !== undefined && last.pods <= alreadyPlanned && clock.nowMs() < last.fault.retryAtMs)
       return 0;
-    const wanted = alreadyPlanned + tasks.length;
+    const wanted = alreadyPlanned + more;
     const limit = await this.#limit(workload, demand, wanted);
     if (limit === undefined || limit.pods >= wanted) {
       this.#refusals.delete(key);
       if (last !== undefined) workload.requestReport();
-      return tasks.length;
+      return more;
     }
     const count = (last?.count ?? 0) + 1;
     const fault = {

@@ -9,8 +9,9 @@ import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { LaunchRequest } from '../../offers/types.ts';
+import { CONCURRENT_CREATIONS } from '../../tasks/launcher.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { taskKey } from '../taskKey.ts';
+import { namespaceOf, taskKey } from '../taskKey.ts';
 import { NodeNames } from './nodeNames.ts';
 import type { StartTimes } from './startTimes.ts';
 
@@ -34,17 +35,29 @@ interface Launch {
 const MAX_IN_FLIGHT = 500;
 /** The scheduler tries all tasks again when only this many launches are still in flight. */
 const RESUME_AT = MAX_IN_FLIGHT / 2;
-/** It waits no longer for that, because the launches of one namespace may hang. */
+/** It waits no longer for that, because the launches of one namespace may be slow. */
 const MAX_WAIT_MS = 2_000;
+
+/** The launches in flight of one namespace. */
+interface Backlog {
+  count: number;
+  /** When the first of them began, or a launch last succeeded. */
+  progressMs: number;
+}
 
 /**
  * Tracks the launches in flight. A launch is *in flight* from the moment its task is placed
  * until its Pod is in the cache or the launch has failed.
+ *
+ * A namespace is *stalled* if it has all the creations that it may have, and none has succeeded for
+ * `MAX_WAIT_MS`, as when its admission webhook hangs. Its launches then hold up no other namespace.
+ * Healthy namespaces share one limit, because a limit for each would override the order of turns.
  */
 export class Launches {
   readonly nodeNames: NodeNames;
   readonly #options: LaunchOptions;
   readonly #inFlight = new Map<string, Launch>();
+  readonly #backlogs = new Map<string, Backlog>();
   /** The group of the task that reached `MAX_IN_FLIGHT`. It is unset again at `RESUME_AT`. */
   #cutOff: TaskGroup | undefined;
   #fullAtMs = 0;
@@ -61,16 +74,25 @@ export class Launches {
 
   /** The number of further launches that may begin now. */
   get capacity(): number {
-    return MAX_IN_FLIGHT - this.#inFlight.size;
+    let free = MAX_IN_FLIGHT;
+    for (const backlog of this.#backlogs.values())
+      if (!this.#isStalled(backlog)) free -= backlog.count;
+    return Math.max(0, free);
   }
 
-  /** True if the tasks that are cut off have waited long enough, and may use the free capacity. */
-  get isOverdue(): boolean {
-    return this.#options.clock.monotonicMs() - this.#fullAtMs >= MAX_WAIT_MS;
+  /** Returns the lines whose tasks may be launched now. */
+  admit<Line extends { readonly group: TaskGroup }>(lines: readonly Line[]): readonly Line[] {
+    const { capacity } = this;
+    if (capacity === 0) return [];
+    if (MAX_IN_FLIGHT - capacity <= RESUME_AT) this.#cutOff = undefined;
+    const isOverdue = this.#options.clock.monotonicMs() - this.#fullAtMs >= MAX_WAIT_MS;
+    return lines.filter(({ group }) => !(isOverdue ? this.#isBarred(group) : this.isCutOff(group)));
   }
 
   /** True if the group's tasks must wait for launches to end. A higher rank need not wait long. */
-  isCutOff({ tier, priority }: TaskGroup): boolean {
+  isCutOff(group: TaskGroup): boolean {
+    if (this.#isBarred(group)) return true;
+    const { tier, priority } = group;
     const last = this.#cutOff;
     return (
       last !== undefined &&
@@ -81,6 +103,10 @@ export class Launches {
   /** Begins the launch of a placed task, and returns the request for it. */
   begin(task: PendingTask, agent: AgentId, pod: Pod): LaunchRequest {
     this.#inFlight.set(taskKey(task), { task, agent, sinceMs: this.#options.starts.sinceOf(task) });
+    const namespace = namespaceOf(task.group.jobKey);
+    const { count = 0, progressMs = this.#options.clock.monotonicMs() } =
+      this.#backlogs.get(namespace) ?? {};
+    this.#backlogs.set(namespace, { count: count + 1, progressMs });
     if (this.capacity === 0) {
       this.#cutOff ??= task.group;
       this.#fullAtMs = this.#options.clock.monotonicMs();
@@ -92,12 +118,31 @@ export class Launches {
   succeed(key: string): void {
     const launch = this.#inFlight.get(key);
     if (launch?.sinceMs !== undefined) this.#options.starts.assign(launch.task, launch.sinceMs);
-    this.end(key);
+    this.end(key, this.#options.clock.monotonicMs());
   }
 
   /** Ends the launch of a task. Does nothing if the launch is not in flight. */
-  end(key: string): void {
-    if (this.#inFlight.delete(key) && this.#inFlight.size === RESUME_AT) this.#cutOff = undefined;
+  end(key: string, succeededMs?: number): void {
+    const launch = this.#inFlight.get(key);
+    if (launch === undefined) return;
+    this.#inFlight.delete(key);
+    const namespace = namespaceOf(launch.task.group.jobKey);
+    const backlog = this.#backlogs.get(namespace) as Backlog;
+    backlog.progressMs = succeededMs ?? backlog.progressMs;
+    if (--backlog.count === 0) this.#backlogs.delete(namespace);
+  }
+
+  #isStalled({ count, progressMs }: Backlog): boolean {
+    return (
+      count >= CONCURRENT_CREATIONS && this.#options.clock.monotonicMs() - progressMs >= MAX_WAIT_MS
+    );
+  }
+
+  /** A stalled namespace gets further launches only while few are in flight. */
+  #isBarred({ jobKey }: TaskGroup): boolean {
+    if (this.#inFlight.size <= RESUME_AT) return false;
+    const backlog = this.#backlogs.get(namespaceOf(jobKey));
+    return backlog !== undefined && this.#isStalled(backlog);
   }
 
   #requestFor(task: PendingTask, built: Pod): LaunchRequest {

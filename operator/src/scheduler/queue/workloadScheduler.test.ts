@@ -299,14 +299,27 @@ describe('launches in flight', () => {
     setPending('Batch/apps/vip', [demand(0, { job: 'vip', priority: 1 })]);
     expect([await answer(249), await answer(2)]).toEqual([252, 350]);
   });
-  test('keep other jobs waiting for only two seconds if more than half of them hang', async () => {
+  test('do not grow in a namespace in which they hang, until one succeeds', async () => {
+    replies = [];
+    setPending(SHOP, equals(600, { cpus: 1 }));
+    await cycle();
+    await clock.advance(2_000);
+    await cycle();
+    expect([replies.length, waiting()]).toEqual([500, []]);
+    replies[0]?.();
+    await clock.settle();
+    await cycle();
+    expect(replies).toHaveLength(501);
+  });
+  test('keep other jobs waiting for only two seconds if more than half of them are slow', async () => {
     replies = [];
     setPending(SHOP, equals(500, { cpus: 1 }));
     await cycle();
+    await clock.advance(1_000);
     replies[0]?.();
     replies = undefined;
     setPending('Batch/apps/other', [demand(0, { job: 'other', role: 'other' })]);
-    await clock.advance(2_000);
+    await clock.advance(1_000);
     await cycle();
     expect(pods()).toContain('other-0-0');
   });

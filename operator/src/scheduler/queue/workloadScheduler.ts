@@ -76,6 +76,7 @@ export interface WorkloadScheduler {
    * Input: `tasks` share one template. `alreadyPlanned` is the number of the workload's other tasks
    * that have a hold but no Pod yet.
    * If the API server refuses, its answer is cached for up to 10 s, and `rejectionOf` reports it.
+   * The count is 0 while its answer is late.
    */
   admittedCount(
     workload: Workload,
@@ -210,10 +211,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   }
 
   #linesToTry(cycle: number): readonly Line[] {
-    if (this.#launches.capacity === 0) return [];
-    const lines = this.#queue.lines.toTry(cycle, this.#queue.isReady());
-    if (this.#launches.isOverdue) return lines;
-    return lines.filter(({ group }) => !this.#launches.isCutOff(group));
+    return this.#launches.admit(this.#queue.lines.toTry(cycle, this.#queue.isReady()));
   }
 
   #launch(round: Round, demand: Demand, placement: Placement): void {
