@@ -112,9 +112,9 @@ export class LaunchingFramework {
         return;
       }
       case 'UPDATE': {
-        const { agent_id, task_id, uuid, state } = event.update.status;
+        const { agent_id, task_id, uuid, state, message } = event.update.status;
         if (state !== 'TASK_STARTING' && state !== 'TASK_RUNNING')
-          this.#again(task_id.value, state);
+          this.#again(task_id.value, `${state}: ${message}`);
         if (uuid !== undefined)
           this.#call('ACKNOWLEDGE', { acknowledge: { agent_id, task_id, uuid } });
         return;
@@ -124,10 +124,10 @@ export class LaunchingFramework {
   }
 
   /** Relaunches a task whose offer was rescinded or whose launch failed. */
-  #again(task: string, state: string): void {
+  #again(task: string, why: string): void {
     this.#lost += 1;
     if (this.#lost === 1)
-      warn('relaunching a task; further relaunches are not logged', `${task} ${state}`);
+      warn('relaunching a task; further relaunches are not logged', `${task} ${why}`);
     this.#wanted += 1;
     this.#useOffers();
   }
