@@ -39,16 +39,12 @@ const CYCLE_MS = 50;
 class Member implements FrameworkCallbacks {
   readonly offers: Offer[] = [];
   readonly rescinded: OfferId[] = [];
-  readonly launched: string[] = [];
   readonly failures: string[] = [];
   onOffers(offers: readonly Offer[]): void {
     this.offers.push(...offers);
   }
   onRescind(offer: OfferId): void {
     this.rescinded.push(offer);
-  }
-  onLaunched(task: string): void {
-    this.launched.push(task);
   }
   onLaunchFailed(task: string, { reason }: LaunchFailure): void {
     this.failures.push(`${task} ${reason}`);
@@ -203,7 +199,7 @@ export function describeScheduling(
       expect(all.api.get(PODS, { name: 'a-0-0', namespace: 'apps' })).toMatchObject({
         spec: { nodeName: NODE },
       });
-      expect(f.launched).toEqual(['a']);
+      expect(f.failures).toEqual([]);
     });
 
     test('creates no Pod for a task that joins an existing Pod, and such a task can fail independently', async () => {
@@ -216,7 +212,7 @@ export function describeScheduling(
       );
       await cycle();
       expect(pods()).toEqual([]);
-      expect([f.launched, f.failures]).toEqual([['joins'], ['fails AgentLost']]);
+      expect(f.failures).toEqual(['fails AgentLost']);
     });
   });
 

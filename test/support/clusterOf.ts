@@ -11,7 +11,6 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
 import type { AgentFacts, AllocatorSnapshot } from '../../operator/src/allocator/types.ts';
 import { countTotals } from '../../operator/src/capacity/clusterTotals.ts';
-import { gatherSnapshot } from '../../operator/src/capacity/snapshot.ts';
 import { UsageBoard } from '../../operator/src/capacity/usage.ts';
 import type { PortRange } from '../../operator/src/mesos/frameworks/pod/podConfig.ts';
 import { gatherClusterView } from '../../operator/src/mesos/state/gatherClusterView.ts';
@@ -27,6 +26,7 @@ import { atOnce } from '../../operator/src/runtime/inSlices.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
 import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
 import type { FrameworkHarness } from './frameworkHarness.ts';
+import { gatherSnapshot } from './gatherSnapshot.ts';
 
 /**
  * Builds the master's view of the cluster from the harness's fake API server, without an allocator.

@@ -225,7 +225,6 @@ export class HandScheduling implements Scheduling {
       offers: accepted,
       tiers: this.#tiers,
       podSlots: this.#podSlots(),
-      holds: [],
       reservations: () => this.reservationObjects,
     });
     const verdicts = operations.map((operation) =>
@@ -318,8 +317,7 @@ export class HandScheduling implements Scheduling {
     void this.#start(launch, pod).then((failure) => {
       this.#assumed.delete(pod);
       const callbacks = this.#connected.callbacks(framework);
-      if (failure !== undefined) return callbacks?.onLaunchFailed(task, failure);
-      return callbacks?.onLaunched?.(task);
+      return failure && callbacks?.onLaunchFailed(task, failure);
     });
     return { kind: 'launching', task, agent };
   }

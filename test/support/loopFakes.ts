@@ -10,7 +10,6 @@ export class Member implements FrameworkCallbacks {
   readonly offers: Offer[] = [];
   readonly rescinded: OfferId[] = [];
   readonly failures: string[] = [];
-  readonly launched: string[] = [];
   readonly asked: InverseOffer[] = [];
   readonly unasked: OfferId[] = [];
   onInverseOffers(offers: readonly InverseOffer[]): void {
@@ -24,9 +23,6 @@ export class Member implements FrameworkCallbacks {
   }
   onRescind(offer: OfferId): void {
     this.rescinded.push(offer);
-  }
-  onLaunched(task: string): void {
-    this.launched.push(task);
   }
   onLaunchFailed(task: string, failure: LaunchFailure): void {
     this.failures.push(`${task} ${failure.reason}`);

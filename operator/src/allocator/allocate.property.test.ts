@@ -103,7 +103,7 @@ const frameworks: fc.Arbitrary<readonly AllocatorFramework[]> = fc.uniqueArray(
     suppressedRoles: fc.oneof(fc.constant([]), fc.array(role, { maxLength: 1 })),
     active: fc.nat(9).map((tenth) => tenth > 0),
     capabilities: fc.record({ revocable: fc.boolean(), gpu: fc.constant(true) }),
-    tolerations: fc.subarray(ROLES.map((path) => ({ role: path, key: 'team' }))),
+    tolerations: fc.subarray([{ key: 'team' }]),
   }),
   { selector: (entry) => entry.id, minLength: 1, maxLength: 3 },
 );

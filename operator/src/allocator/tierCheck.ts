@@ -101,8 +101,8 @@ export class TierMeter {
     for (const task of live) this.take(task);
   }
 
-  excess(task: TierTask, takenOver?: Resources): TierExcess | null {
-    return tierExcesses(this.roles, this.use, task, takenOver)[0] ?? null;
+  excess(task: TierTask): TierExcess | null {
+    return tierExcesses(this.roles, this.use, task)[0] ?? null;
   }
 
   take(task: TierTask): void {

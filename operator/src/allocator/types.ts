@@ -133,7 +133,7 @@ export interface AllocatorFramework {
   /** Offer constraints per role. They restrict which agents may be offered. */
   readonly constraints?: Readonly<Record<string, RoleConstraints>>;
   /** The node taints that the framework's tasks tolerate. */
-  readonly tolerations?: readonly RoleToleration[];
+  readonly tolerations?: readonly Toleration[];
 }
 
 export type RunOptions = Pick<AllocateOptions, 'nowMs' | 'seed'>;
@@ -154,15 +154,6 @@ export interface TurnOptions extends RunOptions {
    * so a framework that declines without a filter cannot take all turns.
    */
   readonly offered: Map<string, Set<string>>;
-}
-
-/**
- * A toleration of a framework's tasks in one role. An offer counts towards the role's guarantee, so
- * a role must not be offered an agent that only the tasks of another role can use.
- */
-export interface RoleToleration extends Toleration {
-  /** Default: every role of the framework. */
-  readonly role?: RolePath;
 }
 
 /**

@@ -6,40 +6,22 @@ import {
   JOBS_FRAMEWORK,
 } from '../../../common/model/ids.ts';
 import { isEmpty, NO_RESOURCES } from '../../../common/model/resources.ts';
-import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type {
   AgentReservation,
   Allocation,
-  AllocationCount,
   AllocatorAgent,
-  AllocatorFramework,
   AllocatorSnapshot,
-  OfferFilter,
 } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { isLeaving } from '../tasks/taskView.ts';
-import { allocatorAgentOf } from './agents.ts';
 import { heldPodsOf } from './heldPods.ts';
 import { type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
-import { isLaunchCached, type Ledger, ledgerOf, liveTaskOf } from './ledger.ts';
-import { roleTableOf } from './roleTable.ts';
+import { isLaunchCached, type Ledger, liveTaskOf } from './ledger.ts';
 
-export interface SnapshotInput {
-  readonly world: World;
-  /** Pods being created. */
-  readonly assumed: readonly Pod[];
-  readonly offers: Iterable<OutstandingOffer>;
-  readonly holds: readonly Hold[];
-  readonly reservations: ReadonlyMap<string, readonly AgentReservation[]>;
-  /** Agents on which maintenance windows block new tasks. */
-  readonly inMaintenance: ReadonlySet<string>;
-  readonly frameworks: readonly AllocatorFramework[];
-  readonly filters: readonly OfferFilter[];
-  readonly counts: readonly AllocationCount[];
-  readonly nowMs: number;
-}
+type Reservations = ReadonlyMap<string, readonly AgentReservation[]>;
 
 export interface GatheredSnapshot {
   readonly snapshot: AllocatorSnapshot;
@@ -56,40 +38,6 @@ export interface AgentFigures {
   readonly agent: AllocatorAgent;
   readonly ledger: Ledger;
   readonly offers: readonly OutstandingOffer[];
-}
-
-/** Builds the input of an allocation cycle from the caches and the outstanding offers. */
-export function gatherSnapshot(input: SnapshotInput): GatheredSnapshot {
-  const { world } = input;
-  const ledger = ledgerOf(world.pods.list(), input.assumed);
-  const agents = world.nodes.list().map((node) => agentOf(input, node, ledger));
-  const roles = roleTableOf(world.roles.list(), world.quotas.list()).specs;
-  const { offers, reservations } = input;
-  const holds = openHolds(input.holds, ledger.tasks);
-  const allocations = allocationsOn({ tasks: ledger.tasks, offers, holds, reservations });
-  return {
-    ledger,
-    snapshot: {
-      agents,
-      roles,
-      frameworks: input.frameworks,
-      allocations,
-      filters: input.filters,
-      counts: input.counts,
-    },
-  };
-}
-
-function agentOf(input: SnapshotInput, node: Node, ledger: Ledger): AllocatorAgent {
-  const { name } = node.metadata;
-  return allocatorAgentOf({
-    node,
-    agent: input.world.agents.get({ name }),
-    ledger,
-    reservations: input.reservations.get(name) ?? [],
-    inMaintenance: input.inMaintenance.has(name),
-    nowMs: input.nowMs,
-  });
 }
 
 /**
@@ -133,7 +81,7 @@ export function allocationsOn(of: {
   readonly tasks: readonly TaskView[];
   readonly offers: Iterable<OutstandingOffer>;
   readonly holds: readonly Hold[];
-  readonly reservations: SnapshotInput['reservations'];
+  readonly reservations: Reservations;
 }): readonly Allocation[] {
   // Sort the tasks so that list order does not affect which task is charged to which reservation.
   const isAnyReserved = of.tasks.some((task) => !isEmpty(task.reserved));
@@ -168,10 +116,7 @@ export function taskAllocation(task: TaskView): Allocation {
 }
 
 /** An offer as the allocator counts it. */
-export function offerAllocation(
-  offer: OutstandingOffer,
-  reservations: SnapshotInput['reservations'],
-): Allocation {
+export function offerAllocation(offer: OutstandingOffer, reservations: Reservations): Allocation {
   const here = reservations.get(offer.agent) ?? [];
   const volumes = (offer.reservedBy ?? []).flatMap(({ reservationId: id }) =>
     here.some((reservation) => reservation.reservationId === id && reservation.volume !== undefined)

@@ -6,7 +6,6 @@ import { type TierExcess, TierMeter } from '../allocator/tierCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
-import { checkedInTier, type Hold } from './hold.ts';
 import { isLaunchCached, ledgerOf } from './ledger.ts';
 import { roleTableOf } from './roleTable.ts';
 import { taskTableOf } from './taskTable.ts';
@@ -45,15 +44,12 @@ export class TierGate {
 
   /**
    * Checks a Pod against the tier limits. If it may start, counts it and returns undefined.
-   * Otherwise returns the reason. `holds` are the holds on the Pod's agent.
+   * Otherwise returns the reason.
    */
-  admit(meter: TierMeter | undefined, pod: Pod, holds: readonly Hold[] = []): string | undefined {
+  admit(meter: TierMeter | undefined, pod: Pod): string | undefined {
     if (meter === undefined) return undefined;
     const task = taskViewOf(pod);
-    const hold = holds.find(
-      (each) => each.jobKey === task.jobKey && each.instance === task.instance,
-    );
-    const excess = meter.excess(task, checkedInTier(hold, task.tier));
+    const excess = meter.excess(task);
     if (excess === null) meter.take(task);
     else {
       const quota = this.#table().quotaOf.get(rolePath(excess.role));

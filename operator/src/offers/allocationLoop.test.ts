@@ -689,7 +689,6 @@ describe('accept', () => {
     launcher.end({ kind: 'created', pod: made });
     await clock.advance(10);
     expect(f.failures).toEqual(['a Forbidden']);
-    expect(f.launched).toEqual(['b']);
     expect(f.offers[1]?.resources['cpus']).toBe(2000);
   });
 });

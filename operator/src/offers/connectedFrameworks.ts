@@ -1,7 +1,7 @@
 import { type FrameworkId, type RolePath } from '../../../common/model/ids.ts';
 import type { FrameworkTier, Tier } from '../../../common/model/job.ts';
-import { ANY_DEVICE } from '../../../common/model/taints.ts';
-import type { AllocatorFramework, RoleToleration } from '../allocator/types.ts';
+import { ANY_DEVICE, type Toleration } from '../../../common/model/taints.ts';
+import type { AllocatorFramework } from '../allocator/types.ts';
 import type { OfferReasonsInput } from './decideOfferReasons.ts';
 import type { FrameworkCallbacks, FrameworkRegistration } from './types.ts';
 
@@ -22,7 +22,7 @@ interface ConnectedFramework {
   suppressed: Set<RolePath>;
   /** Subscribed roles that the framework may not use at the moment. */
   closed: readonly RolePath[];
-  tolerations: readonly RoleToleration[];
+  tolerations: readonly Toleration[];
   tier: FrameworkTier;
 }
 
@@ -75,7 +75,7 @@ export class ConnectedFrameworks {
     return new Set(before.filter((role) => !found.suppressed.has(role)));
   }
 
-  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void {
+  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
     const found = this.#connected.get(framework);
     if (found === undefined) return;
     found.tolerations = tolerations;

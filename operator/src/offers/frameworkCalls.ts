@@ -1,9 +1,9 @@
 import type { FrameworkId, OfferId, RolePath } from '../../../common/model/ids.ts';
 import type { FrameworkTier } from '../../../common/model/job.ts';
 import { isEmpty, type Resources } from '../../../common/model/resources.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { type OutstandingOffer, refusalSentence } from '../allocator/offerBook.ts';
-import type { RoleToleration } from '../allocator/types.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
 import type {
@@ -52,7 +52,7 @@ export class FrameworkCalls implements Scheduling {
     this.#loop.trigger();
   }
 
-  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void {
+  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void {
     this.#parts.connected.tolerate(framework, tolerations);
     this.#loop.trigger();
   }

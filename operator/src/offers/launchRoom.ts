@@ -4,7 +4,6 @@ import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
-import type { Hold } from '../capacity/hold.ts';
 import type { PodSlots } from '../capacity/podSlots.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
 import { AcceptedPool, type PartKind } from './acceptedPool.ts';
@@ -15,8 +14,6 @@ interface LaunchRoomOptions {
   readonly offers: readonly OutstandingOffer[];
   readonly tiers: TierGate;
   readonly podSlots: PodSlots;
-  /** The holds on the agent. */
-  readonly holds: readonly Hold[];
   /** Reservations by name, including those being written. */
   readonly reservations: () => ReadonlyMap<string, ReservationObject>;
 }
@@ -31,16 +28,14 @@ export class LaunchRoom {
   readonly #tiers: TierGate;
   readonly #meter: TierMeter | undefined;
   readonly #podSlots: PodSlots;
-  readonly #holds: readonly Hold[];
 
-  constructor({ offers, tiers, podSlots, holds, reservations }: LaunchRoomOptions) {
+  constructor({ offers, tiers, podSlots, reservations }: LaunchRoomOptions) {
     const { agent, role } = offers[0] as OutstandingOffer;
     this.pool = new AcceptedPool(offers, () => partKindsIn(reservations()));
     this.#agent = agent;
     this.#tiers = tiers;
     this.#meter = tiers.meter(role);
     this.#podSlots = podSlots;
-    this.#holds = holds;
   }
 
   /**
@@ -60,7 +55,7 @@ export class LaunchRoom {
       const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
-    const overTier = this.#tiers.admit(this.#meter, launch.pod, this.#holds);
+    const overTier = this.#tiers.admit(this.#meter, launch.pod);
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
     if (takesSlot) podSlots.take(agent);

@@ -80,8 +80,7 @@ export class Operations {
     const { tiers, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
     const podSlots = this.#podSlotsFor(framework, agent);
-    const holds = this.#options.holdsOn(agent);
-    const room = new LaunchRoom({ offers, tiers, podSlots, holds, reservations });
+    const room = new LaunchRoom({ offers, tiers, podSlots, reservations });
     const { pool } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
@@ -112,10 +111,9 @@ export class Operations {
     // A joining task creates no Pod, so admission cannot change it.
     const place = { agent, reserved: taken.value, ...(launch.instead === undefined && { judge }) };
     this.start(launch, place, (result) => {
-      const callbacks = connected.callbacks(framework);
-      if (result.kind === 'failed') answers.launchFailed(framework, launch.resources);
-      if (result.kind === 'failed') callbacks?.onLaunchFailed(launch.task, result.failure);
-      if (result.kind === 'created') callbacks?.onLaunched?.(launch.task);
+      if (result.kind !== 'failed') return;
+      answers.launchFailed(framework, launch.resources);
+      connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
     });
     return { kind: 'launching', task: launch.task, agent };
   }

@@ -13,7 +13,6 @@ import { tolerates } from '../../../common/model/taints.ts';
 import { excessGuarantees, freeBackingOf, keptOnTainted } from '../allocator/backing.ts';
 import type { OverLimit } from '../allocator/incrementalAllocator.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import { tolerationsIn } from '../allocator/tolerationsIn.ts';
 import type {
   Allocation,
   AllocatorAgent,
@@ -39,11 +38,11 @@ export function onClosedAgents(
   offers: readonly OutstandingOffer[],
 ): readonly OutstandingOffer[] {
   const agents = new Map(snapshot.agents.map((agent) => [agent.id, agent]));
-  const isOpen = ({ agent, framework, role }: OutstandingOffer): boolean => {
+  const isOpen = ({ agent, framework }: OutstandingOffer): boolean => {
     const { schedulable = false, taints } = agents.get(agent) ?? {};
     if (schedulable || taints === undefined) return schedulable;
     const owner = snapshot.frameworks.find((candidate) => candidate.id === framework);
-    return tolerates(tolerationsIn(owner, role), taints);
+    return tolerates(owner?.tolerations ?? [], taints);
   };
   return offers.filter((offer) => !isOpen(offer));
 }

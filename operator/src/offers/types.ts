@@ -1,12 +1,12 @@
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
 import type { FrameworkTier } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
+import type { Toleration } from '../../../common/model/taints.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { RoleConstraints } from '../allocator/offerConstraints.ts';
-import type { RoleToleration } from '../allocator/types.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
@@ -56,11 +56,6 @@ export interface FrameworkCallbacks {
   onRescindInverseOffer?(offer: OfferId): void;
   /** Reports the result of a reservation or volume operation. A finished operation is durable. */
   onOperation?(operation: string, result: OperationResult): void;
-  /**
-   * The Pod of an accepted launch was created. It is in the cache unless it has already been
-   * deleted.
-   */
-  onLaunched?(task: TaskId): void;
   /**
    * The Pod of an accepted launch could not be created; nothing runs and its resources are free
    * again.
@@ -147,10 +142,10 @@ export interface Scheduling {
   /** Replaces roles and capabilities; offers of roles no longer listed are rescinded. */
   update(framework: FrameworkRegistration): void;
   /**
-   * Sets the node taints that the framework's tasks tolerate in each role. A newly registered
+   * Sets the node taints that the framework's tasks tolerate. A newly registered
    * framework tolerates none.
    */
-  tolerate(framework: FrameworkId, tolerations: readonly RoleToleration[]): void;
+  tolerate(framework: FrameworkId, tolerations: readonly Toleration[]): void;
   /**
    * Sets the tier of the framework's new tasks, which is production after `register`. A change
    * rescinds its offers, because they may contain room that is lent to the other tier only.

@@ -54,12 +54,8 @@ interface AgentCheck {
 const AGENT_CHECKS: readonly AgentCheck[] = [
   {
     check: 'AgentUnschedulable',
-    holdsBack: ({ ledger: { agent }, framework: { tolerations = [] }, role }) =>
-      !isOffered(agent) ||
-      !tolerates(
-        tolerations.filter((toleration) => (toleration.role ?? role) === role),
-        agent.taints ?? [],
-      ),
+    holdsBack: ({ ledger: { agent }, framework: { tolerations = [] } }) =>
+      !isOffered(agent) || !tolerates(tolerations, agent.taints ?? []),
   },
   {
     check: 'GpuAgentHidden',

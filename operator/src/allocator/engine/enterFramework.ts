@@ -1,5 +1,4 @@
 import { TIERS } from '../../../../common/model/job.ts';
-import { tolerationsIn } from '../tolerationsIn.ts';
 import type { AllocatorFramework, OfferFilter } from '../types.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';
@@ -42,7 +41,7 @@ function joinRole(core: Core, framework: AllocatorFramework, role: string): void
   const old = clients.constraints[client];
   if (old !== undefined) core.constraints.forget(old);
   clients.constraints[client] = framework.constraints?.[role];
-  clients.tolerations[client] = tolerationsIn(framework, role);
+  clients.tolerations[client] = framework.tolerations;
   core.setEligible(client);
 }
 

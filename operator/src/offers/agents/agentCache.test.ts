@@ -3,9 +3,10 @@ import { agentId, frameworkId, offerId, rolePath } from '../../../../common/mode
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { AGENTS } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { gatherSnapshot, type SnapshotInput } from '../../../../test/support/gatherSnapshot.ts';
 import { ended, OperatorWorld, RUNNING, taskPod } from '../../../../test/support/operatorWorld.ts';
 import type { OutstandingOffer } from '../../allocator/offerBook.ts';
-import { gatherSnapshot, offerAllocation, type SnapshotInput } from '../../capacity/snapshot.ts';
+import { offerAllocation } from '../../capacity/snapshot.ts';
 import { AgentCache } from './agentCache.ts';
 
 const NAMES = ['node-1', 'node-2', 'node-3'];

@@ -2,8 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
+import { gatherSnapshot } from '../../../../test/support/gatherSnapshot.ts';
 import { OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
-import { gatherSnapshot } from '../../capacity/snapshot.ts';
 import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { roomForUpdate } from './roomForUpdate.ts';
 

@@ -5,7 +5,6 @@ import type { Toleration } from '../../../../../common/model/taints.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { hasReclaim } from '../../../allocator/sharingAt.ts';
-import { tolerationsIn } from '../../../allocator/tolerationsIn.ts';
 import type { AllocatorFramework } from '../../../allocator/types.ts';
 import { guaranteedRoles } from '../../../allocator/unmetGuarantees.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
@@ -122,7 +121,7 @@ export class FrameworkWants {
     const { specs } = guaranteedRoles(this.#options.allocation.roles());
     return {
       seesGpus: member.capabilities.gpu,
-      tolerations: tolerationsIn(member, role),
+      tolerations: member.tolerations ?? [],
       constraints: member.constraints?.[role],
       guaranteed: pathAndAncestors(role).flatMap((path) =>
         Object.keys(specs.get(path)?.guarantees ?? {}),
