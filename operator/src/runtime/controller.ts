@@ -8,7 +8,7 @@ export interface Controller {
   /** Name of the queue in metrics and logs. */
   readonly name: string;
   readonly watches: readonly Watch[];
-  /** Number of keys that are reconciled concurrently. Omit it to use the default. */
+  /** Number of one namespace's keys that are reconciled concurrently. Omit it to use the default. */
   readonly concurrency?: number;
   /** Selects the keys that get a head start in the queue: see `FairKeys`. */
   readonly isUrgent?: (key: string) => boolean;

@@ -80,4 +80,6 @@ class NamespaceTurns {
   }
 }
 
-const namespaceOfKey = (key: string): string => key.slice(0, Math.max(key.indexOf('/'), 0));
+/** A key begins with `namespace/`, or with `Kind/namespace/`. Other keys share the empty name. */
+export const namespaceOfKey = (key: string): string =>
+  /^(?:[A-Z]\w*\/)?([^/]*)\//.exec(key)?.[1] ?? '';

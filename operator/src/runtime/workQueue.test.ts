@@ -87,13 +87,20 @@ describe('add', () => {
     expect(bench.queue.stats()).toMatchObject({ running: 0, ready: 0, processed: 10 });
   });
 
+  test.each(['', 'PodSet/'])('leaves workers to other namespaces (keys %sns/name)', (kind) => {
+    const { queue, started } = new Bench();
+    queue.start();
+    for (const key of ['a/1', 'a/2', 'b/1', 'c/1']) queue.add(kind + key);
+    expect(started).toEqual([`${kind}a/1`, `${kind}b/1`]);
+  });
+
   test('serves namespaces round-robin, so a busy namespace does not starve another', async () => {
     const { queue, clock, started } = new Bench();
     for (let index = 0; index < 100; index += 1) queue.add(`busy/${index}`);
     queue.add('calm/a');
     queue.add('calm/b');
     queue.start();
-    await clock.advance(40);
+    await clock.advance(20);
     expect(started).toEqual(['busy/0', 'calm/a', 'busy/1', 'calm/b', 'busy/2']);
   });
 });

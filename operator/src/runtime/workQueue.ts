@@ -8,7 +8,8 @@ import {
   type RequeueRule,
   toOperatorError,
 } from '../../../common/system/errors.ts';
-import { FairKeys } from './fairKeys.ts';
+import { FairPermits } from '../../../common/system/fairSemaphore.ts';
+import { FairKeys, namespaceOfKey } from './fairKeys.ts';
 import type { TurnBudget } from './turnBudget.ts';
 
 /**
@@ -29,7 +30,7 @@ export interface WorkQueueOptions {
   readonly rng: Rng;
   readonly log: Logger;
   readonly work: (key: string) => Promise<WorkResult>;
-  /** Number of keys processed at the same time. */
+  /** Number of keys processed at the same time in one namespace. All together get twice as many. */
   readonly concurrency: number;
   /**
    * Decides what to do after a failure. `failures` is the number of consecutive failures, including
@@ -81,6 +82,7 @@ interface Delayed {
 export class WorkQueue {
   readonly #options: WorkQueueOptions;
   readonly #ready: FairKeys;
+  readonly #workers: FairPermits;
   readonly #delayed = new Map<string, Delayed>();
   readonly #running = new Map<string, number>();
   /** Keys that were added again while they were being processed. */
@@ -99,6 +101,7 @@ export class WorkQueue {
 
   constructor(options: WorkQueueOptions) {
     this.#options = options;
+    this.#workers = new FairPermits(options.concurrency);
     this.#ready = new FairKeys(options.isUrgent);
   }
 
@@ -172,10 +175,11 @@ export class WorkQueue {
   }
 
   #pump(): void {
-    while (this.#state === 'working' && this.#running.size < this.#options.concurrency) {
+    while (this.#state === 'working' && !this.#workers.isExhausted) {
       if (this.#ready.size === 0 || this.#isSliceOver()) return;
-      const key = this.#ready.shift();
+      const key = this.#ready.shift(this.#workers.allows);
       if (key === undefined) return;
+      this.#workers.add(namespaceOfKey(key), 1);
       this.#running.set(key, this.#options.clock.monotonicMs());
       this.#barred.delete(key);
       void this.#runOne(key);
@@ -211,6 +215,7 @@ export class WorkQueue {
     }
     this.#processed += 1;
     this.#running.delete(key);
+    this.#workers.add(namespaceOfKey(key), -1);
     if (this.#again.delete(key)) this.add(key);
     else if (requeueMs !== undefined) this.addAfter(key, requeueMs);
     if (this.#state === 'stopped' && this.#running.size === 0)
