@@ -12,13 +12,19 @@ const PREEMPTOR_CPUS = 4;
 
 export const preemptorOf = (team: string) => ({ ...jobSpec(team, PREEMPTOR_CPUS), instances: 1 });
 
+type Waits = Map<string, { readonly fromMs: number; untilMs?: number }>;
+
+const delaysOf = (waits: Waits, nowMs = performance.now()): readonly number[] =>
+  Array.from(waits.values(), ({ fromMs, untilMs = nowMs }) => untilMs - fromMs);
+
 /** Plays the users who create and update jobs. */
 export class Jobs {
   readonly #api: FakeApiServer;
   readonly #successors: Successors;
   /** The number of Pods that each updating job has created. */
   readonly #updated = new Map<string, number>();
-  readonly #waiting = new Map<string, { readonly fromMs: number; untilMs?: number }>();
+  readonly #waiting: Waits = new Map();
+  readonly #urgent: Waits = new Map();
   #serial = 0;
 
   constructor(api: FakeApiServer, successors: Successors) {
@@ -33,8 +39,12 @@ export class Jobs {
 
   /** For each new job that cannot run, the time until its status said why, or else until now. */
   get reasonDelaysMs(): readonly number[] {
-    const nowMs = performance.now();
-    return Array.from(this.#waiting.values(), ({ fromMs, untilMs = nowMs }) => untilMs - fromMs);
+    return delaysOf(this.#waiting);
+  }
+
+  /** For each urgent job, the time until its Pod was created, or else until now. */
+  get urgentDelaysMs(): readonly number[] {
+    return delaysOf(this.#urgent);
   }
 
   named(prefix: string): readonly ServiceJobObject[] {
@@ -47,7 +57,9 @@ export class Jobs {
     for (const { metadata, status } of this.named('urgent'))
       if (status?.counts?.running)
         this.#api.patch(SERVICE_JOBS, metadata, 'merge', { spec: { instances: 0 } });
-    make(this.#api, SERVICE_JOBS, `urgent-${this.#serial++}`, preemptorOf(team));
+    const name = `urgent-${this.#serial++}`;
+    this.#urgent.set(name, { fromMs: performance.now() });
+    make(this.#api, SERVICE_JOBS, name, preemptorOf(team));
   }
 
   addHopeless(team: string): void {
@@ -76,6 +88,8 @@ export class Jobs {
   }
 
   #onPod(job: string): void {
+    const wait = this.#urgent.get(job);
+    if (wait) wait.untilMs ??= performance.now();
     const before = this.#updated.get(job);
     if (before === undefined) return;
     this.#updated.set(job, before + 1);

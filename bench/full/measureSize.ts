@@ -75,6 +75,7 @@ export async function measureSize(size: Size) {
   const catchUpSeconds = await until('the last successors', load, () => successors.isComplete);
   const placementMs = catchUpSeconds === undefined ? undefined : await measurePlacements(run);
   const reasonMs = load.jobs.reasonDelaysMs.map((ms) => round(ms, 0));
+  const urgentMs = load.jobs.urgentDelaysMs.map((ms) => round(ms, 0));
   const endToSuccessorMs = delaysOf(window, successors.waits, performance.now());
   const readers = checkReaders(load);
   const { faults, liveHeapMb, warnings } = await stopOperator(run);
@@ -93,6 +94,7 @@ export async function measureSize(size: Size) {
     ...parts,
     placementMs,
     reasonMs,
+    urgentMs,
     endToSuccessorMs,
     ...rates,
     operator: {
@@ -127,7 +129,7 @@ async function checkWork({ size, load }: Run, perSecond: ReturnType<typeof rates
     'updates run at less than half their speed':
       perSecond.updated >= (UPDATED_PER_CHANGE * size.changes) / 2,
     // The last one may still be preempting.
-    'urgent jobs do not run': unplaced.length <= 1,
+    'urgent jobs are not reported as running': unplaced.length <= 1,
     'the journal is behind': await isJournalCurrent(load).catch(() => false),
   };
   for (const [fault, holds] of Object.entries(checks)) if (!holds) load.faults.add(fault);

@@ -28,8 +28,8 @@ export async function inSlices<T>(
 }
 
 /** Resolves in a later turn of the event loop, when background work may continue. */
-export const nextSlice = (clock: Clock, weight?: number): Promise<void> =>
-  new Promise((resolve) => turnBudgetOf(clock).wait(resolve, weight));
+export const nextSlice = (clock: Clock): Promise<void> =>
+  new Promise((resolve) => turnBudgetOf(clock).wait(resolve));
 
 /**
  * Like `inSlices`, but does not queue with background work. Use it for scrapes and the console,

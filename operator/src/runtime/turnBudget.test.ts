@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { createLogger } from '../../../common/system/logger.ts';
-import { inEveryTurn, inSlices, mapInSteps, nextSlice } from './inSlices.ts';
+import { inEveryTurn, inSlices, mapInSteps } from './inSlices.ts';
 import { turnBudgetOf } from './turnBudget.ts';
 import { WorkQueue } from './workQueue.ts';
 
@@ -13,7 +13,7 @@ const plainWalk: Walk = (clock, step) =>
 
 const heavyWalk: Walk = async (clock, step) => {
   for (;;) {
-    await nextSlice(clock, 4);
+    await new Promise<void>((resolve) => turnBudgetOf(clock).wait(resolve, 4));
     while (turnBudgetOf(clock).hasTime()) step('w');
   }
 };

@@ -1,14 +1,7 @@
-import { nextSlice } from '../../runtime/inSlices.ts';
-import { turnBudgetOf } from '../../runtime/turnBudget.ts';
+import { sleep } from '../../../../common/ports/clock.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
-
-/**
- * How much time a pass gets relative to other background work. The weight is high, because
- * production tasks wait for passes.
- */
-const PASS_WEIGHT = 4;
 
 /**
  * Caches the cluster state and the waiting groups (*contenders*) for one preemption pass.
@@ -85,15 +78,10 @@ export class Pass {
     if (this.#contenders?.slice !== this.#slice) this.dropContenders();
   }
 
-  /**
-   * True if the pass should let other work run. A slice normally ends after half of `sliceMs`,
-   * because the next decision may take the other half. The first slice always ends then. Later
-   * slices continue as long as `TurnBudget` has time left. All background work shares that budget.
-   */
+  /** True if the pass should let other work run. */
   get isSliceOver(): boolean {
     const { clock, sliceMs = Number.POSITIVE_INFINITY } = this.#tools;
-    if (clock.monotonicMs() - this.#sliceStartMs < sliceMs / 2) return false;
-    return sliceMs === 0 || this.#slice === 0 || !turnBudgetOf(clock).hasTime();
+    return clock.monotonicMs() - this.#sliceStartMs >= sliceMs;
   }
 
   /** Runs a generator to its end, and lets other work run whenever the pass's slice is over. */
@@ -105,9 +93,10 @@ export class Pass {
     }
   }
 
+  /** Production tasks wait for the pass, so it does not queue behind reconciles in `TurnBudget`. */
   async yield(): Promise<void> {
     const { clock } = this.#tools;
-    await nextSlice(clock, PASS_WEIGHT);
+    await sleep(clock, 0);
     this.#slice += 1;
     this.#sliceStartMs = clock.monotonicMs();
   }
