@@ -61,6 +61,24 @@ test.each([
   expect(scanned()).toBeLessThan(200);
 });
 
+test('the changes of another role cost the same, however many equal jobs wait for quota', async () => {
+  const { world } = await worldOf(3);
+  world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '1' } });
+  world.batch('filler', 'a', 1);
+  await world.clock.advance(1_000);
+  const searchesAfter = async (jobs: number): Promise<number> => {
+    for (let job = 0; job < jobs; job++) world.batch(`job-${job}-of-${jobs}`, 'a', 1);
+    await world.clock.advance(3_000);
+    const search = jest.spyOn(Rooms.prototype, 'search').mockClear();
+    world.batch(`short-${jobs}`, 'b', 3, { ...taskOf(1), parallelism: 1 });
+    await world.clock.advance(6_000);
+    return search.mock.calls.length;
+  };
+  const [few, many] = [await searchesAfter(1), await searchesAfter(30)];
+  expect(world.starts).toHaveLength(7);
+  expect(many).toBeLessThan(2 * few);
+});
+
 test('a task that a guarantee keeps off the plain agents finds a tainted one', async () => {
   const { world } = await worldOf(3);
   const taints = [{ key: 'pool', effect: 'NoSchedule' }];
@@ -148,6 +166,22 @@ test.each([
   await world.clock.advance(8_000);
   expect(world.starts).toEqual(['first']);
   await world.untilStarts(2, 2_500);
+});
+
+test('a task that loses its quota while it waits for room starts when it has both', async () => {
+  const { world } = await worldOf(2);
+  world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '1' } });
+  for (const [name, role, task, node] of [
+    ['in-room', 'b', taskOf(5, { cpus: '2' }), 'node-1'],
+    ['sleeper', 'a', taskOf(), 'node-1'],
+    ['in-quota', 'a', taskOf(10), 'node-2'],
+  ] as const) {
+    world.batch(name, role, 1, { ...task, constraints: [on(node)] });
+    await world.clock.advance(1_000);
+  }
+  await world.clock.advance(8_000);
+  expect(world.starts).toEqual(['in-room', 'in-quota']);
+  await world.untilStarts(3, 2_500);
 });
 
 test('a task starts when a Pod that it avoids ends on another agent of the zone', async () => {

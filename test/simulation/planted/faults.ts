@@ -436,7 +436,7 @@ export const FAULTS: readonly Fault[] = [
     name: 'linesIgnoreRoom',
     bug: 'a task that found no place is not tried on an agent that has changed',
     file: 'scheduler/queue/lines.ts',
-    text: 'among.add(agent)',
+    text: 'line.among.add(agent)',
     replacement: 'void agent',
     scenario: 'wakes',
   },

@@ -1,14 +1,18 @@
 /**
- * The obstacles of a waiting task, and the events that wake it. Its obstacle is the first that
- * applies. A change of an agent is tested on that agent alone.
+ * The obstacles of a waiting task, and the changes after which it is examined again.
  *
- * | obstacle    | means                                      | woken by                               |
- * |-------------|--------------------------------------------|----------------------------------------|
- * | `agents`    | no agent could take the task even if empty | a changed agent                        |
- * | `limit`     | a role or tier is at its limit             | the sums of the role; no agent is read |
- * | `room`      | no such agent has enough free              | a changed room that is large enough    |
- * | `rule`      | other Pods forbid every agent with room    | that, or other counts in its rules     |
- * | `guarantee` | the quota checks forbid the rest           | those, or another answer of the checks |
+ * | obstacle    | means                                   | woken by                       | tested on  |
+ * |-------------|-----------------------------------------|--------------------------------|------------|
+ * | `agents`    | no agent could take it even if empty    | a changed agent                | that agent |
+ * | `limit`     | a role or tier is at its limit          | the quotas allow more          | all agents |
+ * | `room`      | no such agent has enough free           | a changed agent has enough     | that agent |
+ * | `rule`      | other Pods forbid every agent with room | that; a Pod that a rule counts | all agents |
+ * | `guarantee` | the quota checks forbid the rest        | any of these                   | all agents |
+ *
+ * Placement (`Lines`) asks after each update of the ledger whether any obstacle may have ended.
+ * Offered room is taken for it. It also wakes when the workload's tasks or holds change, and in each
+ * cycle for `Miss.recheck`. Reports and passes (`PASSES`) ask once a second which obstacle is the
+ * first, so they must notice new ones too. Offered room is free for them.
  */
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';

@@ -1,8 +1,9 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId, RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { lazy } from '../../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { fits } from '../../../../common/model/resources.ts';
+import type { Need, RoomSearch } from '../../allocator/rooms.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
@@ -20,28 +21,31 @@ export interface Line {
   group: TaskGroup;
   /** The tasks, most urgent first. */
   demands: readonly Demand[];
-  /** Why the line sleeps. It is unset if the line was not tried yet, or has no ready task. */
-  miss?: Miss | undefined;
+  readonly peers: Peers;
+  /** True if a task found no place. False if the line was not tried yet, or has no ready task. */
+  hasMissed?: boolean;
   /** The agents that have changed since the miss. If unset, any agent may take a task. */
   among?: Set<AgentId> | undefined;
   /** The cycle in which the line last searched all agents in vain. */
   searchedIn?: number | undefined;
   /** True if an event has asked for a search of all agents since the line was last tried. */
   isWoken?: boolean;
-  /** When the line is woken without an event. */
-  wakeAtMs?: number | undefined;
+}
+
+/** The lines that have one `Need`. The ledger is asked once for all of them. */
+interface Peers {
+  readonly key: string;
+  readonly need: Need;
+  readonly lines: Set<Line>;
+  /** Set while a quota is an obstacle. It is the lowest allowance that the lines have met. */
+  allowance?: Miss['allowance'];
+  /** When the lines are woken without an event. */
+  wakeAtMs?: number;
 }
 
 /**
- * Knows which pending tasks are worth trying. A line that found no place sleeps until:
- *
- * | obstacle            | event                                          | it is then tried on |
- * |---------------------|------------------------------------------------|---------------------|
- * | any                 | an agent with enough free room changes         | that agent          |
- * | any                 | its tasks or holds change, or `SAFETY_MS` pass | all agents          |
- * | a quota             | the quotas allow more of the task              | all agents          |
- * | a rule about Pods   | see `wakeOnRuleChanges`; a hold changes        | all agents          |
- * | one without events  | the next cycle                                 | `Miss.recheck`      |
+ * Knows which pending tasks are worth trying. A line that found no place sleeps until one of its
+ * obstacles changes. `obstacles/obstacleTable.ts` lists the events.
  */
 export class Lines {
   readonly awake = new Set<Line>();
@@ -50,6 +54,7 @@ export class Lines {
   /** The production workloads that were starting tasks when the last round ended. */
   starting: ReadonlySet<string> = new Set();
   readonly #byWorkload = new Map<string, readonly Line[]>();
+  readonly #byNeed = new Map<string, Peers>();
   #roles: ReadonlySet<RolePath> | undefined;
   #holds: LedgerNews['holds'] = new Map();
   /** The workloads with a hold. Their waiting tasks count for the rules of others on its agent. */
@@ -62,31 +67,27 @@ export class Lines {
       `${task.podName} ${task.gatedUid} ${notBeforeMs} ${templateHash}`;
     const lineOf = new Map(
       [...former].flatMap((line) =>
-        (line.miss ? line.demands : []).map((demand) => [textOf(demand), line] as const),
+        (line.hasMissed ? line.demands : []).map((demand) => [textOf(demand), line] as const),
       ),
     );
     const lines = Array.from(
       Map.groupBy(pending, ({ task }) => task.group),
       ([group, demands]): Line => {
-        const line = {
-          group,
-          demands: demands.sort((left, right) => byUrgency(left.task, right.task)),
-        };
+        demands.sort((left, right) => byUrgency(left.task, right.task));
         const old = lineOf.get(textOf(demands[0] as Demand));
         const isSame =
           old &&
           equalJson(old.group, group) &&
           demands.every((each) => lineOf.get(textOf(each)) === old);
-        if (isSame && former.delete(old)) return Object.assign(old, line);
-        this.awake.add(line);
-        return line;
+        return isSame && former.delete(old)
+          ? Object.assign(old, { group, demands })
+          : this.#add(group, demands);
       },
     );
-    if ([...former].some(({ miss }) => miss) && this.#holders.has(key)) this.wake(this.ruled);
-    for (const line of former) this.#rest(line);
+    if ([...former].some((line) => line.hasMissed) && this.#holders.has(key)) this.wake(this.ruled);
+    for (const line of former) this.#remove(line);
     if (lines.length === 0) this.#byWorkload.delete(key);
     else this.#byWorkload.set(key, lines);
-    this.#roles = undefined;
   }
 
   of(key: string): readonly Line[] {
@@ -98,7 +99,7 @@ export class Lines {
   }
 
   roles(): ReadonlySet<RolePath> {
-    this.#roles ??= new Set(this.all().map(({ group }) => group.role));
+    this.#roles ??= new Set(Array.from(this.#byNeed.values(), ({ need }) => need.role));
     return this.#roles;
   }
 
@@ -113,15 +114,19 @@ export class Lines {
   /** Records that all ready tasks of the line were tried, and that these ones found no place. */
   sleep(line: Line, misses: readonly Miss[], cycle: number): void {
     // A search among a few agents says nothing about the obstacles on the others.
-    const all = line.among && line.miss ? [{ ...line.miss, recheck: [] }, ...misses] : misses;
+    const staysRuled = line.among !== undefined && this.ruled.has(line);
     if (misses.length > 0 && line.among === undefined) line.searchedIn = cycle;
     this.#rest(line);
     if (misses.length === 0) return;
-    line.miss = all.reduce(joinMisses);
-    const { recheck = [], isRuled } = line.miss;
-    line.among = recheck === 'all' ? undefined : new Set(recheck);
+    line.hasMissed = true;
+    line.among = new Set();
+    for (const { allowance, isRuled, recheck = [] } of misses) {
+      if (allowance) noteAllowance(line.peers, allowance);
+      if (isRuled || staysRuled) this.ruled.add(line);
+      if (recheck === 'all') line.among = undefined;
+      else for (const id of recheck) line.among?.add(id);
+    }
     if (line.among?.size !== 0) this.awake.add(line);
-    if (isRuled) this.ruled.add(line);
   }
 
   /** Lets the lines search all agents again. */
@@ -129,7 +134,6 @@ export class Lines {
     for (const line of lines) {
       line.among = undefined;
       line.isWoken = true;
-      line.wakeAtMs = undefined;
       this.awake.add(line);
     }
   }
@@ -139,24 +143,33 @@ export class Lines {
     const largest = lazy(() => rooms.largestOn(changed));
     const isMass =
       changed.size > Math.max(MASS_CHANGE.minAgents, rooms.agentCount * MASS_CHANGE.ofAll);
-    for (const line of this.all()) {
-      const { group, miss, among } = line;
-      line.wakeAtMs ??= nowMs + SAFETY_MS;
-      const hasMoreQuota =
-        miss?.allowance && rooms.search(needOf(group)).allowsMoreThan(miss.allowance);
-      // Otherwise a less urgent line would take the quota in this cycle.
-      if (hasMoreQuota) line.searchedIn = undefined;
-      if (hasMoreQuota || nowMs >= line.wakeAtMs) this.wake([line]);
-      else if (
-        among &&
+    for (const peers of this.#byNeed.values()) {
+      const { need, lines, allowance } = peers;
+      const search = lazy(() => rooms.search(need));
+      const mayFit =
         changed.size > 0 &&
-        fits(group.resources, largest().resources) &&
-        fits(group.revocable, largest().revocable)
-      ) {
-        if (isMass) this.wake([line]);
-        else for (const agent of changed) among.add(agent);
-        this.awake.add(line);
-      }
+        fits(need.resources, largest().resources) &&
+        fits(need.revocable, largest().revocable);
+      const hasMoreQuota = allowance && search().allowsMoreThan(allowance);
+      peers.wakeAtMs ??= nowMs + SAFETY_MS;
+      // Otherwise a less urgent line would take the quota in this cycle.
+      if (hasMoreQuota) for (const line of lines) line.searchedIn = undefined;
+      if (hasMoreQuota || nowMs >= peers.wakeAtMs) {
+        [peers.allowance, peers.wakeAtMs] = [undefined, nowMs + SAFETY_MS];
+        this.wake(lines);
+      } else if (mayFit && isMass) this.wake([...lines].filter(({ among }) => among));
+      else if (mayFit) this.#wakeOnRoom(peers, search(), changed);
+    }
+  }
+
+  #wakeOnRoom(peers: Peers, search: RoomSearch, changed: LedgerNews['changed']): void {
+    const hasRoom = search.rooms(changed).next().done !== true;
+    // The quota may come later, when the agent does not change again.
+    if (search.isOverQuota) noteAllowance(peers, search.allowance);
+    for (const line of hasRoom ? peers.lines : []) {
+      if (line.among === undefined) continue;
+      for (const agent of changed) line.among.add(agent);
+      this.awake.add(line);
     }
   }
 
@@ -170,13 +183,31 @@ export class Lines {
       this.wake(holders);
       const kept = new Set(holds.map(holdKey));
       const hasEnded = before.some((hold) => !kept.has(holdKey(hold)));
-      if (hasEnded && holders.some(({ miss }) => miss)) this.wake(this.ruled);
+      if (hasEnded && holders.some((line) => line.hasMissed)) this.wake(this.ruled);
     }
     this.#holds = now;
   }
 
+  #add(group: TaskGroup, demands: readonly Demand[]): Line {
+    const need = needOf(group);
+    // The constraints stand for the function `Need.maySuit`.
+    const key = JSON.stringify([need, group.constraints]);
+    const peers = entryOf(this.#byNeed, key, () => ({ key, need, lines: new Set<Line>() }));
+    const line = { group, demands, peers };
+    if (peers.lines.add(line).size === 1) this.#roles = undefined;
+    this.awake.add(line);
+    return line;
+  }
+
+  #remove(line: Line): void {
+    const { key, lines } = line.peers;
+    this.#rest(line);
+    lines.delete(line);
+    if (lines.size === 0 && this.#byNeed.delete(key)) this.#roles = undefined;
+  }
+
   #rest(line: Line): void {
-    line.miss = undefined;
+    line.hasMissed = false;
     line.isWoken = false;
     line.among = undefined;
     this.awake.delete(line);
@@ -184,15 +215,6 @@ export class Lines {
   }
 }
 
-function joinMisses(first: Miss, second: Miss): Miss {
-  const [left = [], right = []] = [first.recheck, second.recheck];
-  const lower = first.allowance?.map((amount, at) =>
-    Math.min(amount, second.allowance?.[at] ?? amount),
-  );
-  return {
-    kind: 'missed',
-    allowance: lower ?? second.allowance,
-    isRuled: first.isRuled === true || second.isRuled === true,
-    recheck: left === 'all' || right === 'all' ? 'all' : [...left, ...right],
-  };
+function noteAllowance(peers: Peers, met: readonly number[]): void {
+  peers.allowance = met.map((amount, at) => Math.min(amount, peers.allowance?.[at] ?? amount));
 }

@@ -53,7 +53,7 @@ export class PendingQueue {
     const before = this.get(key)?.pending;
     const pending = workload?.pending ?? [];
     // Even if no task has changed, a task needs an agent again if its Pod was deleted.
-    this.lines.wake(this.lines.of(key).filter(({ miss }) => miss === undefined));
+    this.lines.wake(this.lines.of(key).filter((line) => !line.hasMissed));
     if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
     else this.#workloads.set(key, workload);

@@ -137,7 +137,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   waiting(): readonly PendingTask[] {
     // A task that was not tried yet may fit in free room, so it must not preempt anything.
     const tasks = this.#queue.ready(
-      ({ group, miss }) => miss !== undefined || !this.#launches.isCutOff(group),
+      ({ group, hasMissed }) => hasMissed || !this.#launches.isCutOff(group),
     );
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
     // Leave out a task if only the rollback quota of other jobs blocks it. Preemption cannot free
