@@ -13,8 +13,10 @@ import { countedSentence, sentenceOf, type Veto, vetoText } from './vetoes.ts';
 
 /** The summary shown while nothing prevents a start. This normally lasts a second or two. */
 export const WAITING_FOR_TURN = 'waiting for its turn';
-/** Delay before a pending instance gets a report. Most instances receive an offer sooner. */
+/** Delay before a pending instance gets a report. Most instances start sooner. */
 export const FIRST_PENDING_REPORT_MS = 1_000;
+/** How often a report is refreshed. A large cluster has more agents to count and statuses to write. */
+export const reportIntervalMs = (agents: number): number => Math.max(10_000, 12 * agents);
 /** The maximum length of `status.pending.summary`. */
 export const MAX_SUMMARY = 2048;
 
@@ -126,11 +128,11 @@ export function wordReport(
 export function countAgents(simulation: Simulation, group: TaskGroup): AgentCount {
   const isAtLimit = limitOnAllAgents(simulation, group) !== undefined;
   const verdicts = verdictsOn(simulation, group, isAtLimit);
-  const isWaitingForOffer = !isAtLimit && verdicts.length < simulation.hosts.length;
+  const hasPlace = !isAtLimit && verdicts.length < simulation.hosts.length;
   return {
-    fits: isWaitingForOffer,
-    tooLarge: isWaitingForOffer ? undefined : largerThanAgents(simulation, group),
-    exceedsAllowed: !isWaitingForOffer && exceedsAllowedAgents(simulation, group),
+    fits: hasPlace,
+    tooLarge: hasPlace ? undefined : largerThanAgents(simulation, group),
+    exceedsAllowed: !hasPlace && exceedsAllowedAgents(simulation, group),
     sentences: describeAgents(simulation, group, verdicts),
     heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck))
       .slice(0, 16)

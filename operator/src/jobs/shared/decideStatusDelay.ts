@@ -23,7 +23,9 @@ export function decideStatusDelay(stored: Report, next: Report): keyof typeof MA
   if (stateOf(stored) !== stateOf(next) || after.result !== undefined) return 'state';
   if (before.finished !== after.finished) return 'state';
   const isSame =
-    equalJson(before.counts, after.counts) && equalJson(before.conditions, after.conditions);
+    equalJson(before.counts, after.counts) &&
+    equalJson(before.conditions, after.conditions) &&
+    equalJson(before.pending?.heldBack, after.pending?.heldBack);
   return isSame || after.update?.state.startsWith('ROLLING_') ? 'progress' : 'counts';
 }
 

@@ -5,7 +5,7 @@ import { isKubeError } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { OperatorError } from '../../../../common/system/errors.ts';
 import { owesNotices } from '../../notices/owesNotices.ts';
-import { FIRST_PENDING_REPORT_MS } from '../../placement/decidePendingReport.ts';
+import { FIRST_PENDING_REPORT_MS, reportIntervalMs } from '../../placement/decidePendingReport.ts';
 import { nextSlice } from '../../runtime/inSlices.ts';
 import { stallsAtMs } from '../../runtime/rules/progressConditions.ts';
 import { turnBudgetOf } from '../../runtime/turnBudget.ts';
@@ -203,10 +203,6 @@ async function mayRestart<T extends JobObject>(
   return (plan.victims ?? []).length === 0 || (await options.mayRestart?.(facts, plan)) !== false;
 }
 
-const PENDING_REPORT_MS = 10_000;
-/** A large cluster has more statuses to write, so the interval grows by this per agent. */
-const PENDING_REPORT_MS_PER_AGENT = 12;
-
 /**
  * Returns when to refresh the pending report, which depends on the whole cluster. The first refresh
  * is after a second, because "waiting for its turn" may no longer be true. Each later delay equals
@@ -216,7 +212,7 @@ function pendingReportMs(
   { nowMs, pendingSinceMs }: Pick<JobFacts<unknown, unknown>, 'nowMs' | 'pendingSinceMs'>,
   { nodes }: World,
 ): number {
-  const maxMs = Math.max(PENDING_REPORT_MS, nodes.size * PENDING_REPORT_MS_PER_AGENT);
+  const maxMs = reportIntervalMs(nodes.size);
   return nowMs + Math.min(Math.max(nowMs - pendingSinceMs, FIRST_PENDING_REPORT_MS), maxMs);
 }
 

@@ -4,7 +4,11 @@ import { entryOf } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { type AgentCount, countAgents } from '../../placement/decidePendingReport.ts';
+import {
+  type AgentCount,
+  countAgents,
+  reportIntervalMs,
+} from '../../placement/decidePendingReport.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import type { Workloads } from '../workload.ts';
 import { AgentChanges } from './agentChanges.ts';
@@ -18,7 +22,8 @@ import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 const SAFETY_MS = 300_000;
 /**
  * Every task that starts or ends changes the figures of a report. They are counted again at this
- * many agents per second, over all shapes, and sooner after an agent itself has changed.
+ * many agents per second, over all shapes, and sooner after an agent itself has changed. However
+ * many shapes wait, outdated figures last no longer than `reportIntervalMs`.
  */
 const RECOUNT_RATE = { rooms: 2_000, agents: 20_000 } as const;
 const MAX_SHAPES = 20_000;
@@ -176,10 +181,7 @@ export class Obstacles {
     const { agents, rooms } = this.#changes;
     const { nowMs } = this.sources;
     const known = figures.get(obstacle);
-    const maxAgeMs = this.#recountMs(
-      known?.versions.agents === agents.version ? 'rooms' : 'agents',
-    );
-    if (known !== undefined && Math.abs(nowMs - known.atMs) < maxAgeMs) return known;
+    if (known && Math.abs(nowMs - known.atMs) < this.#maxAgeMs(known)) return known;
     const counted = {
       ...countAgents(simulateAll(this.sources, group), group),
       atMs: nowMs,
@@ -190,9 +192,11 @@ export class Obstacles {
     return counted;
   }
 
-  #recountMs(change: keyof typeof RECOUNT_RATE): number {
-    const visits = Math.max(1, this.#blockedShapes) * this.#options.world.nodes.size;
-    return (1000 * visits) / RECOUNT_RATE[change];
+  #maxAgeMs(figures: Figures): number {
+    const agents = this.#options.world.nodes.size;
+    const change = figures.versions.agents === this.#changes.agents.version ? 'rooms' : 'agents';
+    const turnMs = (1000 * Math.max(1, this.#blockedShapes) * agents) / RECOUNT_RATE[change];
+    return this.areCurrent(figures) ? turnMs : Math.min(turnMs, reportIntervalMs(agents));
   }
 
   #findingsOf(group: TaskGroup): Findings {
