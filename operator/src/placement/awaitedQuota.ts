@@ -28,7 +28,7 @@ export function takesAwaitedQuota(holds: readonly Hold[]) {
       ]),
     );
     // Count only the limits that are exceeded because of the holds. A task may exceed a limit even
-    // without them, and still get an offer. Such a task starts in a reservation, and the role
+    // without them, and still find room. Such a task starts in a reservation, and the role
     // already pays for the reservation.
     return (
       limitExcesses({ ...use, consumed }, role, resources).length >

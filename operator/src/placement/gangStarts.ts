@@ -24,7 +24,6 @@ export function withoutWaitingGangs({
   hasStayingTask,
 }: GangInput): readonly PendingTask[] {
   const members = pending.filter(({ group }) => group.gang !== undefined);
-  if (members.length === 0) return pending.filter((task) => !task.isExpected);
   const usable = Map.groupBy(holds.filter(isUsable), ({ jobKey }) => jobKey);
   const waiting = new Set<PendingTask>();
   for (const [jobKey, tasks] of Map.groupBy(members, ({ group }) => group.jobKey)) {

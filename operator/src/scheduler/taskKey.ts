@@ -3,10 +3,7 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { memoize } from '../../../common/model/memo.ts';
 
 export const namespaceOf = (key: string): string => parseJobKey(key).namespace;
-/**
- * Returns the task's key and its Pod's key. The result is memoized, because the scheduler looks up
- * every pending task each time it answers offers.
- */
+/** Returns the task's key and its Pod's key. */
 export const keysOf = memoize(({ group: { jobKey }, podName }: PendingTask) => ({
   task: `${jobKey}#${podName}`,
   pod: { name: podName, namespace: namespaceOf(jobKey) },

@@ -1,5 +1,6 @@
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 
 /**
@@ -20,22 +21,11 @@ export interface Contender {
 /** Maps each queue to the pass in which it last had a turn. Passes are numbered. */
 export type LastTurns = ReadonlyMap<string, number>;
 
-const known = new WeakMap<TaskGroup, readonly string[]>();
-
 /**
  * Returns the keys of the four nested queues in which a group waits. From the outermost, there is
  * one queue per tier, per role, per set of requirements, and per job.
  */
-export function queuesOf(group: TaskGroup): readonly string[] {
-  const queues = known.get(group) ?? readQueues(group);
-  known.set(group, queues);
-  return queues;
-}
-
-/** Returns a key that is equal for groups with the same role, tier, priority and requirements. */
-export const requirementsOf = (group: TaskGroup): string => queuesOf(group).at(-2) as string;
-
-function readQueues(group: TaskGroup): readonly string[] {
+export const queuesOf = memoize((group: TaskGroup): readonly string[] => {
   const { tier, role, priority, resources, constraints, placement, gang, jobKey } = group;
   const requirements = shortHash(
     JSON.stringify([priority, resources, constraints, placement, gang]),
@@ -43,7 +33,10 @@ function readQueues(group: TaskGroup): readonly string[] {
   );
   const path = [tier, role, requirements, jobKey];
   return path.map((_part, depth) => path.slice(0, depth + 1).join(' '));
-}
+});
+
+/** Returns a key that is equal for groups with the same role, tier, priority and requirements. */
+export const requirementsOf = (group: TaskGroup): string => queuesOf(group).at(-2) as string;
 
 /**
  * Returns the order in which a pass evaluates the waiting groups. The order matters because a pass

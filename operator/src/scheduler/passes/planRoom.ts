@@ -26,7 +26,7 @@ export const MAX_GROUP_VISITS = 500_000;
 export interface Turn extends Omit<Decision, 'plans'> {
   /**
    * The plans that need a preemption record or a hold. The other plans use free room, which the
-   * allocator will offer anyway.
+   * tasks get in their turns anyway.
    */
   readonly due: readonly PlannedTask[];
   /** True if the plans are those of a gang, and must be applied together or not at all. */
@@ -34,7 +34,7 @@ export interface Turn extends Omit<Decision, 'plans'> {
   readonly hasPlans: boolean;
   /**
    * True if the search was skipped, because the group has no possible victim and no offer can be
-   * rescinded. The group then waits for the allocator to offer free room.
+   * rescinded. The group then waits for free room.
    */
   readonly awaitsOffers: boolean;
   /**
@@ -107,8 +107,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   // another task could start in that room, and the group would have to preempt that task.
   const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
   // If `needsHold` is true, the group gets a hold even on free room. A successor (`hasWaited`)
-  // cannot rely on offers: its partial hold uses quota, so the offers of other agents may be too
-  // small.
+  // cannot rely on its turn: its partial hold uses quota, so too little may be left for other agents.
   const needsHold = isWhole || usable.length > 0 || hasWaited;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
   const awaitsOffers = !(

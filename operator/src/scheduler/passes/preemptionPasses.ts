@@ -165,7 +165,7 @@ export class PreemptionPasses {
       const { group, sinceMs } = all[0] as PendingTask;
       const preempting = all.filter(mayPreempt);
       const stopsNothing = preempting.length === 0;
-      // Skip a group that has waited less than `delayMs`, because most tasks get an offer by then.
+      // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
       // Never skip a gang: it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
       const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
@@ -348,7 +348,7 @@ export class PreemptionPasses {
     turn: Turn,
     { state, version }: { readonly state: GatheredState; readonly version: number },
   ): Promise<boolean> {
-    const { queues, tasks, stopsNothing } = contender;
+    const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
     const { due, noPlan, awaitsOffers, changesAtMs } = turn;
@@ -356,7 +356,7 @@ export class PreemptionPasses {
     // an agent has recently refused a Pod of the group. Such a refusal expires with time, even if
     // the cluster stays the same.
     const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
-    const queue = queues.at(-1) ?? '';
+    const queue = keyOf(contender);
     this.#outcomes.set(queue, {
       jobKey,
       version: isSettled ? version : undefined,

@@ -65,7 +65,7 @@ interface Options
 
 const PASS_MS = 1_000;
 /**
- * A task gets a placeholder only after waiting this long, because most tasks get an offer sooner.
+ * A task gets a placeholder only after waiting this long, because most tasks start sooner.
  */
 const GRACE_MS = 1_000;
 /** After a write of a placeholder fails, its workload gets no new placeholders for this long. */

@@ -89,8 +89,7 @@ export class GatheringPasses {
     await tryEach(changes, ({ workload, gathering }) =>
       holds.gathered.save(workload, { gathering }),
     );
-    // Request offers again, so that a gang's instances beyond `minCount` can start. The scheduler
-    // declined the offers for those instances while the gang was waiting.
+    // A gang's instances beyond `minCount` may start now.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;
   }
