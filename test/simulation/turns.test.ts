@@ -99,8 +99,8 @@ test.each([
   { affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: shy } } },
   { topologySpreadConstraints: [{ ...apart, maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway' }] },
 ])('a preference to spread finds the small zones of a large cluster (%#)', async (rules) => {
-  const { world } = await worldOf(110);
-  for (let at = 1; at <= 110; at++) {
+  const { world } = await worldOf(300);
+  for (let at = 1; at <= 300; at++) {
     const labels = { zone: `z${Math.min(at, 3)}` };
     world.all.api.patch(NODES, { name: `node-${at}` }, 'merge', { metadata: { labels } });
   }
