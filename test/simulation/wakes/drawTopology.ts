@@ -10,7 +10,7 @@ const APPS = ['app-1', 'app-2', 'app-3'];
 const OUTSIDERS = ['outsider-1', 'outsider-2', 'outsider-3'];
 /** Above 100 nodes, tasks choose from a sample. These are in one zone, so it often misses the others. */
 const CROWD = Array.from(
-  { length: 102 },
+  { length: 250 },
   (_item, at): Change => ({ kind: 'node', name: `crowd-${at}`, cpus: 1, zone: 'a' }),
 );
 
