@@ -1,35 +1,26 @@
 import { expect, test } from '@jest/globals';
-import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { directClient } from '../support/fakeApi/directTransport.ts';
-import { OneJobWorld } from './oneJobWorld.ts';
+import { Shop } from './shop.ts';
 
-test('many jobs are reconciled concurrently when the API server is slow', async () => {
-  const world = new OneJobWorld();
-  const client = directClient(world.all.api);
-  const update = client.update.bind(client);
-  let asked = 0;
-  let most = 0;
-  client.update = async <T extends KubeObject>(
-    ref: ResourceRef,
-    object: T,
-    options?: Parameters<KubeApi['update']>[2],
-  ): Promise<T> => {
-    if (ref.plural !== SERVICE_JOBS.plural) return await update(ref, object, options);
-    asked += 1;
-    most = Math.max(most, asked);
-    await new Promise<void>((resolve) => {
-      world.clock.setTimer(1_000, resolve);
-    });
-    asked -= 1;
-    return await update(ref, object, options);
+test('a slow API server gets 16 concurrent status writes for new jobs, and 24 more for instances', async () => {
+  const shop = new Shop({ instances: 0 });
+  const template = { image: 'good:1', resources: { cpus: '10m', mem: '16Mi' } };
+  const create = (prefix: string): void => {
+    for (let job = 0; job < 50; job++)
+      shop.all.make(SERVICE_JOBS, `${prefix}-${job}`, { role: 'eng', instances: 1, template });
   };
-  const template = { image: 'app:1', resources: { cpus: '10m', mem: '16Mi' } };
-  for (let job = 0; job < 60; job++)
-    world.all.make(SERVICE_JOBS, `job-${job}`, { role: 'eng', instances: 1, template });
-  world.operator('one', client);
-  await world.clock.advance(20_000);
-  // The workers for changes of jobs, and some of those for their instances.
-  expect(most).toBeGreaterThanOrEqual(24);
-  expect(most).toBeLessThanOrEqual(40);
+  create('old');
+  await shop.clock.advance(60_000);
+  let unanswered = 0;
+  shop.hangs = (what) => what.startsWith('update servicejobs') && ++unanswered > 0;
+  create('new');
+  await shop.clock.advance(5_000);
+  expect(unanswered).toBe(16);
+  // No successor finds a node, so that every status stays changed.
+  for (const { metadata } of [...shop.all.api.all(NODES)])
+    shop.all.api.patch(NODES, metadata, 'merge', { spec: { unschedulable: true } });
+  for (const { metadata } of shop.live) shop.all.api.delete(PODS, metadata);
+  await shop.clock.advance(15_000);
+  expect(unanswered).toBe(16 + 24);
 });
