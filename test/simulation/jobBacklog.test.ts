@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { isoTime } from '../../common/model/timestamps.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { ended } from '../support/operatorWorld.ts';
 import { imageOf, Shop } from './shop.ts';
 
 const JOBS = 80;
@@ -18,7 +16,7 @@ test('in a backlog, a production instance is replaced before batch work of eithe
   shop.all.make(QUOTAS, 'eng', { role: 'eng', guarantees: { cpus: '4', mem: '4Gi' } });
   for (let at = 0; at < JOBS; at += 1) {
     shop.all.make(SERVICE_JOBS, `service-${at}`, BATCH);
-    shop.all.make(ADHOC_JOBS, `adhoc-${at}`, { ...BATCH, instances: 2, parallelism: 1 });
+    shop.all.make(ADHOC_JOBS, `adhoc-${at}`, BATCH);
   }
   await shop.until('started', () => shop.ready().length === 2 * JOBS + 1);
   await shop.clock.advance(60_000);
@@ -27,12 +25,11 @@ test('in a backlog, a production instance is replaced before batch work of eithe
     if (ref.kind === 'Pod' && change.type === 'added') created.push(change.object.metadata.name);
   });
   shop.callMs = 10;
-  const nowMs = shop.clock.nowMs();
+  // A deleted Pod takes writes, which keep the workers busy.
   for (const { metadata } of [...having(shop, 'good:batch'), ...having(shop, 'good:1')])
-    shop.all.report(metadata.name, ended(0, isoTime(nowMs), isoTime(nowMs - 600_000)));
+    shop.all.api.delete(PODS, metadata);
   await shop.until('all are replaced', () => created.length === 2 * JOBS + 1);
-  // The workers are busy with some jobs before the production task ends.
-  expect(created.findIndex((name) => name.startsWith('shop-'))).toBeLessThan(JOBS / 2);
+  expect(created.findIndex((name) => name.startsWith('shop-'))).toBe(0);
 });
 
 test('an update watches its successor and takes its next step while replacements are stuck', async () => {
