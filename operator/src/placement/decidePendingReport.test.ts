@@ -125,7 +125,7 @@ describe('reporting of placement rules from the template and other Pods', () => 
   });
   test('reports a node selector that matches no agent', () => {
     expect(summaryFor({ nodeSelector: { disk: 'ssd' } })).toBe(
-      `none of 3 agents fits; 2 agents are not selected by nodeSelector or nodeAffinity of the template; ${tainted}`,
+      'none of 3 agents fits; 3 agents are not selected by nodeSelector or nodeAffinity of the template',
     );
   });
   test('reports an agent that refused a task', () => {

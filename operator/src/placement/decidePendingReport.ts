@@ -4,7 +4,13 @@ import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/mo
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { describeLimit, limitOnAllAgents, reservedRemark } from './describeLimit.ts';
-import { type AgentHost, failedCheck, NODE_RULES } from './fitChecks.ts';
+import {
+  type AgentHost,
+  checksBefore,
+  failedCheck,
+  NODE_RULES,
+  whyNotSelected,
+} from './fitChecks.ts';
 import { quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
@@ -27,8 +33,8 @@ export interface PendingReport {
   readonly summary: string;
   /**
    * Has one entry for each reason for which agents reject the task. Each agent is counted once,
-   * under the first check that it fails. If resources are missing, the entry also names the agent
-   * that comes closest to fitting.
+   * as not selected or under the first check that it fails. If resources are missing, the entry
+   * also names the agent that comes closest to fitting.
    */
   readonly heldBack: readonly {
     readonly check: string;
@@ -70,6 +76,8 @@ export interface PreemptionNotes {
 /** The first reason why one agent does not take the task. */
 interface Verdict extends Shortage {
   readonly host: AgentHost;
+  /** The number of checks that the agent passes, or -1 if the job does not select it. */
+  readonly passed: number;
   /**
    * The general reason for the rejection, such as `Insufficient`. Set only if the field `veto`
    * holds a more precise reason, such as `ReservedForRole`.
@@ -88,6 +96,7 @@ interface Row {
 
 /** The maximum number of rejection reasons that the summary describes. */
 const MAX_SUMMARY_ROWS = 4;
+const MAX_HELD_BACK_ROWS = 16;
 
 /**
  * Explains why one more task of a group does not start. The summary names the first cause that
@@ -134,15 +143,15 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
     tooLarge: hasPlace ? undefined : largerThanAgents(simulation, group),
     exceedsAllowed: !hasPlace && exceedsAllowedAgents(simulation, group),
     sentences: describeAgents(simulation, group, verdicts),
-    heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck))
-      .slice(0, 16)
-      .map(({ nearest: { veto, check, host, lacks }, agents }) => ({
+    heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck), MAX_HELD_BACK_ROWS).map(
+      ({ nearest: { veto, check, host, lacks }, agents }) => ({
         // The status allows 64 characters here, and names of extended resources can be longer.
         check: vetoText(check ?? veto).slice(0, 64),
         ...(check && { cause: vetoText(veto).slice(0, 64) }),
         agents,
         ...(lacks && { nearestAgent: host.agent.id, shortfall: formatResources(lacks) }),
-      })),
+      }),
+    ),
   };
 }
 
@@ -172,12 +181,14 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
   const quotaVetoOn = quotaVetoes(simulation, group);
   for (const host of simulation.hosts) {
     const check = failedCheck(host, context);
+    const passed = checksBefore(check);
     const veto = check?.veto(host, context);
     if (veto === undefined) {
       const quota = isAtLimit ? undefined : quotaVetoOn(host);
       if (quota !== undefined)
         verdicts.push({
           host,
+          passed,
           veto: quota,
           details: () =>
             reservedRemark(simulation.hosts, quota) ?? budgetRemark(simulation, group, host),
@@ -185,7 +196,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
       continue;
     }
     if (check?.name !== 'Resources' || occupancy === undefined) {
-      verdicts.push({ host, veto, lacks: check?.lacks?.(host, group) });
+      const excluded = whyNotSelected(host, context);
+      if (excluded) verdicts.push({ host, passed: -1, veto: excluded });
+      else verdicts.push({ host, passed, veto, lacks: check?.lacks?.(host, group) });
       continue;
     }
     // Repeat the check with the job's held room (`own`) counted as free, so that the veto names a
@@ -198,8 +211,8 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
     const shortage = shortageOn(host, group, occupancy);
     verdicts.push(
       shortage
-        ? { host, lacks, ...shortage, check: rest ?? veto }
-        : { host, lacks, veto: rest ?? veto },
+        ? { host, passed, lacks, ...shortage, check: rest ?? veto }
+        : { host, passed, lacks, veto: rest ?? veto },
     );
   }
   return verdicts;
@@ -232,11 +245,14 @@ const groupedBy =
 const byVeto = groupedBy('veto');
 const byCheck = groupedBy('check');
 
-/** Summarizes each list of verdicts in a row. The row with the most agents comes first. */
-function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
+/**
+ * Summarizes each list of verdicts in a row. The row with the most agents comes first. If there are
+ * more than `max` rows, that row stays, and so do the rows whose agents pass the most checks.
+ */
+function rowsOf(lists: readonly (readonly Verdict[])[], max: number): readonly Row[] {
   const distanceOf = ({ lacks }: Verdict): number =>
     (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
-  return lists
+  const rows = lists
     .map((same) => ({
       agents: same.length,
       nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
@@ -246,6 +262,11 @@ function rowsOf(lists: readonly (readonly Verdict[])[]): readonly Row[] {
         right.agents - left.agents ||
         (vetoText(left.nearest.veto) < vetoText(right.nearest.veto) ? -1 : 1),
     );
+  const closest = rows
+    .slice(1)
+    .toSorted((left, right) => right.nearest.passed - left.nearest.passed)
+    .slice(0, max - 1);
+  return rows.filter((row, at) => at === 0 || closest.includes(row));
 }
 
 /**
@@ -269,11 +290,13 @@ function describeAgents(
         : `none of ${total} agents fits`;
   const large = verdicts.filter(({ host }) => fits(group.resources, capacityOf(host.agent)));
   const small = verdicts.length - large.length;
-  const rows = rowsOf(byVeto(large)).slice(0, MAX_SUMMARY_ROWS);
+  const rows = rowsOf(byVeto(large), MAX_SUMMARY_ROWS);
+  const rest = rows.reduce((left, { agents }) => left - agents, large.length);
   return [
     first,
     ...rows.map(describeRow),
     ...(small === 0 ? [] : [`${small} ${small === 1 ? 'agent is' : 'agents are'} too small`]),
+    ...(rest === 0 ? [] : [`${rest} ${rest === 1 ? 'agent has' : 'agents have'} other obstacles`]),
     ...rows.flatMap(({ nearest }) => nearest.details?.() ?? []),
   ];
 }

@@ -56,7 +56,7 @@ export interface FitCheck {
 /**
  * The checks that decide whether a task may run on an agent. Placement, the pending report, updates
  * and preemption all use this list. The report counts an agent under the first check that the agent
- * fails.
+ * fails, unless `whyNotSelected` applies.
  * Source: the order of Marathon's offer-match reasons.
  */
 const FIT_CHECKS: readonly FitCheck[] = [
@@ -135,6 +135,21 @@ function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undef
     taint &&
     (reason === 'NodeTainted' ? { code: reason, detail: taintText(taint) } : closedVeto(reason))
   );
+}
+
+/** Returns how many checks an agent has passed if it fails `check` first, or fails none. */
+export const checksBefore = (check: FitCheck | undefined): number =>
+  check === undefined ? FIT_CHECKS.length : FIT_CHECKS.indexOf(check);
+
+/**
+ * Returns why the job itself rules out the agent, by its attributes or labels. Other obstacles on
+ * such an agent do not matter, because removing them would not help.
+ */
+export function whyNotSelected({ agent }: Host, context: FitContext): Veto | undefined {
+  const { group, attributesOf, rules } = context;
+  const broken = brokenConstraint(group.constraints, attributesOf(agent.id), () => 0);
+  const veto = broken && constraintVeto(broken);
+  return veto?.code === 'Constraint' || veto?.code === 'Claim' ? veto : rules?.labelFault(agent.id);
 }
 
 function constraintVeto(rule: PlacementConstraint): Veto {

@@ -83,6 +83,12 @@ export class PlacementRules {
     return node === undefined ? undefined : nodeFaultFor(this.#placement, node);
   }
 
+  /** Like `nodeFault`, but ignores the node's taints. */
+  labelFault(name: string): Veto | undefined {
+    const node = this.#node(name);
+    return node && nodeFaultFor(this.#placement, { ...node, taints: [] });
+  }
+
   /** Returns why other Pods keep the Pod off the node, or undefined if they do not. */
   podFault(name: string): Veto | undefined {
     if ((this.#ports ?? this.#spreading ?? this.#affinity) === undefined) return undefined;
