@@ -170,6 +170,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         allocation,
         scheduler,
         preemption,
+        protectSuccessor: standIns.protectSuccessor,
         workloads: jobs,
         sizing,
         lateCreates,

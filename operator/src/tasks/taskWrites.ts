@@ -70,6 +70,8 @@ export interface KillTaskOrder {
   readonly overridesSla?: boolean;
   /** Called when the task may be stopped, before any change. */
   readonly onAllowed?: () => Promise<void> | void;
+  /** Called with the Pod that has the kill reason, before it is deleted. Evictions do not call it. */
+  readonly beforeDeletion?: (pod: Pod) => Promise<void>;
 }
 
 export type KillOutcome =
@@ -104,7 +106,9 @@ async function deleteTask(
     return { kind: 'stopped' };
   }
   const pod = await writeKillReason(kube, task, order);
-  if (order.leavesFirst !== true) await kube.delete(PODS, keyOf(task.pod), deletionOf(pod, order));
+  if (order.leavesFirst === true) return { kind: 'stopped' };
+  await order.beforeDeletion?.(pod);
+  await kube.delete(PODS, keyOf(task.pod), deletionOf(pod, order));
   return { kind: 'stopped' };
 }
 

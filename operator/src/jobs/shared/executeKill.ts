@@ -1,13 +1,11 @@
-import type { Clock } from '../../../../common/ports/clock.ts';
-import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { Recorder } from '../../runtime/recorder.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import type { JobContext } from './jobContext.ts';
 import type { KillOrder } from './types.ts';
 
 /** Stops a task of a job, and records the outcome as an event of the job. */
 export async function executeKill(
-  options: { readonly kube: KubeApi; readonly clock: Clock; readonly recorder: Recorder },
+  options: Pick<JobContext, 'kube' | 'clock' | 'recorder' | 'protectSuccessor'>,
   object: JobObject,
   kill: KillOrder,
   graceSeconds: number,
@@ -16,6 +14,7 @@ export async function executeKill(
     ...kill,
     graceSeconds,
     nowMs: options.clock.nowMs(),
+    beforeDeletion: options.protectSuccessor,
   });
   if (kill.leavesFirst === true) return;
   const which = `instance ${kill.task.instance} on ${kill.task.agent}`;

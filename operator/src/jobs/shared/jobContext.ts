@@ -1,6 +1,7 @@
 import type { JobKind } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type KubeApi, type ResourceRef } from '../../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Semaphore } from '../../../../common/system/semaphore.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
@@ -36,6 +37,8 @@ export interface JobContext {
    * creation one, so a slow API server replaces instances faster than it stops them.
    */
   readonly restarts: Semaphore;
+  /** Resolves once Pods outside Mezzo cannot take the room that is held for the Pod's successor. */
+  readonly protectSuccessor: (pod: Pod) => Promise<void>;
   readonly trials: PodTrials;
   readonly probes: ProbeResults;
   /** Keys (`kind/namespace/name`) of jobs whose state in memory has changed. */

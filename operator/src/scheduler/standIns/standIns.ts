@@ -4,7 +4,8 @@
  * wait for kube-scheduler, a hold gets a *stand-in*: a gated Pod of the hold's size that is
  * nominated for the hold's node. ADR 19 has the reasons.
  *
- * 1. A preemption creates its stand-in before it evicts (`protect`).
+ * 1. A preemption creates its stand-in before it evicts (`protect`), and an update before it
+ *    deletes the old Pod (`protectSuccessor`).
  * 2. The victims end. Their room stays free, because kube-scheduler counts the stand-in there.
  * 3. The task's Pod is bound, or the guest is nominated. Then the stand-in is deleted.
  */
@@ -33,6 +34,7 @@ import type { World } from '../../runtime/world.ts';
 import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
 import { type HandOver, isAsPlaced } from '../../tasks/releaseGuest.ts';
+import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
@@ -85,6 +87,8 @@ const RETRIES_MS = 1_000;
  * kube-scheduler.
  */
 const MAX_TURN_MS = 12_000;
+/** The stop of a task waits at most this long for the stand-in of its successor. */
+const MAX_PROTECT_MS = 4_000;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
 
@@ -125,13 +129,35 @@ export class StandIns implements Controller, HandOver {
   }
 
   /**
-   * Resolves once the holds on an agent have the stand-ins that they need.
+   * Resolves once the holds on these agents have the stand-ins that they need.
    * Errors: a failed write throws, unless the API server refused the stand-in. Preemption must
    * still work in a cluster that forbids stand-ins.
    */
-  readonly protect = async (agent: string): Promise<void> => {
+  readonly protect = async (...agents: readonly string[]): Promise<void> => {
     const missing = this.isIdle ? [] : decideStandIns(this.#gather()).missing;
-    if (missing.some((request) => request.agent === agent)) await this.#sync();
+    if (missing.some(({ agent }) => agents.includes(agent))) await this.#sync();
+  };
+
+  /**
+   * Like `protect`, for the hold that the kill reason on a replaced Pod has begun. It retries failed
+   * writes until `MAX_PROTECT_MS` and never throws, so that stand-ins cannot block an update.
+   */
+  readonly protectSuccessor = async (pod: Pod): Promise<void> => {
+    if (!isReplaced(pod) || this.isIdle) return;
+    const { clock, log } = this.#options;
+    const old = taskViewOf(pod);
+    const wait = new AbortController();
+    const attempt = (): Promise<unknown> =>
+      this.protect(old.agent, successorOf(old).agent).catch(() =>
+        sleep(clock, CHECK_MS, wait.signal).then(attempt),
+      );
+    const timeout = sleep(clock, MAX_PROTECT_MS, wait.signal).then(() =>
+      log.warn('a stand-in is late, so Pods outside Mezzo may take the room of a replaced task', {
+        pod: old.key,
+      }),
+    );
+    await Promise.race([attempt(), timeout]);
+    wait.abort();
   };
 
   /** Creates and deletes stand-ins so that they match the current holds. */
