@@ -85,6 +85,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     instances,
     restedAt,
     waiting,
+    vacating: common.slots.vacating,
     replicas: common.live.length + (facts.part?.others.size ?? 0),
     update: withRefusal(facts, rolling.status),
     isProven: rolling.isProven,

@@ -29,6 +29,8 @@ interface StatusDecisions {
   readonly instances: readonly number[];
   readonly restedAt: string | undefined;
   readonly waiting: WaitingInstances;
+  /** Number of instances whose ended Pod must be gone before they get another. */
+  readonly vacating: number;
   readonly replicas: number;
   readonly update: UpdateStatus | undefined;
   readonly isProven: boolean;
@@ -44,6 +46,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     ...kept
   } = facts.status;
   const { restedAt, update, waiting } = decided;
+  const pending = pendingOf(facts, decided);
   const failures = recentFailures(facts);
   const revisions = revisionsStatus(facts, decided.isProven);
   const status: Status = {
@@ -60,9 +63,7 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     ...(restedAt === undefined ? {} : { restedAt }),
     ...(failures === undefined ? {} : { recentFailures: failures }),
     ...(update === undefined ? {} : { update }),
-    ...(waiting.slots.length === 0 || facts.stopping
-      ? {}
-      : { pending: pendingStatus(facts, waiting) }),
+    ...(pending === undefined ? {} : { pending }),
     conditions: conditionsOf(facts, decided, decideSlaCondition(facts, waiting)),
   };
   return withSizing(status, facts.measured, {
@@ -72,6 +73,14 @@ export function statusOf(facts: ServiceJobFacts, decided: StatusDecisions): Stat
     generation: facts.generation,
     iso: isoTime(facts.nowMs),
   });
+}
+
+/** A recorded wait goes on while the ended Pod of the instance is removed, so it keeps its start. */
+function pendingOf(facts: ServiceJobFacts, { waiting, vacating }: StatusDecisions) {
+  if (facts.stopping) return undefined;
+  if (waiting.slots.length > 0) return pendingStatus(facts, waiting);
+  const goesOn = vacating > 0 && facts.status.pending?.since === isoTime(facts.pendingSinceMs);
+  return goesOn ? pendingStatus(facts, { ...waiting, vacating }) : undefined;
 }
 
 /**
