@@ -165,7 +165,7 @@ function instancesPending(facts: ServiceJobFacts, input: ReadinessInput): NotRea
 
 function updating(
   facts: ServiceJobFacts,
-  { live, updateHeld, cause }: ReadinessInput,
+  { live, updateHeld, cause, waiting, waitsOnlyForSurge }: ReadinessInput,
 ): NotReady | undefined {
   const current = live.filter((task) => task.templateHash === facts.templateHash);
   if (updateHeld === undefined && current.length === live.length) return undefined;
@@ -182,8 +182,11 @@ function updating(
     live.every((task) => isSameRevision(task.templateHash, facts.templateHash));
   const since = isRestart ? 'restarted' : cause === undefined ? `with ${target}` : `since ${cause}`;
   const progress = `, ${updated} of them ${since}${describeUnready(live)}${order}`;
+  // An extra instance hides from the counts that one of the job's own is missing.
+  const waits =
+    waitsOnlyForSurge || isQueued(facts, waiting) ? '' : describeWaiting(facts, waiting);
   return updateHeld === undefined
-    ? { reason: 'Updating', detail: progress }
+    ? { reason: 'Updating', detail: progress + waits }
     : { reason: updateHeld.reason, detail: `${progress}; ${updateHeld.message}` };
 }
 

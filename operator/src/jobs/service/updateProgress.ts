@@ -3,6 +3,7 @@ import type { PendingSlot } from '../../../../common/model/job.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareWithState, WAITS_FOR_OTHERS } from '../state/replaceableWithState.ts';
 import { hasWorked, isReturning, isRollback, ownUpdate, watchMsOf } from './currentUpdate.ts';
@@ -72,7 +73,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     isShortOfRoom:
       hasWaitedLong(facts, pending) && (facts.pendingReport ?? facts.rejection) !== undefined,
     isSuccessorOverdue: (instance) => facts.queuedForMs(instance) >= LONG_WAIT_MS,
-    before: absencesBefore(facts, live),
+    before: withoutCovered(facts, job, absencesBefore(facts, live)),
     throttled: new Set(
       pending.filter((slot) => slot.notBeforeMs !== undefined).map((slot) => slot.instance),
     ),
@@ -266,6 +267,22 @@ function whyBound(facts: ServiceJobFacts, working: number, surge: number): strin
  * and a new update treats a replaced instance as an ordinary pending instance.
  */
 const LONG_WAIT_MS = 30_000;
+
+/**
+ * A successor that has long found no room leaves the batch if an extra instance serves in its place.
+ * The update then goes on as if it had no room for that extra instance.
+ */
+function withoutCovered(facts: ServiceJobFacts, job: JobInstances, before: Absences): Absences {
+  const { own, live, pending, behind, surge } = job;
+  const isPreempting = facts.status.preemptions?.some(isOpen) === true;
+  if (isPreempting || !mayStopFirst(facts) || !hasWaitedLong(facts, pending)) return before;
+  const extras = live.filter((task) => !own.has(task.instance) && isWorking(task));
+  const covered = [...before.replaced]
+    .filter((instance) => !behind.has(instance) && facts.queuedForMs(instance) >= LONG_WAIT_MS)
+    .slice(0, Math.max(Math.min(surge, extras.length) - before.waiting.size, 0));
+  const replaced = [...before.replaced].filter((instance) => !covered.includes(instance));
+  return { ...before, replaced: new Set(replaced) };
+}
 
 /**
  * Returns the missing instances that the last reconcile recorded, for this update or the update it
