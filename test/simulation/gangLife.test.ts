@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../common/model/labels.ts';
+import { isoTime } from '../../common/model/timestamps.ts';
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
@@ -67,6 +68,37 @@ test('a gang starts once a domain is large enough, and stays in it', async () =>
   shop.change({ instances: 11 });
   await shop.until('scaled', () => shop.ready().length === 11);
   expect(shop.live.map(({ spec }) => spec.nodeName)).not.toContain('node-3');
+});
+
+test('a gang whose preemptions pause still starts in free room', async () => {
+  const shop = new Shop({ instances: 9, gang: { minCount: 9 } });
+  const { api } = shop.all;
+  const outsider = { ...KEY, name: 'outsider' };
+  const containers = [{ name: 'main', image: 'good:1', resources: { requests: { cpu: '8' } } }];
+  const spec = { nodeName: 'node-2', containers };
+  api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata: outsider, spec } as Pod);
+  await shop.until('pending', () => shop.job.status?.pending !== undefined);
+  const now = isoTime(shop.clock.nowMs());
+  const ninthAttempt = {
+    id: 'shop-0-0.9',
+    phase: 'Abandoned',
+    preemptor: `ServiceJob/${KEY.namespace}/${KEY.name}`,
+    instance: 0,
+    rule: 'Tier',
+    agent: 'node-1',
+    victims: [],
+    resources: { cpus: '1' },
+    graceDeadline: now,
+    startedAt: now,
+    finishedAt: now,
+    message: 'its room was taken',
+  };
+  const status = { preemptions: [ninthAttempt] };
+  api.patch(SERVICE_JOBS, KEY, 'merge', { status }, { subresource: 'status' });
+  shop.replaceOperator('two');
+  await shop.until('paused', () => shop.report.includes('preemption pauses'));
+  api.delete(PODS, outsider);
+  await shop.until('started', () => shop.ready().length === 9, 15_000);
 });
 
 const HOST = 'kubernetes.io/hostname';

@@ -278,12 +278,20 @@ export class PreemptionPasses {
 
   async #takeTurn(pass: Pass, next: Contender, version: number): Promise<void> {
     const contender = pass.latest(next);
-    if (contender === undefined || this.#isPaused(contender)) return;
+    if (contender === undefined) return;
+    const pause = this.#notePause(contender);
+    // A pause protects victims. A gang needs its turn to start even in free room.
+    if (pause !== undefined && contender.tasks[0].group.gang === undefined) return;
     // Record the turn before any write to the API server. Otherwise a workload with failing writes
     // would stay first in its queues in every pass.
     this.#noteTurn(contender);
     const state = pass.state();
-    const turn = planRoom(this.#tools, state, contender);
+    const stopsNothing = contender.stopsNothing === true || pause !== undefined;
+    const turn = planRoom(this.#tools, state, { ...contender, stopsNothing });
+    if (pause !== undefined && !turn.hasPlans) {
+      if (turn.hasChangedState) pass.dropState();
+      return;
+    }
     if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
       pass.dropState();
       if (pass.isSliceOver) await pass.yield();
@@ -332,11 +340,12 @@ export class PreemptionPasses {
     return noPlan?.kind === 'noAgent' || countedAtMs === this.#tools.obstacles.countedAtMs(jobKey);
   }
 
-  #isPaused({ queues, tasks: [{ group }] }: Contender): boolean {
+  /** If the group's preemptions pause, records that as its outcome and returns the reason. */
+  #notePause({ queues, tasks: [{ group }] }: Contender): string | undefined {
     const { workloads, clock } = this.#tools;
     const why = decidePause(workloads.get(group.jobKey)?.records.preemptions ?? [], clock.nowMs());
     if (why !== undefined) this.#outcomes.set(queues.at(-1) ?? '', blocked(group, why));
-    return why !== undefined;
+    return why;
   }
 
   /**
