@@ -6,10 +6,10 @@ import { GuestWorld } from './guestWorld.ts';
 const JOBS = ['one', 'two', 'three'];
 const NEW_IMAGE = { template: { image: 'app:2' } };
 
-/** Three services fill the cluster. Their Pods end faster than the API server answers. */
-async function fullCluster(outsiders = 3) {
+/** Three services fill the cluster. By default their Pods end faster than the API server answers. */
+async function fullCluster(outsiders = 3, stopSeconds = 0) {
   const world = await GuestWorld.start({ nodes: [2, 2, 2] });
-  for (const name of JOBS) world.service(name, 'web', 2, { tier: 'production', stopSeconds: 0 });
+  for (const name of JOBS) world.service(name, 'web', 2, { tier: 'production', stopSeconds });
   const running = () => JOBS.flatMap((name) => world.runningTasks(name));
   await world.until(() => running().length === 6);
   const backlog = world.run(Deployment, 'plain/backlog', outsiders);
@@ -19,7 +19,7 @@ async function fullCluster(outsiders = 3) {
   const edit = async (spec: object) => {
     const former = new Set(running().map(({ metadata }) => metadata.uid));
     for (const name of JOBS) world.apply({ kind: 'edit', of: 'service', name, spec });
-    await world.pass(45);
+    await world.pass(45 + 2 * stopSeconds);
     const old = running().filter(({ metadata }) => former.has(metadata.uid)).length;
     return { old, replaced: running().length - old, outsiders: backlog.running.length };
   };
@@ -35,6 +35,11 @@ test.each([
 ])('pending Pods outside Mezzo get no room during $what', async ({ edits }) => {
   const { edit } = await fullCluster();
   for (const spec of edits) expect(await edit(spec)).toEqual(ALL_REPLACED);
+});
+
+test('an update keeps the room of Pods that need more than a minute to stop', async () => {
+  const { edit } = await fullCluster(3, 70);
+  expect(await edit(NEW_IMAGE)).toEqual(ALL_REPLACED);
 });
 
 test('an update keeps its room although the first writes of stand-ins are lost', async () => {

@@ -35,7 +35,7 @@ const MAX_PREEMPTING_VACANT_MS = 40_000;
 /**
  * Maximum time for which a successor has a whole hold while the old task is still stopping. A
  * larger successor holds extra room. After this time, other tasks may use the extra room until the
- * old task has ended.
+ * old task has ended. The old task's own room stays held, unless its Pod is stuck in Terminating.
  */
 const MAX_STOPPING_MS = 60_000;
 
@@ -138,7 +138,6 @@ export class SuccessorHolds implements HoldSource {
 
   #review(replacement: Replacement, workload: Workload | undefined, isVictim: boolean) {
     const { jobKey, old, stoppedMs, hasGap, hasLapsed } = replacement;
-    const isSlow = this.#options.clock.monotonicMs() - stoppedMs >= MAX_STOPPING_MS;
     this.#reviews.drop(replacement);
     const request = this.#advance(replacement, workload, isVictim);
     if (request === 'over') {
@@ -146,8 +145,8 @@ export class SuccessorHolds implements HoldSource {
       return undefined;
     }
     const { endedMs } = replacement;
-    const stoppingUntilMs = isSlow ? Number.POSITIVE_INFINITY : stoppedMs + MAX_STOPPING_MS;
-    const untilMs = endedMs === undefined ? stoppingUntilMs : endedMs + MAX_VACANT_MS;
+    // A slow stop is decided each time, because no event reports that its Pod has become stuck.
+    const untilMs = endedMs === undefined ? stoppedMs + MAX_STOPPING_MS : endedMs + MAX_VACANT_MS;
     // A gap or lapse that has just begun changes the next decision. The hold of a guest depends on
     // its owner's other Pods too, so it is decided each time.
     const isSettled = hasGap === replacement.hasGap && hasLapsed === replacement.hasLapsed;
@@ -297,9 +296,11 @@ export class SuccessorHolds implements HoldSource {
       !isPartial &&
       successor.needsVictims !== true &&
       fits(whole.resources, max(successor.resources, old.resources));
-    if (isChecked && this.#hasRoom(whole, replacement)) {
-      const stoppingMs = this.#options.clock.monotonicMs() - replacement.stoppedMs;
-      if (live !== undefined && stoppingMs >= MAX_STOPPING_MS) return undefined;
+    const { clock } = this.#options;
+    const isSlow = live && clock.monotonicMs() - replacement.stoppedMs >= MAX_STOPPING_MS;
+    const fitsWhole = isChecked && this.#hasRoom(whole, replacement);
+    if (fitsWhole && isSlow && isStuckTerminating(live.pod, clock.nowMs())) return undefined;
+    if (fitsWhole && !isSlow) {
       const isLate = (!keepsQuota || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
