@@ -293,6 +293,18 @@ test.each<{ name: string; judge: string; right: Story; wrong: Story }>([
     wrong: [...outage('apiServer', 20), 60, ...urgentAfter(50)],
   },
   {
+    name: 'a start that is later than the back-off of its kubelet allows',
+    judge: 'late',
+    right: [...outage('apiServer', 20), 30, ...gangWithPause([25], 'spared')],
+    wrong: [...outage('apiServer', 20), 60, ...gangWithPause([25], 'spared')],
+  },
+  {
+    name: 'a late start of a Pod that its kubelet had seen',
+    judge: 'late',
+    right: [...outage('apiServer', 20), 30, ...gangWithPause([25, member(2, PENDING)], 'spared')],
+    wrong: [...outage('apiServer', 20), 30, ...gangWithPause([member(2, PENDING), 25], 'spared')],
+  },
+  {
     name: 'a wait that two simultaneous outages excuse only once',
     judge: 'late',
     right: urgentAfter(

@@ -6,13 +6,16 @@ import { LIMIT_MILLIS, NODE_MILLIS } from './workload.ts';
 const RECOVERY_MS = {
   /** The old lease expires after 15 s (`--lease-seconds`), and a standby asks every 2 to 3 s. */
   operator: 18_000,
-  /** The clients of Kubernetes reconnect with a back-off of up to 30 s. */
+  /** Mezzo's programs must have reconnected by then. For kubelets see `MAX_WATCH_BACK_OFF_MS`. */
   apiServer: 30_000,
   /** A node agent reports every few seconds, and the next report ends `AgentSuspect`. */
   agent: 10_000,
   /** A kubelet posts its node's status every 10 s. */
   kubelet: 10_000,
 } as const satisfies Record<Fault, number>;
+
+/** Source: client-go, `tools/cache/reflector.go`: 30 s, and a jitter of as much again. */
+const MAX_WATCH_BACK_OFF_MS = 60_000;
 
 /** The outcome of an operator that lost its lease: see `operator/src/main.ts`. */
 const LEASE_LOST = 'code 3';
@@ -114,11 +117,31 @@ function touches(history: History, outage: OutagePeriod, work: Work): boolean {
   });
 }
 
+/** The periods in which a new Pod of the work waited for its kubelet to watch the API server again. */
+function unwatchedPeriods({ log, states }: History, { jobs }: Work): OutagePeriod[] {
+  const restarts = ofKind(log, 'restarted').filter(({ fault }) => fault === 'apiServer');
+  const lives = Map.groupBy(
+    jobs.flatMap((job) => states.get(job) ?? []),
+    ({ uid }) => uid,
+  );
+  return [...lives.values()].flatMap(([created, reported]) =>
+    created?.phase === 'Pending'
+      ? restarts.map(({ fault, atMs }) => ({
+          fault,
+          node: undefined,
+          fromMs: Math.max(created.atMs, atMs),
+          untilMs: Math.min(reported?.atMs ?? Infinity, atMs + MAX_WATCH_BACK_OFF_MS),
+        }))
+      : [],
+  );
+}
+
 /** The part of a period during which an outage touched the work. Overlapping outages count once. */
 export function excusedMs(history: History, work: Work, fromMs: number, untilMs: number): number {
   let totalMs = 0;
   let countedUntilMs = fromMs;
-  for (const outage of outagesOf(history.log)) {
+  const outages = [...outagesOf(history.log), ...unwatchedPeriods(history, work)];
+  for (const outage of outages.toSorted((a, b) => a.fromMs - b.fromMs)) {
     const part = {
       ...outage,
       fromMs: Math.max(outage.fromMs, countedUntilMs),
