@@ -18,7 +18,8 @@ test('a slow API server gets 16 concurrent status writes for new jobs, and 24 mo
   await shop.clock.advance(5_000);
   expect(unanswered).toBe(16);
   // No successor finds a node, so that every status stays changed.
-  for (const { metadata } of [...shop.all.api.all(NODES)])
+  const nodes = [...shop.all.api.all(NODES)];
+  for (const { metadata } of nodes)
     shop.all.api.patch(NODES, metadata, 'merge', { spec: { unschedulable: true } });
   for (const { metadata } of shop.live) shop.all.api.delete(PODS, metadata);
   await shop.clock.advance(15_000);

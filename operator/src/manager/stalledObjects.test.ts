@@ -40,7 +40,9 @@ test.each<[controller: string, key: string, ref: ResourceRef, spec: object]>([
     const startMs = clock.nowMs();
     const ports = { clock, rng: createSeededRng('stalls'), log: silentLog, metrics: NO_METRICS };
     const queues = new ControllerQueues(
-      operator.set.controllers.filter(({ name }) => name.startsWith(controller)),
+      operator.set.controllers.filter(
+        ({ name }) => name.startsWith(controller) || name === 'jobInstances',
+      ),
       ports,
     );
     await operator.reconcile(controller, key);

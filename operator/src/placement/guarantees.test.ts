@@ -62,18 +62,18 @@ function snapshotOf({ gpus, guarantees, limits = {}, tasks = [] }: Cluster): All
   };
 }
 
-/** Runs the allocator for one framework. `tolerant` are the roles that tolerate the taint. */
+/** Runs the allocator with a framework for each role. `tolerant` are the roles that tolerate the taint. */
 function offers(snapshot: AllocatorSnapshot, roles: string[], tolerant: string[], seed = 1) {
-  const framework = {
-    id: JOBS,
-    roles: roles.map(rolePath),
+  const frameworks = roles.map((role, index) => ({
+    id: index === 0 ? JOBS : frameworkId(role),
+    roles: [rolePath(role)],
     suppressedRoles: [],
     active: true,
     capabilities: { revocable: false, gpu: true },
-    tolerations: tolerant.map((role) => ({ role: rolePath(role), key: 'pool' })),
-  };
+    tolerations: tolerant.includes(role) ? [{ key: 'pool' }] : [],
+  }));
   const options = { nowMs: 0, seed, minAllocatable: [], fairnessExclude: [] };
-  return allocate({ ...snapshot, frameworks: [framework] }, { ...options, mode: 'mezzo' }).offers;
+  return allocate({ ...snapshot, frameworks }, { ...options, mode: 'mezzo' }).offers;
 }
 
 /** The GPUs that the allocator offers to a role on one agent, if the role declines all others. */
