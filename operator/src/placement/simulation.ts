@@ -7,7 +7,9 @@ import {
   type Resources,
   subtract,
 } from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { patched } from '../allocator/patchedMap.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
@@ -205,6 +207,15 @@ export class Simulation<H extends Host = AgentHost> {
     if (quotaVeto(quota, group) !== undefined) return false;
     this.#quota = quota && withTask(quota, group, 1);
     return true;
+  }
+
+  /** Removes the charge of a hold whose task was placed, so that the role does not pay twice. */
+  refundHold(role: string, unreserved: Resources): void {
+    const refund = (sum = NO_RESOURCES): Resources => subtract(sum, unreserved);
+    this.#quota &&= {
+      ...this.#quota,
+      consumed: patched(this.#quota.consumed, pathAndAncestors(role), refund),
+    };
   }
 
   /** Charges a role for quota that it will need soon. `undo` cannot revert the charge. */
