@@ -47,9 +47,13 @@ export interface Drafted {
   readonly changesAtMs: number;
 }
 
+/** How often `draftRoom` starts again on another agent in order to spare entitled tasks. */
+const MAX_RETRIES = 3;
+
 /**
- * Finds room on `agents` for one task after another. Each task is placed in the forecast, and its
- * victims are removed, before the search for the next task begins.
+ * Finds room on `agents`. The first victims can use up all that a role has borrowed, so that later
+ * tasks need entitled victims. Borrowed tasks on another agent may make room for all of them, so
+ * the search then starts again without the agent on which it first needed victims.
  */
 export function draftRoom(
   state: PreemptionState,
@@ -57,6 +61,41 @@ export function draftRoom(
   wanted: Wanted,
   agents: readonly AllocatorAgent[],
 ): Drafted {
+  const { lastResortFrom, ...drafted } = draftOneByOne(state, group, wanted, agents);
+  const { drafts } = drafted;
+  const first = drafts.findIndex(({ victims }) => victims.length > 0);
+  if (first < 0 || first >= lastResortFrom || lastResortFrom >= drafts.length) return drafted;
+  const [free, rest] = [drafts.slice(0, first), drafts.slice(first)];
+  const onlyBorrowed = { ...wanted, tasks: rest.length, isLastResort: false };
+  undraft(state, rest);
+  const untried = new Set(agents);
+  let tried = rest[0];
+  for (let retries = 0; tried !== undefined && retries < MAX_RETRIES; retries++) {
+    untried.delete(tried.placed.agent);
+    const retry = draftOneByOne(state, group, onlyBorrowed, [...untried]);
+    if (retry.drafts.length === rest.length)
+      return { ...drafted, drafts: [...free, ...retry.drafts], rules: retry.rules };
+    undraft(state, retry.drafts);
+    tried = retry.drafts[0];
+  }
+  for (const draft of rest) {
+    for (const task of draft.victims) expectEnd(state, task);
+    draft.placed = state.forecast.place(group, draft.placed.agent);
+  }
+  return drafted;
+}
+
+/**
+ * Finds room on `agents` for one task after another. Each task is placed in the forecast, and its
+ * victims are removed, before the search for the next task begins. `lastResortFrom` is the index
+ * of the first task for which borrowed victims were not enough.
+ */
+function draftOneByOne(
+  state: PreemptionState,
+  group: TaskGroup,
+  wanted: Wanted,
+  agents: readonly AllocatorAgent[],
+): Drafted & { readonly lastResortFrom: number } {
   const { forecast } = state;
   const { maxVictims = Number.POSITIVE_INFINITY, maxVisits = Number.POSITIVE_INFINITY } = wanted;
   const drafts: Draft[] = [];
@@ -67,14 +106,17 @@ export function draftRoom(
   let candidates = new Candidates(state, group, { ...scope, rights });
   const isOwed = rights.isOwed;
   let changesAtMs = Number.POSITIVE_INFINITY;
+  let lastResortFrom = Number.POSITIVE_INFINITY;
   while (drafts.length < wanted.tasks && rules.size < maxVictims) {
     const found = searchAgents(candidates);
     changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
     const hasLastResort = rights.hasLastResort(changesAtMs);
     if (found instanceof Map && (terms.isLastResort !== undefined || !hasLastResort))
-      return { drafts, rules, noPlan: explain(candidates, found), changesAtMs };
-    if (found instanceof Map) terms = { ...terms, isLastResort: true };
-    else {
+      return { drafts, rules, noPlan: explain(candidates, found), changesAtMs, lastResortFrom };
+    if (found instanceof Map) {
+      terms = { ...terms, isLastResort: true };
+      lastResortFrom = drafts.length;
+    } else {
       for (const task of found.victims) rules.set(task, rights.ruleFor(task));
       for (const task of found.victims) expectEnd(state, task);
       drafts.push({ placed: forecast.place(group, found.agent), victims: found.victims });
@@ -90,7 +132,7 @@ export function draftRoom(
     if (found instanceof Map) candidates = new Candidates(state, group, { ...scope, rights });
     else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);
   }
-  return { drafts, rules, noPlan: undefined, changesAtMs };
+  return { drafts, rules, noPlan: undefined, changesAtMs, lastResortFrom };
 }
 
 /**
