@@ -12,9 +12,12 @@ const EFFECTS = [
   /write is unanswered/,
 ];
 
-test('20 stories of pipelines pass all checks, and include each kind of event', async () => {
+/** Seeds of rare situations: a parent's run still waits when a newer one has succeeded. */
+const RARE = [94001974];
+
+test('stories of pipelines pass all checks, and include each kind of event', async () => {
   const stories: string[] = [];
-  for (const seed of Array(20).keys()) {
+  for (const seed of [...Array(20).keys(), ...RARE]) {
     const { violations, history } = await runStory({ seed: String(seed), keepsHistory: true });
     expect({ seed, violations }).toEqual({ seed, violations: [] });
     stories.push(history.join('\n'));

@@ -2,6 +2,7 @@ import { type Dependency, isSkipped } from '../../../../../common/model/dependen
 import { cronInRunName, roundOf } from '../../../../../common/model/dependencies/round.ts';
 import type { AdhocJobObject, CronJobObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { isOver, isParentRun } from './attempts.ts';
+import { isGated } from './cycle.ts';
 import type { Neighbours } from './neighbours.ts';
 
 type LastRun = NonNullable<NonNullable<CronJobObject['status']>['lastRun']>;
@@ -28,14 +29,17 @@ export const newestRun = (
 
 /**
  * Returns the run that stands for a parent in a manual round that does not reach it: its newest run
- * if that has failed, else its newest active run, else its newest run.
+ * if that has failed, else its newest active run, else its newest run. A run that still waits for
+ * its own parents may never start, so it does not count against a newer success.
  */
 export function runStandingFor({ job, until }: Dependency, jobs: Neighbours): LastRun | undefined {
   const runs = jobs.runsOf(job);
   const newest = newestRun(runs, jobs.cron(job)?.status?.lastRun);
   const hasFailed = newest?.result === 'Failed' && !isSkipped(jobs.run(newest.name) ?? {});
   if (hasFailed && until !== 'Ended') return newest;
-  return newestRun(runs.filter((run) => !isOver(run, jobs))) ?? newest;
+  const isOvertaken = (run: AdhocJobObject): boolean =>
+    newest?.result === 'Succeeded' && (run.spec.after ?? []).length > 0 && isGated(run);
+  return newestRun(runs.filter((run) => !isOver(run, jobs) && !isOvertaken(run))) ?? newest;
 }
 
 /**
