@@ -1,5 +1,11 @@
 import type { Clock } from '../../common/ports/clock.ts';
 
+export interface HistoryOptions {
+  readonly keepsHistory?: boolean;
+  /** Receives the history when the run begins, so that it outlasts a run that throws. */
+  readonly onHistory?: (history: History) => void;
+}
+
 /**
  * Records the events of a run as a running hash. The lines themselves are stored only on request.
  */
@@ -11,9 +17,10 @@ export class History {
   #high = 0x9dc5811c;
   #count = 0;
 
-  constructor(clock: Clock, keeps: boolean) {
+  constructor(clock: Clock, { keepsHistory = false, onHistory }: HistoryOptions) {
     this.#clock = clock;
-    this.#keeps = keeps;
+    this.#keeps = keepsHistory;
+    onHistory?.(this);
   }
 
   get count(): number {

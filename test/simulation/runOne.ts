@@ -1,4 +1,5 @@
 import { RecountError } from '../support/recount/recount.ts';
+import type { History } from './history.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
 import type { RunResult } from './world.ts';
 
@@ -10,16 +11,16 @@ export interface RunRequest {
   readonly checkDeterminism: boolean;
 }
 
-/** A recount that differs ends the run at that step, so the result has no history. */
-function endedByRecount({ seed }: RunRequest, error: unknown): RunResult {
+/** A recount that differs ends the run at that step. */
+function endedByRecount({ seed }: RunRequest, error: unknown, history?: History): RunResult {
   if (!(error instanceof RecountError)) throw error;
   const { atMs, message } = error;
   return {
     seed: String(seed),
     violations: [{ oracle: 'recount', atMs, message }],
-    hash: '',
-    history: [],
-    events: 0,
+    hash: history?.hash() ?? '',
+    history: history?.lines ?? [],
+    events: history?.count ?? 0,
     simulatedMs: atMs,
     convergedAfterMs: undefined,
   };
@@ -29,14 +30,16 @@ function endedByRecount({ seed }: RunRequest, error: unknown): RunResult {
 export async function runOne(request: RunRequest): Promise<RunResult> {
   const { scenario = 'faults' } = request;
   const plant = request.plant === undefined ? undefined : plantNamed(scenario, request.plant);
+  let history: History | undefined;
   const run = (): Promise<RunResult> =>
     SCENARIOS[scenario]
       .run({
         seed: String(request.seed),
         keepsHistory: request.keepsHistory,
+        onHistory: (begun) => void (history = begun),
         ...(plant !== undefined && { sabotage: plant.wrap }),
       })
-      .catch((error: unknown) => endedByRecount(request, error));
+      .catch((error: unknown) => endedByRecount(request, error, history));
   const first = await run();
   if (!request.checkDeterminism) return first;
   const second = await run();

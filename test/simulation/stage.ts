@@ -12,7 +12,7 @@ import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
 import { StoryGuests } from './guests/storyGuests.ts';
-import { History } from './history.ts';
+import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
@@ -21,11 +21,10 @@ import type { Finding } from './untidy/finding.ts';
 import { describeChange, describeCommit } from './untidy/narrate.ts';
 import type { RunResult } from './world.ts';
 
-export interface StoryOptions {
+export interface StoryOptions extends HistoryOptions {
   readonly seed: string;
   /** Wraps the operator's client to inject a bug. */
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
-  readonly keepsHistory?: boolean;
   /** If true, kube-scheduler and other controllers run too. */
   readonly hasGuests?: boolean;
 }
@@ -67,7 +66,7 @@ export class Stage {
     const { api, clock } = this;
     this.#options = options;
     this.#config = { ...CONFIG, ...config };
-    this.history = new History(clock, options.keepsHistory === true);
+    this.history = new History(clock, options);
     this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
     api.onCommit((commit) => {
       const lines = describeCommit(commit);

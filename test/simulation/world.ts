@@ -18,7 +18,7 @@ import { runDatabases } from './guests/databases.ts';
 import { isGated } from './guests/guestFacts.ts';
 import { watchGuestWrites } from './guests/guestOracles.ts';
 import { GuestWorkload } from './guests/guestWorkload.ts';
-import { History } from './history.ts';
+import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
 import { Oracles, STALE_VIEW_MS, type Violation } from './oracles.ts';
 import type { LaunchOperator } from './process.ts';
@@ -27,12 +27,11 @@ import { repaysForDatabase } from './safety/limits.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
 
-export interface RunOptions {
+export interface RunOptions extends HistoryOptions {
   readonly seed: string;
   readonly launch: LaunchOperator;
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
   readonly only?: WorkloadOptions['only'];
-  readonly keepsHistory?: boolean;
   readonly hasGuests?: boolean;
   /** Adds a protected database to the guests. */
   readonly hasDatabases?: boolean;
@@ -70,7 +69,7 @@ export async function runSeed(options: RunOptions): Promise<RunResult> {
 }
 
 async function simulate(options: RunOptions): Promise<RunResult> {
-  const { seed, launch, only = 'everything', keepsHistory = false } = options;
+  const { seed, launch, only = 'everything' } = options;
   const stream = (use: string): ReturnType<typeof createSeededRng> =>
     createSeededRng(`${seed}/${use}`);
   const plan = stream('plan');
@@ -82,7 +81,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     lagMs: STALE_VIEW_MS,
     startedMs,
   });
-  const history = new History(clock, keepsHistory);
+  const history = new History(clock, options);
   api.onCommit((commit) => history.record(commit.by, describeCommit(commit)));
   const kubelets = new SeededKubelets(api, stream('kubelets'));
   const { nodes, cpus, foreignShare, isTight } = drawFleet(plan);

@@ -105,7 +105,7 @@ class StoryRun {
     this.#options = options;
     const hasTakeover = allSteps(story).some(({ action }) => action.kind === 'killOperator');
     this.#lease = hasTakeover ? SHORT_LEASE : LONG_LEASE;
-    this.history = new History(this.clock, options.keepsHistory === true);
+    this.history = new History(this.clock, options);
     this.#observer = new Observer(api, story);
     const behaviourOf = (pod: Pod) => this.#observer.versionOf(pod).behaviour;
     const rng = createSeededRng(`${options.seed}/kubelets`);
