@@ -25,6 +25,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       65_001_780,
       67_000_068,
       73_001_965,
+      94_000_553,
     ],
   },
   {

@@ -1,6 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { quotaVeto, withTask } from '../quotaChecks.ts';
 import { seenPodOf } from '../seenPod.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { Placed } from './forecast.ts';
@@ -65,7 +67,8 @@ export function spareVictims(
       (other) => affectsAll || other === draft || other.placed.agent.id === task.agent,
     );
     const without = rulesWithout(state, group, task, { drafts, rules, terms });
-    if (without === undefined || !trySparing(state, group, task, { affected, roomy })) continue;
+    if (without === undefined || !trySparing(state, group, task, { drafts, affected, roomy }))
+      continue;
     rules = without;
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
@@ -134,6 +137,20 @@ function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: reado
   }
 }
 
+interface Sparing {
+  readonly drafts: readonly Draft[];
+  readonly affected: readonly Draft[];
+  readonly roomy: readonly AllocatorAgent[];
+}
+
+/** True if the quotas still allow a task that is already in the forecast. */
+function hasQuota({ forecast: { quota } }: PreemptionState, placed: Placed): boolean {
+  const { group, agent, allocation } = placed;
+  const task = { ...group, reserved: allocation.reserved ?? {} };
+  const others = quota && withTask(quota, { ...task, agent: agent.id }, -1);
+  return quotaVeto(others, { ...task, agent }) === undefined;
+}
+
 /**
  * Tries to keep one victim (`task`) running, and returns true on success. Each waiting task in
  * `affected` must still fit, either on its planned agent or on an agent in `roomy`.
@@ -142,10 +159,7 @@ function trySparing(
   state: PreemptionState,
   group: TaskGroup,
   task: TaskView,
-  {
-    affected,
-    roomy,
-  }: { readonly affected: readonly Draft[]; readonly roomy: readonly AllocatorAgent[] },
+  { drafts, affected, roomy }: Sparing,
 ): boolean {
   const { forecast } = state;
   for (const { placed } of affected) forecast.unplace(placed);
@@ -158,7 +172,11 @@ function trySparing(
     if (agent === undefined) break;
     moved.push(forecast.place(group, agent));
   }
-  const isSpared = moved.length === affected.length;
+  // Reserved room needs no quota, so a task that fits there says nothing about the other tasks.
+  const isSpared =
+    moved.length === affected.length &&
+    (moved.every(({ allocation }) => isEmpty(allocation.reserved ?? {})) ||
+      drafts.every((draft) => affected.includes(draft) || hasQuota(state, draft.placed)));
   if (!isSpared) {
     for (const placed of moved) forecast.unplace(placed);
     expectEnd(state, task);
