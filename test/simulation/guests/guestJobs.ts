@@ -10,8 +10,8 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isMezzo, roleOf } from '../podFacts.ts';
-import { isActive, isGated, isRelease, isReleased } from './guestFacts.ts';
+import { isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { eventsAbout, isActive, isGated, isRelease, isReleased } from './guestFacts.ts';
 
 // The references of the stories know only jobs. This file presents the guests of one owner as a job.
 
@@ -40,6 +40,13 @@ export function instanceOf({ metadata }: Pod): number {
   };
   return terms.instance ?? Number(metadata.labels?.[LABEL.instance]);
 }
+
+/** Returns the nodes on which a Pod of the owner is stopping to make room for its rollout. */
+export const rolloutNodesOf = (api: FakeApiServer, owner: string): readonly string[] =>
+  ([...api.all(PODS)] as Pod[])
+    .filter((pod) => !isActive(pod) && !isTerminal(pod) && jobNameOf(pod) === owner)
+    .filter((pod) => eventsAbout(api, pod).some(({ reason }) => reason === 'Replaced'))
+    .map((pod) => placeOf(pod));
 
 /** Returns the jobs that would ask for the same Pods. Only their status comes from the operator. */
 export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {

@@ -26,6 +26,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       67_000_068,
       73_001_965,
       94_000_553,
+      94_001_249,
     ],
   },
   {

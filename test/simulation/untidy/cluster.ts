@@ -16,7 +16,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isGated, isLostGuest } from '../guests/guestFacts.ts';
-import { guestJobs, instanceOf, jobNameOf } from '../guests/guestJobs.ts';
+import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
 import { type Quota, readQuota } from '../safety/facts/quotaRules.ts';
@@ -67,6 +67,8 @@ export interface Job extends Shape {
   readonly maxPerValue: readonly { readonly attribute: string; readonly limit: number }[];
   /** Set while a service is being updated. `held` is the size of its tasks when that began. */
   readonly update?: { readonly held: Amounts };
+  /** The nodes on which the rollout of a guest keeps the room of an old Pod for its successor. */
+  readonly rolloutNodes?: readonly string[];
   readonly status: Pick<JobStatus, 'conditions' | 'pending' | 'preemptions' | 'gathering'>;
 }
 
@@ -173,7 +175,13 @@ export function readCluster(api: FakeApiServer): Cluster {
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
       .map((job) => readJob(job, roles))
-      .concat(guestJobs(api).map((job) => ({ ...readJob(job, roles), isGuest: true }))),
+      .concat(
+        guestJobs(api).map((job) => ({
+          ...readJob(job, roles),
+          isGuest: true,
+          rolloutNodes: rolloutNodesOf(api, job.metadata.name),
+        })),
+      ),
     quotas: all<QuotaObject>(QUOTAS).map(({ spec }) => readQuota(spec.role, spec)),
     reservations,
     pools: readPools(reservations),

@@ -165,16 +165,16 @@ const roomAfter = (cluster: Cluster, job: Job, plans: readonly Plan[]): Cluster 
 
 /**
  * Yields the cluster, and then the cluster after other waiting tasks have taken free room. A task
- * of a lower tier has a claim to free room only while an update replaces it.
+ * of a lower tier has a claim to free room only while an update or a rollout replaces it.
  */
 function* withRivals(cluster: Cluster, job: Job, depth: number): Generator<Cluster> {
   yield cluster;
   if (depth === 0) return;
   for (const rival of cluster.jobs) {
-    if (job.tier === 'production' && rival.tier !== 'production' && !rival.update) continue;
+    const isLower = job.tier === 'production' && rival.tier !== 'production' && !rival.update;
     if (waitingCount(cluster, rival) <= (rival === job ? 1 : 0)) continue;
     for (const agent of cluster.agents)
-      if (fits(cluster, rival, agent))
+      if ((!isLower || rival.rolloutNodes?.includes(agent.name)) && fits(cluster, rival, agent))
         yield* withRivals(withTask(cluster, rival, agent), job, depth - 1);
   }
 }
