@@ -1,6 +1,7 @@
 import { isEmpty } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { Recorder } from '../runtime/recorder.ts';
@@ -15,6 +16,8 @@ interface Options {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly consumption: () => RoleConsumption;
+  /** The Pods whose launch has no result yet. `consumption` counts them. */
+  readonly coming: () => readonly Pod[];
 }
 
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
@@ -63,7 +66,9 @@ export class Repayment {
 
     const tasks = world.pods.list().flatMap((pod) => liveTaskOf(pod) ?? []);
     const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));
-    const leaving = tasks.filter(isLeaving);
+    // A launch may still fail, so no Pod is evicted for it yet.
+    const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
+    const leaving = [...tasks.filter(isLeaving), ...launches];
     const candidates = tasks.filter(
       (task) => task.role === after.role && canRepay(task) && !isLeaving(task),
     );

@@ -43,6 +43,8 @@ interface Options {
   readonly recorder: Recorder;
   readonly ownNamespace: string;
   readonly consumption: () => RoleConsumption;
+  /** The Pods whose launch has no result yet. `consumption` counts them. */
+  readonly coming: () => readonly Pod[];
   /** Has the offers and holds checked again that were promised before Pods of these roles grew. */
   readonly onGrowth: (roles: readonly RolePath[]) => void;
 }

@@ -57,6 +57,7 @@ export function guestControllers(
       ...options,
       ownNamespace: options.config.namespace,
       consumption: () => withCheckedHolds(consumption(), allocation.unspent(holds.list())),
+      coming: () => launcher.assumed(),
       onGrowth: (roles) => holds.noteGrowth(roles),
     }),
   ];
