@@ -49,7 +49,10 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
       73_000_186,
     ],
   },
-  { scenario: 'databases', seeds: [0, 1, 64, 98, 142, 202, 5022, 94_000_024, 94_000_351] },
+  {
+    scenario: 'databases',
+    seeds: [0, 1, 64, 98, 142, 202, 5022, 94_000_024, 94_000_351, 94_000_639],
+  },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];
   for (const seed of seeds) {

@@ -110,7 +110,15 @@ export class Replacements {
     // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
     // come later to delete that replacement.
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
-    const starts = [...lastStartsByRole(others.filter(this.#mayHaveTakenQuota()))];
+    const live = others
+      .filter(this.#mayHaveTakenQuota())
+      .flatMap((pod) => chargedTaskOf(pod) ?? [])
+      .filter(({ terminal }) => !terminal);
+    // A guest that has left a vacancy passes on the quota that it took, so its start counts too.
+    const left = [...this.byInstance.values()].flatMap((each) =>
+      each.old.pod.guest === undefined ? [] : each.old,
+    );
+    const starts = [...lastStartsByRole([...live, ...left])];
     for (const replacement of this.byInstance.values()) {
       const { role, pod, terminal } = replacement.old;
       const isGone = world.pods.get(pod.metadata)?.metadata.uid !== pod.metadata.uid;
@@ -275,10 +283,9 @@ export const isOverCommitted = (world: Pick<World, 'quotas'>, role: string): boo
 const hasFailedWithoutQuota = (world: Sources['world'], pod: Pod): boolean =>
   hasEnded(pod) && isOverCommitted(world, chargedTaskOf(pod)?.role ?? '');
 
-function lastStartsByRole(pods: readonly Pod[]): ReadonlyMap<string, number> {
+function lastStartsByRole(tasks: readonly OldTask[]): ReadonlyMap<string, number> {
   const starts = new Map<string, number>();
-  for (const task of pods.flatMap((pod) => chargedTaskOf(pod) ?? []))
-    if (!task.terminal)
-      starts.set(task.role, Math.max(task.createdAtMs, starts.get(task.role) ?? 0));
+  for (const { role, createdAtMs } of tasks)
+    if (createdAtMs !== undefined) starts.set(role, Math.max(createdAtMs, starts.get(role) ?? 0));
   return starts;
 }

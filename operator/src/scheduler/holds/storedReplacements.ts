@@ -20,6 +20,7 @@ export interface OldTask
     Pick<TaskView, 'resources' | 'revocable' | 'terminal' | 'terminalAtMs'> {
   readonly reserved?: TaskView['reserved'];
   readonly generation?: number;
+  readonly createdAtMs?: number;
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
     readonly guest?: Pick<Guest, 'set' | 'owner'> | undefined;
