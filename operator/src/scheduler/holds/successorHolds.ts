@@ -11,6 +11,7 @@ import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
@@ -169,7 +170,8 @@ export class SuccessorHolds implements HoldSource {
     replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
     this.#noteClaim(replacement, pending);
     // If the old task is also the victim of a preemption, the preemptor gets its room and quota.
-    replacement.hasLapsed ||= isVictim;
+    // A task that is lost with its node counts in no quota, so any other task may get that quota.
+    replacement.hasLapsed ||= isVictim || (live !== undefined && isLostWithNode(live.pod));
     const isGuest = old.pod.guest !== undefined;
     if ((isVictim && isGuest) || this.#isOver(replacement, workload, pending)) return 'over';
     // Prefer the size of the pending task. The job's template may have changed again since the
