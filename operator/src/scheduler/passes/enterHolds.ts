@@ -123,7 +123,11 @@ function successorsFirst(
         .map((pod) => holdKey({ jobKey, instance: taskViewOf(pod).instance })),
     ),
   );
-  const rankOf = (request: HoldRequest): number => (stopped.has(holdKey(request)) ? 0 : 1);
+  // The old Pod of a guest has no mark. Once it has ended, only its successor's hold counts its quota.
+  const hasQuota = ({ replaces, victims }: HoldRequest): boolean =>
+    replaces?.inRole !== undefined && victims.length === 0;
+  const rankOf = (request: HoldRequest): number =>
+    stopped.has(holdKey(request)) || hasQuota(request) ? 0 : 1;
   return requests.toSorted((left, right) => rankOf(left) - rankOf(right));
 }
 
