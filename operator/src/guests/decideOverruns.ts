@@ -57,6 +57,9 @@ export function decideOverruns<T extends Growth>(
   return overruns;
 }
 
+/** Without a tier, a charge counts only in the limits of roles. */
+export type Charge = Omit<TierTask, 'tier'> & { readonly tier?: Tier };
+
 /** A limit that a growth still passes. */
 interface Debt {
   /** A clause that names the limit. */
@@ -72,10 +75,10 @@ interface Debt {
 export function decideDebts(
   consumption: RoleConsumption,
   growth: Growth,
-  { repaid, leaving }: Readonly<Record<'repaid' | 'leaving', readonly TierTask[]>>,
+  { repaid, leaving }: Readonly<Record<'repaid' | 'leaving', readonly Charge[]>>,
 ): readonly Debt[] {
   return addedParts(consumption, growth).flatMap(({ limit, added }) => {
-    const total = (tasks: readonly TierTask[]) =>
+    const total = (tasks: readonly Charge[]) =>
       tasks.reduce((sum, task) => sum + chargeOf(task, limit), 0);
     if (total(repaid) >= added || limit.used - total(leaving) <= limit.amount) return [];
     return {
@@ -117,7 +120,7 @@ function limitsOn({ roles, consumed, tierUse }: RoleConsumption, task: TierTask)
 }
 
 /** Borrowed resources count only in the limits of tiers. */
-function chargeOf(task: TierTask | undefined, { role, tier, resource }: Limit): number {
+function chargeOf(task: Charge | undefined, { role, tier, resource }: Limit): number {
   if (task === undefined || !isWithin(task.role, role)) return 0;
   const own = amountOf(task.resources, resource);
   if (tier === undefined) return own;

@@ -8,6 +8,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
+import type { Hold } from '../capacity/hold.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
@@ -45,6 +46,8 @@ interface Options {
   readonly consumption: () => RoleConsumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
+  /** The holds in which no task may start yet. `consumption` counts them in the limits of roles. */
+  readonly waitingHolds: () => readonly Hold[];
   /** Has the offers and holds checked again that were promised before Pods of these roles grew. */
   readonly onGrowth: (roles: readonly RolePath[]) => void;
 }

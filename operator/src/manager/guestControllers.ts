@@ -1,5 +1,6 @@
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
+import { isUsable } from '../capacity/hold.ts';
 import { withCheckedHolds } from '../guests/decideOverruns.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
@@ -58,6 +59,7 @@ export function guestControllers(
       ownNamespace: options.config.namespace,
       consumption: () => withCheckedHolds(consumption(), allocation.unspent(holds.list())),
       coming: () => launcher.assumed(),
+      waitingHolds: () => allocation.unspent(holds.list()).filter((hold) => !isUsable(hold)),
       onGrowth: (roles) => holds.noteGrowth(roles),
     }),
   ];
