@@ -2,7 +2,9 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SCENARIOS } from '../scenarios.ts';
 import type { RunResult } from '../world.ts';
 
-const SEEDS = [...Array(40).keys()];
+/** Seeds that once found a fault. */
+const RARE = [94_000_066];
+const SEEDS = [...Array(40).keys(), ...RARE];
 
 /** Each feature with its effect, as the lines of a story tell it. `[^]*` skips lines. */
 const EFFECTS = {

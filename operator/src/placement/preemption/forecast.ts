@@ -125,6 +125,10 @@ export class Forecast {
     return this.#simulation.quota;
   }
 
+  get quotaNow(): QuotaUse | undefined {
+    return this.#quotaNow;
+  }
+
   get shares(): ShareBook | undefined {
     this.#shares ??= this.#input.shares?.();
     for (const change of this.#unbooked.splice(0)) this.#shares?.change(...change);

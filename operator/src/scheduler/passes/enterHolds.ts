@@ -27,6 +27,7 @@ import type { Verdict } from '../holds/holds.ts';
 import { VICTIM_STUCK } from '../records/decidePause.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
+import { Handovers } from './handovers.ts';
 
 /** The result of checking one hold in a pass. `state` is the hold's new state. */
 export interface CheckedHold extends Verdict {
@@ -137,6 +138,7 @@ function enterWhole(
   workloads: Workloads,
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
+  const handovers = new Handovers(forecast);
   const withFreeHold = new Set<string>();
   // Collect the victims of all whole holds, so that `awaitedRoom` ignores them. Their room is
   // already subtracted from their own hold (`holdOf`).
@@ -152,7 +154,7 @@ function enterWhole(
     // Skip the topology spread check for a gang that is starting. The spread depends on all
     // members, and the members that need no victims are not in the forecast yet.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
-    const instance = { group, isPending: pending !== undefined, ignoresSpread };
+    const instance = { group, isPending: pending !== undefined, ignoresSpread, handovers };
     const deferred = withFreeHold.has(request.agent)
       ? awaitedRoom(forecast, { ...request, victims }, group)
       : {};
@@ -205,6 +207,7 @@ interface HeldInstance {
   /** False if the instance is not pending. `group` is then a substitute from `substituteFor`. */
   readonly isPending: boolean;
   readonly ignoresSpread: boolean;
+  readonly handovers: Handovers;
 }
 
 /**
@@ -214,7 +217,7 @@ interface HeldInstance {
 function placeWhole(
   forecast: Forecast,
   request: HoldRequest,
-  { group, isPending, ignoresSpread }: HeldInstance,
+  { group, isPending, ignoresSpread, handovers }: HeldInstance,
 ): Omit<CheckedHold, 'target'> {
   // A hold is *broken* if its instance will never be able to start there. The hold remains until
   // Mezzo abandons the preemption. Meanwhile the state `waiting` keeps the instance from using it.
@@ -238,8 +241,9 @@ function placeWhole(
   const { awaitsQuota, awaitsTasks } = isForGuarantee
     ? { awaitsQuota: false, awaitsTasks: true }
     : delayOn(forecast, group, agent);
-  forecast.place(group, agent);
-  return awaitsQuota ? { state: 'waiting' } : { state: 'usable', isFree: !awaitsTasks };
+  const waits = awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent));
+  handovers.add(forecast.place(group, agent), request.victims);
+  return waits ? { state: 'waiting' } : { state: 'usable', isFree: !awaitsTasks };
 }
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');

@@ -1,0 +1,55 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { min, NO_RESOURCES, subtract } from '../../../../common/model/resources.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
+import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+/**
+ * Counts the room that passes from victims to holders only once. `Forecast.quotaNow` charges it to
+ * both. That is right for limits, but makes the room that is free for guarantees seem too small.
+ */
+export class Handovers {
+  readonly #forecast: Forecast;
+  /** The holders are charged only when a check needs them. */
+  readonly #uncharged: (readonly [Placed, readonly TaskView[]])[] = [];
+  readonly #counted = new Set<TaskView>();
+  /** The quota use while the victims run, and after their holders have replaced them. */
+  #uses: readonly [QuotaUse, QuotaUse] | undefined;
+
+  constructor(forecast: Forecast) {
+    const { quotaNow } = forecast;
+    this.#forecast = forecast;
+    this.#uses = quotaNow && [quotaNow, quotaNow];
+  }
+
+  add(holder: Placed, victims: readonly TaskView[]): void {
+    this.#uncharged.push([holder, victims]);
+  }
+
+  /** True if a task that seems to wait for quota leaves the guarantees enough free room after all. */
+  allows(group: TaskGroup, agent: AllocatorAgent): boolean {
+    const request = { ...group, agent };
+    const veto = quotaVeto(this.#forecast.quotaNow, request);
+    if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
+    for (const entry of this.#uncharged.splice(0)) this.#charge(...entry);
+    return this.#uses?.every((use) => quotaVeto(use, request) === undefined) === true;
+  }
+
+  #charge({ group, agent, allocation }: Placed, victims: readonly TaskView[]): void {
+    if (this.#uses === undefined) return;
+    const task = { ...group, agent: agent.id, reserved: allocation.reserved ?? NO_RESOURCES };
+    let after = this.#uses[1];
+    let rest = group.resources;
+    // Reserved room is not free for guarantees.
+    for (const victim of agent.reservations.length === 0 ? victims : []) {
+      if (victim.agent !== agent.id || this.#counted.has(victim)) continue;
+      this.#counted.add(victim);
+      const resources = min(victim.resources, rest);
+      after = withTask(after, { ...victim, resources, reserved: NO_RESOURCES }, -1);
+      rest = subtract(rest, resources);
+    }
+    const before = withTask(this.#uses[0], { ...task, resources: rest }, 1);
+    this.#uses = [before, withTask(after, task, 1)];
+  }
+}
