@@ -82,6 +82,8 @@ export class Forecast {
    * speed.
    */
   visits: number;
+  /** The part of each victim's room that a placed holder takes over. */
+  readonly handedOver = new Map<TaskView, Resources>();
   readonly #input: ForecastInput;
   readonly #simulation: Simulation;
   /** The agents on which a task was ever removed or placed. */
@@ -349,10 +351,15 @@ export class Forecast {
    * the removed tasks.
    */
   #usedOn(agent: AgentId): Resources {
-    const { used } = this.index.stockOn(agent);
+    const { used, tasks } = this.index.stockOn(agent);
     if (!this.isChanged(agent)) return used;
     const placed = this.#placedOn.get(agent) ?? [];
-    const leaving = sumOf(this.leavingFrom(agent).map(({ resources }) => resources));
+    // A victim that is put back shares its room with its holder.
+    const leaving = sumOf(
+      tasks.flatMap((task) =>
+        this.#gone.has(task) ? task.resources : (this.handedOver.get(task) ?? []),
+      ),
+    );
     return subtract(sumOf([used, ...placed.map(({ resources }) => resources)]), leaving);
   }
 

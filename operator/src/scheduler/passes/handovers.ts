@@ -1,8 +1,13 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { min, NO_RESOURCES, subtract } from '../../../../common/model/resources.ts';
+import { min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
-import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
+import {
+  type ChargedTask,
+  type QuotaUse,
+  quotaVeto,
+  withTask,
+} from '../../placement/quotaChecks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /**
@@ -12,8 +17,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 export class Handovers {
   readonly #forecast: Forecast;
   /** The holders are charged only when a check needs them. */
-  readonly #uncharged: (readonly [Placed, readonly TaskView[]])[] = [];
-  readonly #counted = new Set<TaskView>();
+  readonly #uncharged: (readonly [Placed, readonly ChargedTask[]])[] = [];
   /** The quota use while the victims run, and after their holders have replaced them. */
   #uses: readonly [QuotaUse, QuotaUse] | undefined;
 
@@ -24,7 +28,18 @@ export class Handovers {
   }
 
   add(holder: Placed, victims: readonly TaskView[]): void {
-    this.#uncharged.push([holder, victims]);
+    const [{ agent, group }, { handedOver }] = [holder, this.#forecast];
+    const parts: ChargedTask[] = [];
+    let rest = group.resources;
+    // The holder's role may be unable to use the reserved room of a victim.
+    for (const victim of agent.reservations.length === 0 ? victims : []) {
+      if (victim.agent !== agent.id || handedOver.has(victim)) continue;
+      const resources = min(victim.resources, rest);
+      handedOver.set(victim, resources);
+      parts.push({ ...victim, resources, reserved: NO_RESOURCES });
+      rest = subtract(rest, resources);
+    }
+    this.#uncharged.push([holder, parts]);
   }
 
   /** True if a task that seems to wait for quota leaves the guarantees enough free room after all. */
@@ -36,19 +51,11 @@ export class Handovers {
     return this.#uses?.every((use) => quotaVeto(use, request) === undefined) === true;
   }
 
-  #charge({ group, agent, allocation }: Placed, victims: readonly TaskView[]): void {
+  #charge({ group, agent, allocation }: Placed, parts: readonly ChargedTask[]): void {
     if (this.#uses === undefined) return;
     const task = { ...group, agent: agent.id, reserved: allocation.reserved ?? NO_RESOURCES };
-    let after = this.#uses[1];
-    let rest = group.resources;
-    // Reserved room is not free for guarantees.
-    for (const victim of agent.reservations.length === 0 ? victims : []) {
-      if (victim.agent !== agent.id || this.#counted.has(victim)) continue;
-      this.#counted.add(victim);
-      const resources = min(victim.resources, rest);
-      after = withTask(after, { ...victim, resources, reserved: NO_RESOURCES }, -1);
-      rest = subtract(rest, resources);
-    }
+    const rest = subtract(group.resources, sumOf(parts.map(({ resources }) => resources)));
+    const after = parts.reduce<QuotaUse>((use, part) => withTask(use, part, -1), this.#uses[1]);
     const before = withTask(this.#uses[0], { ...task, resources: rest }, 1);
     this.#uses = [before, withTask(after, task, 1)];
   }
