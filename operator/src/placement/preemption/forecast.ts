@@ -356,8 +356,8 @@ export class Forecast {
     const placed = this.#placedOn.get(agent) ?? [];
     // A victim that is put back shares its room with its holder.
     const leaving = sumOf(
-      tasks.flatMap((task) =>
-        this.#gone.has(task) ? task.resources : (this.handedOver.get(task) ?? []),
+      tasks.map((task) =>
+        this.#gone.has(task) ? task.resources : (this.handedOver.get(task) ?? NO_RESOURCES),
       ),
     );
     return subtract(sumOf([used, ...placed.map(({ resources }) => resources)]), leaving);
