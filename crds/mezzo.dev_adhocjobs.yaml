@@ -1562,6 +1562,26 @@ spec:
                       - rule: (self.operator == 'MaxPerValue') == has(self.limit)
                         message: limit must be set when operator is MaxPerValue, and only then
                   x-kubernetes-list-type: atomic
+                pools:
+                  description: >-
+                    The only pools in which new tasks start, in the order in which they try them. If omitted,
+                    they may use every pool, the lowest order first.
+                  type: array
+                  minItems: 1
+                  maxItems: 64
+                  items:
+                    description: >-
+                      Name of a pool: default, the name of a Pool, or for a Pool with byLabel its name and a
+                      value, such as gpu/Tesla-T4.
+                    type: string
+                    minLength: 1
+                    maxLength: 127
+                    x-kubernetes-validations:
+                      - rule: self.matches('^[a-z0-9][-a-z0-9.]*([/][A-Za-z0-9][-A-Za-z0-9_.]*)?$')
+                        message: >-
+                          must be default, the name of a Pool, or for a Pool with byLabel its name and a
+                          value, such as gpu/Tesla-T4
+                  x-kubernetes-list-type: atomic
                 gang:
                   description: Runs at least minCount instances together, or none.
                   type: object

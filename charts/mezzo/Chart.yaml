@@ -26,6 +26,7 @@ annotations:
   artifacthub.io/crds: |
     - {kind: Role, version: v1alpha1, name: roles.mezzo.dev, displayName: Role, description: A place in the tree of roles that share the cluster}
     - {kind: Quota, version: v1alpha1, name: quotas.mezzo.dev, displayName: Quota, description: Guarantees and limits of a role}
+    - {kind: Pool, version: v1alpha1, name: pools.mezzo.dev, displayName: Pool, description: A kind of node with its own fair shares and quotas}
     - {kind: Reservation, version: v1alpha1, name: reservations.mezzo.dev, displayName: Reservation, description: Resources of chosen agents kept for a role}
     - {kind: ServiceJob, version: v1alpha1, name: servicejobs.mezzo.dev, displayName: ServiceJob, description: Keeps N instances of a task running}
     - {kind: CronJob, version: v1alpha1, name: cronjobs.mezzo.dev, displayName: CronJob, description: Starts an AdhocJob on a schedule}

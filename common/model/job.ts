@@ -30,6 +30,8 @@ export interface PlacementConstraint {
   readonly perAgent?: true;
   /** True for the rule that keeps a gang in its topology domain. */
   readonly ofGang?: true;
+  /** True for the rule that `spec.pools` implies. Its values are in the order of preference. */
+  readonly isPoolList?: true;
 }
 
 /** True for a rule that a user wrote; false for a rule derived from claims. */

@@ -6,6 +6,7 @@ import { CronJob } from './crd/cronJob.ts';
 import { Framework } from './crd/framework.ts';
 import { MaintenanceWindow } from './crd/maintenanceWindow.ts';
 import { PodSet } from './crd/podSet.ts';
+import { Pool } from './crd/pool.ts';
 import { Quota } from './crd/quota.ts';
 import { Reservation } from './crd/reservation.ts';
 import { Role } from './crd/role.ts';
@@ -18,6 +19,7 @@ import {
   FRAMEWORKS,
   MAINTENANCE_WINDOWS,
   POD_SETS,
+  POOLS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -171,6 +173,19 @@ export const KIND_TABLE = [
         '.status.conditions[?(@.type=="OverCommitted")].status',
         'True while consumption exceeds the limit, or guarantees exceed the capacity of the agents.',
       ),
+      reason('Ready'),
+      AGE,
+    ],
+  },
+  {
+    ref: POOLS,
+    singular: 'pool',
+    shortName: 'mpool',
+    schema: Pool,
+    selectableFields: ['.spec.byLabel'],
+    columns: [
+      count('Order', '.spec.order', 'Work tries the pool with the lowest order first.'),
+      condition('Ready'),
       reason('Ready'),
       AGE,
     ],

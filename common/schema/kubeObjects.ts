@@ -2,6 +2,7 @@ import type { Guest } from '../model/guest.ts';
 import type { RolePath } from '../model/ids.ts';
 import type { LabelSelector, NodeSelectorTerm } from '../model/podPlacement.ts';
 import type { PodRules } from '../model/podRules.ts';
+import type { Pool } from '../model/pools.ts';
 import type { Resources } from '../model/resources.ts';
 import type { Taint } from '../model/taints.ts';
 import type { KubeObject } from '../ports/kubeApi.ts';
@@ -435,6 +436,8 @@ export interface Node extends KubeObject {
      * the node has just become usable, and the room that is held for replacements.
      */
     readonly daemons?: { readonly isOpening: boolean; readonly held: Resources };
+    /** Set only in the operator's cache, unless the node is in the default pool. */
+    readonly pool?: Pool;
     readonly addresses?: readonly { readonly type: string; readonly address: string }[];
     readonly conditions?: readonly {
       readonly type: string;

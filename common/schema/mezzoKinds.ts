@@ -7,6 +7,7 @@ import type { CronJob } from './crd/cronJob.ts';
 import type { Framework } from './crd/framework.ts';
 import type { MaintenanceWindow } from './crd/maintenanceWindow.ts';
 import type { PodSet } from './crd/podSet.ts';
+import type { Pool } from './crd/pool.ts';
 import type { Quota } from './crd/quota.ts';
 import type { Reservation } from './crd/reservation.ts';
 import type { Role } from './crd/role.ts';
@@ -25,6 +26,7 @@ const mezzo = (plural: string, kind: string, namespaced: boolean): ResourceRef =
 
 export const ROLES = mezzo('roles', 'Role', false);
 export const QUOTAS = mezzo('quotas', 'Quota', false);
+export const POOLS = mezzo('pools', 'Pool', false);
 export const RESERVATIONS = mezzo('reservations', 'Reservation', false);
 export const SERVICE_JOBS = mezzo('servicejobs', 'ServiceJob', true);
 export const CRON_JOBS = mezzo('cronjobs', 'CronJob', true);
@@ -37,6 +39,7 @@ export const STAGES = mezzo('stages', 'Stage', false);
 
 export type RoleObject = KubeObject & z.infer<typeof Role>;
 export type QuotaObject = KubeObject & z.infer<typeof Quota>;
+export type PoolObject = KubeObject & z.infer<typeof Pool>;
 export type ReservationObject = KubeObject & z.infer<typeof Reservation>;
 export type ServiceJobObject = KubeObject & z.infer<typeof ServiceJob>;
 export type CronJobObject = KubeObject & z.infer<typeof CronJob>;

@@ -66,6 +66,7 @@ export function clusterOf(
     frameworks: reader(kinds.FRAMEWORKS),
     agents: reader(kinds.AGENTS),
     podSets: reader(kinds.POD_SETS),
+    pools: reader(kinds.POOLS),
     stages: reader(kinds.STAGES),
     maintenanceWindows: reader(kinds.MAINTENANCE_WINDOWS),
   };

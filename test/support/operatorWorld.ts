@@ -12,6 +12,7 @@ import {
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
 import * as kinds from '../../common/schema/mezzoKinds.ts';
+import { PoolBook } from '../../operator/src/capacity/poolBook.ts';
 import { followGuests } from '../../operator/src/guests/guestBook.ts';
 import { JOB_CACHE } from '../../operator/src/jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../../operator/src/jobs/sizing/autoscalerBook.ts';
@@ -40,8 +41,12 @@ export class OperatorWorld {
       PODS,
       podCacheIn(() => this.world),
     );
+    const nodes = this.#cache<Node>(NODES, { decode: (raw) => poolBook.withPool(raw) });
+    const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
+    const poolBook: PoolBook = new PoolBook({ nodes, pools });
     this.world = {
-      nodes: this.#cache<Node>(NODES),
+      nodes,
+      pools,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache(DISRUPTION_BUDGETS, BUDGET_CACHE),
       autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),

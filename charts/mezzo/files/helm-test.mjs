@@ -14,6 +14,7 @@ const kinds = [
   'frameworks',
   'agents',
   'maintenancewindows',
+  'pools',
   'podsets',
   'stages',
 ];

@@ -30,6 +30,7 @@ import {
 } from './jobFields.ts';
 import { type CelRule, immutable, kube } from './kubeMeta.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
+import { JobPools } from './pool.ts';
 import { InstanceCounts } from './serviceJob.ts';
 import { volumesHaveSource } from './taskInputs.ts';
 
@@ -83,6 +84,7 @@ export const AdhocJobSpec = z
       'Jobs to wait for. The job holds no resources while it waits, and is skipped if one of them fails.',
     ),
     constraints: Constraints,
+    pools: JobPools,
     gang: Gang.optional(),
     discovery: AdhocJobDiscovery.optional(),
     notify: Notify,

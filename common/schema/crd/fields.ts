@@ -119,6 +119,16 @@ const LABEL_VALUE = '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$';
 const LABEL_KEY =
   '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$';
 
+export const labelKey = (description: string) =>
+  patterned(
+    {
+      maxLength: 317,
+      pattern: new RegExp(LABEL_KEY.replace('/', '[/]')),
+      must: 'must be the key of a label, such as nvidia.com/gpu.product',
+    },
+    description,
+  );
+
 /** Kubernetes labels that a user chooses. */
 export const labels = (maxProperties: number, description: string) =>
   z.record(z.string().max(317), z.string().max(63).describe('Value of the label.')).meta(

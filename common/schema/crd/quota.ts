@@ -1,9 +1,11 @@
 import { z } from 'zod';
+import { MAX_POOLS } from '../../model/pools.ts';
 import { quantityPasses, ResourceAmounts, roleAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
-import { count, RolePathField, roleIsImmutable } from './fields.ts';
+import { count, RolePathField, roleIsImmutable, text } from './fields.ts';
 import { withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
+import { PoolName } from './pool.ts';
 
 /**
  * Returns CEL that is true if the guarantee and the limit for `key` are both present and valid, and
@@ -71,6 +73,28 @@ export const QuotaSpec = z
       .max(3)
       .optional()
       .meta(kube({ description: 'Further limits, one entry per tier.', list: { keys: ['tier'] } })),
+    pools: z
+      .array(
+        z.object({
+          name: PoolName,
+          guarantees: roleAmounts(
+            'Resources of the pool that are kept available for the role.',
+          ).optional(),
+          limits: roleAmounts(
+            'Maximum resources of the pool that the role and all roles below it may hold together.',
+          ).optional(),
+        }),
+      )
+      .min(1)
+      .max(MAX_POOLS)
+      .optional()
+      .meta(
+        kube({
+          description:
+            'Guarantees and limits in single pools. They hold beside those for the whole cluster.',
+          list: { keys: ['name'] },
+        }),
+      ),
     force: z
       .boolean()
       .optional()
@@ -88,8 +112,8 @@ export const QuotaSpec = z
       description: 'Guarantees and limits.',
       rules: [
         {
-          rule: 'has(self.guarantees) || has(self.limits) || has(self.tierLimits)',
-          message: 'must have at least one of guarantees, limits and tierLimits',
+          rule: 'has(self.guarantees) || has(self.limits) || has(self.tierLimits) || has(self.pools)',
+          message: 'must have at least one of guarantees, limits, tierLimits and pools',
         },
         ...withinLimits,
       ],
@@ -109,6 +133,17 @@ export const QuotaStatus = StatusBase.extend({
         .max(3)
         .optional()
         .meta(kube({ description: 'Tier limits in effect.', list: { keys: ['tier'] } })),
+      pools: z
+        .array(
+          z.object({
+            name: text(127, 'Name of the pool.'),
+            guarantees: ResourceAmounts.optional().describe('Guarantees in the pool.'),
+            limits: ResourceAmounts.optional().describe('Limits in the pool.'),
+          }),
+        )
+        .max(MAX_POOLS)
+        .optional()
+        .meta(kube({ description: 'Quotas of pools in effect.', list: { keys: ['name'] } })),
     })
     .optional()
     .describe(

@@ -23,6 +23,7 @@ import {
 } from './jobFields.ts';
 import { kube } from './kubeMeta.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
+import { JobPools } from './pool.ts';
 import { Update } from './serviceJobUpdate.ts';
 import { Sizing } from './sizing.ts';
 import { LocalVolumes, stateFields, stateRules } from './stateFields.ts';
@@ -65,6 +66,7 @@ export const ServiceJobSpec = z
       'Jobs to wait for before the first start. They do not delay replacements, scaling or updates.',
     ),
     constraints: Constraints,
+    pools: JobPools,
     gang: Gang.optional(),
     spread: z
       .boolean()

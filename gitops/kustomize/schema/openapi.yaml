@@ -13,6 +13,12 @@ paths:
         group: mezzo.dev
         version: v1alpha1
         kind: Quota
+  /apis/mezzo.dev/v1alpha1/pools:
+    get:
+      x-kubernetes-group-version-kind:
+        group: mezzo.dev
+        version: v1alpha1
+        kind: Pool
   /apis/mezzo.dev/v1alpha1/reservations:
     get:
       x-kubernetes-group-version-kind:
@@ -106,6 +112,24 @@ definitions:
             x-kubernetes-patch-strategy: merge
             x-kubernetes-list-map-keys:
               - tier
+          pools:
+            type: array
+            items:
+              type: object
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
+  mezzo.dev.v1alpha1.Pool:
+    type: object
+    x-kubernetes-group-version-kind:
+      - group: mezzo.dev
+        version: v1alpha1
+        kind: Pool
+    properties:
+      metadata:
+        $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'
+      spec:
+        type: object
   mezzo.dev.v1alpha1.Reservation:
     type: object
     x-kubernetes-group-version-kind:

@@ -132,5 +132,5 @@ export const specsByPath = memoize(
 );
 
 /** Whether a role has a limit, a tier limit or a guarantee. */
-export const hasQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
-  Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
+export const hasQuota = ({ limits, guarantees, tierLimits, pools }: RoleSpec): boolean =>
+  Object.keys(limits).length > 0 || !isEmpty(guarantees) || (tierLimits ?? pools) !== undefined;

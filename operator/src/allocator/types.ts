@@ -1,5 +1,6 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
+import type { Pool } from '../../../common/model/pools.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import type { Taint, Toleration } from '../../../common/model/taints.ts';
@@ -42,6 +43,8 @@ export interface AllocatorAgent {
    */
   readonly suspendedReservations?: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;
+  /** Unset in the default pool. Read it with `poolOf`. */
+  readonly pool?: Pool;
   /**
    * If false, the agent is not offered, for example because it is frozen, not ready or dedicated to
    * other workloads. Its tasks still count.
@@ -79,6 +82,8 @@ export interface RoleSpec {
    * explicit 0 forbids the resource.
    */
   readonly tierLimits?: TierAmounts;
+  /** The quotas that hold beside those of the whole cluster. Read them with `rolesIn`. */
+  readonly pools?: readonly PoolQuota[];
   /**
    * How the role's sub-roles and frameworks are ordered: by dominant share (the default), or by
    * weighted random draw.
@@ -88,6 +93,10 @@ export interface RoleSpec {
   readonly sharing?: Sharing;
   /** The same for the top-level roles. The default role carries it, since they have no parent. */
   readonly topLevelSharing?: Sharing;
+}
+
+export interface PoolQuota extends Pick<RoleSpec, 'guarantees' | 'limits'> {
+  readonly name: string;
 }
 
 /** The role policies, and each role's consumption including its sub-roles. */

@@ -1,5 +1,6 @@
 import type { AgentFault } from '../../../common/model/agentMessages.ts';
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
+import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
@@ -78,6 +79,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
     ...splitReservations(input, lost),
     attributes: attributesOf(input.node, input.agent),
+    ...(input.node.status?.pool && { pool: input.node.status.pool }),
     schedulable: reason === undefined,
     ...(reason === undefined ? {} : { unschedulableReason: reason }),
     ...(isTolerable(reason) ? { taints: closingTaints(input.node) } : {}),
@@ -144,11 +146,11 @@ function readCapacity(allocatable: Allocatable): Resources {
 
 /**
  * Returns a node's attributes: its hardware features and labels, overridden by the attributes in
- * its Agent object. The result always contains `hostname`.
+ * its Agent object. The result always contains `hostname`. Only a Pool sets `POOL_ATTRIBUTE`.
  */
 export function attributesOf(node: Node, agent: AgentObject | undefined): Record<string, string> {
   const byClaim = node.status?.devicesByClaim;
-  return {
+  const attributes: Record<string, string> = {
     hostname: node.metadata.name,
     ...hardwareLabels(agent?.status?.hardware),
     ...node.metadata.labels,
@@ -158,6 +160,9 @@ export function attributesOf(node: Node, agent: AgentObject | undefined): Record
         Object.keys(byClaim.total).map((name) => [claimOnlyAttribute(name), 'true']),
       )),
   };
+  if (node.status?.pool !== undefined) attributes[POOL_ATTRIBUTE] = node.status.pool.name;
+  else delete attributes[POOL_ATTRIBUTE];
+  return attributes;
 }
 
 /**

@@ -6,7 +6,7 @@ import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING, type Sharing } from '../../../common/model/sharing.ts';
 import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseLimits, parseResources } from '../../../common/schema/quantity.ts';
-import type { RoleSpec, TierAmounts } from '../allocator/types.ts';
+import type { PoolQuota, RoleSpec, TierAmounts } from '../allocator/types.ts';
 import type { ConditionValue } from '../runtime/rules/conditions.ts';
 
 /** Roles and quotas joined by path, as the allocator uses them. */
@@ -130,10 +130,15 @@ function joinByPath(roles: readonly RoleObject[], quotas: readonly QuotaObject[]
     ...(roleOf.get(path)?.spec.sorter === 'random' ? { sorter: 'random' as const } : {}),
     ...sharingOf(roleOf.get(path)),
     ...quotaInEffect(quotaOf.get(path)),
-    ...(withoutRole.has(path) ? { guarantees: {} } : {}),
+    ...(withoutRole.has(path) ? withoutGuarantees(quotaInEffect(quotaOf.get(path))) : {}),
   }));
   return { specs, roleOf, quotaOf, withoutRole, shadowed };
 }
+
+const withoutGuarantees = ({ pools }: QuotaValues): Partial<QuotaValues> => ({
+  guarantees: {},
+  ...(pools && { pools: pools.map((pool) => ({ ...pool, guarantees: {} })) }),
+});
 
 function sharingOf(role: RoleObject | undefined): Pick<RoleSpec, 'sharing'> {
   if (role?.spec.sharing === undefined) return {};
@@ -159,6 +164,7 @@ export interface QuotaValues {
   readonly guarantees: Resources;
   readonly limits: Resources;
   readonly tierLimits?: TierAmounts;
+  readonly pools?: readonly PoolQuota[];
 }
 
 /**
@@ -194,9 +200,17 @@ const valuesOf = memoize(
     guarantees,
     limits,
     tierLimits,
-  }: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits'>): QuotaValues => ({
+    pools,
+  }: Pick<QuotaObject['spec'], 'guarantees' | 'limits' | 'tierLimits' | 'pools'>): QuotaValues => ({
     guarantees: parseResources(guarantees),
     limits: parseLimits(limits),
+    ...(pools && {
+      pools: pools.map((pool) => ({
+        name: pool.name,
+        guarantees: parseResources(pool.guarantees),
+        limits: parseLimits(pool.limits),
+      })),
+    }),
     ...(tierLimits === undefined
       ? {}
       : {

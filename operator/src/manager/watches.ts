@@ -27,6 +27,7 @@ import * as kinds from '../../../common/schema/mezzoKinds.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
+import { PoolBook } from '../capacity/poolBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
@@ -197,13 +198,15 @@ export class Watches {
     return new Map(this.#reflectors.map((entry) => [entry.kind, entry.reflector.stalenessMs()]));
   }
 
-  #nodesAndPods(): Pick<World, 'nodes' | 'devices'> & { readonly pods: Cache<Pod> } {
+  #nodesAndPods(): Pick<World, 'nodes' | 'pools' | 'devices'> & { readonly pods: Cache<Pod> } {
     const podCache = podCacheIn(() => this.world);
     const { deviceResources: byClass = {}, log, clock } = this.#options;
     let devices: DeviceBook | undefined;
     const nodes = this.#cache<Node>(NODES, {
-      decode: (raw) => daemons.withDaemons(devices?.withCapacity(raw) ?? raw),
+      decode: (raw) => poolBook.withPool(daemons.withDaemons(devices?.withCapacity(raw) ?? raw)),
     });
+    const pools = this.#cache<kinds.PoolObject>(kinds.POOLS);
+    const poolBook: PoolBook = new PoolBook({ nodes, pools });
     const pods = this.#cache<Pod>(PODS, {
       ...podCache,
       decode(raw, former) {
@@ -212,7 +215,7 @@ export class Watches {
       },
     });
     const daemons: DaemonBook = new DaemonBook({ nodes, pods, clock });
-    if (Object.keys(byClass).length === 0) return { nodes, pods };
+    if (Object.keys(byClass).length === 0) return { nodes, pools, pods };
     devices = new DeviceBook({
       byClass,
       log,
@@ -222,7 +225,7 @@ export class Watches {
       slices: this.#cache<ResourceSlice>(RESOURCE_SLICES, { indexers: SLICE_INDEXERS }),
       claims: this.#cache<ResourceClaim>(RESOURCE_CLAIMS, { indexers: CLAIM_INDEXERS }),
     });
-    return { nodes, pods, devices };
+    return { nodes, pools, pods, devices };
   }
 
   #cache<T extends KubeObject>(
@@ -288,6 +291,7 @@ export class Watches {
 /** The kinds that the RBAC roles of an earlier release do not cover, or that a cluster may lack. */
 const MAY_BE_FORBIDDEN: ReadonlySet<ResourceRef> = new Set([
   kinds.POD_SETS,
+  kinds.POOLS,
   kinds.STAGES,
   NAMESPACES,
   DISRUPTION_BUDGETS,

@@ -1,4 +1,5 @@
 import type { PlacementConstraint } from '../../../common/model/job.ts';
+import { DEFAULT_POOL, POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -22,7 +23,8 @@ function isMet(
   attributes: Attributes,
   sameJobPerValue: (attribute: string, value: string) => number,
 ): boolean {
-  const value = attributes[rule.attribute];
+  const fallback = rule.attribute === POOL_ATTRIBUTE ? DEFAULT_POOL.name : undefined;
+  const value = attributes[rule.attribute] ?? fallback;
   switch (rule.operator) {
     case 'Exists':
       return value !== undefined;

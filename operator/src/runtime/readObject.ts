@@ -57,6 +57,7 @@ const MAX_NAMED = 5;
 const PARTLY_APPLIED: ReadonlySet<string> = new Set([
   'roles',
   'quotas',
+  'pools',
   'reservations',
   'agents',
   'maintenancewindows',

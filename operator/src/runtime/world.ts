@@ -14,6 +14,7 @@ import type {
   FrameworkObject,
   MaintenanceWindowObject,
   PodSetObject,
+  PoolObject,
   QuotaObject,
   ReservationObject,
   RoleObject,
@@ -40,6 +41,8 @@ export interface World {
   readonly pods: CacheReader<Pod>;
   readonly roles: CacheReader<RoleObject>;
   readonly quotas: CacheReader<QuotaObject>;
+  /** Empty if the CRD is missing. A cached Node has its pool in `status.pool`. */
+  readonly pools: CacheReader<PoolObject>;
   readonly reservations: CacheReader<ReservationObject>;
   readonly serviceJobs: CacheReader<ServiceJobObject>;
   readonly adhocJobs: CacheReader<AdhocJobObject>;
@@ -71,6 +74,7 @@ export interface CountedDevices {
 export const mezzoCaches = ({
   roles,
   quotas,
+  pools,
   reservations,
   serviceJobs,
   adhocJobs,
@@ -81,6 +85,7 @@ export const mezzoCaches = ({
 }: World): readonly CacheReader<KubeObject & { readonly spec?: object | undefined }>[] => [
   roles,
   quotas,
+  pools,
   reservations,
   serviceJobs,
   adhocJobs,

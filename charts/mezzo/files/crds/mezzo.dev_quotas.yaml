@@ -336,6 +336,160 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - tier
+                pools:
+                  description: Guarantees and limits in single pools. They hold beside those for the whole cluster.
+                  type: array
+                  minItems: 1
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - name
+                    properties:
+                      name:
+                        description: >-
+                          Name of a pool: default, the name of a Pool, or for a Pool with byLabel its name and
+                          a value, such as gpu/Tesla-T4.
+                        type: string
+                        minLength: 1
+                        maxLength: 127
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9][-a-z0-9.]*([/][A-Za-z0-9][-A-Za-z0-9_.]*)?$')
+                            message: >-
+                              must be default, the name of a Pool, or for a Pool with byLabel its name and a
+                              value, such as gpu/Tesla-T4
+                      guarantees:
+                        description: Resources of the pool that are kept available for the role.
+                        type: object
+                        minProperties: 1
+                        maxProperties: 16
+                        additionalProperties:
+                          minimum: 0
+                          maximum: 9007199254740991
+                          minLength: 1
+                          maxLength: 32
+                          description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
+                          x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.all(k, [self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                            message: >-
+                              each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi
+                            messageExpression: >-
+                              '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
+                          - rule: >-
+                              self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
+                              k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
+                            message: >-
+                              resource names must be cpus, mem, disk, gpus or an extended resource such as
+                              example.com/fpga; write cpus for cpu, mem for memory, disk for ephemeral-storage
+                          - rule: >-
+                              self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1G')) <= 0))
+                            message: an extended resource must be at most 1G (one billion); check the unit
+                          - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
+                            message: >-
+                              mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
+                              instead
+                          - rule: >-
+                              !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
+                              !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                            message: cpus must be at most 100000000; check the unit
+                          - rule: >-
+                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
+                              !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                            message: mem must be at most 4Pi; check the unit
+                          - rule: >-
+                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
+                              !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                            message: disk must be at most 4Pi; check the unit
+                          - rule: >-
+                              !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
+                              !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                            message: gpus must be at most 10000000; check the unit
+                          - rule: >-
+                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
+                              quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
+                              !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                            message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                          - rule: >-
+                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
+                              quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
+                              !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                            message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                      limits:
+                        description: >-
+                          Maximum resources of the pool that the role and all roles below it may hold
+                          together.
+                        type: object
+                        minProperties: 1
+                        maxProperties: 16
+                        additionalProperties:
+                          minimum: 0
+                          maximum: 9007199254740991
+                          minLength: 1
+                          maxLength: 32
+                          description: 'Quantity, written as a whole number or as text: 500m, 2, "1.5", 512Mi.'
+                          x-kubernetes-int-or-string: true
+                        x-kubernetes-validations:
+                          - rule: >-
+                              self.all(k, [self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))
+                            message: >-
+                              each amount must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi
+                            messageExpression: >-
+                              '%s must be a quantity that is not negative, such as 500m, 2, "1.5" or
+                              512Mi'.format([self.filter(k, ![self[k]].all(v, type(v) == int ||
+                              v.matches('^[0-9]+(\\.[0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$')))[0]])
+                          - rule: >-
+                              self.all(k, k in ['cpus', 'mem', 'disk', 'gpus'] || (k.size() <= 317 &&
+                              k.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?/[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')))
+                            message: >-
+                              resource names must be cpus, mem, disk, gpus or an extended resource such as
+                              example.com/fpga; write cpus for cpu, mem for memory, disk for ephemeral-storage
+                          - rule: >-
+                              self.all(k, !k.contains('/') || [self[k]].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1G')) <= 0))
+                            message: an extended resource must be at most 1G (one billion); check the unit
+                          - rule: '!self.exists(k, k.startsWith(''mezzo.dev/''))'
+                            message: >-
+                              mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
+                              instead
+                          - rule: >-
+                              !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
+                              !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                            message: cpus must be at most 100000000; check the unit
+                          - rule: >-
+                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
+                              !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                            message: mem must be at most 4Pi; check the unit
+                          - rule: >-
+                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
+                              !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                            message: disk must be at most 4Pi; check the unit
+                          - rule: >-
+                              !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
+                              !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                            message: gpus must be at most 10000000; check the unit
+                          - rule: >-
+                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
+                              quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
+                              !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                            message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                          - rule: >-
+                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
+                              quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
+                              !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                            message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 force:
                   description: >-
                     If true, the quota is accepted even if its limit is below what the role consumes, or its
@@ -344,8 +498,8 @@ spec:
                   type: boolean
                   default: false
               x-kubernetes-validations:
-                - rule: has(self.guarantees) || has(self.limits) || has(self.tierLimits)
-                  message: must have at least one of guarantees, limits and tierLimits
+                - rule: has(self.guarantees) || has(self.limits) || has(self.tierLimits) || has(self.pools)
+                  message: must have at least one of guarantees, limits, tierLimits and pools
                 - rule: >-
                     !has(self.guarantees) || !has(self.limits) || !('cpus' in self.guarantees && 'cpus' in
                     self.limits && isQuantity(string(self.guarantees['cpus'])) &&
@@ -504,6 +658,39 @@ spec:
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - tier
+                    pools:
+                      description: Quotas of pools in effect.
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            description: Name of the pool.
+                            type: string
+                            maxLength: 127
+                          guarantees:
+                            description: Guarantees in the pool.
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
+                          limits:
+                            description: Limits in the pool.
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                   x-kubernetes-preserve-unknown-fields: true
                 consumed:
                   description: >-

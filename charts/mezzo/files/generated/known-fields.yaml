@@ -12,6 +12,7 @@ matchConstraints:
       resources:
         - roles
         - quotas
+        - pools
         - reservations
         - servicejobs
         - cronjobs
@@ -35,9 +36,14 @@ variables:
   - name: quotas
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
-      'guarantees', 'limits', 'tierLimits', 'force']), 'spec.' + k + '\n').join(), 'tierLimits' in o.spec ?
-      o.spec['tierLimits'].map(e0, e0.map(k, !(k in ['tier', 'limits']), 'spec.tierLimits[].' + k +
-      '\n').join()).join() : ''].join() : '').split('\n'))
+      'guarantees', 'limits', 'tierLimits', 'pools', 'force']), 'spec.' + k + '\n').join(), 'tierLimits' in
+      o.spec ? o.spec['tierLimits'].map(e0, e0.map(k, !(k in ['tier', 'limits']), 'spec.tierLimits[].' + k +
+      '\n').join()).join() : '', 'pools' in o.spec ? o.spec['pools'].map(e0, e0.map(k, !(k in ['name',
+      'guarantees', 'limits']), 'spec.pools[].' + k + '\n').join()).join() : ''].join() : '').split('\n'))
+  - name: pools
+    expression: >-
+      [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? o.spec.map(k, !(k in ['selector',
+      'byLabel', 'order', 'fallbackSeconds']), 'spec.' + k + '\n').join() : '').split('\n'))
   - name: reservations
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
@@ -51,10 +57,10 @@ variables:
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
       'instances', 'perAgent', 'strictNumbers', 'tier', 'priority', 'template', 'podTemplate',
       'volumeClaimTemplates', 'persistentVolumeClaimRetentionPolicy', 'podManagementPolicy', 'after',
-      'constraints', 'gang', 'spread', 'update', 'sla', 'discovery', 'notify']), 'spec.' + k + '\n').join(),
-      'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes',
-      'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes',
-      'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets',
+      'constraints', 'pools', 'gang', 'spread', 'update', 'sla', 'discovery', 'notify']), 'spec.' + k +
+      '\n').join(), 'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image', 'command', 'args',
+      'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health',
+      'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets',
       'killGraceSeconds']), 'spec.template.' + k + '\n').join(), 'processes' in o.spec['template'] ?
       o.spec['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command', 'shell', 'after', 'daemon',
       'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']), 'spec.template.processes[].' + k +
@@ -142,7 +148,7 @@ variables:
       'longWaitSeconds']), 'spec.notify[].' + k + '\n').join()).join() : '', 'jobTemplate' in o.spec ?
       [o.spec['jobTemplate'].map(k, !(k in ['labels', 'spec']), 'spec.jobTemplate.' + k + '\n').join(), 'spec'
       in o.spec['jobTemplate'] ? [o.spec['jobTemplate']['spec'].map(k, !(k in ['role', 'instances',
-      'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints', 'gang',
+      'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints', 'pools', 'gang',
       'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds', 'ttlSecondsAfterFinished']),
       'spec.jobTemplate.spec.' + k + '\n').join(), 'template' in o.spec['jobTemplate']['spec'] ?
       [o.spec['jobTemplate']['spec']['template'].map(k, !(k in ['image', 'command', 'args', 'processes',
@@ -224,19 +230,19 @@ variables:
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
       'instances', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints',
-      'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds', 'ttlSecondsAfterFinished']),
-      'spec.' + k + '\n').join(), 'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image',
-      'command', 'args', 'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory',
-      'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy',
-      'imagePullSecrets', 'killGraceSeconds']), 'spec.template.' + k + '\n').join(), 'processes' in
-      o.spec['template'] ? o.spec['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command',
-      'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']),
-      'spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in o.spec['template'] ?
-      [o.spec['template']['runner'].map(k, !(k in ['maxFailures', 'maxConcurrency', 'finalizationSeconds',
-      'workingDir', 'shutdown']), 'spec.template.runner.' + k + '\n').join(), 'shutdown' in
-      o.spec['template']['runner'] ? o.spec['template']['runner']['shutdown'].map(k, !(k in ['port',
-      'quitPath', 'quitSeconds', 'abortPath', 'abortSeconds']), 'spec.template.runner.shutdown.' + k +
-      '\n').join() : ''].join() : '', 'env' in o.spec['template'] ? o.spec['template']['env'].map(e0,
+      'pools', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
+      'ttlSecondsAfterFinished']), 'spec.' + k + '\n').join(), 'template' in o.spec ?
+      [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes', 'runner', 'env', 'envFrom',
+      'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName',
+      'runAsUser', 'imagePullPolicy', 'imagePullSecrets', 'killGraceSeconds']), 'spec.template.' + k +
+      '\n').join(), 'processes' in o.spec['template'] ? o.spec['template']['processes'].map(e0, e0.map(k, !(k
+      in ['name', 'command', 'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures',
+      'minDurationSeconds']), 'spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in
+      o.spec['template'] ? [o.spec['template']['runner'].map(k, !(k in ['maxFailures', 'maxConcurrency',
+      'finalizationSeconds', 'workingDir', 'shutdown']), 'spec.template.runner.' + k + '\n').join(),
+      'shutdown' in o.spec['template']['runner'] ? o.spec['template']['runner']['shutdown'].map(k, !(k in
+      ['port', 'quitPath', 'quitSeconds', 'abortPath', 'abortSeconds']), 'spec.template.runner.shutdown.' + k
+      + '\n').join() : ''].join() : '', 'env' in o.spec['template'] ? o.spec['template']['env'].map(e0,
       [e0.map(k, !(k in ['name', 'value', 'valueFrom']), 'spec.template.env[].' + k + '\n').join(),
       'valueFrom' in e0 ? [e0['valueFrom'].map(k, !(k in ['secretKeyRef', 'configMapKeyRef']),
       'spec.template.env[].valueFrom.' + k + '\n').join(), 'secretKeyRef' in e0['valueFrom'] ?
@@ -316,11 +322,12 @@ variables:
   - name: unknown
     expression: >-
       request.resource.resource == 'roles' ? variables.roles : request.resource.resource == 'quotas' ?
-      variables.quotas : request.resource.resource == 'reservations' ? variables.reservations :
-      request.resource.resource == 'servicejobs' ? variables.servicejobs : request.resource.resource ==
-      'cronjobs' ? variables.cronjobs : request.resource.resource == 'adhocjobs' ? variables.adhocjobs :
-      request.resource.resource == 'frameworks' ? variables.frameworks : request.resource.resource == 'agents'
-      ? variables.agents : request.resource.resource == 'maintenancewindows' ? variables.maintenancewindows :
+      variables.quotas : request.resource.resource == 'pools' ? variables.pools : request.resource.resource ==
+      'reservations' ? variables.reservations : request.resource.resource == 'servicejobs' ?
+      variables.servicejobs : request.resource.resource == 'cronjobs' ? variables.cronjobs :
+      request.resource.resource == 'adhocjobs' ? variables.adhocjobs : request.resource.resource ==
+      'frameworks' ? variables.frameworks : request.resource.resource == 'agents' ? variables.agents :
+      request.resource.resource == 'maintenancewindows' ? variables.maintenancewindows :
       request.resource.resource == 'podsets' ? variables.podsets : request.resource.resource == 'stages' ?
       variables.stages : [[''], ['']]
   - name: added

@@ -1,7 +1,7 @@
 {{- if and .Values.rbac.create .Values.rbac.aggregate }}
 {{- $cluster := include "mezzo.clusterName" . -}}
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "users") -}}
-# Application teams can read all kinds and edit their own jobs. Roles, quotas, reservations, agents and maintenance windows are edited
+# Application teams can read all kinds and edit their own jobs. Roles, quotas, pools, reservations, agents and maintenance windows are edited
 # by the platform team, whose role you bind yourself.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -55,7 +55,7 @@ metadata:
     {{- $labels | nindent 4 }}
 rules:
   - apiGroups: [mezzo.dev]
-    resources: [roles, quotas, reservations, agents, maintenancewindows]
+    resources: [roles, quotas, pools, reservations, agents, maintenancewindows]
     verbs: [get, list, watch, create, update, patch, delete, deletecollection]
   # Allows removing Mezzo's gate from the Pods that the user may patch.
   - apiGroups: [mezzo.dev]

@@ -6,6 +6,7 @@ import {
   type PlacementConstraint,
   type TaskGroup,
 } from '../../../../common/model/job.ts';
+import { inPools } from '../../../../common/model/pools.ts';
 import { add } from '../../../../common/model/resources.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -65,11 +66,12 @@ export function groupOf(
   return placement === undefined ? group : { ...group, placement };
 }
 
-/** The constraints of the spec, and those that `perAgent` and `gang` imply. */
+/** The constraints of the spec, and those that `pools`, `perAgent` and `gang` imply. */
 function constraintsOf(spec: JobSpec): readonly PlacementConstraint[] {
   const attribute = spec.gang?.topologyKey;
   return [
     ...(spec.constraints ?? []),
+    ...(spec.pools === undefined ? [] : [inPools(spec.pools)]),
     ...(isPerAgent({ spec }) ? [ONE_PER_AGENT] : []),
     ...(attribute === undefined ? [] : [{ attribute, operator: 'Exists' } as const]),
   ];

@@ -1,0 +1,79 @@
+import { z } from 'zod';
+import { MAX_POOLS } from '../../model/pools.ts';
+import { bornUnobserved, StatusBase } from './common.ts';
+import { labelKey, labels, patterned, seconds } from './fields.ts';
+import { kube } from './kubeMeta.ts';
+
+export const PoolName = patterned(
+  {
+    maxLength: 127,
+    pattern: /^[a-z0-9][-a-z0-9.]*([/][A-Za-z0-9][-A-Za-z0-9_.]*)?$/,
+    must: 'must be default, the name of a Pool, or for a Pool with byLabel its name and a value, such as gpu/Tesla-T4',
+  },
+  'Name of a pool: default, the name of a Pool, or for a Pool with byLabel its name and a value, such as gpu/Tesla-T4.',
+);
+
+/** The field `spec.pools` of a job. */
+export const JobPools = z
+  .array(PoolName)
+  .min(1)
+  .max(MAX_POOLS)
+  .optional()
+  .meta(
+    kube({
+      description:
+        'The only pools in which new tasks start, in the order in which they try them. If omitted, they may use every pool, the lowest order first.',
+      list: 'atomic',
+    }),
+  );
+
+const PoolSpec = z
+  .object({
+    selector: labels(16, 'Labels that a node must have to be in the pool.').optional(),
+    byLabel: labelKey(
+      'A node label. Each of its values makes a pool of its own, named POOL/VALUE. Nodes without the label are not selected.',
+    ).optional(),
+    order: z
+      .int()
+      .min(-1_000_000)
+      .max(1_000_000)
+      .optional()
+      .describe(
+        'Work that can run in several pools tries the lowest order first. If omitted it is 0, like that of the pool default.',
+      ),
+    fallbackSeconds: seconds(
+      0,
+      86_400,
+      'How long a task waits for this pool, for example for a new node, before it may use a later pool. If omitted, it does not wait.',
+    ).optional(),
+  })
+  .meta(
+    kube({
+      description: 'The nodes of the pool, and its place among the pools.',
+      rules: [
+        {
+          rule: 'has(self.byLabel) || (has(self.selector) && self.selector.size() > 0)',
+          message: 'must have a selector with at least one label, or byLabel',
+        },
+      ],
+    }),
+  );
+
+const PoolStatus = StatusBase.extend({});
+
+export const Pool = z.object({ spec: PoolSpec, status: bornUnobserved(PoolStatus) }).meta(
+  kube({
+    description: 'A kind of node, such as a GPU model, with its own fair shares and quotas.',
+    rules: [
+      {
+        rule: "self.metadata.name != 'default'",
+        message:
+          'metadata.name default stands for the nodes that no Pool selects; choose another name',
+      },
+      {
+        rule: 'self.metadata.name.size() <= 63',
+        message: 'metadata.name must be at most 63 characters',
+      },
+    ],
+  }),
+);

@@ -1,0 +1,21 @@
+import { entryOf, memoize } from '../../../common/model/memo.ts';
+import { byOrder, type Pool, poolOf } from '../../../common/model/pools.ts';
+import type { AllocatorAgent, RoleSpec } from './types.ts';
+
+const rolesByPool = memoize(
+  (_roles: readonly RoleSpec[]) => new Map<string, readonly RoleSpec[]>(),
+);
+
+/** Returns the roles as if the pool were a cluster of its own: with the quotas of that pool only. */
+export const rolesIn = (roles: readonly RoleSpec[], pool: string): readonly RoleSpec[] =>
+  entryOf(rolesByPool(roles), pool, () =>
+    roles.map(({ pools, tierLimits: _ofCluster, ...role }) => {
+      const { guarantees = {}, limits = {} } = pools?.find(({ name }) => name === pool) ?? {};
+      return { ...role, guarantees, limits };
+    }),
+  );
+
+/** Returns the pools that have one of the agents, sorted by `byOrder`. */
+export const poolsAmong = memoize((agents: readonly AllocatorAgent[]): readonly Pool[] =>
+  [...new Map(agents.map(poolOf).map((pool) => [pool.name, pool])).values()].sort(byOrder),
+);

@@ -1,0 +1,78 @@
+import { equalJson } from '../../../common/model/hash.ts';
+import { keyOf } from '../../../common/model/keys.ts';
+import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
+import { poolForLabels, poolsWithinLimit } from '../../../common/schema/poolTable.ts';
+import { type Cache, type CacheReader, versionsIn } from '../runtime/cache.ts';
+
+interface Sources {
+  readonly nodes: Cache<Node>;
+  readonly pools: CacheReader<PoolObject>;
+}
+
+/**
+ * Records each node's pool in the cached Node, so that every reader sees a change of Pools as a
+ * change of nodes. The nodes of a pool beyond `MAX_POOLS` stay in the default pool.
+ */
+export class PoolBook {
+  readonly #sources: Sources;
+  /** The number of nodes that each pool selects, whether or not the pool is within the limit. */
+  readonly #sizes = new Map<string, number>();
+  #objects: readonly PoolObject[] = [];
+  #accepted: ReadonlySet<string> = new Set();
+  #hasOtherPools = false;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+    sources.nodes.track((before, now) => {
+      this.#count(now, 1);
+      this.#count(before, -1);
+    });
+    sources.nodes.subscribe(() => {
+      if (this.#hasOtherPools && this.#accept()) this.#reviseAll();
+    });
+    sources.pools.subscribe((event) => {
+      const [before, now] = versionsIn(event).map(definitionOf);
+      if (equalJson(before, now)) return;
+      this.#objects = sources.pools.list();
+      this.#sizes.clear();
+      for (const node of sources.nodes.list()) this.#count(node, 1);
+      this.#accept();
+      this.#reviseAll();
+    });
+  }
+
+  /** Returns the node with a current `status.pool`; the same object if nothing changed. */
+  readonly withPool = (node: Node): Node => {
+    const selecting = poolForLabels(this.#objects, node.metadata.labels);
+    const pool = selecting && this.#accepted.has(selecting.name) ? selecting : undefined;
+    if (equalJson(pool, node.status?.pool)) return node;
+    const { pool: _former, ...status } = node.status ?? {};
+    return { ...node, status: pool === undefined ? status : { ...status, pool } };
+  };
+
+  #count(node: Node | undefined, by: 1 | -1): void {
+    const name = node && poolForLabels(this.#objects, node.metadata.labels)?.name;
+    if (name === undefined) return;
+    const before = this.#sizes.get(name) ?? 0;
+    if (before + by === 0) this.#sizes.delete(name);
+    else this.#sizes.set(name, before + by);
+    this.#hasOtherPools ||= before === 0 || before + by === 0;
+  }
+
+  /** Returns true if other pools than before are within the limit. */
+  #accept(): boolean {
+    const before = [...this.#accepted];
+    this.#hasOtherPools = false;
+    this.#accepted = new Set(poolsWithinLimit(this.#objects, this.#sizes.keys()));
+    return !equalJson(before, [...this.#accepted]);
+  }
+
+  #reviseAll(): void {
+    const { nodes } = this.#sources;
+    for (const node of nodes.list()) nodes.revise(keyOf(node), this.withPool);
+  }
+}
+
+const definitionOf = (pool: PoolObject | undefined) =>
+  pool && [pool.metadata.uid, pool.metadata.deletionTimestamp, pool.spec];
