@@ -24,7 +24,7 @@ import {
 } from '../../operator/src/allocator/offerBook.ts';
 import { PodSlots } from '../../operator/src/capacity/podSlots.ts';
 import { TierGate } from '../../operator/src/capacity/tierGate.ts';
-import type { AcceptedPool } from '../../operator/src/offers/acceptedPool.ts';
+import type { AcceptedResources } from '../../operator/src/offers/acceptedResources.ts';
 import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
 import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
 import { placedPod } from '../../operator/src/offers/placedPod.ts';
@@ -230,7 +230,7 @@ export class HandScheduling implements Scheduling {
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
         ? this.#launch(framework, agent, room, operation.launch)
-        : this.#reserve(framework, agent, room.pool, operation),
+        : this.#reserve(framework, agent, room.accepted, operation),
     );
     return { kind: 'accepted', agent, role, verdicts };
   }
@@ -284,7 +284,7 @@ export class HandScheduling implements Scheduling {
   #reserve(
     framework: FrameworkId,
     agent: AgentId,
-    pool: AcceptedPool,
+    accepted: AcceptedResources,
     asked: ReservationOperation,
   ): OperationVerdict {
     this.reserving.push({ framework, operation: asked });
@@ -297,8 +297,8 @@ export class HandScheduling implements Scheduling {
         volumeObject(volume, [], { agent, name: names[index] ?? '' }),
       );
       for (const object of made) this.reservationObjects.set(object.metadata.name, object);
-      const { unreserved, parts } = pool.forReservations;
-      pool.replace({ unreserved, parts: [...parts, ...made.map(partOf)] });
+      const { unreserved, parts } = accepted.forReservations;
+      accepted.replace({ unreserved, parts: [...parts, ...made.map(partOf)] });
     }
     return { kind: 'reserving', operation };
   }

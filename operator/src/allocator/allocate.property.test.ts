@@ -252,7 +252,7 @@ describe('allocate', () => {
   test('offers held capacity only to the owner of the hold', () => {
     fc.assert(
       fc.property(snapshots, seeds, modes, (drawn, seed, mode) => {
-        // Without reservations, so that every hold is a claim on the same pool.
+        // Without reservations, so that every hold is a claim on the same bucket.
         const bare = drawn.agents.map((agent) => ({ ...agent, reservations: [] }));
         const snapshot = { ...drawn, agents: bare };
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });

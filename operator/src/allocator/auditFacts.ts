@@ -1,5 +1,5 @@
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
-import { PoolKind } from './engine/agentTable.ts';
+import { BucketKind } from './engine/agentTable.ts';
 import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';
 import type { AgentFacts, Allocation } from './types.ts';
@@ -10,20 +10,20 @@ import type { AgentFacts, Allocation } from './types.ts';
  */
 export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): string | undefined {
   if (agent === undefined) return undefined;
-  const { agents, pools, space } = core.ledger;
+  const { agents, buckets, space } = core.ledger;
   const row = agents.find(agent.id);
   if (row === undefined) return `agent ${agent.id} is not in the ledger`;
   const sums = { total: {}, taken: {}, lent: {} } as Record<'total' | 'taken' | 'lent', Sum>;
-  for (let pool = agents.firstPool[row] as number; pool !== NONE; ) {
-    const isLent = pools.kind[pool] === PoolKind.revocable;
+  for (let bucket = agents.firstBucket[row] as number; bucket !== NONE; ) {
+    const isLent = buckets.kind[bucket] === BucketKind.revocable;
     for (let k = 0; k < space.names.length; k++) {
       const name = space.names[k] as string;
-      const total = pools.total.data[pool * space.stride + k] as number;
-      const taken = total - (pools.free.data[pool * space.stride + k] as number);
+      const total = buckets.total.data[bucket * space.stride + k] as number;
+      const taken = total - (buckets.free.data[bucket * space.stride + k] as number);
       if (!isLent) credit(sums.total, name, total);
-      if (!pools.isShared(pool)) credit(isLent ? sums.lent : sums.taken, name, taken);
+      if (!buckets.isShared(bucket)) credit(isLent ? sums.lent : sums.taken, name, taken);
     }
-    pool = pools.next[pool] as number;
+    bucket = buckets.next[bucket] as number;
   }
   const isTaken = (allocation: Allocation): boolean => allocation.kind !== 'hold';
   const taken = sumOf(allocations.filter(isTaken).map((allocation) => allocation.resources));

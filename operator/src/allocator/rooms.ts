@@ -2,7 +2,7 @@ import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import { type TaskGroup, TIERS } from '../../../common/model/job.ts';
 import { add, amountOf, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../common/model/taints.ts';
-import { Openness, PoolKind } from './engine/agentTable.ts';
+import { BucketKind, Openness } from './engine/agentTable.ts';
 import { allowanceOf, hasGrown, REVOCABLE_ROW, TIER_ROW } from './engine/allowance.ts';
 import type { Core } from './engine/core.ts';
 import type { Reach } from './engine/freeAgents.ts';
@@ -176,7 +176,7 @@ export class RoomSearch {
   }
 
   #roomOn(row: number): Room {
-    const { agents, pools, space } = this.#core.ledger;
+    const { agents, buckets, space } = this.#core.ledger;
     const { draft } = this.#core.cycle;
     const agent = agents.facts[row] as AllocatorAgent;
     const isVolume = (id?: string): boolean =>
@@ -184,11 +184,11 @@ export class RoomSearch {
     draft.gather(this.#client, row, 'own and ancestors');
     let [unreserved, reserved, revocable] = [NO_RESOURCES, NO_RESOURCES, NO_RESOURCES];
     for (let at = 0; at < draft.pieces.count; at++) {
-      const pool = draft.pieces.pool[at] as number;
+      const bucket = draft.pieces.bucket[at] as number;
       const amounts = space.write(draft.pieces.amounts.data, at * space.stride);
-      if (pools.kind[pool] === PoolKind.unreserved) unreserved = amounts;
-      else if (pools.kind[pool] === PoolKind.revocable) revocable = amounts;
-      else if (!isVolume(pools.spec[pool]?.reservationId)) reserved = add(reserved, amounts);
+      if (buckets.kind[bucket] === BucketKind.unreserved) unreserved = amounts;
+      else if (buckets.kind[bucket] === BucketKind.revocable) revocable = amounts;
+      else if (!isVolume(buckets.spec[bucket]?.reservationId)) reserved = add(reserved, amounts);
     }
     const resources = reserved === NO_RESOURCES ? unreserved : add(unreserved, reserved);
     const open = space.write(draft.open.data, 0);

@@ -6,7 +6,7 @@ import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { PodSlots } from '../capacity/podSlots.ts';
 import type { TierGate } from '../capacity/tierGate.ts';
-import { AcceptedPool, type PartKind } from './acceptedPool.ts';
+import { AcceptedResources, type PartKind } from './acceptedResources.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
 
 interface LaunchRoomOptions {
@@ -23,7 +23,7 @@ interface LaunchRoomOptions {
  */
 export class LaunchRoom {
   /** The remaining resources of the offers. */
-  readonly pool: AcceptedPool;
+  readonly accepted: AcceptedResources;
   readonly #agent: AgentId;
   readonly #tiers: TierGate;
   readonly #meter: TierMeter | undefined;
@@ -31,7 +31,7 @@ export class LaunchRoom {
 
   constructor({ offers, tiers, podSlots, reservations }: LaunchRoomOptions) {
     const { agent, role } = offers[0] as OutstandingOffer;
-    this.pool = new AcceptedPool(offers, () => partKindsIn(reservations()));
+    this.accepted = new AcceptedResources(offers, () => partKindsIn(reservations()));
     this.#agent = agent;
     this.#tiers = tiers;
     this.#meter = tiers.meter(role);
@@ -39,13 +39,13 @@ export class LaunchRoom {
   }
 
   /**
-   * Takes a task's resources from the pool. Returns the part that comes from reservations and
+   * Takes a task's resources from the offers. Returns the part that comes from reservations and
    * volumes, or the reason why the task may not start.
    */
   take(launch: LaunchRequest): Result<Resources, RefusedLaunch> {
     const { task } = launch;
     const [agent, podSlots] = [this.#agent, this.#podSlots];
-    if (this.pool.missingVolume(launch) !== undefined || !this.pool.holds(launch)) {
+    if (this.accepted.missingVolume(launch) !== undefined || !this.accepted.holds(launch)) {
       const message = `task ${task} asks for more than is left of the accepted offers on ${agent}`;
       return refuse({ kind: 'refused', task, reason: 'NotEnoughOffered', message });
     }
@@ -59,7 +59,7 @@ export class LaunchRoom {
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
     if (takesSlot) podSlots.take(agent);
-    return ok(this.pool.take(launch));
+    return ok(this.accepted.take(launch));
   }
 }
 

@@ -16,7 +16,7 @@ import type { World } from '../runtime/world.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
 import type { Launcher, LaunchResult } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
-import type { AcceptedPool } from './acceptedPool.ts';
+import type { AcceptedResources } from './acceptedResources.ts';
 import type { AdmittedFit } from './admittedFit.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { LaunchRoom } from './launchRoom.ts';
@@ -81,13 +81,13 @@ export class Operations {
     const reservations = () => frameworkReservations.current();
     const podSlots = this.#podSlotsFor(framework, agent);
     const room = new LaunchRoom({ offers, tiers, podSlots, reservations });
-    const { pool } = room;
+    const { accepted } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
         ? this.#launch(framework, agent, room, operation.launch)
-        : this.#reserve(framework, agent, pool, operation),
+        : this.#reserve(framework, agent, accepted, operation),
     );
-    return { verdicts, left: { resources: pool.resources, revocable: pool.revocable } };
+    return { verdicts, left: { resources: accepted.resources, revocable: accepted.revocable } };
   }
 
   /** An external framework does not get the Pod slots that are held for others. */
@@ -153,7 +153,7 @@ export class Operations {
   #reserve(
     framework: FrameworkId,
     agent: AgentId,
-    pool: AcceptedPool,
+    accepted: AcceptedResources,
     request: ReservationOperation | VolumeOperation,
   ): OperationVerdict {
     const { operation, record } = request;
@@ -164,8 +164,8 @@ export class Operations {
     const isInUse = (name: string): boolean => this.#isInUse(agent, name);
     const context = { framework, agent, reservations, isInUse };
     const plan = isVolumeOperation(request)
-      ? planVolume(pool.forReservations, request, context)
-      : planOperation(pool.forReservations, request, context);
+      ? planVolume(accepted.forReservations, request, context)
+      : planOperation(accepted.forReservations, request, context);
     if (plan.kind === 'refused')
       return { kind: 'operationRefused', operation, message: plan.message };
     const done = (result: OperationResult): void => {
@@ -175,7 +175,7 @@ export class Operations {
     frameworkReservations.apply(plan, done, record);
     // This must come after `apply`, because only then is a newly created volume recognised as a
     // volume.
-    pool.replace(plan.pool);
+    accepted.replace(plan.offered);
     return { kind: 'reserving', operation };
   }
 

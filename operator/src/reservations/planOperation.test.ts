@@ -3,7 +3,7 @@ import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import {
-  type OfferPool,
+  type Offered,
   planOperation,
   type ReservationOperation,
   type ReservationStack,
@@ -24,12 +24,12 @@ const DB: ReservationStack = [...OPS, { role: 'ops/db', principal: 'p' }];
 const FAST = { principal: 'p', labels: { disk: 'fast' } };
 
 const plan = (
-  pool: Partial<OfferPool>,
+  offered: Partial<Offered>,
   operation: Partial<ReservationOperation> & { readonly cpus?: number },
   known: readonly ReservationObject[] = [],
 ) =>
   planOperation(
-    { unreserved: {}, parts: [], ...pool },
+    { unreserved: {}, parts: [], ...offered },
     {
       kind: 'reserve',
       operation: 'o-1#0',
@@ -55,7 +55,7 @@ const refusal = (...args: Parameters<typeof plan>): string => {
 
 describe('RESERVE', () => {
   test('creates one object named after the operation, and moves the resources from unreserved to reserved', () => {
-    const { creates, pool } = planned({ unreserved: { cpus: 3000, mem: 9 } }, {});
+    const { creates, offered } = planned({ unreserved: { cpus: 3000, mem: 9 } }, {});
     expect(creates).toMatchObject([
       {
         kind: 'Reservation',
@@ -63,8 +63,8 @@ describe('RESERVE', () => {
         spec: { role: 'ops', agent: 'a', resources: { cpus: '1' }, ...FAST },
       },
     ]);
-    expect(pool.unreserved).toEqual({ cpus: 2000, mem: 9 });
-    expect(pool.parts).toEqual([part(creates[0]?.metadata.name ?? '', 1000)]);
+    expect(offered.unreserved).toEqual({ cpus: 2000, mem: 9 });
+    expect(offered.parts).toEqual([part(creates[0]?.metadata.name ?? '', 1000)]);
   });
   test('gives the same object name for a repeated operation, and a different name for another operation', () => {
     const nameOf = (operation: string): string | undefined =>
@@ -75,13 +75,13 @@ describe('RESERVE', () => {
   test('refines the offered reservations, creating one object per parent reservation', () => {
     const known = [object('r1', FAST), object('r2', FAST), object('other', { principal: 'q' })];
     const parts = [part('other', 9000), part('r2', 1500), part('r1', 1000)];
-    const { creates, pool } = planned({ parts }, { stack: DB, cpus: 2000 }, known);
+    const { creates, offered } = planned({ parts }, { stack: DB, cpus: 2000 }, known);
     expect(creates.map(({ spec }) => [spec.parent, spec.role, spec.resources])).toEqual([
       ['r1', 'ops/db', { cpus: '1' }],
       ['r2', 'ops/db', { cpus: '1' }],
     ]);
-    expect(pool.parts.slice(0, 2)).toEqual([part('other', 9000), part('r2', 500)]);
-    expect(pool.parts).toHaveLength(4);
+    expect(offered.parts.slice(0, 2)).toEqual([part('other', 9000), part('r2', 500)]);
+    expect(offered.parts).toHaveLength(4);
   });
   test.each<[string, string, Parameters<typeof plan>]>([
     [
@@ -124,24 +124,24 @@ describe('UNRESERVE', () => {
   });
   test('deletes the reservations that are fully unreserved, and shrinks the partly unreserved reservation', () => {
     const parts = [part('r1', 2000), part('r2', 2000)];
-    const { changes, pool } = planned({ parts }, back({ cpus: 3000 }), known);
+    const { changes, offered } = planned({ parts }, back({ cpus: 3000 }), known);
     expect(
       changes.map(({ object: { metadata }, from, left }) => [metadata.name, from, left]),
     ).toEqual([
       ['r1', { cpus: 2000 }, {}],
       ['r2', { cpus: 2000 }, { cpus: 1000 }],
     ]);
-    expect(pool).toEqual({ unreserved: { cpus: 3000 }, parts: [part('r2', 1000)] });
+    expect(offered).toEqual({ unreserved: { cpus: 3000 }, parts: [part('r2', 1000)] });
   });
   test('returns the resources of a refinement to its parent', () => {
     const finer = object('f', { role: 'ops/db', principal: 'p', parent: 'r1' });
-    const { changes, pool } = planned(
+    const { changes, offered } = planned(
       { parts: [part('r1', 500), part('f', 2000, 'ops/db')] },
       back({ cpus: 2000 }, DB),
       [...known, finer],
     );
     expect(changes).toMatchObject([{ object: { metadata: { name: 'f' } }, left: {} }]);
-    expect(pool).toEqual({ unreserved: {}, parts: [part('r1', 2500)] });
+    expect(offered).toEqual({ unreserved: {}, parts: [part('r1', 2500)] });
   });
   test('unreserves from a reservation whose selector matched exactly one agent', () => {
     const chosen: ReservationObject = {

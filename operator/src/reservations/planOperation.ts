@@ -47,7 +47,7 @@ export interface ReservationOperation {
 }
 
 /** The remaining resources of accepted offers. */
-export interface OfferPool {
+export interface Offered {
   readonly unreserved: Resources;
   readonly parts: readonly ReservedPart[];
 }
@@ -69,7 +69,7 @@ export type OperationPlan =
       readonly kind: 'planned';
       readonly creates: readonly ReservationObject[];
       readonly changes: readonly ReservationChange[];
-      readonly pool: OfferPool;
+      readonly offered: Offered;
     }
   | { readonly kind: 'refused'; readonly message: string };
 
@@ -107,21 +107,21 @@ export function stackOf(
  * Object names are derived only from the operation.
  */
 export function planOperation(
-  pool: OfferPool,
+  offered: Offered,
   operation: ReservationOperation,
   context: OperationContext,
 ): OperationPlan {
   if (isEmpty(operation.resources)) return refused('the operation has no resources');
   if (operation.stack.length === 0) return refused('the operation has no reservation');
   return operation.kind === 'reserve'
-    ? planReserve(pool, operation, context)
-    : planUnreserve(pool, operation, context);
+    ? planReserve(offered, operation, context)
+    : planUnreserve(offered, operation, context);
 }
 
 export const refused = (message: string): OperationPlan => ({ kind: 'refused', message });
 
 function planReserve(
-  pool: OfferPool,
+  offered: Offered,
   operation: ReservationOperation,
   context: OperationContext,
 ): OperationPlan {
@@ -130,32 +130,37 @@ function planReserve(
   const fault = stackFault(stack) ?? reservationLimitFault(context);
   if (fault !== undefined) return refused(fault);
   if (base.length === 0) {
-    if (!fits(resources, pool.unreserved))
-      return refused(lacks('unreserved resources', resources, pool.unreserved));
+    if (!fits(resources, offered.unreserved))
+      return refused(lacks('unreserved resources', resources, offered.unreserved));
     const made = objectOf(operation, context, resources, undefined, 0);
-    const unreserved = subtract(pool.unreserved, resources);
-    const parts = [...pool.parts, partOf(made)];
-    return { kind: 'planned', creates: [made], changes: [], pool: { ...pool, unreserved, parts } };
+    const unreserved = subtract(offered.unreserved, resources);
+    const parts = [...offered.parts, partOf(made)];
+    return {
+      kind: 'planned',
+      creates: [made],
+      changes: [],
+      offered: { ...offered, unreserved, parts },
+    };
   }
-  const drawn = draw(pool, resources, base, context);
+  const drawn = draw(offered, resources, base, context);
   if (drawn.kind === 'short')
     return refused(lacks('the reservation to refine', resources, drawn.has));
   const creates = drawn.taken.map(({ part, amount }, index) =>
     objectOf(operation, context, amount, part.reservationId, index),
   );
   const parts = [...drawn.left, ...creates.map(partOf)];
-  return { kind: 'planned', creates, changes: [], pool: { ...pool, parts } };
+  return { kind: 'planned', creates, changes: [], offered: { ...offered, parts } };
 }
 
 function planUnreserve(
-  pool: OfferPool,
+  offered: Offered,
   { stack, resources }: ReservationOperation,
   context: OperationContext,
 ): OperationPlan {
-  const drawn = draw(pool, resources, stack, context);
+  const drawn = draw(offered, resources, stack, context);
   if (drawn.kind === 'short') return refused(lacks('that reservation', resources, drawn.has));
   const changes: ReservationChange[] = [];
-  let { unreserved } = pool;
+  let { unreserved } = offered;
   const parts = [...drawn.left];
   for (const { part, amount } of drawn.taken) {
     const object = context.reservations.get(part.reservationId);
@@ -168,7 +173,7 @@ function planUnreserve(
     if (parent === undefined) unreserved = add(unreserved, amount);
     else parts.push({ ...partOf(parent), resources: amount });
   }
-  return { kind: 'planned', creates: [], changes, pool: { unreserved, parts: joined(parts) } };
+  return { kind: 'planned', creates: [], changes, offered: { unreserved, parts: joined(parts) } };
 }
 
 interface DrawResult {
@@ -182,7 +187,7 @@ interface DrawResult {
  * Never takes from volumes.
  */
 export function draw(
-  pool: OfferPool,
+  offered: Offered,
   wanted: Resources,
   stack: ReservationStack,
   { reservations }: OperationContext,
@@ -191,7 +196,7 @@ export function draw(
   let has: Resources = {};
   const taken: { part: ReservedPart; amount: Resources }[] = [];
   const left: ReservedPart[] = [];
-  const ordered = pool.parts.toSorted((first, two) =>
+  const ordered = offered.parts.toSorted((first, two) =>
     first.reservationId < two.reservationId ? -1 : 1,
   );
   for (const part of ordered) {

@@ -3,7 +3,7 @@ import { agentId, frameworkId } from '../../../common/model/ids.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { bindReservations } from './bindReservations.ts';
-import { type OfferPool, type OperationPlan, partOf } from './planOperation.ts';
+import { type Offered, type OperationPlan, partOf } from './planOperation.ts';
 import { planVolume, type VolumeOperation, type VolumeRequest } from './planVolume.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 import { DESTROYED } from './volumeObjects.ts';
@@ -36,9 +36,12 @@ const create = (...volumes: VolumeRequest[]): VolumeOperation => ({
 function plan(
   objects: readonly ReservationObject[],
   operation: VolumeOperation,
-  { inUse = [], pool = poolOf(objects) }: { inUse?: readonly string[]; pool?: OfferPool } = {},
+  {
+    inUse = [],
+    offered = offeredIn(objects),
+  }: { inUse?: readonly string[]; offered?: Offered } = {},
 ): OperationPlan {
-  return planVolume(pool, operation, {
+  return planVolume(offered, operation, {
     framework: frameworkId('f'),
     agent: agentId('a'),
     reservations: new Map(objects.map((object) => [object.metadata.name, object])),
@@ -46,7 +49,7 @@ function plan(
   });
 }
 
-const poolOf = (objects: readonly ReservationObject[]): OfferPool => ({
+const offeredIn = (objects: readonly ReservationObject[]): Offered => ({
   unreserved: {},
   parts: (reservedByAgent(objects).get('a') ?? []).map((part) => ({ ...part })),
 });
@@ -87,7 +90,7 @@ function written(
 
 const disks = (objects: readonly ReservationObject[]): readonly (number | undefined)[] =>
   (reservedByAgent(objects).get('a') ?? []).map((part) => (part.resources['disk'] ?? 0) / MI);
-const disksOf = ({ parts }: OfferPool): readonly number[] =>
+const disksOf = ({ parts }: Offered): readonly number[] =>
   parts.map((part) => (part.resources['disk'] ?? 0) / MI).toSorted((first, two) => first - two);
 
 const two = [base('r', '10Mi'), base('s', '10Mi')];
@@ -114,7 +117,7 @@ describe('CREATE', () => {
         },
       },
     ]);
-    expect(disksOf(made.pool)).toEqual([4, 16]);
+    expect(disksOf(made.offered)).toEqual([4, 16]);
     expect(disks(withVolume)).toEqual([4, 16]);
   });
 
@@ -174,10 +177,10 @@ describe('GROW_VOLUME and SHRINK_VOLUME', () => {
 
   test('move disk between the volume and its reservations, and nothing else changes', () => {
     const grown = plan(withVolume, grow(3 * MI));
-    expect(disksOf(planned(grown).pool)).toEqual([1, 19]);
+    expect(disksOf(planned(grown).offered)).toEqual([1, 19]);
     expect(disks(written(withVolume, grown))).toEqual([1, 19]);
     const shrunk = plan(withVolume, shrink(7 * MI));
-    expect(disksOf(planned(shrunk).pool)).toEqual([1, 9, 10]);
+    expect(disksOf(planned(shrunk).offered)).toEqual([1, 9, 10]);
     expect(disks(written(withVolume, shrunk))).toEqual([1, 10, 9]);
   });
 
@@ -211,7 +214,7 @@ describe('DESTROY', () => {
 
   test('a destroyed volume releases its disk immediately', () => {
     const ended = plan(withVolume, destroy());
-    expect(disksOf(planned(ended).pool)).toEqual([10, 10]);
+    expect(disksOf(planned(ended).offered)).toEqual([10, 10]);
     expect(disks(written(withVolume, ended))).toEqual([10, 10]);
   });
 
@@ -220,16 +223,16 @@ describe('DESTROY', () => {
     const refusal = (of: OperationPlan): string => (of.kind === 'refused' ? of.message : '');
     expect(refusal(plan(withVolume, destroy(), { inUse: [name] }))).toContain('in use');
     const parts = two.map((object) => partOf(object));
-    const pool = { unreserved: {}, parts };
-    expect(refusal(plan(withVolume, destroy(), { inUse: [name], pool }))).toContain('in use');
-    expect(refusal(plan(withVolume, destroy(), { pool }))).toContain('not found');
+    const offered = { unreserved: {}, parts };
+    expect(refusal(plan(withVolume, destroy(), { inUse: [name], offered }))).toContain('in use');
+    expect(refusal(plan(withVolume, destroy(), { offered }))).toContain('not found');
     expect(refusal(plan(withVolume, destroy(volume({ shared: true }))))).toContain('not shared');
   });
 
   test('frees the disk of a volume whose reservation is gone', () => {
     const alone = withVolume.slice(2);
     const stack = [{ role: 'eng', principal: 'alice' }];
-    const { pool } = planned(plan(alone, destroy(volume({ stack }))));
-    expect(pool).toEqual({ unreserved: parseResources({ disk: '16Mi' }), parts: [] });
+    const { offered } = planned(plan(alone, destroy(volume({ stack }))));
+    expect(offered).toEqual({ unreserved: parseResources({ disk: '16Mi' }), parts: [] });
   });
 });

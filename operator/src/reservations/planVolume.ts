@@ -13,7 +13,7 @@ import {
   draw,
   joined,
   lacks,
-  type OfferPool,
+  type Offered,
   type OperationContext,
   type OperationPlan,
   partOf,
@@ -92,21 +92,21 @@ type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
  * `GrowVolume`, `ShrinkVolume`.
  */
 export function planVolume(
-  pool: OfferPool,
+  offered: Offered,
   operation: VolumeOperation,
   context: VolumeContext,
 ): OperationPlan {
   switch (operation.kind) {
     case 'createVolumes':
-      return planEach(pool, operation.volumes, context, (left, volume, index, around) =>
+      return planEach(offered, operation.volumes, context, (left, volume, index, around) =>
         planCreate(left, volume, { ...around, name: `${operation.operation}\n${index}` }),
       );
     case 'destroyVolumes':
-      return planEach(pool, operation.volumes, context, planDestroy);
+      return planEach(offered, operation.volumes, context, planDestroy);
     case 'growVolume':
-      return planGrow(pool, operation, context);
+      return planGrow(offered, operation, context);
     case 'shrinkVolume':
-      return planShrink(pool, operation, context);
+      return planShrink(offered, operation, context);
   }
 }
 
@@ -114,20 +114,20 @@ export function planVolume(
  * Plans volumes in order. Each volume uses the offered resources that the previous volumes left.
  */
 function planEach(
-  pool: OfferPool,
+  offered: Offered,
   volumes: readonly VolumeRequest[],
   context: VolumeContext,
   planSingle: (
-    pool: OfferPool,
+    offered: Offered,
     volume: VolumeRequest,
     index: number,
     context: VolumeContext,
   ) => OperationPlan,
 ): OperationPlan {
-  let all: AcceptedPlan = { kind: 'planned', creates: [], changes: [], pool };
+  let all: AcceptedPlan = { kind: 'planned', creates: [], changes: [], offered };
   let { reservations } = context;
   for (const [index, volume] of volumes.entries()) {
-    const next = planSingle(all.pool, volume, index, { ...context, reservations });
+    const next = planSingle(all.offered, volume, index, { ...context, reservations });
     if (next.kind === 'refused') return next;
     all = {
       ...next,
@@ -141,7 +141,7 @@ function planEach(
 }
 
 function planCreate(
-  pool: OfferPool,
+  offered: Offered,
   volume: VolumeRequest,
   context: VolumeContext & { readonly name: string },
 ): OperationPlan {
@@ -157,7 +157,7 @@ function planCreate(
       );
   }
   const size = { disk: sizeBytes };
-  const drawn = draw(pool, size, stack, context);
+  const drawn = draw(offered, size, stack, context);
   if (drawn.kind === 'short') return refused(lacks('that reservation', size, drawn.has));
   const sources = drawn.taken.map(({ part, amount }) => ({
     reservation: part.reservationId,
@@ -165,37 +165,37 @@ function planCreate(
   }));
   const made = objectOf(volume, sources, context);
   const parts = [...drawn.left, partOf(made)];
-  return { kind: 'planned', creates: [made], changes: [], pool: { ...pool, parts } };
+  return { kind: 'planned', creates: [made], changes: [], offered: { ...offered, parts } };
 }
 
 function planDestroy(
-  pool: OfferPool,
+  offered: Offered,
   volume: VolumeRequest,
   _index: number,
   context: VolumeContext,
 ): OperationPlan {
-  const found = find(pool, volume, context);
+  const found = find(offered, volume, context);
   if (found.kind === 'refused') return found;
   const { object, others } = found;
   if (context.isInUse(object.metadata.name))
     return refused(`Persistent volumes in use: a task uses '${volume.id}'`);
   const change = { object, from: volumeSize(object), left: {} };
-  return changed(giveBack({ ...pool, parts: others }, sourcesOf(object), context), change);
+  return changed(giveBack({ ...offered, parts: others }, sourcesOf(object), context), change);
 }
 
 function planGrow(
-  pool: OfferPool,
+  offered: Offered,
   operation: Extract<VolumeOperation, { kind: 'growVolume' }>,
   context: VolumeContext,
 ): OperationPlan {
   const { volume, additionBytes, stack } = operation;
-  const found = find(pool, volume, context);
+  const found = find(offered, volume, context);
   if (found.kind === 'refused') return found;
   if (!sameStack(stack, volume.stack))
     return refused('the addition must have the same reservation as the volume');
   const { object, part, others } = found;
   const addition = { disk: additionBytes };
-  const drawn = draw({ ...pool, parts: others }, addition, stack, context);
+  const drawn = draw({ ...offered, parts: others }, addition, stack, context);
   if (drawn.kind === 'short') return refused(lacks('that reservation', addition, drawn.has));
   const sources = [
     ...sourcesOf(object),
@@ -206,33 +206,33 @@ function planGrow(
   ];
   const left = { disk: volume.sizeBytes + additionBytes };
   const parts = [...drawn.left, { ...part, resources: left }];
-  return changed({ ...pool, parts }, { object, from: volumeSize(object), left, sources });
+  return changed({ ...offered, parts }, { object, from: volumeSize(object), left, sources });
 }
 
 function planShrink(
-  pool: OfferPool,
+  offered: Offered,
   operation: Extract<VolumeOperation, { kind: 'shrinkVolume' }>,
   context: VolumeContext,
 ): OperationPlan {
   const { volume, subtractBytes } = operation;
-  const found = find(pool, volume, context);
+  const found = find(offered, volume, context);
   if (found.kind === 'refused') return found;
   if (subtractBytes >= volume.sizeBytes)
     return refused('the volume cannot shrink to 0; destroy it instead');
   const { object, part, others } = found;
   const { kept, freed } = shrunk(sourcesOf(object), subtractBytes);
   const left = { disk: volume.sizeBytes - subtractBytes };
-  const rest = giveBack({ ...pool, parts: others }, freed, context);
+  const rest = giveBack({ ...offered, parts: others }, freed, context);
   const parts = [...rest.parts, { ...part, resources: left }];
   const change = { object, from: volumeSize(object), left, sources: kept };
   return changed({ ...rest, parts }, change);
 }
 
-const changed = (pool: OfferPool, change: ReservationChange): OperationPlan => ({
+const changed = (offered: Offered, change: ReservationChange): OperationPlan => ({
   kind: 'planned',
   creates: [],
   changes: [change],
-  pool,
+  offered,
 });
 
 type VolumeLookup =
@@ -246,7 +246,7 @@ type VolumeLookup =
 
 /** Finds the volume in the offers and checks that it matches the request. */
 function find(
-  { parts }: OfferPool,
+  { parts }: Offered,
   { id, sizeBytes, stack, shared }: VolumeRequest,
   { reservations, isInUse }: VolumeContext,
 ): VolumeLookup {
@@ -289,12 +289,12 @@ function mismatch(
  * part becomes unreserved.
  */
 function giveBack(
-  pool: OfferPool,
+  offered: Offered,
   sources: readonly VolumeSource[],
   { reservations }: OperationContext,
-): OfferPool {
-  let { unreserved } = pool;
-  const parts = [...pool.parts];
+): Offered {
+  let { unreserved } = offered;
+  const parts = [...offered.parts];
   for (const { reservation, bytes } of sources) {
     const object = reservations.get(reservation);
     if (object === undefined)

@@ -19,7 +19,7 @@ import type { AgentFields, Holder, MesosOffer, Parts, Unavailability } from './e
 import { marks } from './notText.ts';
 
 /** One sort of an agent's capacity: unreserved, revocable, a reservation, or a volume. */
-export interface Pool {
+export interface Bucket {
   readonly id: string;
   /** The reservation's roles, from the outermost role to the owner. Empty if unreserved. */
   readonly stack: readonly RolePath[];
@@ -28,11 +28,11 @@ export interface Pool {
   total: Resources;
 }
 
-/** The amounts that a framework has in one pool and role. */
+/** The amounts that a framework has in one bucket and role. */
 export interface Holding {
   readonly framework: FrameworkId;
   readonly role: RolePath;
-  readonly pool: string;
+  readonly bucket: string;
   offered: Resources;
   /** The part of `offered` that came from a hold. */
   fromHold: Resources;
@@ -58,7 +58,7 @@ type Client = Pick<Holder, 'framework' | 'role'>;
  */
 export class AgentBook {
   readonly id: AgentId;
-  readonly pools = new Map<string, Pool>([
+  readonly buckets = new Map<string, Bucket>([
     [UNRESERVED, { id: UNRESERVED, stack: [], total: NO_RESOURCES }],
   ]);
   readonly holdings = new Map<string, Holding>();
@@ -70,31 +70,31 @@ export class AgentBook {
     this.id = id;
   }
 
-  pool(id: string): Pool | undefined {
-    return this.pools.get(id);
+  bucket(id: string): Bucket | undefined {
+    return this.buckets.get(id);
   }
 
-  /** Sets a pool's total. An empty pool is removed, unless it is the unreserved pool. */
-  resize(pool: Omit<Pool, 'total'>, total: Resources): void {
-    const known = this.pools.get(pool.id);
+  /** Sets a bucket's total. An empty bucket is removed, unless it is the unreserved bucket. */
+  resize(bucket: Omit<Bucket, 'total'>, total: Resources): void {
+    const known = this.buckets.get(bucket.id);
     if (known !== undefined) known.total = total;
-    else if (!isEmpty(total)) this.pools.set(pool.id, { ...pool, total });
-    this.#tidy(pool.id);
+    else if (!isEmpty(total)) this.buckets.set(bucket.id, { ...bucket, total });
+    this.#tidy(bucket.id);
   }
 
   #tidy(id: string): void {
-    const isHeld = [...this.holdings.values()].some((row) => row.pool === id);
-    if (id !== UNRESERVED && !isHeld && isEmpty(this.pools.get(id)?.total ?? {}))
-      this.pools.delete(id);
+    const isHeld = [...this.holdings.values()].some((row) => row.bucket === id);
+    if (id !== UNRESERVED && !isHeld && isEmpty(this.buckets.get(id)?.total ?? {}))
+      this.buckets.delete(id);
   }
 
-  holding({ framework, role }: Client, pool: string): Holding {
-    const key = JSON.stringify([framework, role, pool]);
+  holding({ framework, role }: Client, bucket: string): Holding {
+    const key = JSON.stringify([framework, role, bucket]);
     const known = this.holdings.get(key);
     if (known !== undefined) return known;
     const used = { production: {}, preemptible: {}, revocable: {} };
     const none = { offered: {}, fromHold: {}, held: {}, used, offeredAtMs: 0 };
-    const made: Holding = { framework, role, pool, ...none };
+    const made: Holding = { framework, role, bucket, ...none };
     this.holdings.set(key, made);
     return made;
   }
@@ -125,13 +125,13 @@ export class AgentBook {
   tidy(): void {
     for (const [key, row] of this.holdings)
       if ([row.offered, row.held, usedOf(row)].every(isEmpty)) this.holdings.delete(key);
-    for (const id of this.pools.keys()) this.#tidy(id);
+    for (const id of this.buckets.keys()) this.#tidy(id);
   }
 
-  /** Returns the sum of a pool's offered and used amounts. */
-  taken(pool: string): Resources {
+  /** Returns the sum of a bucket's offered and used amounts. */
+  taken(bucket: string): Resources {
     return sumOf(
-      this.rows().flatMap((row) => (row.pool === pool ? [row.offered, usedOf(row)] : [])),
+      this.rows().flatMap((row) => (row.bucket === bucket ? [row.offered, usedOf(row)] : [])),
     );
   }
 
@@ -139,12 +139,12 @@ export class AgentBook {
    * Returns the amounts that are neither offered, used nor held. A shared volume is always free.
    */
   free(id: string): Resources {
-    const pool = this.pools.get(id);
-    if (pool?.volume?.shared === true) return pool.total;
+    const bucket = this.buckets.get(id);
+    if (bucket?.volume?.shared === true) return bucket.total;
     const holds = this.rows().flatMap((row) =>
-      row.pool === id ? [subtract(row.held, row.fromHold)] : [],
+      row.bucket === id ? [subtract(row.held, row.fromHold)] : [],
     );
-    return subtract(pool?.total ?? {}, sumOf([this.taken(id), ...holds]));
+    return subtract(bucket?.total ?? {}, sumOf([this.taken(id), ...holds]));
   }
 
   /** Clients with an outstanding offer. */
@@ -165,64 +165,66 @@ export class AgentBook {
   }
 
   enterOffer(offer: PlannedOffer, nowMs: number): MesosOffer {
-    const parts: { readonly pool: string; readonly amounts: Resources }[] = [
-      { pool: UNRESERVED, amounts: subtract(offer.resources, offer.reserved) },
-      { pool: REVOCABLE, amounts: offer.revocable },
-      ...offer.reservedBy.map((part) => ({ pool: part.reservationId, amounts: part.resources })),
+    const parts: { readonly bucket: string; readonly amounts: Resources }[] = [
+      { bucket: UNRESERVED, amounts: subtract(offer.resources, offer.reserved) },
+      { bucket: REVOCABLE, amounts: offer.revocable },
+      ...offer.reservedBy.map((part) => ({ bucket: part.reservationId, amounts: part.resources })),
     ];
     let held = offer.fromHold;
-    const given = parts.flatMap(({ pool, amounts: planned }) => {
+    const given = parts.flatMap(({ bucket, amounts: planned }) => {
       if (isEmpty(planned)) return [];
-      const amounts = uncounted(planned, this.free(pool));
-      const row = this.holding(offer, pool);
+      const amounts = uncounted(planned, this.free(bucket));
+      const row = this.holding(offer, bucket);
       if (isEmpty(row.offered)) row.offeredAtMs = nowMs;
       row.offered = add(row.offered, amounts);
       const fromHold = min(min(held, amounts), subtract(row.held, row.fromHold));
       row.fromHold = add(row.fromHold, fromHold);
       held = subtract(held, fromHold);
-      return [{ pool, amounts }];
+      return [{ bucket, amounts }];
     });
     const { framework, role, agent } = offer;
     return { framework, role, agent, ...this.parts(given) };
   }
 
-  /** Converts amounts by pool to the `Parts` format of events. */
-  parts(given: readonly { readonly pool: string; readonly amounts: Resources }[]): Required<Parts> {
+  /** Converts amounts by bucket to the `Parts` format of events. */
+  parts(
+    given: readonly { readonly bucket: string; readonly amounts: Resources }[],
+  ): Required<Parts> {
     const plain = splitPorts(
-      sumOf(given.filter((piece) => piece.pool === UNRESERVED).map(amountsOf)),
+      sumOf(given.filter((piece) => piece.bucket === UNRESERVED).map(amountsOf)),
     );
-    const parts = given.flatMap(({ pool: id, amounts }) => {
-      const pool = this.pools.get(id);
-      return pool === undefined || isEmpty(amounts) ? [] : [{ pool, amounts }];
+    const parts = given.flatMap(({ bucket: id, amounts }) => {
+      const bucket = this.buckets.get(id);
+      return bucket === undefined || isEmpty(amounts) ? [] : [{ bucket, amounts }];
     });
     return {
       ...plain,
-      revocable: sumOf(given.filter((piece) => piece.pool === REVOCABLE).map(amountsOf)),
+      revocable: sumOf(given.filter((piece) => piece.bucket === REVOCABLE).map(amountsOf)),
       reserved: parts
-        .filter(({ pool }) => pool.stack.length > 0 && pool.volume === undefined)
-        .map(({ pool, amounts }) => ({ stack: pool.stack, ...splitPorts(amounts) })),
-      volumes: parts.flatMap(({ pool: { volume }, amounts }) =>
+        .filter(({ bucket }) => bucket.stack.length > 0 && bucket.volume === undefined)
+        .map(({ bucket, amounts }) => ({ stack: bucket.stack, ...splitPorts(amounts) })),
+      volumes: parts.flatMap(({ bucket: { volume }, amounts }) =>
         volume === undefined ? [] : [{ id: volume.id, sizeBytes: amounts['disk'] ?? 0 }],
       ),
     };
   }
 
   facts(): AgentFacts {
-    const lent = this.pools.get(REVOCABLE)?.total ?? {};
-    const own = [...this.pools.values()].filter((pool) => pool.id !== REVOCABLE);
+    const lent = this.buckets.get(REVOCABLE)?.total ?? {};
+    const own = [...this.buckets.values()].filter((bucket) => bucket.id !== REVOCABLE);
     const { attributes = {}, notText, region, zone } = this.fields;
     return {
       agent: {
         id: this.id,
-        total: sumOf(own.map((pool) => counted(pool.total))),
+        total: sumOf(own.map((bucket) => counted(bucket.total))),
         revocable: counted(lent),
         reservations: own
-          .filter((pool) => pool.id !== UNRESERVED)
-          .map((pool) => ({
-            role: pool.stack.at(-1) ?? ANY_ROLE,
-            resources: counted(pool.total),
-            reservationId: pool.id,
-            volume: { shared: pool.volume?.shared ?? false },
+          .filter((bucket) => bucket.id !== UNRESERVED)
+          .map((bucket) => ({
+            role: bucket.stack.at(-1) ?? ANY_ROLE,
+            resources: counted(bucket.total),
+            reservationId: bucket.id,
+            volume: { shared: bucket.volume?.shared ?? false },
           })),
         attributes: {
           ...attributes,
@@ -232,16 +234,16 @@ export class AgentBook {
           ...(zone === undefined ? {} : { 'topology.kubernetes.io/zone': zone }),
         },
         schedulable: this.isOpen,
-        hasGpus: own.some((pool) => (pool.total['gpus'] ?? 0) > 0),
+        hasGpus: own.some((bucket) => (bucket.total['gpus'] ?? 0) > 0),
       },
       allocations: this.rows().flatMap((row) => this.#allocations(row)),
     };
   }
 
   #allocations(row: Holding): readonly Allocation[] {
-    const { framework, role, pool: id, offered, fromHold, held, used } = row;
-    const pool = this.pools.get(id);
-    const isShared = pool?.volume?.shared === true;
+    const { framework, role, bucket: id, offered, fromHold, held, used } = row;
+    const bucket = this.buckets.get(id);
+    const isShared = bucket?.volume?.shared === true;
     const allocation = (exact: Resources): Omit<Allocation, 'kind'> => {
       const amounts = counted(exact);
       const who = { agent: this.id, framework, role };

@@ -48,17 +48,17 @@ export class Agents {
     const book = known ?? new AgentBook(event.id);
     const uses = usesAfter(book, event);
     if (typeof uses === 'string') return uses;
-    const before = JSON.stringify([book.fields, ...book.pools.values()]);
+    const before = JSON.stringify([book.fields, ...book.buckets.values()]);
     enter(book, event);
     for (const { use, pieces } of uses)
-      for (const { pool, amounts } of pieces) {
-        const row = book.holding(use, pool);
+      for (const { bucket, amounts } of pieces) {
+        const row = book.holding(use, bucket);
         row.used[use.tier ?? 'production'] = add(row.used[use.tier ?? 'production'], amounts);
       }
     book.isListed = this.#listed?.has(book.id) ?? true;
     if (event.kind === 'addAgent') book.unavailability = event.unavailability;
     this.#all.set(book.id, book);
-    const isSame = JSON.stringify([book.fields, ...book.pools.values()]) === before;
+    const isSame = JSON.stringify([book.fields, ...book.buckets.values()]) === before;
     return { book, isChanged: uses.length > 0 || !isSame };
   }
 }
@@ -71,7 +71,7 @@ function usesAfter(
   event: AgentFields,
 ): readonly { readonly use: Use; readonly pieces: readonly Piece[] }[] | string {
   const after = new AgentBook(book.id);
-  for (const pool of book.pools.values()) after.pools.set(pool.id, { ...pool });
+  for (const bucket of book.buckets.values()) after.buckets.set(bucket.id, { ...bucket });
   enter(after, event);
   const uses: { readonly use: Use; readonly pieces: readonly Piece[] }[] = [];
   for (const use of event.used ?? []) {
@@ -90,7 +90,7 @@ function enter(book: AgentBook, event: AgentFields): void {
   const given = Object.entries(named).filter(([, value]) => value !== undefined);
   book.fields = { ...book.fields, ...Object.fromEntries(given) };
   if (total !== undefined || ports !== undefined) {
-    const before = book.pools.get(UNRESERVED)?.total ?? {};
+    const before = book.buckets.get(UNRESERVED)?.total ?? {};
     const kept = splitPorts(before);
     const now = withPorts(total ?? kept.resources, ports ?? kept.ports);
     book.resize({ id: UNRESERVED, stack: [] }, now);
@@ -103,16 +103,16 @@ function enter(book: AgentBook, event: AgentFields): void {
       const id = reservedId(part.stack);
       stacks.set(id, sumOf([stacks.get(id) ?? {}, withPorts(part.resources, part.ports)]));
     }
-    for (const pool of book.pools.values())
-      if (pool.stack.length > 0 && pool.volume === undefined && !all.has(pool.id))
-        book.resize(pool, {});
+    for (const bucket of book.buckets.values())
+      if (bucket.stack.length > 0 && bucket.volume === undefined && !all.has(bucket.id))
+        book.resize(bucket, {});
     for (const [id, stack] of all) book.resize({ id, stack }, stacks.get(id) ?? {});
   }
   if (volumes !== undefined) {
     const ids = new Set(volumes.map((volume) => volumeId(volume.id)));
-    for (const pool of book.pools.values())
-      if (pool.volume !== undefined && pool.stack.length === 0 && !ids.has(pool.id))
-        book.resize(pool, {});
+    for (const bucket of book.buckets.values())
+      if (bucket.volume !== undefined && bucket.stack.length === 0 && !ids.has(bucket.id))
+        book.resize(bucket, {});
     for (const { id, sizeBytes } of volumes)
       book.resize(
         { id: volumeId(id), stack: [], volume: { id, shared: false } },

@@ -21,32 +21,32 @@ import {
 import { amountsFault, counted, describeAmounts, inUnits, withPorts } from './amounts.ts';
 import type { EventOf, Holder, Parts } from './events.ts';
 
-/** An amount of one pool. */
+/** An amount of one bucket. */
 export interface Piece {
-  readonly pool: string;
+  readonly bucket: string;
   readonly amounts: Resources;
 }
 
-/** Resolves `Parts` to an agent's pools. Returns an error string if they are invalid. */
+/** Resolves `Parts` to an agent's buckets. Returns an error string if they are invalid. */
 export function piecesOf(book: AgentBook, parts: Parts): readonly Piece[] | string {
   const fault = partsFault(parts);
   if (fault !== undefined) return fault;
   const pieces: Piece[] = [
-    { pool: UNRESERVED, amounts: withPorts(parts.resources, parts.ports) },
-    { pool: REVOCABLE, amounts: withPorts(parts.revocable) },
+    { bucket: UNRESERVED, amounts: withPorts(parts.resources, parts.ports) },
+    { bucket: REVOCABLE, amounts: withPorts(parts.revocable) },
   ];
   for (const part of parts.reserved ?? []) {
-    const pool = reservedId(part.stack);
+    const bucket = reservedId(part.stack);
     const amounts = withPorts(part.resources, part.ports);
     if (isEmpty(amounts)) continue;
-    if (book.pool(pool) === undefined)
+    if (book.bucket(bucket) === undefined)
       return `agent ${book.id} has nothing reserved to ${part.stack.join(' then ')}`;
-    pieces.push({ pool, amounts });
+    pieces.push({ bucket, amounts });
   }
   for (const { id } of parts.volumes ?? []) {
-    const pool = book.pool(volumeId(id));
-    if (pool === undefined) return `agent ${book.id} has no volume ${id}`;
-    pieces.push({ pool: pool.id, amounts: pool.total });
+    const bucket = book.bucket(volumeId(id));
+    if (bucket === undefined) return `agent ${book.id} has no volume ${id}`;
+    pieces.push({ bucket: bucket.id, amounts: bucket.total });
   }
   return pieces.filter((piece) => !isEmpty(piece.amounts));
 }
@@ -62,7 +62,7 @@ const offeredPieces = (book: AgentBook, holder: Holder): readonly Piece[] =>
   book
     .rows(holder)
     .filter((row) => !isEmpty(row.offered))
-    .map((row) => ({ pool: row.pool, amounts: row.offered }));
+    .map((row) => ({ bucket: row.bucket, amounts: row.offered }));
 
 /**
  * Returns the pieces that a framework's response refers to, or an error string if the framework
@@ -80,8 +80,8 @@ function answered(
   }
   const pieces = piecesOf(book, holder.parts);
   if (typeof pieces === 'string') return pieces;
-  for (const { pool, amounts } of pieces) {
-    const holding = book.rows(holder).find((row) => row.pool === pool);
+  for (const { bucket, amounts } of pieces) {
+    const holding = book.rows(holder).find((row) => row.bucket === bucket);
     const has =
       holding === undefined ? {} : sumOf([holding.offered, from === 'held' ? usedOf(holding) : {}]);
     if (!fits(amounts, has))
@@ -100,8 +100,9 @@ export function recover(
   if (typeof pieces === 'string') return pieces;
   const fault = event.tier === undefined ? undefined : returnFault(book, event, pieces, event.tier);
   if (fault !== undefined) return fault;
-  for (const { pool, amounts } of pieces) release(book.holding(event, pool), amounts, event.tier);
-  const isLent = (piece: Piece): boolean => piece.pool === REVOCABLE;
+  for (const { bucket, amounts } of pieces)
+    release(book.holding(event, bucket), amounts, event.tier);
+  const isLent = (piece: Piece): boolean => piece.bucket === REVOCABLE;
   const sum = (some: readonly Piece[]): Resources =>
     sumOf(some.map((piece) => counted(piece.amounts)));
   book.tidy();
@@ -139,8 +140,8 @@ function returnFault(
   pieces: readonly Piece[],
   tier: Tier,
 ): string | undefined {
-  for (const { pool, amounts } of pieces) {
-    const holding = book.holding(holder, pool);
+  for (const { bucket, amounts } of pieces) {
+    const holding = book.holding(holder, bucket);
     const used = subtract(amounts, holding.offered);
     for (const name in used) {
       const [gives, has] = [used[name] ?? 0, holding.used[tier][name] ?? 0];
@@ -165,8 +166,8 @@ export function use(
   const fault = judge(pieces);
   if (fault !== undefined) return fault;
   const tier = event.tier ?? 'production';
-  for (const { pool, amounts } of pieces) {
-    const holding = book.holding(event, pool);
+  for (const { bucket, amounts } of pieces) {
+    const holding = book.holding(event, bucket);
     const spent = min(holding.fromHold, amounts);
     holding.held = subtract(holding.held, spent);
     holding.fromHold = subtract(holding.fromHold, spent);
@@ -180,8 +181,8 @@ export function hold(book: AgentBook, event: EventOf<'hold'>): string | undefine
   if (!isEmpty(event.parts.revocable ?? {})) return 'revocable resources cannot be held';
   const pieces = piecesOf(book, event.parts);
   if (typeof pieces === 'string') return pieces;
-  for (const { pool, amounts } of pieces) {
-    const holding = book.holding(event, pool);
+  for (const { bucket, amounts } of pieces) {
+    const holding = book.holding(event, bucket);
     holding.held = add(holding.held, amounts);
   }
   return undefined;

@@ -46,14 +46,15 @@ export function lacksOf(capabilities: readonly string[] = DEFAULT_CAPABILITIES, 
  * passed to the allocator.
  */
 export function distinguishAgent({ ledger }: Core, book: AgentBook, region: string): void {
-  const { agents, pools } = ledger;
+  const { agents, buckets } = ledger;
   const agent = agents.find(book.id);
   if (agent === undefined) return;
   agents.needs[agent] = (agents.needs[agent] as number) | needsOf(book, region) | ANSWERS_OFFERS;
-  for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-    const { stack } = book.pool(pools.spec[pool]?.reservationId ?? '') ?? { stack: [] };
-    if (stack.length > 1) pools.needs[pool] = (pools.needs[pool] as number) | Need.refinement;
-    pool = pools.next[pool] as number;
+  for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+    const { stack } = book.bucket(buckets.spec[bucket]?.reservationId ?? '') ?? { stack: [] };
+    if (stack.length > 1)
+      buckets.needs[bucket] = (buckets.needs[bucket] as number) | Need.refinement;
+    bucket = buckets.next[bucket] as number;
   }
 }
 

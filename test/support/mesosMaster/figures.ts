@@ -27,13 +27,13 @@ export type Condition =
     };
 
 const takenOf = (book: AgentBook): Resources =>
-  sumOf([...book.pools.keys()].map((pool) => counted(book.taken(pool))));
+  sumOf([...book.buckets.keys()].map((bucket) => counted(book.taken(bucket))));
 const totalOf = (book: AgentBook): Resources =>
-  sumOf([...book.pools.values()].map((pool) => counted(pool.total)));
+  sumOf([...book.buckets.values()].map((bucket) => counted(bucket.total)));
 
 function overhangOf(book: AgentBook): Resources {
-  const pools = [...book.pools.values()].filter((pool) => pool.volume?.shared !== true);
-  return sumOf(pools.map((pool) => subtract(book.taken(pool.id), pool.total)));
+  const buckets = [...book.buckets.values()].filter((bucket) => bucket.volume?.shared !== true);
+  return sumOf(buckets.map((bucket) => subtract(book.taken(bucket.id), bucket.total)));
 }
 
 export function conditionsOf(

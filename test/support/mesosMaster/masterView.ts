@@ -89,7 +89,7 @@ export class MasterView {
     const book = this.#of.agents.get(holder.agent);
     const rows = book?.rows(holder) ?? [];
     const parts = (of: (row: (typeof rows)[number]) => Piece['amounts']): Parts =>
-      book?.parts(rows.map((row) => ({ pool: row.pool, amounts: of(row) }))) ?? {};
+      book?.parts(rows.map((row) => ({ bucket: row.bucket, amounts: of(row) }))) ?? {};
     return { offered: parts((row) => row.offered), used: parts(usedOf) };
   }
 

@@ -393,7 +393,7 @@ export class MesosMaster {
     const sum = (isLent: boolean) =>
       sumOf(
         pieces
-          .filter((piece) => (piece.pool === REVOCABLE) === isLent)
+          .filter((piece) => (piece.bucket === REVOCABLE) === isLent)
           .map((piece) => piece.amounts),
       );
     return launchFault(this.view.snapshot(), {

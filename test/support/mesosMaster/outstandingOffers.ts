@@ -13,9 +13,9 @@ export const outstandingOffers = (book: AgentBook): readonly OutstandingOffer[] 
     const rows = book.rows(client);
     const sum = (some: readonly Holding[]): Resources =>
       sumOf(some.map((row) => counted(row.offered)));
-    const lent = rows.filter((row) => row.pool === REVOCABLE);
-    const own = rows.filter((row) => row.pool !== REVOCABLE && !isShared(book, row));
-    const reserved = own.filter((row) => (book.pool(row.pool)?.stack ?? []).length > 0);
+    const lent = rows.filter((row) => row.bucket === REVOCABLE);
+    const own = rows.filter((row) => row.bucket !== REVOCABLE && !isShared(book, row));
+    const reserved = own.filter((row) => (book.bucket(row.bucket)?.stack ?? []).length > 0);
     return {
       ...client,
       id: idOf(book, client),
@@ -26,7 +26,7 @@ export const outstandingOffers = (book: AgentBook): readonly OutstandingOffer[] 
       reservedBy: reserved.map((row) => ({
         role: client.role,
         resources: counted(row.offered),
-        reservationId: row.pool,
+        reservationId: row.bucket,
       })),
       fromHold: sumOf(rows.map((row) => counted(row.fromHold))),
       issuedAtMs: Math.max(...rows.map((row) => row.offeredAtMs)),
@@ -34,7 +34,7 @@ export const outstandingOffers = (book: AgentBook): readonly OutstandingOffer[] 
   });
 
 const isShared = (book: AgentBook, row: Holding): boolean =>
-  book.pool(row.pool)?.volume?.shared === true;
+  book.bucket(row.bucket)?.volume?.shared === true;
 
 const idOf = (book: AgentBook, client: { framework: string; role: string }): OfferId =>
   offerId(`${client.framework} ${client.role} ${book.id}`);

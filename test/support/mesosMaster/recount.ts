@@ -1,19 +1,19 @@
 import { TIERS } from '../../../common/model/job.ts';
-import { PoolKind } from '../../../operator/src/allocator/engine/agentTable.ts';
+import { BucketKind } from '../../../operator/src/allocator/engine/agentTable.ts';
 import type { Core } from '../../../operator/src/allocator/engine/core.ts';
 import { NONE, ROOT } from '../../../operator/src/allocator/engine/roleTree.ts';
 
 /**
- * Recomputes every derived value from the pools and holdings, and reports where the ledger differs.
+ * Recomputes every derived value from the buckets and holdings, and reports where the ledger differs.
  * Any difference is a bug.
  *
- * Cost: reads every pool and holding once.
+ * Cost: reads every bucket and holding once.
  */
 export function recount(core: Core): readonly string[] {
   core.ledger.refreshHeadroom();
   const again = countAgain(core);
   return [
-    ...poolFaults(core, again.taken, again.held),
+    ...bucketFaults(core, again.taken, again.held),
     ...vectorFaults(core, again),
     ...unmetFaults(core),
     ...tierFaults(core),
@@ -21,7 +21,7 @@ export function recount(core: Core): readonly string[] {
 }
 
 interface Recount {
-  /** Per pool: `taken` is the offered and used amounts, `held` the held amounts. */
+  /** Per bucket: `taken` is the offered and used amounts, `held` the held amounts. */
   readonly taken: Map<number, Float64Array>;
   readonly held: Map<number, Float64Array>;
   /** Allocations per client and per role, and each role's consumption against its quota. */
@@ -37,7 +37,7 @@ interface Recount {
 }
 
 function countAgain(core: Core): Recount {
-  const { agents, pools, space, options } = core.ledger;
+  const { agents, buckets, space, options } = core.ledger;
   const again: Recount = {
     taken: new Map(),
     held: new Map(),
@@ -51,41 +51,43 @@ function countAgain(core: Core): Recount {
   };
   for (const agent of agents.rows()) {
     countHoldings(core, agent, again);
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      const base = pool * space.stride;
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      const base = bucket * space.stride;
       for (let k = 0; k < space.stride; k++) {
-        const total = pools.total.data[base + k] as number;
+        const total = buckets.total.data[base + k] as number;
         again.totals[k] = (again.totals[k] as number) + total;
-        const free = (pools.free.data[base + k] as number) - (pools.held.data[base + k] as number);
+        const free =
+          (buckets.free.data[base + k] as number) - (buckets.held.data[base + k] as number);
         const counts = agents.open[agent] === 1 || options.mode === 'mesos';
-        const isOpen = pools.owner[pool] === NONE && pools.kind[pool] !== PoolKind.revocable;
+        const isOpen =
+          buckets.owner[bucket] === NONE && buckets.kind[bucket] !== BucketKind.revocable;
         if (counts && isOpen && free > 0) again.headroom[k] = (again.headroom[k] as number) + free;
       }
-      const owner = pools.owner[pool] as number;
-      if (owner !== NONE) addUp(core, again.consumed, owner, pools.total.data, base);
-      pool = pools.next[pool] as number;
+      const owner = buckets.owner[bucket] as number;
+      if (owner !== NONE) addUp(core, again.consumed, owner, buckets.total.data, base);
+      bucket = buckets.next[bucket] as number;
     }
   }
   return again;
 }
 
 function countHoldings(core: Core, agent: number, again: Recount): void {
-  const { agents, holdings, pools, clients, space } = core.ledger;
+  const { agents, holdings, buckets, clients, space } = core.ledger;
   for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
     const base = row * space.stride;
-    const pool = holdings.pool[row] as number;
+    const bucket = holdings.bucket[row] as number;
     const client = holdings.client[row] as number;
     const role = clients.role[client] as number;
     for (const column of [holdings.offered.data, holdings.used.data, holdings.held.data]) {
       const where = column === holdings.held.data ? again.held : again.taken;
-      addTo(space.stride, where, pool, column, base);
+      addTo(space.stride, where, bucket, column, base);
       addTo(space.stride, again.byClient, client, column, base);
       addUp(core, again.byRole, role, column, base);
-      if (pools.owner[pool] === NONE && pools.kind[pool] !== PoolKind.revocable)
+      if (buckets.owner[bucket] === NONE && buckets.kind[bucket] !== BucketKind.revocable)
         addUp(core, again.consumed, role, column, base);
     }
     countTiers(core, again, row, role);
-    if (pools.kind[pool] === PoolKind.revocable)
+    if (buckets.kind[bucket] === BucketKind.revocable)
       addUp(core, again.offeredLent, role, holdings.offered.data, base);
     row = holdings.next[row] as number;
   }
@@ -125,28 +127,28 @@ function addUp(
     addTo(space.stride, sums, row, from, base);
 }
 
-function poolFaults(
+function bucketFaults(
   core: Core,
   taken: ReadonlyMap<number, Float64Array>,
   held: ReadonlyMap<number, Float64Array>,
 ): readonly string[] {
-  const { agents, pools, space } = core.ledger;
+  const { agents, buckets, space } = core.ledger;
   const faults: string[] = [];
   for (const agent of agents.rows())
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      const isShared = pools.spec[pool]?.isShared === true;
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      const isShared = buckets.spec[bucket]?.isShared === true;
       for (let k = 0; k < space.stride; k++) {
-        const at = pool * space.stride + k;
-        const where = `${agents.ids[agent]}, pool ${pool}, ${space.names[k] ?? k}`;
-        const used = isShared ? 0 : (taken.get(pool)?.[k] ?? 0);
-        const free = (pools.total.data[at] as number) - used;
-        if (free !== pools.free.data[at])
-          faults.push(`${where}: free is ${pools.free.data[at]}, not ${free}`);
-        const heldHere = held.get(pool)?.[k] ?? 0;
-        if (heldHere !== pools.held.data[at])
-          faults.push(`${where}: held is ${pools.held.data[at]}, not ${heldHere}`);
+        const at = bucket * space.stride + k;
+        const where = `${agents.ids[agent]}, bucket ${bucket}, ${space.names[k] ?? k}`;
+        const used = isShared ? 0 : (taken.get(bucket)?.[k] ?? 0);
+        const free = (buckets.total.data[at] as number) - used;
+        if (free !== buckets.free.data[at])
+          faults.push(`${where}: free is ${buckets.free.data[at]}, not ${free}`);
+        const heldHere = held.get(bucket)?.[k] ?? 0;
+        if (heldHere !== buckets.held.data[at])
+          faults.push(`${where}: held is ${buckets.held.data[at]}, not ${heldHere}`);
       }
-      pool = pools.next[pool] as number;
+      bucket = buckets.next[bucket] as number;
     }
   return faults;
 }

@@ -9,7 +9,7 @@ import {
 } from '../../../common/model/resources.ts';
 import {
   type AgentBook,
-  type Pool,
+  type Bucket,
   reservedId,
   UNRESERVED,
   usedOf,
@@ -21,14 +21,14 @@ import type { Applied, EventOf, Holder } from './events.ts';
 import { stackFault } from './faults.ts';
 
 type Who = Pick<EventOf<'reserve'>, 'framework' | 'role'>;
-type Target = Omit<Pool, 'total'>;
+type Target = Omit<Bucket, 'total'>;
 
 /**
- * A transfer between two pools of an agent. It moves either free resources, or resources that one
+ * A transfer between two buckets of an agent. It moves either free resources, or resources that one
  * framework holds.
  */
 interface Exchange {
-  readonly from: Pool;
+  readonly from: Bucket;
   readonly to: Target;
   readonly amounts: Resources;
   readonly who: Who;
@@ -36,10 +36,10 @@ interface Exchange {
   readonly where: string;
 }
 
-const UNRESERVED_POOL: Target = { id: UNRESERVED, stack: [] };
-const reservedPool = (stack: Pool['stack']): Target =>
-  stack.length === 0 ? UNRESERVED_POOL : { id: reservedId(stack), stack };
-const wordsOf = (stack: Pool['stack']): string =>
+const UNRESERVED_BUCKET: Target = { id: UNRESERVED, stack: [] };
+const reservedBucket = (stack: Bucket['stack']): Target =>
+  stack.length === 0 ? UNRESERVED_BUCKET : { id: reservedId(stack), stack };
+const wordsOf = (stack: Bucket['stack']): string =>
   stack.length === 0 ? 'unreserved' : `reserved to ${stack.join(' then ')}`;
 
 /**
@@ -60,8 +60,8 @@ export class Reservations {
   change(book: AgentBook, event: EventOf<'reserve'> | EventOf<'unreserve'>): Applied {
     const fault = stackFault(event.stack) ?? amountsFault('reservation', event.resources);
     if (fault !== undefined) return refused(fault);
-    const inner = reservedPool(event.stack);
-    const outer = reservedPool(event.stack.slice(0, -1));
+    const inner = reservedBucket(event.stack);
+    const outer = reservedBucket(event.stack.slice(0, -1));
     const [from, to] = event.kind === 'reserve' ? [outer, inner] : [inner, outer];
     const amounts = withPorts(event.resources, event.ports);
     return this.#exchange(book, { from, to, amounts, who: event, where: wordsOf(from.stack) });
@@ -69,7 +69,7 @@ export class Reservations {
 
   createVolume(book: AgentBook, event: EventOf<'createVolume'>): Applied {
     const { id, sizeBytes, shared, stack } = event;
-    if (book.pool(volumeId(id)) !== undefined)
+    if (book.bucket(volumeId(id)) !== undefined)
       return refused(`agent ${book.id} has a volume ${id} already`);
     const amounts = { disk: sizeBytes };
     const fault =
@@ -77,16 +77,16 @@ export class Reservations {
     if (fault !== undefined) return refused(fault);
     if (sizeBytes === 0) return refused(`volume ${id} has no size`);
     const to = { id: volumeId(id), stack, volume: { id, shared } };
-    const from = reservedPool(stack);
+    const from = reservedBucket(stack);
     return this.#exchange(book, { from, to, amounts, who: event, where: wordsOf(stack) });
   }
 
   destroyVolume(book: AgentBook, event: EventOf<'destroyVolume'>): Applied {
-    const volume = book.pool(volumeId(event.id));
+    const volume = book.bucket(volumeId(event.id));
     if (volume === undefined) return refused(`agent ${book.id} has no volume ${event.id}`);
     const others = book
       .rows()
-      .filter((row) => row.pool === volume.id)
+      .filter((row) => row.bucket === volume.id)
       .filter((row) => row.framework !== event.framework || row.role !== event.role);
     const users = others.filter((row) => !isEmpty(usedOf(row)) || !isEmpty(row.held));
     const rescinds = others.filter((row) => !users.includes(row)).map((row) => rescind(book, row));
@@ -94,11 +94,11 @@ export class Reservations {
       return refused(
         `volume ${event.id} on ${book.id} is in use by ${users.map((row) => row.framework).join(', ')}`,
       );
-    const isMine = book.rows(event).some((row) => row.pool === volume.id);
+    const isMine = book.rows(event).some((row) => row.bucket === volume.id);
     const who = isMine ? event : {};
     move(book, {
       from: volume,
-      to: reservedPool(volume.stack),
+      to: reservedBucket(volume.stack),
       amounts: volume.total,
       who,
       where: '',
@@ -107,7 +107,7 @@ export class Reservations {
   }
 
   #exchange(book: AgentBook, wanted: Omit<Exchange, 'from'> & { readonly from: Target }): Applied {
-    const from = book.pool(wanted.from.id);
+    const from = book.bucket(wanted.from.id);
     if (from === undefined) return refused(`nothing is ${wanted.where} on ${book.id}`);
     const exchange = { ...wanted, from };
     const { who, amounts, where } = exchange;
@@ -142,23 +142,23 @@ export function rescind(book: AgentBook, { framework, role }: Omit<Holder, 'agen
 }
 
 /**
- * Returns the amounts that would become free if a pool's offers were rescinded. Amounts that came
+ * Returns the amounts that would become free if a bucket's offers were rescinded. Amounts that came
  * from a hold are excluded, because they would return to the hold.
  */
-const offeredIn = (book: AgentBook, pool: Pool): Resources =>
+const offeredIn = (book: AgentBook, bucket: Bucket): Resources =>
   sumOf(
-    book.rows().map((row) => (row.pool === pool.id ? subtract(row.offered, row.fromHold) : {})),
+    book.rows().map((row) => (row.bucket === bucket.id ? subtract(row.offered, row.fromHold) : {})),
   );
 
 function availableTo(book: AgentBook, { from, who }: Exchange): Resources {
   if (who.framework === undefined) return book.free(from.id);
-  const mine = book.rows(who).find((row) => row.pool === from.id);
+  const mine = book.rows(who).find((row) => row.bucket === from.id);
   return mine === undefined ? {} : sumOf([mine.offered, usedOf(mine)]);
 }
 
 function move(book: AgentBook, { from, to, amounts, who }: Exchange): void {
   const { framework, role } = who;
-  const target = add(book.pool(to.id)?.total ?? {}, amounts);
+  const target = add(book.bucket(to.id)?.total ?? {}, amounts);
   if (framework !== undefined && role !== undefined) {
     const before = book.holding({ framework, role }, from.id);
     const after = book.holding({ framework, role }, to.id);

@@ -9,11 +9,11 @@ import {
 } from './columns.ts';
 import { NONE } from './roleTree.ts';
 
-/** Kinds of capacity. The first pool of every agent is its unreserved pool. */
-export const PoolKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } as const;
+/** Kinds of capacity. The first bucket of every agent is its unreserved bucket. */
+export const BucketKind = { unreserved: 0, revocable: 1, reserved: 2, volume: 3 } as const;
 
 /**
- * Bit flags for the capabilities that a client needs to be offered a pool or an agent. Tests may
+ * Bit flags for the capabilities that a client needs to be offered a bucket or an agent. Tests may
  * use the remaining bits.
  */
 export const Need = { revocable: 1, shared: 2, gpu: 4, windows: 256 } as const;
@@ -33,7 +33,7 @@ export class AgentTable {
   readonly facts: (AllocatorAgent | undefined)[] = [];
   /** A copy of `facts[row].onlyForJobs`, so that a run does not load the agent's object. */
   readonly onlyForJobs: AllocatorAgent['onlyForJobs'][] = [];
-  firstPool = new Int32Array(16).fill(NONE);
+  firstBucket = new Int32Array(16).fill(NONE);
   firstHolding = new Int32Array(16).fill(NONE);
   needs = new Int32Array(16);
   /** The client that got the last offer. It is only a hint, because rows are reused. */
@@ -43,7 +43,7 @@ export class AgentTable {
   /** The agent's `Openness`, which decides whether allocation runs offer it. */
   open = new Uint8Array(16);
   /**
-   * 1 if any pool of the agent has a negative free amount. Reservations must then be capped at the
+   * 1 if any bucket of the agent has a negative free amount. Reservations must then be capped at the
    * agent's physical capacity.
    */
   overdrawn = new Uint8Array(16);
@@ -76,8 +76,8 @@ export class AgentTable {
 
   add(id: string): number {
     const row = this.#rows.take();
-    if (row >= this.firstPool.length) {
-      this.firstPool = grownInts(this.firstPool, row + 1, NONE);
+    if (row >= this.firstBucket.length) {
+      this.firstBucket = grownInts(this.firstBucket, row + 1, NONE);
       this.firstHolding = grownInts(this.firstHolding, row + 1, NONE);
       this.needs = grownInts(this.needs, row + 1);
       this.offeredTo = grownInts(this.offeredTo, row + 1);
@@ -88,7 +88,7 @@ export class AgentTable {
     }
     this.ids[row] = id;
     this.facts[row] = undefined;
-    this.firstPool[row] = NONE;
+    this.firstBucket[row] = NONE;
     this.firstHolding[row] = NONE;
     this.needs[row] = 0;
     this.holds[row] = 0;
@@ -165,29 +165,29 @@ export class AgentTable {
   }
 }
 
-/** The identity of a pool on its agent. */
-export interface PoolSpec {
+/** The identity of a bucket on its agent. */
+export interface BucketSpec {
   readonly kind: number;
-  /** Row of the role that the pool is reserved for, or `NONE` if it is unreserved. */
+  /** Row of the role that the bucket is reserved for, or `NONE` if it is unreserved. */
   readonly owner: number;
   readonly needs: number;
-  /** Id of the reservation or volume; empty for other pools. */
+  /** Id of the reservation or volume; empty for other buckets. */
   readonly reservationId: string;
   readonly isShared: boolean;
 }
 
 /**
- * Columnar table of capacity pools, with one row per agent and pool kind. Each agent's pools form a
+ * Columnar table of capacity buckets, with one row per agent and bucket kind. Each agent's buckets form a
  * linked list.
  */
-export class PoolTable {
+export class BucketTable {
   agent = new Int32Array(16);
   next = new Int32Array(16).fill(NONE);
   kind = new Uint8Array(16);
   owner = new Int32Array(16);
   needs = new Int32Array(16);
   /**
-   * The pool's free amount when the agent's filters were last checked. The filters are checked
+   * The bucket's free amount when the agent's filters were last checked. The filters are checked
    * again when the free amount grows.
    */
   readonly judged: VectorColumn;
@@ -198,8 +198,8 @@ export class PoolTable {
   readonly free: VectorColumn;
   /** The amount covered by holds. It is still included in `free`. */
   readonly held: VectorColumn;
-  readonly spec: PoolSpec[] = [];
-  /** The run in which the pool was last offered. Used only for shared volumes. */
+  readonly spec: BucketSpec[] = [];
+  /** The run in which the bucket was last offered. Used only for shared volumes. */
   offeredInRun = new Int32Array(16);
   readonly #rows = new RowNumbers();
 
@@ -210,7 +210,7 @@ export class PoolTable {
     this.judged = space.column();
   }
 
-  add(agent: number, spec: PoolSpec): number {
+  add(agent: number, spec: BucketSpec): number {
     const row = this.#rows.take();
     if (row >= this.agent.length) {
       this.agent = grownInts(this.agent, row + 1);
@@ -235,11 +235,11 @@ export class PoolTable {
   }
 
   /**
-   * Whether the pool is a shared volume, which stays available to others while it is offered or
+   * Whether the bucket is a shared volume, which stays available to others while it is offered or
    * used.
    */
   isShared(row: number): boolean {
-    return this.kind[row] === PoolKind.volume && this.spec[row]?.isShared === true;
+    return this.kind[row] === BucketKind.volume && this.spec[row]?.isShared === true;
   }
 
   release(row: number): void {

@@ -41,14 +41,14 @@ export function changeHoldings(
     lastBefore--;
     lastNow--;
   }
-  const own = core.ledger.agents.firstPool[agent] as number;
+  const own = core.ledger.agents.firstBucket[agent] as number;
   for (let at = first; at < lastBefore; at++) {
     const allocation = before[at] as Allocation;
     if (allocation.kind === 'offer') continue;
     clients.push(core.clientOf(allocation.framework, allocation.role));
     vacate(core, agent, own, allocation, allocation.resources);
     if (!isEmpty(allocation.revocable))
-      vacate(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
+      vacate(core, agent, core.revocableBucket(agent), allocation, allocation.revocable);
   }
   for (let at = 0; at < now.length; at++) {
     const allocation = now[at] as Allocation;
@@ -56,7 +56,7 @@ export function changeHoldings(
     admitAllocation(core, allocation);
     enter(core, agent, own, allocation, allocation.resources);
     if (!isEmpty(allocation.revocable))
-      enter(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
+      enter(core, agent, core.revocableBucket(agent), allocation, allocation.revocable);
   }
   return clients;
 }
@@ -104,11 +104,11 @@ export function admitAllocation({ ledger }: Core, allocation: Allocation): void 
 
 type Holder = Pick<Allocation, 'framework' | 'role' | 'tier' | 'kind'>;
 
-/** Charges amounts of a pool to a client. */
+/** Charges amounts of a bucket to a client. */
 export function enter(
   core: Core,
   agent: number,
-  pool: number,
+  bucket: number,
   holder: Holder,
   resources: Resources,
 ): void {
@@ -116,7 +116,7 @@ export function enter(
   if (isEmpty(resources)) return;
   const { ledger } = core;
   const client = core.clientOf(holder.framework, holder.role);
-  const holding = ledger.holdingOf(agent, client, pool);
+  const holding = ledger.holdingOf(agent, client, bucket);
   const amounts = core.read(resources);
   switch (holder.kind) {
     case 'task':
@@ -131,17 +131,17 @@ export function enter(
   }
 }
 
-/** Credits a task's amounts back to the pool. */
+/** Credits a task's amounts back to the bucket. */
 function vacate(
   core: Core,
   agent: number,
-  pool: number,
+  bucket: number,
   holder: Holder,
   resources: Resources,
 ): void {
   if (isEmpty(resources)) return;
   const { ledger } = core;
-  const holding = ledger.findHolding(agent, core.clientOf(holder.framework, holder.role), pool);
+  const holding = ledger.findHolding(agent, core.clientOf(holder.framework, holder.role), bucket);
   const tier = TIERS.indexOf(holder.tier ?? 'production');
   ledger.vacate(holding, core.read(resources), 0, tier);
   ledger.dropIfEmpty(agent, holding);

@@ -1,7 +1,7 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
 import { TIERS } from '../../../../common/model/job.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
-import { Need, PoolKind, type PoolSpec } from './agentTable.ts';
+import { BucketKind, type BucketSpec, Need } from './agentTable.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { VectorColumn } from './columns.ts';
 import { ConstraintTable } from './constraintTable.ts';
@@ -156,59 +156,59 @@ export class Core {
   }
 
   /**
-   * Returns the agent's pool for a reservation, a volume or revocable capacity. Returns `NONE` if
-   * the agent has no such pool.
+   * Returns the agent's bucket for a reservation, a volume or revocable capacity. Returns `NONE` if
+   * the agent has no such bucket.
    */
-  findPool(agent: number, kind: number, reservationId = ''): number {
-    const { agents, pools } = this.ledger;
-    let pool = agents.firstPool[agent] as number;
+  findBucket(agent: number, kind: number, reservationId = ''): number {
+    const { agents, buckets } = this.ledger;
+    let bucket = agents.firstBucket[agent] as number;
     while (
-      pool !== NONE &&
-      (pools.kind[pool] !== kind || pools.spec[pool]?.reservationId !== reservationId)
+      bucket !== NONE &&
+      (buckets.kind[bucket] !== kind || buckets.spec[bucket]?.reservationId !== reservationId)
     )
-      pool = pools.next[pool] as number;
-    return pool;
+      bucket = buckets.next[bucket] as number;
+    return bucket;
   }
 
-  addPool(agent: number, spec: PoolSpec): number {
-    const { agents, pools } = this.ledger;
-    const pool = pools.add(agent, spec);
-    const first = agents.firstPool[agent] as number;
-    if (first === NONE) agents.firstPool[agent] = pool;
+  addBucket(agent: number, spec: BucketSpec): number {
+    const { agents, buckets } = this.ledger;
+    const bucket = buckets.add(agent, spec);
+    const first = agents.firstBucket[agent] as number;
+    if (first === NONE) agents.firstBucket[agent] = bucket;
     else {
       let last = first;
-      while (pools.next[last] !== NONE) last = pools.next[last] as number;
-      pools.next[last] = pool;
+      while (buckets.next[last] !== NONE) last = buckets.next[last] as number;
+      buckets.next[last] = bucket;
     }
-    return pool;
+    return bucket;
   }
 
   /**
-   * Removes a pool if it has no capacity and no holdings. An agent's first pool is never removed.
+   * Removes a bucket if it has no capacity and no holdings. An agent's first bucket is never removed.
    */
-  maybeRemovePool(agent: number, pool: number): void {
-    const { agents, pools, holdings, space } = this.ledger;
+  maybeRemoveBucket(agent: number, bucket: number): void {
+    const { agents, buckets, holdings, space } = this.ledger;
     const { stride } = space;
-    if (agents.firstPool[agent] === pool) return;
-    for (let at = pool * stride; at < (pool + 1) * stride; at++)
-      if (pools.total.data[at] !== 0) return;
+    if (agents.firstBucket[agent] === bucket) return;
+    for (let at = bucket * stride; at < (bucket + 1) * stride; at++)
+      if (buckets.total.data[at] !== 0) return;
     for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
-      if (holdings.pool[row] === pool) return;
+      if (holdings.bucket[row] === bucket) return;
       row = holdings.next[row] as number;
     }
-    let before = agents.firstPool[agent] as number;
-    while (pools.next[before] !== pool) before = pools.next[before] as number;
-    pools.next[before] = pools.next[pool] as number;
-    const owner = pools.owner[pool] as number;
-    pools.release(pool);
+    let before = agents.firstBucket[agent] as number;
+    while (buckets.next[before] !== bucket) before = buckets.next[before] as number;
+    buckets.next[before] = buckets.next[bucket] as number;
+    const owner = buckets.owner[bucket] as number;
+    buckets.release(bucket);
     if (owner !== NONE) this.ledger.releaseRole(owner);
   }
 
-  revocablePool(agent: number): number {
-    const found = this.findPool(agent, PoolKind.revocable);
+  revocableBucket(agent: number): number {
+    const found = this.findBucket(agent, BucketKind.revocable);
     if (found !== NONE) return found;
-    return this.addPool(agent, {
-      kind: PoolKind.revocable,
+    return this.addBucket(agent, {
+      kind: BucketKind.revocable,
       owner: NONE,
       needs: Need.revocable,
       reservationId: '',

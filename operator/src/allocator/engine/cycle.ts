@@ -338,7 +338,7 @@ export class Cycle {
 
   #grant(client: number): void {
     const ledger = this.#ledger;
-    const { pools, space } = ledger;
+    const { buckets, space } = ledger;
     const { stride } = space;
     const agent = this.#agent;
     const { pieces } = this.draft;
@@ -346,14 +346,14 @@ export class Cycle {
     const hasHolds = (ledger.agents.holds[agent] as number) > 0;
     for (let at = 0; at < pieces.count; at++) {
       if (!pieces.amounts.hasAny(at)) continue;
-      const pool = pieces.pool[at] as number;
-      const holding = ledger.holdingOf(agent, client, pool);
+      const bucket = pieces.bucket[at] as number;
+      const holding = ledger.holdingOf(agent, client, bucket);
       const fromHold = hasHolds
         ? ledger.heldPart(holding, pieces.amounts.data, at * stride)
         : undefined;
       this.book.addPiece(grant, pieces, at, fromHold);
       ledger.offer(agent, holding, pieces.amounts.data, at * stride);
-      if (pools.isShared(pool)) pools.offeredInRun[pool] = ledger.run;
+      if (buckets.isShared(bucket)) buckets.offeredInRun[bucket] = ledger.run;
     }
     ledger.agents.offeredTo[agent] = client;
     ledger.addCount(client, 1);
@@ -362,31 +362,31 @@ export class Cycle {
 
   /** Whether the agent's free resources are below every client's minimum offer size. */
   isExhausted(agent: number): boolean {
-    const { agents, pools, space, minimums } = this.#ledger;
+    const { agents, buckets, space, minimums } = this.#ledger;
     const { stride } = space;
-    const first = agents.firstPool[agent] as number;
-    if (pools.next[first] === NONE && agents.overdrawn[agent] === 0)
-      return minimums.satisfiedMask(pools.free.data, first * stride) === 0;
+    const first = agents.firstBucket[agent] as number;
+    if (buckets.next[first] === NONE && agents.overdrawn[agent] === 0)
+      return minimums.satisfiedMask(buckets.free.data, first * stride) === 0;
     return minimums.satisfiedMask(this.#sumFree(agent), 0) === 0;
   }
 
   #sumFree(agent: number): Float64Array {
-    const { agents, pools, space } = this.#ledger;
+    const { agents, buckets, space } = this.#ledger;
     const { stride } = space;
     const sum = this.#free.data;
-    const free = pools.free.data;
-    const first = agents.firstPool[agent] as number;
+    const free = buckets.free.data;
+    const first = agents.firstBucket[agent] as number;
     this.#free.clear(0);
-    for (let pool = first; pool !== NONE; pool = pools.next[pool] as number)
+    for (let bucket = first; bucket !== NONE; bucket = buckets.next[bucket] as number)
       for (let k = 0; k < stride; k++)
-        sum[k] = (sum[k] as number) + Math.max(0, free[pool * stride + k] as number);
+        sum[k] = (sum[k] as number) + Math.max(0, free[bucket * stride + k] as number);
     return sum;
   }
 
   #hasMoreThanUnreserved(): boolean {
-    const { agents, pools } = this.#ledger;
+    const { agents, buckets } = this.#ledger;
     if ((agents.holds[this.#agent] as number) > 0) return true;
-    return (pools.next[agents.firstPool[this.#agent] as number] as number) !== NONE;
+    return (buckets.next[agents.firstBucket[this.#agent] as number] as number) !== NONE;
   }
 }
 

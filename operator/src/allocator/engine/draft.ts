@@ -1,5 +1,5 @@
 import { JOBS_FRAMEWORK } from '../../../../common/model/ids.ts';
-import { PoolKind } from './agentTable.ts';
+import { BucketKind } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { Ledger } from './ledger.ts';
 import { Pieces } from './pieces.ts';
@@ -7,7 +7,7 @@ import { NONE } from './roleTree.ts';
 
 /**
  * A candidate offer: the resources that one client could be offered on one agent, as one piece per
- * pool. The same object is reused for every candidate.
+ * bucket. The same object is reused for every candidate.
  *
  * Amounts held for the client are already charged, so they are not capped by limits or by the
  * headroom.
@@ -40,36 +40,36 @@ export class Draft {
    * reservations of ancestor roles are excluded.
    */
   gather(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
-    const { agents, pools } = this.#ledger;
-    const pool = agents.firstPool[agent] as number;
+    const { agents, buckets } = this.#ledger;
+    const bucket = agents.firstBucket[agent] as number;
     this.#isHolder = false;
     const isWhole =
-      pools.next[pool] === NONE &&
+      buckets.next[bucket] === NONE &&
       agents.overdrawn[agent] === 0 &&
       agents.holds[agent] === 0 &&
       agents.onlyForJobs[agent] === undefined;
-    if (isWhole) this.#gatherWhole(pool);
-    else this.#gatherPools(client, agent, reservations);
+    if (isWhole) this.#gatherWhole(bucket);
+    else this.#gatherBuckets(client, agent, reservations);
   }
 
-  /** Most agents have only their unreserved pool, and every client sees all that is free in it. */
-  #gatherWhole(pool: number): void {
-    const { pools, space } = this.#ledger;
+  /** Most agents have only their unreserved bucket, and every client sees all that is free in it. */
+  #gatherWhole(bucket: number): void {
+    const { buckets, space } = this.#ledger;
     const { pieces } = this;
     const { stride } = space;
-    const free = pools.free.data;
+    const free = buckets.free.data;
     const amounts = pieces.amounts.data;
     const sum = this.sum.data;
     const open = this.open.data;
     pieces.count = 1;
-    pieces.pool[0] = pool;
+    pieces.bucket[0] = bucket;
     this.#unreserved = 0;
     for (let k = 0; k < stride; k++)
-      amounts[k] = sum[k] = open[k] = free[pool * stride + k] as number;
+      amounts[k] = sum[k] = open[k] = free[bucket * stride + k] as number;
   }
 
-  #gatherPools(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
-    const { agents, pools, clients } = this.#ledger;
+  #gatherBuckets(client: number, agent: number, reservations: 'own' | 'own and ancestors'): void {
+    const { agents, buckets, clients } = this.#ledger;
     this.sum.clear(0);
     this.open.clear(0);
     this.pieces.clear();
@@ -79,13 +79,13 @@ export class Draft {
     const isOverdrawn = agents.overdrawn[agent] === 1;
     const hasHolds = (agents.holds[agent] as number) > 0;
     if (isOverdrawn) this.#sumFree(agent);
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      const next = pools.next[pool] as number;
-      if (pools.kind[pool] === PoolKind.unreserved)
-        this.#unreserved = this.#addUnreserved(pool, hasHolds);
-      else if (((pools.needs[pool] as number) & ~handles) === 0)
-        this.#addPool(pool, role, reservations);
-      pool = next;
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      const next = buckets.next[bucket] as number;
+      if (buckets.kind[bucket] === BucketKind.unreserved)
+        this.#unreserved = this.#addUnreserved(bucket, hasHolds);
+      else if (((buckets.needs[bucket] as number) & ~handles) === 0)
+        this.#addBucket(bucket, role, reservations);
+      bucket = next;
     }
     if (hasHolds) this.#withHolds(client, agent);
     if (isOverdrawn) this.#cutToPhysical(client, agent);
@@ -121,10 +121,10 @@ export class Draft {
 
   /** Caps the revocable part at a maximum per resource. */
   capRevocable(max: Float64Array): void {
-    const { pools, space } = this.#ledger;
+    const { buckets, space } = this.#ledger;
     const amounts = this.pieces.amounts.data;
     for (let at = 0; at < this.pieces.count; at++) {
-      if (pools.kind[this.pieces.pool[at] as number] !== PoolKind.revocable) continue;
+      if (buckets.kind[this.pieces.bucket[at] as number] !== BucketKind.revocable) continue;
       for (let k = 0; k < space.stride; k++) {
         const over = (amounts[at * space.stride + k] as number) - (max[k] as number);
         if (over <= 0) continue;
@@ -159,42 +159,42 @@ export class Draft {
   }
 
   #isWholeDisk(at: number): boolean {
-    const { pools } = this.#ledger;
-    const pool = this.pieces.pool[at] as number;
-    return pools.kind[pool] === PoolKind.volume && pools.owner[pool] === NONE;
+    const { buckets } = this.#ledger;
+    const bucket = this.pieces.bucket[at] as number;
+    return buckets.kind[bucket] === BucketKind.volume && buckets.owner[bucket] === NONE;
   }
 
-  #addUnreserved(pool: number, hasHolds: boolean): number {
-    const { pools, space } = this.#ledger;
+  #addUnreserved(bucket: number, hasHolds: boolean): number {
+    const { buckets, space } = this.#ledger;
     const { stride } = space;
     const at = this.pieces.count;
-    const to = this.pieces.add(pool);
-    const free = pools.free.data;
-    const held = pools.held.data;
+    const to = this.pieces.add(bucket);
+    const free = buckets.free.data;
+    const held = buckets.held.data;
     const amounts = this.pieces.amounts.data;
     for (let k = 0; k < stride; k++) {
-      let left = free[pool * stride + k] as number;
-      if (hasHolds) left -= held[pool * stride + k] as number;
+      let left = free[bucket * stride + k] as number;
+      if (hasHolds) left -= held[bucket * stride + k] as number;
       if (left > 0) amounts[to + k] = left;
     }
     return at;
   }
 
-  #addPool(pool: number, role: number, reservations: 'own' | 'own and ancestors'): void {
-    const { pools, space, run } = this.#ledger;
+  #addBucket(bucket: number, role: number, reservations: 'own' | 'own and ancestors'): void {
+    const { buckets, space, run } = this.#ledger;
     const { stride } = space;
-    const owner = pools.owner[pool] as number;
+    const owner = buckets.owner[bucket] as number;
     if (owner !== NONE && owner !== role && !this.#isAncestor(owner, role, reservations)) return;
-    if (pools.isShared(pool) && pools.offeredInRun[pool] === run) return;
+    if (buckets.isShared(bucket) && buckets.offeredInRun[bucket] === run) return;
     let isAny = false;
-    const free = pools.free.data;
-    const held = pools.held.data;
-    for (let at = pool * stride; at < (pool + 1) * stride && !isAny; at++)
+    const free = buckets.free.data;
+    const held = buckets.held.data;
+    for (let at = bucket * stride; at < (bucket + 1) * stride && !isAny; at++)
       if ((free[at] as number) - (held[at] as number) > 0) isAny = true;
     if (!isAny) return;
-    const to = this.pieces.add(pool);
+    const to = this.pieces.add(bucket);
     for (let k = 0; k < stride; k++) {
-      const left = (free[pool * stride + k] as number) - (held[pool * stride + k] as number);
+      const left = (free[bucket * stride + k] as number) - (held[bucket * stride + k] as number);
       this.pieces.amounts.data[to + k] = left > 0 ? left : 0;
     }
   }
@@ -209,22 +209,22 @@ export class Draft {
 
   /** Adds the amounts held for the client, up to the agent's free capacity. */
   #withHolds(client: number, agent: number): void {
-    const { agents, holdings, pools, space } = this.#ledger;
+    const { agents, holdings, buckets, space } = this.#ledger;
     const { stride } = space;
     for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
       const next = holdings.next[row] as number;
-      const pool = holdings.pool[row] as number;
+      const bucket = holdings.bucket[row] as number;
       if (holdings.client[row] === client) {
-        let piece = this.#pieceOf(pool);
+        let piece = this.#pieceOf(bucket);
         for (let k = 0; k < stride; k++) {
           const mine = holdings.held.data[row * stride + k] as number;
           if (mine <= 0) continue;
           if (piece === NONE) {
             piece = this.pieces.count;
-            this.pieces.add(pool);
+            this.pieces.add(bucket);
           }
-          const others = (pools.held.data[pool * stride + k] as number) - mine;
-          const visible = (pools.free.data[pool * stride + k] as number) - others;
+          const others = (buckets.held.data[bucket * stride + k] as number) - mine;
+          const visible = (buckets.free.data[bucket * stride + k] as number) - others;
           const part = Math.min(mine, visible);
           if (part <= 0) continue;
           this.#isHolder = true;
@@ -236,44 +236,44 @@ export class Draft {
     }
   }
 
-  #pieceOf(pool: number): number {
-    for (let at = 0; at < this.pieces.count; at++) if (this.pieces.pool[at] === pool) return at;
+  #pieceOf(bucket: number): number {
+    for (let at = 0; at < this.pieces.count; at++) if (this.pieces.bucket[at] === bucket) return at;
     return NONE;
   }
 
-  /** False for revocable pools and volumes, which are never reduced to fit physical capacity. */
-  #isPlain(pool: number): boolean {
-    const kind = this.#ledger.pools.kind[pool];
-    return kind !== PoolKind.revocable && kind !== PoolKind.volume;
+  /** False for revocable buckets and volumes, which are never reduced to fit physical capacity. */
+  #isPlain(bucket: number): boolean {
+    const kind = this.#ledger.buckets.kind[bucket];
+    return kind !== BucketKind.revocable && kind !== BucketKind.volume;
   }
 
   /** Sums the agent's free non-revocable capacity. */
   #sumFree(agent: number): void {
-    const { agents, pools, space } = this.#ledger;
+    const { agents, buckets, space } = this.#ledger;
     const { stride } = space;
     const left = this.#left.data;
     left.fill(0, 0, stride);
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      if (this.#isPlain(pool))
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      if (this.#isPlain(bucket))
         for (let k = 0; k < stride; k++)
-          left[k] = (left[k] as number) + (pools.free.data[pool * stride + k] as number);
-      pool = pools.next[pool] as number;
+          left[k] = (left[k] as number) + (buckets.free.data[bucket * stride + k] as number);
+      bucket = buckets.next[bucket] as number;
     }
   }
 
   /**
-   * Caps the draft on an agent whose capacity is less than the sum of its pools. Held amounts take
+   * Caps the draft on an agent whose capacity is less than the sum of its buckets. Held amounts take
    * priority, then reservations in order, then unreserved resources.
    */
   #cutToPhysical(client: number, agent: number): void {
-    const { agents, pools, space } = this.#ledger;
+    const { agents, buckets, space } = this.#ledger;
     for (let k = 0; k < space.stride; k++) {
       let left = Math.max(0, this.#left.data[k] as number);
       for (const isHeld of [true, false])
-        for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-          if (this.#isPlain(pool) && pools.kind[pool] !== PoolKind.unreserved)
-            left -= this.#cutPool(client, agent, { pool, k, isHeld, left });
-          pool = pools.next[pool] as number;
+        for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+          if (this.#isPlain(bucket) && buckets.kind[bucket] !== BucketKind.unreserved)
+            left -= this.#cutBucket(client, agent, { bucket, k, isHeld, left });
+          bucket = buckets.next[bucket] as number;
         }
       if (this.#unreserved === NONE) continue;
       const at = this.#unreserved * space.stride + k;
@@ -282,28 +282,28 @@ export class Draft {
   }
 
   /**
-   * Caps either the held part or the unheld part of a pool at the remaining capacity. Returns the
+   * Caps either the held part or the unheld part of a bucket at the remaining capacity. Returns the
    * amount of capacity that the part uses.
    */
-  #cutPool(
+  #cutBucket(
     client: number,
     agent: number,
     cut: {
-      readonly pool: number;
+      readonly bucket: number;
       readonly k: number;
       readonly isHeld: boolean;
       readonly left: number;
     },
   ): number {
-    const { pools, holdings, space } = this.#ledger;
-    const { pool, k, isHeld, left } = cut;
-    const at = pool * space.stride + k;
-    const held = pools.held.data[at] as number;
-    const part = isHeld ? held : Math.max(0, (pools.free.data[at] as number) - held);
+    const { buckets, holdings, space } = this.#ledger;
+    const { bucket, k, isHeld, left } = cut;
+    const at = bucket * space.stride + k;
+    const held = buckets.held.data[at] as number;
+    const part = isHeld ? held : Math.max(0, (buckets.free.data[at] as number) - held);
     const taken = Math.min(part, left);
-    const piece = this.#pieceOf(pool);
+    const piece = this.#pieceOf(bucket);
     if (piece === NONE || taken === part) return taken;
-    const holding = isHeld ? this.#ledger.findHolding(agent, client, pool) : NONE;
+    const holding = isHeld ? this.#ledger.findHolding(agent, client, bucket) : NONE;
     const mine = holding === NONE ? 0 : (holdings.held.data[holding * space.stride + k] as number);
     const over = isHeld ? Math.max(0, mine - taken) : part - taken;
     const where = piece * space.stride + k;
@@ -314,7 +314,7 @@ export class Draft {
 
   /** Computes `sum` from the pieces, and `open` from the unreserved piece. */
   #sumUp(): void {
-    const { pools, space } = this.#ledger;
+    const { buckets, space } = this.#ledger;
     const { stride } = space;
     const open = this.open.data;
     const amounts = this.pieces.amounts.data;
@@ -322,9 +322,9 @@ export class Draft {
     if (this.#unreserved === NONE) return;
     this.open.add(0, amounts, this.#unreserved * stride, 1);
     if (!this.#isHolder) return;
-    const pool = this.pieces.pool[this.#unreserved] as number;
-    for (let k = 0, at = pool * stride; k < stride; k++, at++) {
-      const free = (pools.free.data[at] as number) - (pools.held.data[at] as number);
+    const bucket = this.pieces.bucket[this.#unreserved] as number;
+    for (let k = 0, at = bucket * stride; k < stride; k++, at++) {
+      const free = (buckets.free.data[at] as number) - (buckets.held.data[at] as number);
       open[k] = Math.min(open[k] as number, Math.max(0, free));
     }
   }

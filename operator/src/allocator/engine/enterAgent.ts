@@ -2,7 +2,7 @@ import { TIERS } from '../../../../common/model/job.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { type ChargedAllocation, chargeReservations } from '../chargeReservations.ts';
 import type { AgentFacts, AgentReservation, Allocation, AllocatorAgent } from '../types.ts';
-import { Need, Openness, PoolKind } from './agentTable.ts';
+import { BucketKind, Need, Openness } from './agentTable.ts';
 import {
   admitAllocation,
   changeHoldings,
@@ -97,8 +97,8 @@ function openAgent(core: Core, agent: AllocatorAgent): number {
   const { ledger } = core;
   const row = ledger.agents.add(agent.id);
   ledger.filters.openAgent(row);
-  core.addPool(row, {
-    kind: PoolKind.unreserved,
+  core.addBucket(row, {
+    kind: BucketKind.unreserved,
     owner: NONE,
     needs: 0,
     reservationId: '',
@@ -132,21 +132,21 @@ function clearHoldings(core: Core, agent: number): readonly number[] {
 /** Removes an agent that is gone, with all its allocations. */
 export function dropAgent(core: Core, id: AllocatorAgent['id']): void {
   const { ledger } = core;
-  const { agents, pools, space } = ledger;
+  const { agents, buckets, space } = ledger;
   const row = agents.find(id);
   if (row === undefined) return;
   const idle = clearHoldings(core, row);
   ledger.filters.removeOfAgent(row);
   core.constraints.forgetAgent(row);
-  for (let pool = agents.firstPool[row] as number; pool !== NONE; ) {
-    const next = pools.next[pool] as number;
-    setTotal(core, pool, new Float64Array(space.stride));
-    const owner = pools.owner[pool] as number;
-    pools.release(pool);
+  for (let bucket = agents.firstBucket[row] as number; bucket !== NONE; ) {
+    const next = buckets.next[bucket] as number;
+    setTotal(core, bucket, new Float64Array(space.stride));
+    const owner = buckets.owner[bucket] as number;
+    buckets.release(bucket);
     if (owner !== NONE) ledger.releaseRole(owner);
-    pool = next;
+    bucket = next;
   }
-  agents.firstPool[row] = NONE;
+  agents.firstBucket[row] = NONE;
   ledger.headroom.setAgent(row, agents.facts[row], undefined);
   agents.remove(row);
   for (const client of idle) core.maybeForget(client);
@@ -164,12 +164,12 @@ function enterFields(
   agents.onlyForJobs[row] = agent.onlyForJobs;
   core.constraints.forgetAgent(row);
   if (before === undefined || !isSameReservations(before.reservations, agent.reservations))
-    dropOtherPools(core, row);
+    dropOtherBuckets(core, row);
   const unreserved = vectorOf(core, agent.total);
   if (agent.reservations.length > 0) enterReservations(core, row, agent.reservations, unreserved);
-  setTotal(core, agents.firstPool[row] as number, unreserved);
+  setTotal(core, agents.firstBucket[row] as number, unreserved);
   const isLending = !isEmpty(agent.revocable);
-  const lent = isLending ? core.revocablePool(row) : core.findPool(row, PoolKind.revocable);
+  const lent = isLending ? core.revocableBucket(row) : core.findBucket(row, BucketKind.revocable);
   if (lent !== NONE) setTotal(core, lent, vectorOf(core, agent.revocable));
   const otherwise = agent.taints === undefined ? Openness.closed : Openness.toTolerant;
   agents.open[row] = agent.schedulable ? Openness.open : otherwise;
@@ -191,28 +191,28 @@ function enterReservations(
   for (const reservation of reservations) {
     const part = vectorOf(core, reservation.resources);
     addTo(unreserved, part, -1);
-    const pool = poolOf(core, agent, reservation);
-    const sum = sums.get(pool);
-    if (sum === undefined) sums.set(pool, part);
+    const bucket = bucketOf(core, agent, reservation);
+    const sum = sums.get(bucket);
+    if (sum === undefined) sums.set(bucket, part);
     else addTo(sum, part, 1);
   }
-  for (const [pool, total] of sums) setTotal(core, pool, total);
+  for (const [bucket, total] of sums) setTotal(core, bucket, total);
 }
 
 /**
- * Finds or creates the pool for a reservation. A shared volume is never used up, and a whole
+ * Finds or creates the bucket for a reservation. A shared volume is never used up, and a whole
  * unreserved disk is never split.
  */
-function poolOf(core: Core, agent: number, reservation: AgentReservation): number {
+function bucketOf(core: Core, agent: number, reservation: AgentReservation): number {
   const { role, reservationId, volume } = reservation;
   const isUnreservedDisk = volume !== undefined && role === ANY_ROLE;
   const isShared = volume?.shared === true;
-  const kind = isShared || isUnreservedDisk ? PoolKind.volume : PoolKind.reserved;
-  const found = core.findPool(agent, kind, reservationId);
+  const kind = isShared || isUnreservedDisk ? BucketKind.volume : BucketKind.reserved;
+  const found = core.findBucket(agent, kind, reservationId);
   if (found !== NONE) return found;
   const owner = isUnreservedDisk ? NONE : core.ledger.acquireRole(role);
   const needs = isShared ? Need.shared : 0;
-  return core.addPool(agent, { kind, owner, needs, reservationId, isShared });
+  return core.addBucket(agent, { kind, owner, needs, reservationId, isShared });
 }
 
 function isSameReservations(
@@ -234,31 +234,31 @@ function isSameReservations(
 }
 
 /**
- * Removes all pools except the unreserved pool. They are then recreated in the order of the new
+ * Removes all buckets except the unreserved bucket. They are then recreated in the order of the new
  * reservations. The agent must have no holdings.
  */
-function dropOtherPools(core: Core, agent: number): void {
-  const { agents, pools, space } = core.ledger;
-  const first = agents.firstPool[agent] as number;
-  for (let pool = pools.next[first] as number; pool !== NONE; ) {
-    const next = pools.next[pool] as number;
-    setTotal(core, pool, new Float64Array(space.stride));
-    core.maybeRemovePool(agent, pool);
-    pool = next;
+function dropOtherBuckets(core: Core, agent: number): void {
+  const { agents, buckets, space } = core.ledger;
+  const first = agents.firstBucket[agent] as number;
+  for (let bucket = buckets.next[first] as number; bucket !== NONE; ) {
+    const next = buckets.next[bucket] as number;
+    setTotal(core, bucket, new Float64Array(space.stride));
+    core.maybeRemoveBucket(agent, bucket);
+    bucket = next;
   }
 }
 
-/** The revocable pool exists as long as it has capacity or holdings. */
+/** The revocable bucket exists as long as it has capacity or holdings. */
 function dropEmptyRevocable(core: Core, agent: number): void {
-  const pool = core.findPool(agent, PoolKind.revocable);
-  if (pool !== NONE) core.maybeRemovePool(agent, pool);
+  const bucket = core.findBucket(agent, BucketKind.revocable);
+  if (bucket !== NONE) core.maybeRemoveBucket(agent, bucket);
 }
 
-function setTotal(core: Core, pool: number, total: Float64Array): void {
-  const { pools, space } = core.ledger;
+function setTotal(core: Core, bucket: number, total: Float64Array): void {
+  const { buckets, space } = core.ledger;
   for (let k = 0; k < space.stride; k++)
-    total[k] = (total[k] as number) - (pools.total.data[pool * space.stride + k] as number);
-  core.ledger.resize(pool, total, 0, 1);
+    total[k] = (total[k] as number) - (buckets.total.data[bucket * space.stride + k] as number);
+  core.ledger.resize(bucket, total, 0, 1);
 }
 
 function vectorOf(core: Core, amounts: Resources): Float64Array {
@@ -272,12 +272,12 @@ function addTo(sum: Float64Array, part: Float64Array, sign: 1 | -1): void {
 }
 
 function enterAllocation(core: Core, agent: number, allocation: ChargedAllocation): void {
-  const unreserved = core.ledger.agents.firstPool[agent] as number;
+  const unreserved = core.ledger.agents.firstBucket[agent] as number;
   enter(core, agent, unreserved, allocation, allocation.unreserved);
   for (const { reservation, amount } of allocation.reservedParts)
-    enter(core, agent, poolOf(core, agent, reservation), allocation, amount);
+    enter(core, agent, bucketOf(core, agent, reservation), allocation, amount);
   if (isEmpty(allocation.revocable)) return;
-  enter(core, agent, core.revocablePool(agent), allocation, allocation.revocable);
+  enter(core, agent, core.revocableBucket(agent), allocation, allocation.revocable);
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { RoleShare } from '../types.ts';
-import { PoolKind } from './agentTable.ts';
+import { BucketKind } from './agentTable.ts';
 import type { VectorColumn } from './columns.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
@@ -36,7 +36,7 @@ export function rolesOf(core: Core): readonly RoleShare[] {
 }
 
 function sumsByRole(core: Core): Sums {
-  const { agents, pools, holdings, clients, roles, space } = core.ledger;
+  const { agents, buckets, holdings, clients, roles, space } = core.ledger;
   const sums = {
     allocated: space.column(),
     offered: space.column(),
@@ -53,14 +53,14 @@ function sumsByRole(core: Core): Sums {
   };
   for (const column of Object.values(sums)) column.ensure(Math.max(0, ...roles.roles()));
   for (const agent of agents.rows()) {
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      const owner = pools.owner[pool] as number;
-      if (owner !== NONE) credit(sums.reserved, owner, pools.total.data, pool * space.stride);
-      pool = pools.next[pool] as number;
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      const owner = buckets.owner[bucket] as number;
+      if (owner !== NONE) credit(sums.reserved, owner, buckets.total.data, bucket * space.stride);
+      bucket = buckets.next[bucket] as number;
     }
     for (let row = agents.firstHolding[agent] as number; row !== NONE; ) {
       const role = clients.role[holdings.client[row] as number] as number;
-      const isRevocable = pools.kind[holdings.pool[row] as number] === PoolKind.revocable;
+      const isRevocable = buckets.kind[holdings.bucket[row] as number] === BucketKind.revocable;
       const to = isRevocable ? sums.revocable : sums.allocated;
       const base = row * space.stride;
       credit(to, role, holdings.used.data, base);

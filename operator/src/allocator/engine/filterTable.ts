@@ -1,4 +1,4 @@
-import type { AgentTable, PoolTable } from './agentTable.ts';
+import type { AgentTable, BucketTable } from './agentTable.ts';
 import type { ClientTable } from './clientTable.ts';
 import { BitTable, grownBytes, grownInts, RowNumbers, type VectorSpace } from './columns.ts';
 import { ExpiryQueue } from './expiryQueue.ts';
@@ -47,15 +47,15 @@ export class FilterTable {
   #unseen: number[] = [];
   readonly #space: VectorSpace;
   readonly #agents: AgentTable;
-  readonly #pools: PoolTable;
+  readonly #buckets: BucketTable;
   readonly #clients: ClientTable;
 
-  constructor(space: VectorSpace, agents: AgentTable, pools: PoolTable, clients: ClientTable) {
+  constructor(space: VectorSpace, agents: AgentTable, buckets: BucketTable, clients: ClientTable) {
     this.#space = space;
     this.#agents = agents;
-    this.#pools = pools;
+    this.#buckets = buckets;
     this.#clients = clients;
-    this.refusals = new RefusalTable(space, pools);
+    this.refusals = new RefusalTable(space, buckets);
   }
 
   /** Prepares the row of an agent. */
@@ -102,10 +102,10 @@ export class FilterTable {
   /** Whether a new refusal blocks the client. Lowers the agent's `judged` amounts if needed. */
   #blocks(refusal: number, client: number, agent: number): boolean {
     if (this.stale[agent] === 1) return false;
-    const first = this.#poolsOf(agent);
+    const first = this.#bucketsOf(agent);
     const handles = this.#handlesOf(client);
-    if (this.refusals.coversPools(refusal, first, handles, this.#pools.judged)) return true;
-    if (!this.refusals.coversPools(refusal, first, handles, this.#pools.free)) return false;
+    if (this.refusals.coversBuckets(refusal, first, handles, this.#buckets.judged)) return true;
+    if (!this.refusals.coversBuckets(refusal, first, handles, this.#buckets.free)) return false;
     this.#judgeUpToFree(agent);
     return true;
   }
@@ -160,7 +160,7 @@ export class FilterTable {
     this.blocked.clearRow(agent);
     this.#partial.clearRow(agent);
     this.#judgeUpToFree(agent);
-    const first = this.#poolsOf(agent);
+    const first = this.#bucketsOf(agent);
     let refusal = NONE;
     let handles = NONE;
     let isCovered = false;
@@ -173,7 +173,7 @@ export class FilterTable {
       if (this.#refusal[row] !== refusal || this.#handlesOf(client) !== handles) {
         refusal = this.#refusal[row] as number;
         handles = this.#handlesOf(client);
-        isCovered = this.refusals.coversPools(refusal, first, handles, this.#pools.free);
+        isCovered = this.refusals.coversBuckets(refusal, first, handles, this.#buckets.free);
       }
       (isCovered ? this.blocked : this.#partial).set(agent, client);
     }
@@ -186,19 +186,19 @@ export class FilterTable {
   maybeShrank(agent: number): void {
     if (this.stale[agent] === 1 || !this.#partial.hasAny(agent)) return;
     const { stride } = this.#space;
-    const { free, judged } = this.#pools;
-    const base = this.#poolsOf(agent) * stride;
+    const { free, judged } = this.#buckets;
+    const base = this.#bucketsOf(agent) * stride;
     for (let at = base; at < base + stride; at++)
       if ((free.data[at] as number) < (judged.data[at] as number)) this.stale[agent] = 1;
   }
 
-  /** Records that a pool's free amount has grown. */
-  grew(agent: number, pool: number): void {
+  /** Records that a bucket's free amount has grown. */
+  grew(agent: number, bucket: number): void {
     if (this.stale[agent] === 1 || !this.hasFilters(agent)) return;
     const { stride } = this.#space;
-    const free = this.#pools.free.data;
-    const judged = this.#pools.judged.data;
-    for (let at = pool * stride; at < (pool + 1) * stride; at++)
+    const free = this.#buckets.free.data;
+    const judged = this.#buckets.judged.data;
+    for (let at = bucket * stride; at < (bucket + 1) * stride; at++)
       if ((free[at] as number) > (judged[at] as number)) {
         this.stale[agent] = 1;
         return;
@@ -336,15 +336,19 @@ export class FilterTable {
 
   #judgeUpToFree(agent: number): void {
     const { stride } = this.#space;
-    const pools = this.#pools;
-    for (let pool = this.#poolsOf(agent); pool !== NONE; pool = pools.next[pool] as number) {
-      for (let at = pool * stride; at < (pool + 1) * stride; at++)
-        pools.judged.data[at] = pools.free.data[at] as number;
+    const buckets = this.#buckets;
+    for (
+      let bucket = this.#bucketsOf(agent);
+      bucket !== NONE;
+      bucket = buckets.next[bucket] as number
+    ) {
+      for (let at = bucket * stride; at < (bucket + 1) * stride; at++)
+        buckets.judged.data[at] = buckets.free.data[at] as number;
     }
   }
 
-  #poolsOf(agent: number): number {
-    return this.#agents.firstPool[agent] as number;
+  #bucketsOf(agent: number): number {
+    return this.#agents.firstBucket[agent] as number;
   }
 
   #handlesOf(client: number): number {

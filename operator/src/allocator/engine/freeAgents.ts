@@ -1,5 +1,5 @@
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
-import { Openness, PoolKind } from './agentTable.ts';
+import { BucketKind, Openness } from './agentTable.ts';
 import type { Ledger } from './ledger.ts';
 import { NONE } from './roleTree.ts';
 
@@ -47,12 +47,12 @@ export class FreeAgents {
 
   /** Returns an agent's free amount of resource `k`, including reserved and held room. */
   amountOn(agent: number, k: number, isRevocable: boolean): number {
-    const { agents, pools, space } = this.#ledger;
+    const { agents, buckets, space } = this.#ledger;
     let sum = 0;
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      if ((pools.kind[pool] === PoolKind.revocable) === isRevocable)
-        sum += Math.max(0, pools.free.data[pool * space.stride + k] as number);
-      pool = pools.next[pool] as number;
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      if ((buckets.kind[bucket] === BucketKind.revocable) === isRevocable)
+        sum += Math.max(0, buckets.free.data[bucket * space.stride + k] as number);
+      bucket = buckets.next[bucket] as number;
     }
     return sum;
   }

@@ -8,12 +8,12 @@ import {
 import { NONE } from './roleTree.ts';
 
 /**
- * Columnar table of holdings. A holding is the amounts that one client has in one pool. Each
+ * Columnar table of holdings. A holding is the amounts that one client has in one bucket. Each
  * agent's holdings form a linked list.
  */
 export class HoldingTable {
   client = new Int32Array(16);
-  pool = new Int32Array(16);
+  bucket = new Int32Array(16);
   next = new Int32Array(16).fill(NONE);
   /** 1 if `offered` is not empty. */
   hasOffer = new Uint8Array(16);
@@ -36,18 +36,18 @@ export class HoldingTable {
       column.ensure(this.client.length - 1);
   }
 
-  add(client: number, pool: number, next: number): number {
+  add(client: number, bucket: number, next: number): number {
     const row = this.#rows.take();
     if (row >= this.client.length) {
       this.client = grownInts(this.client, row + 1);
-      this.pool = grownInts(this.pool, row + 1);
+      this.bucket = grownInts(this.bucket, row + 1);
       this.next = grownInts(this.next, row + 1, NONE);
       this.hasOffer = grownBytes(this.hasOffer, row + 1);
       const last = this.client.length - 1;
       for (const column of [this.offered, this.used, this.held, this.fromHold]) column.ensure(last);
     }
     this.client[row] = client;
-    this.pool[row] = pool;
+    this.bucket[row] = bucket;
     this.next[row] = next;
     return row;
   }

@@ -1,4 +1,4 @@
-import { AgentTable, PoolKind, PoolTable } from './agentTable.ts';
+import { AgentTable, BucketKind, BucketTable } from './agentTable.ts';
 import { ClientTable, type FrameworkRecord } from './clientTable.ts';
 import { grownInts, type VectorColumn, VectorSpace } from './columns.ts';
 import { FilterTable } from './filterTable.ts';
@@ -23,7 +23,7 @@ export class Ledger {
   readonly space = new VectorSpace();
   readonly totals: ClusterTotals;
   readonly agents: AgentTable;
-  readonly pools: PoolTable;
+  readonly buckets: BucketTable;
   readonly roles: RoleTree;
   readonly quota: QuotaColumns;
   readonly clients: ClientTable;
@@ -49,14 +49,14 @@ export class Ledger {
     this.options = options;
     this.totals = new ClusterTotals(this.space, options.fairnessExclude);
     this.agents = new AgentTable();
-    this.pools = new PoolTable(this.space);
+    this.buckets = new BucketTable(this.space);
     this.roles = new RoleTree(this.totals);
     this.quota = new QuotaColumns(this.space, this.roles, options.mode);
     this.clients = new ClientTable(this.totals);
     this.minimums = new MinimumTable(this.space, options.minAllocatable);
     this.holdings = new HoldingTable(this.space);
     this.tiers = new TierColumns(this.space, this.roles, this.holdings, options.mode);
-    this.filters = new FilterTable(this.space, this.agents, this.pools, this.clients);
+    this.filters = new FilterTable(this.space, this.agents, this.buckets, this.clients);
     this.headroom = new Headroom(this.space, options.mode);
     this.#scratch = this.space.column();
     this.#counted = this.space.column();
@@ -104,20 +104,20 @@ export class Ledger {
       }
   }
 
-  /** Returns a client's holding in a pool, creating it if needed. */
-  holdingOf(agent: number, client: number, pool: number): number {
-    const known = this.findHolding(agent, client, pool);
+  /** Returns a client's holding in a bucket, creating it if needed. */
+  holdingOf(agent: number, client: number, bucket: number): number {
+    const known = this.findHolding(agent, client, bucket);
     if (known !== NONE) return known;
-    const row = this.holdings.add(client, pool, this.agents.firstHolding[agent] as number);
+    const row = this.holdings.add(client, bucket, this.agents.firstHolding[agent] as number);
     this.agents.firstHolding[agent] = row;
     this.clients.holdings[client] = (this.clients.holdings[client] as number) + 1;
     return row;
   }
 
-  findHolding(agent: number, client: number, pool: number): number {
+  findHolding(agent: number, client: number, bucket: number): number {
     const { holdings } = this;
     let row = this.agents.firstHolding[agent] as number;
-    while (row !== NONE && (holdings.client[row] !== client || holdings.pool[row] !== pool))
+    while (row !== NONE && (holdings.client[row] !== client || holdings.bucket[row] !== bucket))
       row = holdings.next[row] as number;
     return row;
   }
@@ -140,7 +140,7 @@ export class Ledger {
     this.#markUnbacked(holding, holdings.offered.data, base, -1);
     holdings.offered.clear(holding);
     holdings.hasOffer[holding] = 0;
-    this.filters.grew(agent, holdings.pool[holding] as number);
+    this.filters.grew(agent, holdings.bucket[holding] as number);
     if (this.agents.holds[agent] === 0) return;
     this.#moveHold(holding, holdings.fromHold.data, base, 1);
     this.#markUnbacked(holding, holdings.fromHold.data, base, 1);
@@ -149,21 +149,26 @@ export class Ledger {
 
   /** See `QuotaColumns`. The part of an offer that comes from a hold stays consumed in any case. */
   #markUnbacked(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const pool = this.holdings.pool[holding] as number;
-    if (!this.headroom.isUntainted(this.pools.agent[pool] as number) && this.#isConsumed(pool))
+    const bucket = this.holdings.bucket[holding] as number;
+    if (
+      !this.headroom.isUntainted(this.buckets.agent[bucket] as number) &&
+      this.#isConsumed(bucket)
+    )
       this.quota.markUnbacked(this.#roleOf(holding), amounts, base, sign);
   }
 
-  /** Whether allocations from the pool count as consumed: it is unreserved and not revocable. */
-  #isConsumed(pool: number): boolean {
-    return this.pools.owner[pool] === NONE && this.pools.kind[pool] !== PoolKind.revocable;
+  /** Whether allocations from the bucket count as consumed: it is unreserved and not revocable. */
+  #isConsumed(bucket: number): boolean {
+    return (
+      this.buckets.owner[bucket] === NONE && this.buckets.kind[bucket] !== BucketKind.revocable
+    );
   }
 
   #moveOffer(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const pool = this.holdings.pool[holding] as number;
-    this.#draw(pool, amounts, base, sign);
-    this.#charge(this.holdings.client[holding] as number, pool, amounts, base, sign);
-    if (this.pools.kind[pool] === PoolKind.revocable)
+    const bucket = this.holdings.bucket[holding] as number;
+    this.#draw(bucket, amounts, base, sign);
+    this.#charge(this.holdings.client[holding] as number, bucket, amounts, base, sign);
+    if (this.buckets.kind[bucket] === BucketKind.revocable)
       this.tiers.offerLent(this.#roleOf(holding), amounts, base, sign);
   }
 
@@ -197,9 +202,9 @@ export class Ledger {
     const { holdings } = this;
     this.tiers.take(holding, this.#roleOf(holding), tier, amounts, base);
     holdings.used.add(holding, amounts, base, 1);
-    const pool = holdings.pool[holding] as number;
-    this.#draw(pool, amounts, base, 1);
-    this.#charge(holdings.client[holding] as number, pool, amounts, base, 1);
+    const bucket = holdings.bucket[holding] as number;
+    this.#draw(bucket, amounts, base, 1);
+    this.#charge(holdings.client[holding] as number, bucket, amounts, base, 1);
   }
 
   /** Moves amounts from used to free. */
@@ -207,10 +212,10 @@ export class Ledger {
     const { holdings } = this;
     this.tiers.release(holding, this.#roleOf(holding), tier, amounts, base);
     holdings.used.add(holding, amounts, base, -1);
-    const pool = holdings.pool[holding] as number;
-    this.#draw(pool, amounts, base, -1);
-    this.filters.grew(this.pools.agent[pool] as number, pool);
-    this.#charge(holdings.client[holding] as number, pool, amounts, base, -1);
+    const bucket = holdings.bucket[holding] as number;
+    this.#draw(bucket, amounts, base, -1);
+    this.filters.grew(this.buckets.agent[bucket] as number, bucket);
+    this.#charge(holdings.client[holding] as number, bucket, amounts, base, -1);
   }
 
   /**
@@ -218,28 +223,28 @@ export class Ledger {
    * hold's client can be offered them.
    */
   hold(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const pool = this.holdings.pool[holding] as number;
+    const bucket = this.holdings.bucket[holding] as number;
     this.#moveHold(holding, amounts, base, sign);
-    if (sign < 0) this.filters.grew(this.pools.agent[pool] as number, pool);
+    if (sign < 0) this.filters.grew(this.buckets.agent[bucket] as number, bucket);
   }
 
   #moveHold(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { holdings, pools } = this;
-    const pool = holdings.pool[holding] as number;
+    const { holdings, buckets } = this;
+    const bucket = holdings.bucket[holding] as number;
     holdings.held.add(holding, amounts, base, sign);
-    pools.held.add(pool, amounts, base, sign);
-    this.#charge(holdings.client[holding] as number, pool, amounts, base, sign);
+    buckets.held.add(bucket, amounts, base, sign);
+    this.#charge(holdings.client[holding] as number, bucket, amounts, base, sign);
   }
 
-  /** Changes the capacity of a pool; reservations count as consumed by their role. */
-  resize(pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { pools } = this;
-    pools.total.add(pool, amounts, base, sign);
-    pools.free.add(pool, amounts, base, sign);
+  /** Changes the capacity of a bucket; reservations count as consumed by their role. */
+  resize(bucket: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    const { buckets } = this;
+    buckets.total.add(bucket, amounts, base, sign);
+    buckets.free.add(bucket, amounts, base, sign);
     this.totals.add(amounts, base, sign);
-    const owner = pools.owner[pool] as number;
+    const owner = buckets.owner[bucket] as number;
     if (owner !== NONE) this.consume(owner, amounts, base, sign);
-    this.filters.grew(pools.agent[pool] as number, pool);
+    this.filters.grew(buckets.agent[bucket] as number, bucket);
   }
 
   /** Removes a holding row that is empty. */
@@ -283,24 +288,24 @@ export class Ledger {
    * agent.
    */
   refreshAgent(agent: number): void {
-    const { pools, agents } = this;
+    const { buckets, agents } = this;
     const { stride } = this.space;
     const amount = this.#counted.data;
-    const free = pools.free.data;
-    const held = pools.held.data;
+    const free = buckets.free.data;
+    const held = buckets.held.data;
     let isOverdrawn = false;
     for (let k = 0; k < stride; k++) amount[k] = 0;
-    for (let pool = agents.firstPool[agent] as number; pool !== NONE; ) {
-      if (pools.kind[pool] !== PoolKind.revocable) {
-        const isOpen = pools.owner[pool] === NONE;
-        for (let k = 0, at = pool * stride; k < stride; k++, at++) {
+    for (let bucket = agents.firstBucket[agent] as number; bucket !== NONE; ) {
+      if (buckets.kind[bucket] !== BucketKind.revocable) {
+        const isOpen = buckets.owner[bucket] === NONE;
+        for (let k = 0, at = bucket * stride; k < stride; k++, at++) {
           const left = free[at] as number;
           if (left < 0) isOverdrawn = true;
           const open = left - (held[at] as number);
           if (isOpen && open > 0) amount[k] = (amount[k] as number) + open;
         }
       }
-      pool = pools.next[pool] as number;
+      bucket = buckets.next[bucket] as number;
     }
     agents.overdrawn[agent] = isOverdrawn ? 1 : 0;
     this.headroom.count(agent, amount);
@@ -349,21 +354,21 @@ export class Ledger {
   }
 
   /**
-   * Lowers a pool's free amounts if `sign` is 1, and raises them if it is −1. A shared volume
+   * Lowers a bucket's free amounts if `sign` is 1, and raises them if it is −1. A shared volume
    * always stays free.
    */
-  #draw(pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    const { pools } = this;
-    if (!pools.isShared(pool)) pools.free.add(pool, amounts, base, -sign);
+  #draw(bucket: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    const { buckets } = this;
+    if (!buckets.isShared(bucket)) buckets.free.add(bucket, amounts, base, -sign);
   }
 
   /**
    * Charges the role sorter and the framework sorter. Also charges the quota, if the amounts are
    * unreserved and non-revocable.
    */
-  #charge(client: number, pool: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+  #charge(client: number, bucket: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     this.chargeClient(client, amounts, base, sign);
-    if (this.#isConsumed(pool))
+    if (this.#isConsumed(bucket))
       this.consume(this.clients.role[client] as number, amounts, base, sign);
   }
 

@@ -1,11 +1,11 @@
 import { grownInts, type VectorColumn, type VectorSpace } from './columns.ts';
 
 /**
- * A reusable list of pieces, each with a pool and its amounts. Using the list allocates no objects.
+ * A reusable list of pieces, each with a bucket and its amounts. Using the list allocates no objects.
  */
 export class Pieces {
   count = 0;
-  pool = new Int32Array(16);
+  bucket = new Int32Array(16);
   readonly amounts: VectorColumn;
   readonly #space: VectorSpace;
 
@@ -19,12 +19,12 @@ export class Pieces {
   }
 
   /** Adds an empty piece and returns the index of its amounts. */
-  add(pool: number): number {
+  add(bucket: number): number {
     const at = this.count++;
-    if (at >= this.pool.length) this.pool = grownInts(this.pool, at + 1);
+    if (at >= this.bucket.length) this.bucket = grownInts(this.bucket, at + 1);
     this.amounts.ensure(at);
     this.amounts.clear(at);
-    this.pool[at] = pool;
+    this.bucket[at] = bucket;
     return at * this.#space.stride;
   }
 

@@ -1,7 +1,7 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
 import { add, NO_RESOURCES, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { AgentReservation, PlannedOffer } from '../types.ts';
-import { PoolKind, type PoolSpec } from './agentTable.ts';
+import { BucketKind, type BucketSpec } from './agentTable.ts';
 import { grownInts, type VectorColumn } from './columns.ts';
 import type { Ledger } from './ledger.ts';
 import type { Pieces } from './pieces.ts';
@@ -23,7 +23,7 @@ export class PlanBook {
   #latest = new Int32Array(64).fill(NONE);
   #before = new Int32Array(64);
   #pieces = 0;
-  #pool = new Int32Array(64);
+  #bucket = new Int32Array(64);
   #nextPiece = new Int32Array(64);
   readonly #amounts: VectorColumn;
   readonly #fromHold: VectorColumn;
@@ -78,20 +78,20 @@ export class PlanBook {
    */
   addPiece(grant: number, pieces: Pieces, at: number, fromHold?: Float64Array): void {
     const row = this.#pieces++;
-    if (row >= this.#pool.length) {
-      this.#pool = grownInts(this.#pool, row + 1);
+    if (row >= this.#bucket.length) {
+      this.#bucket = grownInts(this.#bucket, row + 1);
       this.#nextPiece = grownInts(this.#nextPiece, row + 1);
     }
     this.#amounts.set(row, pieces.amounts.data, at);
     if (fromHold !== undefined) this.#fromHold.set(row, fromHold);
-    this.#pool[row] = pieces.pool[at] as number;
+    this.#bucket[row] = pieces.bucket[at] as number;
     this.#nextPiece[row] = this.#firstPiece[grant] as number;
     this.#firstPiece[grant] = row;
   }
 
   /** Converts a grant to an offer. */
   offer(at: number): PlannedOffer {
-    const { agents, clients, pools } = this.#ledger;
+    const { agents, clients, buckets } = this.#ledger;
     const client = this.#client[at] as number;
     const agent = this.#agent[at] as number;
     const role = clients.paths[client] as RolePath;
@@ -101,18 +101,19 @@ export class PlanBook {
     let reservedBy = NO_RESERVATIONS;
     let shared = NO_RESERVATIONS;
     for (let row = this.#firstPiece[at] as number; row !== NONE; ) {
-      const pool = this.#pool[row] as number;
+      const bucket = this.#bucket[row] as number;
       const resources = this.#amountsOf(this.#amounts, row);
-      if (pools.kind[pool] === PoolKind.revocable) revocable = resources;
-      // Two stages may each have granted part of the unreserved pool.
-      else if (pools.kind[pool] === PoolKind.unreserved) open = joined(open, resources);
+      if (buckets.kind[bucket] === BucketKind.revocable) revocable = resources;
+      // Two stages may each have granted part of the unreserved bucket.
+      else if (buckets.kind[bucket] === BucketKind.unreserved) open = joined(open, resources);
       else {
-        const { reservationId, isShared } = pools.spec[pool] as PoolSpec;
+        const { reservationId, isShared } = buckets.spec[bucket] as BucketSpec;
         if (isShared)
           shared = [{ role, resources, reservationId, volume: { shared: true } }, ...shared];
-        else reservedBy = [{ role: this.#ownerOf(pool), resources, reservationId }, ...reservedBy];
+        else
+          reservedBy = [{ role: this.#ownerOf(bucket), resources, reservationId }, ...reservedBy];
       }
-      if ((agents.holds[agent] as number) > 0 && pools.kind[pool] !== PoolKind.revocable)
+      if ((agents.holds[agent] as number) > 0 && buckets.kind[bucket] !== BucketKind.revocable)
         fromHold = joined(fromHold, this.#amountsOf(this.#fromHold, row));
       row = this.#nextPiece[row] as number;
     }
@@ -132,9 +133,9 @@ export class PlanBook {
     };
   }
 
-  #ownerOf(pool: number): RolePath {
-    const { pools, roles } = this.#ledger;
-    const owner = pools.owner[pool] as number;
+  #ownerOf(bucket: number): RolePath {
+    const { buckets, roles } = this.#ledger;
+    const owner = buckets.owner[bucket] as number;
     return (owner === NONE ? '*' : roles.paths[owner]) as RolePath;
   }
 

@@ -15,9 +15,9 @@ const sink = new Float64Array(1);
  * after another. In a short loop, the processor waits for many misses concurrently.
  */
 export function prefetch(ledger: Ledger, order: Int32Array, from: number): void {
-  const { agents, pools, filters, holdings, space } = ledger;
+  const { agents, buckets, filters, holdings, space } = ledger;
   const { data: blocked, words } = filters.blocked;
-  const free = pools.free.data;
+  const free = buckets.free.data;
   const end = Math.min(order.length, from + PREFETCH_BATCH);
   let sum = 0;
   for (let at = from; at < end; at++) {
@@ -30,9 +30,10 @@ export function prefetch(ledger: Ledger, order: Int32Array, from: number): void 
   }
   for (let at = from; at < end; at++) {
     const agent = order[at] as number;
-    const pool = agents.firstPool[agent] as number;
-    sum += (free[pool * space.stride] as number) + (free[(pool + 1) * space.stride - 1] as number);
-    sum += (pools.next[pool] as number) + (pools.owner[pool] as number);
+    const bucket = agents.firstBucket[agent] as number;
+    sum +=
+      (free[bucket * space.stride] as number) + (free[(bucket + 1) * space.stride - 1] as number);
+    sum += (buckets.next[bucket] as number) + (buckets.owner[bucket] as number);
     sum += (agents.needs[agent] as number) + (agents.holds[agent] as number);
     const holding = Math.max(0, agents.firstHolding[agent] as number);
     sum += (holdings.client[holding] as number) + (holdings.next[holding] as number);

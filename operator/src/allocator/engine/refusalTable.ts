@@ -1,5 +1,5 @@
 import type { Resources } from '../../../../common/model/resources.ts';
-import { PoolKind, type PoolTable } from './agentTable.ts';
+import { BucketKind, type BucketTable } from './agentTable.ts';
 import { grownInts, RowNumbers, type VectorColumn, type VectorSpace } from './columns.ts';
 import type { Pieces } from './pieces.ts';
 import { NONE } from './roleTree.ts';
@@ -33,11 +33,11 @@ export class RefusalTable {
   /** The row that was added last. Agents of one size are often refused with the same amounts. */
   #newest = 0;
   readonly #space: VectorSpace;
-  readonly #pools: PoolTable;
+  readonly #buckets: BucketTable;
 
-  constructor(space: VectorSpace, pools: PoolTable) {
+  constructor(space: VectorSpace, buckets: BucketTable) {
     this.#space = space;
-    this.#pools = pools;
+    this.#buckets = buckets;
     this.#own = space.column();
     this.#lent = space.column();
     this.#ownRead = space.column();
@@ -104,7 +104,7 @@ export class RefusalTable {
       let lent = 0;
       for (let at = 0; at < offer.count; at++) {
         const amount = offer.amounts.data[at * stride + k] as number;
-        if (this.#pools.kind[offer.pool[at] as number] === PoolKind.revocable) lent += amount;
+        if (this.#buckets.kind[offer.bucket[at] as number] === BucketKind.revocable) lent += amount;
         else own += amount;
       }
       if (this.#isLess(row, k, own, lent)) return false;
@@ -113,20 +113,20 @@ export class RefusalTable {
   }
 
   /**
-   * Whether the refusal covers all free amounts in the agent's pools. Only pools that are usable
+   * Whether the refusal covers all free amounts in the agent's buckets. Only buckets that are usable
    * with the capabilities `handles` count.
    */
-  coversPools(row: number, firstPool: number, handles: number, free: VectorColumn): boolean {
-    const pools = this.#pools;
+  coversBuckets(row: number, firstBucket: number, handles: number, free: VectorColumn): boolean {
+    const buckets = this.#buckets;
     const amounts = free.data;
     const { stride } = this.#space;
     for (let k = 0; k < stride; k++) {
       let own = 0;
       let lent = 0;
-      for (let pool = firstPool; pool !== NONE; pool = pools.next[pool] as number) {
-        const amount = amounts[pool * stride + k] as number;
-        if (amount <= 0 || ((pools.needs[pool] as number) & ~handles) !== 0) continue;
-        if (pools.kind[pool] === PoolKind.revocable) lent += amount;
+      for (let bucket = firstBucket; bucket !== NONE; bucket = buckets.next[bucket] as number) {
+        const amount = amounts[bucket * stride + k] as number;
+        if (amount <= 0 || ((buckets.needs[bucket] as number) & ~handles) !== 0) continue;
+        if (buckets.kind[bucket] === BucketKind.revocable) lent += amount;
         else own += amount;
       }
       if (this.#isLess(row, k, own, lent)) return false;

@@ -177,14 +177,15 @@ export function untaintedFirst({ ledger: { headroom } }: Core, order: Int32Array
  * for a small offer. Ties keep the seeded order.
  */
 function orderByFree(core: Core, order: Int32Array): void {
-  const { agents, pools, totals, space } = core.ledger;
+  const { agents, buckets, totals, space } = core.ledger;
   const free = new Map<number, number>();
   for (const agent of order) {
     let sum = 0;
-    const pool = agents.firstPool[agent] as number;
+    const bucket = agents.firstBucket[agent] as number;
     for (let k = 0; k < space.names.length; k++) {
       const total = totals.column.data[k] as number;
-      if (total > 0) sum += Math.max(0, pools.free.data[pool * space.stride + k] as number) / total;
+      if (total > 0)
+        sum += Math.max(0, buckets.free.data[bucket * space.stride + k] as number) / total;
     }
     free.set(agent, sum);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { agentId, frameworkId, offerId, rolePath } from '../../../common/model/ids.ts';
-import { AcceptedPool, type PartKind } from './acceptedPool.ts';
+import { AcceptedResources, type PartKind } from './acceptedResources.ts';
 
 const part = (reservationId: string, disk: number) => ({
   role: rolePath('eng'),
@@ -10,9 +10,9 @@ const part = (reservationId: string, disk: number) => ({
 
 const KINDS: Readonly<Record<string, PartKind>> = { own: 'volume', common: 'sharedVolume' };
 
-/** A pool with 10 unreserved disk, 20 reserved, a volume of 30 and a shared volume of 40. */
-const pool = (): AcceptedPool =>
-  new AcceptedPool(
+/** An offer with 10 unreserved disk, 20 reserved, a volume of 30 and a shared volume of 40. */
+const offered = (): AcceptedResources =>
+  new AcceptedResources(
     [
       {
         id: offerId('o'),
@@ -31,14 +31,14 @@ const pool = (): AcceptedPool =>
   );
 
 test('a launch cannot use the disk of a volume that it does not name', () => {
-  expect(pool().holds({ resources: { disk: 31 }, revocable: {} })).toBe(false);
-  const accepted = pool();
+  expect(offered().holds({ resources: { disk: 31 }, revocable: {} })).toBe(false);
+  const accepted = offered();
   expect(accepted.take({ resources: { disk: 30 }, revocable: {} })).toEqual({ disk: 20 });
   expect(accepted.resources).toEqual({ disk: 30 });
 });
 
 test('an exclusive volume can be used once and only in full; a shared volume can be reused and is not counted', () => {
-  const accepted = pool();
+  const accepted = offered();
   const wanted = { resources: { disk: 35 }, revocable: {}, volumes: ['own', 'common'] };
   expect(accepted.missingVolume(wanted)).toBeUndefined();
   expect(accepted.holds(wanted)).toBe(true);

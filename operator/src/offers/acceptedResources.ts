@@ -8,7 +8,7 @@ import {
   sumOf,
 } from '../../../common/model/resources.ts';
 import type { OutstandingOffer, ReservedPart } from '../allocator/offerBook.ts';
-import type { OfferPool } from '../reservations/planOperation.ts';
+import type { Offered } from '../reservations/planOperation.ts';
 
 /** How a reservation is used: as plain resources, as an exclusive volume, or as a shared volume. */
 export type PartKind = 'plain' | 'volume' | 'sharedVolume';
@@ -22,7 +22,7 @@ interface LaunchResources {
 }
 
 /** The remaining resources of accepted offers while their operations are applied in order. */
-export class AcceptedPool {
+export class AcceptedResources {
   /**
    * Returns a function that looks up the kind of a reservation. One such function serves all parts.
    */
@@ -49,15 +49,15 @@ export class AcceptedPool {
     return sumOf([this.#unreserved, amountsIn(this.#plain), amountsIn(this.#volumes)]);
   }
 
-  get forReservations(): OfferPool {
+  get forReservations(): Offered {
     const parts = [...this.#plain, ...this.#volumes, ...this.#shared];
     return { unreserved: this.#unreserved, parts };
   }
 
   /** Replaces the remaining resources after an operation on reservations. */
-  replace(pool: OfferPool): void {
-    this.#unreserved = pool.unreserved;
-    this.#setParts(pool.parts);
+  replace(offered: Offered): void {
+    this.#unreserved = offered.unreserved;
+    this.#setParts(offered.parts);
   }
 
   /** Returns the first volume that the launch needs and the offers do not contain. */
@@ -73,7 +73,7 @@ export class AcceptedPool {
   }
 
   /**
-   * Takes a task's resources from the pool. Returns the part that comes from reservations and
+   * Takes a task's resources from the offers. Returns the part that comes from reservations and
    * volumes.
    */
   take(wanted: LaunchResources): Resources {
