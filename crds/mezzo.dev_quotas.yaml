@@ -157,30 +157,32 @@ spec:
                         mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
-                        !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                        !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                        !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('100000000')) <= 0)
                       message: cpus must be at most 100000000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                       message: mem must be at most 4Pi; check the unit
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                       message: disk must be at most 4Pi; check the unit
                     - rule: >-
-                        !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                        !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                        !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('10000000')) <= 0)
                       message: gpus must be at most 10000000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                        [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                        [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 limits:
                   description: >-
@@ -220,30 +222,32 @@ spec:
                         mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
-                        !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                        !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                        !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('100000000')) <= 0)
                       message: cpus must be at most 100000000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                       message: mem must be at most 4Pi; check the unit
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                       message: disk must be at most 4Pi; check the unit
                     - rule: >-
-                        !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                        !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                        !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('10000000')) <= 0)
                       message: gpus must be at most 10000000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                        [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                        [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 tierLimits:
                   description: Further limits, one entry per tier.
@@ -307,30 +311,32 @@ spec:
                               mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                               instead
                           - rule: >-
-                              !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                              !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                              !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('100000000')) <= 0)
                             message: cpus must be at most 100000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: mem must be at most 4Pi; check the unit
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: disk must be at most 4Pi; check the unit
                           - rule: >-
-                              !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                              !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                              !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('10000000')) <= 0)
                             message: gpus must be at most 10000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                              [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                              [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -395,30 +401,32 @@ spec:
                               mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                               instead
                           - rule: >-
-                              !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                              !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                              !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('100000000')) <= 0)
                             message: cpus must be at most 100000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: mem must be at most 4Pi; check the unit
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: disk must be at most 4Pi; check the unit
                           - rule: >-
-                              !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                              !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                              !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('10000000')) <= 0)
                             message: gpus must be at most 10000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                              [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                              [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                       limits:
                         description: >-
@@ -460,31 +468,76 @@ spec:
                               mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                               instead
                           - rule: >-
-                              !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                              !quantity(string(self['cpus'])).isGreaterThan(quantity('100000000'))
+                              !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('100000000')) <= 0)
                             message: cpus must be at most 100000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              !quantity(string(self['mem'])).isGreaterThan(quantity('4Pi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: mem must be at most 4Pi; check the unit
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              !quantity(string(self['disk'])).isGreaterThan(quantity('4Pi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('4Pi')) <= 0)
                             message: disk must be at most 4Pi; check the unit
                           - rule: >-
-                              !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                              !quantity(string(self['gpus'])).isGreaterThan(quantity('10000000'))
+                              !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('10000000')) <= 0)
                             message: gpus must be at most 10000000; check the unit
                           - rule: >-
-                              !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                              quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                              !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                              [self['mem']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                           - rule: >-
-                              !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                              quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                              !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                              !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                              [self['disk']].all(v, !isQuantity(string(v)) ||
+                              quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                             message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
+                    x-kubernetes-validations:
+                      - rule: has(self.guarantees) || has(self.limits)
+                        message: must have guarantees or limits
+                      - rule: >-
+                          !has(self.guarantees) || !has(self.limits) || !('cpus' in self.guarantees) ||
+                          !('cpus' in self.limits) || [self.limits['cpus']].all(limit,
+                          !isQuantity(string(limit)) || [self.guarantees['cpus']].all(v,
+                          !isQuantity(string(v)) || quantity(string(v)).compareTo(quantity(string(limit))) <=
+                          0))
+                        message: guarantees.cpus may not exceed limits.cpus; raise the limit or lower the guarantee
+                        fieldPath: .guarantees.cpus
+                      - rule: >-
+                          !has(self.guarantees) || !has(self.limits) || !('mem' in self.guarantees) || !('mem'
+                          in self.limits) || [self.limits['mem']].all(limit, !isQuantity(string(limit)) ||
+                          [self.guarantees['mem']].all(v, !isQuantity(string(v)) ||
+                          quantity(string(v)).compareTo(quantity(string(limit))) <= 0))
+                        message: guarantees.mem may not exceed limits.mem; raise the limit or lower the guarantee
+                        fieldPath: .guarantees.mem
+                      - rule: >-
+                          !has(self.guarantees) || !has(self.limits) || !('disk' in self.guarantees) ||
+                          !('disk' in self.limits) || [self.limits['disk']].all(limit,
+                          !isQuantity(string(limit)) || [self.guarantees['disk']].all(v,
+                          !isQuantity(string(v)) || quantity(string(v)).compareTo(quantity(string(limit))) <=
+                          0))
+                        message: guarantees.disk may not exceed limits.disk; raise the limit or lower the guarantee
+                        fieldPath: .guarantees.disk
+                      - rule: >-
+                          !has(self.guarantees) || !has(self.limits) || !('gpus' in self.guarantees) ||
+                          !('gpus' in self.limits) || [self.limits['gpus']].all(limit,
+                          !isQuantity(string(limit)) || [self.guarantees['gpus']].all(v,
+                          !isQuantity(string(v)) || quantity(string(v)).compareTo(quantity(string(limit))) <=
+                          0))
+                        message: guarantees.gpus may not exceed limits.gpus; raise the limit or lower the guarantee
+                        fieldPath: .guarantees.gpus
+                      - rule: >-
+                          !has(self.guarantees) || !has(self.limits) || self.guarantees.all(k,
+                          !k.contains('/') || !(k in self.limits) || [self.limits[k]].all(limit,
+                          !isQuantity(string(limit)) || [self.guarantees[k]].all(v, !isQuantity(string(v)) ||
+                          quantity(string(v)).compareTo(quantity(string(limit))) <= 0)))
+                        message: >-
+                          no guarantee may exceed the limit of the same resource; raise the limit or lower the
+                          guarantee
+                        fieldPath: .guarantees
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -499,31 +552,31 @@ spec:
                 - rule: has(self.guarantees) || has(self.limits) || has(self.tierLimits) || has(self.pools)
                   message: must have at least one of guarantees, limits, tierLimits and pools
                 - rule: >-
-                    !has(self.guarantees) || !has(self.limits) || !('cpus' in self.guarantees && 'cpus' in
-                    self.limits && isQuantity(string(self.guarantees['cpus'])) &&
-                    isQuantity(string(self.limits['cpus'])) &&
-                    quantity(string(self.guarantees['cpus'])).isGreaterThan(quantity(string(self.limits['cpus']))))
+                    !has(self.guarantees) || !has(self.limits) || !('cpus' in self.guarantees) || !('cpus' in
+                    self.limits) || [self.limits['cpus']].all(limit, !isQuantity(string(limit)) ||
+                    [self.guarantees['cpus']].all(v, !isQuantity(string(v)) ||
+                    quantity(string(v)).compareTo(quantity(string(limit))) <= 0))
                   message: guarantees.cpus may not exceed limits.cpus; raise the limit or lower the guarantee
                   fieldPath: .guarantees.cpus
                 - rule: >-
-                    !has(self.guarantees) || !has(self.limits) || !('mem' in self.guarantees && 'mem' in
-                    self.limits && isQuantity(string(self.guarantees['mem'])) &&
-                    isQuantity(string(self.limits['mem'])) &&
-                    quantity(string(self.guarantees['mem'])).isGreaterThan(quantity(string(self.limits['mem']))))
+                    !has(self.guarantees) || !has(self.limits) || !('mem' in self.guarantees) || !('mem' in
+                    self.limits) || [self.limits['mem']].all(limit, !isQuantity(string(limit)) ||
+                    [self.guarantees['mem']].all(v, !isQuantity(string(v)) ||
+                    quantity(string(v)).compareTo(quantity(string(limit))) <= 0))
                   message: guarantees.mem may not exceed limits.mem; raise the limit or lower the guarantee
                   fieldPath: .guarantees.mem
                 - rule: >-
-                    !has(self.guarantees) || !has(self.limits) || !('disk' in self.guarantees && 'disk' in
-                    self.limits && isQuantity(string(self.guarantees['disk'])) &&
-                    isQuantity(string(self.limits['disk'])) &&
-                    quantity(string(self.guarantees['disk'])).isGreaterThan(quantity(string(self.limits['disk']))))
+                    !has(self.guarantees) || !has(self.limits) || !('disk' in self.guarantees) || !('disk' in
+                    self.limits) || [self.limits['disk']].all(limit, !isQuantity(string(limit)) ||
+                    [self.guarantees['disk']].all(v, !isQuantity(string(v)) ||
+                    quantity(string(v)).compareTo(quantity(string(limit))) <= 0))
                   message: guarantees.disk may not exceed limits.disk; raise the limit or lower the guarantee
                   fieldPath: .guarantees.disk
                 - rule: >-
-                    !has(self.guarantees) || !has(self.limits) || !('gpus' in self.guarantees && 'gpus' in
-                    self.limits && isQuantity(string(self.guarantees['gpus'])) &&
-                    isQuantity(string(self.limits['gpus'])) &&
-                    quantity(string(self.guarantees['gpus'])).isGreaterThan(quantity(string(self.limits['gpus']))))
+                    !has(self.guarantees) || !has(self.limits) || !('gpus' in self.guarantees) || !('gpus' in
+                    self.limits) || [self.limits['gpus']].all(limit, !isQuantity(string(limit)) ||
+                    [self.guarantees['gpus']].all(v, !isQuantity(string(v)) ||
+                    quantity(string(v)).compareTo(quantity(string(limit))) <= 0))
                   message: guarantees.gpus may not exceed limits.gpus; raise the limit or lower the guarantee
                   fieldPath: .guarantees.gpus
                 - rule: >-

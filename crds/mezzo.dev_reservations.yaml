@@ -170,30 +170,32 @@ spec:
                         mezzo.dev/ resources cannot be requested by name; set tier: revocable on the job
                         instead
                     - rule: >-
-                        !('cpus' in self) || !isQuantity(string(self['cpus'])) ||
-                        !quantity(string(self['cpus'])).isGreaterThan(quantity('100000'))
+                        !('cpus' in self) || [self['cpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('100000')) <= 0)
                       message: cpus must be at most 100000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        !quantity(string(self['mem'])).isGreaterThan(quantity('1Pi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Pi')) <= 0)
                       message: mem must be at most 1Pi; check the unit
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        !quantity(string(self['disk'])).isGreaterThan(quantity('1Pi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Pi')) <= 0)
                       message: disk must be at most 1Pi; check the unit
                     - rule: >-
-                        !('gpus' in self) || !isQuantity(string(self['gpus'])) ||
-                        !quantity(string(self['gpus'])).isGreaterThan(quantity('10000'))
+                        !('gpus' in self) || [self['gpus']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('10000')) <= 0)
                       message: gpus must be at most 10000; check the unit
                     - rule: >-
-                        !('mem' in self) || !isQuantity(string(self['mem'])) ||
-                        quantity(string(self['mem'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['mem'])).isLessThan(quantity('1Mi'))
+                        !('mem' in self) || [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('mem' in self) ||
+                        [self['mem']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: mem must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                     - rule: >-
-                        !('disk' in self) || !isQuantity(string(self['disk'])) ||
-                        quantity(string(self['disk'])).compareTo(quantity('0')) == 0 ||
-                        !quantity(string(self['disk'])).isLessThan(quantity('1Mi'))
+                        !('disk' in self) || [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('0')) == 0) || !('disk' in self) ||
+                        [self['disk']].all(v, !isQuantity(string(v)) ||
+                        quantity(string(v)).compareTo(quantity('1Mi')) >= 0)
                       message: disk must be at least 1Mi; it counts bytes, so write 512Mi, not 512m
                 agent:
                   description: The agent to reserve on.

@@ -99,25 +99,21 @@ const nameRules: readonly CelRule[] = [
   },
 ];
 
-/**
- * Returns CEL for the amount of `name`, which must be present. Another rule reports malformed
- * amounts.
- */
-const amountOf = (name: string): string => `quantity(string(self['${name}']))`;
-const unlessPresent = (name: string): string =>
-  `!('${name}' in self) || !isQuantity(string(self['${name}']))`;
+/** CEL that is true if the amount of `name` is absent, or passes `test`. */
+const amountPasses = (name: string, test: string): string =>
+  `!('${name}' in self) || ${quantityPasses(`self['${name}']`, test)}`;
 
 const limitRules = (limits: AmountLimits): readonly CelRule[] =>
   (['cpus', 'mem', 'disk', 'gpus'] as const).map((name) => ({
-    rule: `${unlessPresent(name)} || !${amountOf(name)}.isGreaterThan(quantity('${limits[name]}'))`,
+    rule: amountPasses(name, `compareTo(quantity('${limits[name]}')) <= 0`),
     message: `${name} must be at most ${limits[name]}; check the unit`,
   }));
 
 /** Catches a common unit mistake: `mem: 512m` means half a byte. */
 const byteRules: readonly CelRule[] = (['mem', 'disk'] as const).map((name) => ({
-  rule:
-    `${unlessPresent(name)} || ${amountOf(name)}.compareTo(quantity('0')) == 0 || ` +
-    `!${amountOf(name)}.isLessThan(quantity('1Mi'))`,
+  rule: ["compareTo(quantity('0')) == 0", "compareTo(quantity('1Mi')) >= 0"]
+    .map((test) => amountPasses(name, test))
+    .join(' || '),
   message: `${name} must be at least 1Mi; it counts bytes, so write 512Mi, not 512m`,
 }));
 

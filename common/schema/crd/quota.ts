@@ -8,34 +8,26 @@ import { type CelRule, kube } from './kubeMeta.ts';
 import { PoolName } from './pool.ts';
 
 /**
- * Returns CEL that is true if the guarantee and the limit for `key` are both present and valid, and
- * the guarantee is larger.
+ * Returns CEL that is true unless the guarantee of `key` exceeds its limit. It uses `withValue` so
+ * that it can run inside a list or a loop.
  */
-const exceeds = (key: string): string =>
-  `${key} in self.guarantees && ${key} in self.limits && isQuantity(string(self.guarantees[${key}])) && ` +
-  `isQuantity(string(self.limits[${key}])) && ` +
-  `quantity(string(self.guarantees[${key}])).isGreaterThan(quantity(string(self.limits[${key}])))`;
-
-/**
- * CEL that is true unless the guarantee of `k` exceeds its limit. It uses `withValue` so that it
- * can run inside a loop.
- */
-const isWithinLimit = withValue(
-  'limit',
-  'self.limits[k]',
-  `!isQuantity(string(limit)) || ${quantityPasses('self.guarantees[k]', 'compareTo(quantity(string(limit))) <= 0')}`,
-);
+const isWithinLimit = (key: string): string =>
+  `!(${key} in self.limits) || ${withValue(
+    'limit',
+    `self.limits[${key}]`,
+    `!isQuantity(string(limit)) || ${quantityPasses(`self.guarantees[${key}]`, 'compareTo(quantity(string(limit))) <= 0')}`,
+  )}`;
 
 const withinLimits: readonly CelRule[] = [
   ...(['cpus', 'mem', 'disk', 'gpus'] as const).map((name) => ({
-    rule: `!has(self.guarantees) || !has(self.limits) || !(${exceeds(`'${name}'`)})`,
+    rule: `!has(self.guarantees) || !has(self.limits) || !('${name}' in self.guarantees) || ${isWithinLimit(`'${name}'`)}`,
     message: `guarantees.${name} may not exceed limits.${name}; raise the limit or lower the guarantee`,
     fieldPath: `.guarantees.${name}`,
   })),
   {
     rule:
       '!has(self.guarantees) || !has(self.limits) || ' +
-      `self.guarantees.all(k, !k.contains('/') || !(k in self.limits) || ${isWithinLimit})`,
+      `self.guarantees.all(k, !k.contains('/') || ${isWithinLimit('k')})`,
     message:
       'no guarantee may exceed the limit of the same resource; raise the limit or lower the guarantee',
     fieldPath: '.guarantees',
@@ -75,15 +67,27 @@ export const QuotaSpec = z
       .meta(kube({ description: 'Further limits, one entry per tier.', list: { keys: ['tier'] } })),
     pools: z
       .array(
-        z.object({
-          name: PoolName,
-          guarantees: roleAmounts(
-            'Resources of the pool that are kept available for the role.',
-          ).optional(),
-          limits: roleAmounts(
-            'Maximum resources of the pool that the role and all roles below it may hold together.',
-          ).optional(),
-        }),
+        z
+          .object({
+            name: PoolName,
+            guarantees: roleAmounts(
+              'Resources of the pool that are kept available for the role.',
+            ).optional(),
+            limits: roleAmounts(
+              'Maximum resources of the pool that the role and all roles below it may hold together.',
+            ).optional(),
+          })
+          .meta(
+            kube({
+              rules: [
+                {
+                  rule: 'has(self.guarantees) || has(self.limits)',
+                  message: 'must have guarantees or limits',
+                },
+                ...withinLimits,
+              ],
+            }),
+          ),
       )
       .min(1)
       .max(MAX_POOLS)
