@@ -6,12 +6,13 @@ import { formatResources } from '../../../common/schema/quantity.ts';
 import { groupBy } from '../inventory/groupBy.ts';
 import type { Unread } from '../inventory/unread.ts';
 import { decideLimits } from './decideLimits.ts';
+import { decidePools } from './decidePools.ts';
 import { hasMezzo, isReadIn, type PlanFacts, type SurveyedPod } from './facts.ts';
 import { decideTeams, type Member, podsOf, type Team } from './teams.ts';
 
 interface PlannedObject {
   readonly apiVersion: string;
-  readonly kind: 'Role' | 'Quota';
+  readonly kind: 'Role' | 'Quota' | 'Pool';
   readonly metadata: { readonly name: string };
   readonly spec: object;
 }
@@ -21,13 +22,18 @@ interface PlannedRole {
   readonly namespaces: readonly string[];
 }
 
-export interface PlannedTeam {
-  readonly roles: readonly PlannedRole[];
+/** Objects, and the comment that stands above them. */
+export interface Section {
   readonly objects: readonly PlannedObject[];
   readonly notes: readonly string[];
 }
 
+interface PlannedTeam extends Section {
+  readonly roles: readonly PlannedRole[];
+}
+
 export interface Plan {
+  readonly pools: readonly Section[];
   readonly teams: readonly PlannedTeam[];
   readonly leftOut: readonly { readonly namespace: string; readonly why: string }[];
   readonly hasMezzo: boolean;
@@ -140,7 +146,7 @@ function planTeam({ name, members }: Team, path: string, facts: PlanFacts): Plan
 }
 
 /**
- * Plans a Role for each team, and a Quota where ResourceQuotas bound it.
+ * Plans a Role for each team, a Quota where ResourceQuotas bound it, and Pools where nodes differ.
  * Guarantees: every object is new, so deleting them all takes nothing away that existed before.
  * Assumes: the namespaces, Roles and Quotas were read.
  */
@@ -160,10 +166,18 @@ export function decidePlan(facts: PlanFacts): Plan {
       planned.push(planTeam({ ...team, members }, freePath(team.name), facts));
     else leftOut.push(...members.map(({ name }) => ({ namespace: name, why: 'no Pods' })));
   }
-  const unread = [facts.pods, facts.resourceQuotas, ...facts.jobs].flatMap(
-    (list) => list.unread ?? [],
-  );
+  const unread = [
+    facts.pods,
+    facts.nodes,
+    facts.pools,
+    facts.resourceQuotas,
+    ...facts.jobs,
+  ].flatMap((list) => list.unread ?? []);
   return {
+    pools: decidePools(facts).map(({ name, byLabel, why }) => ({
+      objects: [objectOf('Pool', name, { byLabel })],
+      notes: [`${why} With this Pool, each kind is shared on its own.`],
+    })),
     teams: planned,
     leftOut,
     hasMezzo: hasMezzo(facts),

@@ -10,6 +10,8 @@ export interface SurveyedPod extends PodRecord {
   /** True if the label for stateful Pods would protect it. */
   readonly isProtectable?: boolean;
   readonly hasDeviceClaims?: boolean;
+  /** The keys of the node labels that the Pod requires. */
+  readonly nodeLabels?: readonly string[];
 }
 
 export interface NamespaceRecord {
@@ -22,6 +24,7 @@ export interface NamespaceRecord {
 
 export interface NodeRecord {
   readonly name: string;
+  readonly labels: { readonly [key: string]: string };
   readonly allocatable: Resources;
   /** False if the node takes no new work: it is not ready, cordoned, or kept for the control plane. */
   readonly isOpen: boolean;
@@ -48,13 +51,13 @@ export interface ClusterFacts {
   readonly groupBy?: string | undefined;
   /** Set if the user asked for one namespace only. */
   readonly only?: string | undefined;
+  readonly nodes: Listed<NodeRecord>;
   readonly pods: Listed<SurveyedPod>;
   readonly namespaces: Listed<NamespaceRecord>;
   readonly roles: Listed<RoleRecord>;
 }
 
 export interface SurveyFacts extends ClusterFacts {
-  readonly nodes: Listed<NodeRecord>;
   /** The use of each measured Pod, by `namespace/name`. */
   readonly usage: Listed<readonly [pod: string, used: Resources]>;
 }
@@ -62,6 +65,8 @@ export interface SurveyFacts extends ClusterFacts {
 export interface PlanFacts extends ClusterFacts {
   readonly resourceQuotas: Listed<ResourceQuotaRecord>;
   readonly quotas: Listed<RoleRecord>;
+  /** The names of the Pools. */
+  readonly pools: Listed<string>;
   /** For each kind of Mezzo's jobs and frameworks, the namespaces of its objects. */
   readonly jobs: readonly Listed<string>[];
 }

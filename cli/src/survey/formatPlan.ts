@@ -9,7 +9,7 @@ import { listOf } from '../command.ts';
 import { groupBy } from '../inventory/groupBy.ts';
 import { describeUnread } from '../inventory/unread.ts';
 import { wrap } from '../terminal.ts';
-import type { Plan, PlannedTeam } from './decidePlan.ts';
+import type { Plan, Section } from './decidePlan.ts';
 
 const WIDTH = 110;
 
@@ -42,35 +42,50 @@ export const describeLeftOut = ({ leftOut }: Plan): readonly string[] =>
       `Left out (${why}): ${entries.map(({ namespace }) => namespace).join(', ')}`,
   );
 
-const documentsOf = ({ objects, notes }: PlannedTeam): readonly string[] =>
+const documentsOf = ({ objects, notes }: Section): readonly string[] =>
   objects.flatMap((object, index) => [
     '---',
     ...(index === 0 ? notes.flatMap(comment) : []),
     dump(object, { flowLevel: 2, lineWidth: -1, noRefs: true }).trimEnd(),
   ]);
 
-export function formatPlan(plan: Plan): string {
+const mayEvict = ({ hasMezzo, pools }: Plan): boolean => hasMezzo && pools.length > 0;
+
+function instructionsOf(plan: Plan): readonly string[] {
+  if (plan.teams.length === 0)
+    return ['# Review this file, and `kubectl apply` it. To undo that, `kubectl delete` it.'];
   const { admit, undo } = commandsOf(plan);
   return [
-    '# Review this file, and `kubectl apply` it once Mezzo is installed. That changes no Pod.',
+    `# Review this file, and \`kubectl apply\` it once Mezzo is installed.${mayEvict(plan) ? '' : ' That changes no Pod.'}`,
     '# Then turn sharing on. From then on Mezzo may evict Pods, other than the protected ones:',
     ...admit.map((command) => `#   ${command}`),
     '# To undo, run this, and then `kubectl delete` this file:',
     `#   ${undo}`,
     '# Pods that were created meanwhile stay evictable until Mezzo is uninstalled.',
+  ];
+}
+
+export function formatPlan(plan: Plan): string {
+  return [
+    ...instructionsOf(plan),
     ...[
       ...(plan.hasMezzo
         ? [
             `Run \`mezzo doctor\` first: an operator older than this command ignores ${NAMESPACE_PROTECT_STATEFUL}.`,
           ]
         : []),
+      ...(mayEvict(plan)
+        ? [
+            'Where reclaim is on already, a Pool can make Mezzo evict Pods that hold more than their share of it.',
+          ]
+        : []),
       ...plan.unread.map((unread) => `The survey ${describeUnread(unread)}.`),
       ...describeLeftOut(plan),
     ].flatMap(comment),
-    ...plan.teams.flatMap(documentsOf),
+    ...[...plan.pools, ...plan.teams].flatMap(documentsOf),
   ].join('\n');
 }
 
 /** Returns the objects as a List, for programs. */
-export const planData = ({ teams }: Plan): object =>
-  listOf(teams.flatMap(({ objects }) => objects));
+export const planData = ({ pools, teams }: Plan): object =>
+  listOf([...pools, ...teams].flatMap(({ objects }) => objects));

@@ -9,6 +9,7 @@ import {
   ADHOC_JOBS,
   CRON_JOBS,
   FRAMEWORKS,
+  POOLS,
   QUOTAS,
   type QuotaObject,
   ROLES,
@@ -66,7 +67,14 @@ function surveyedPod(pod: Pod): SurveyedPod | undefined {
       setting(GUEST_SETTING.role) !== undefined || setting(GUEST_SETTING.tier) === 'revocable',
     isProtectable: isProtectedStateful(pod, true),
     hasDeviceClaims: Boolean(pod.spec.resourceClaims?.length),
+    nodeLabels: nodeLabelsOf(pod),
   };
+}
+
+function nodeLabelsOf({ spec: { nodeSelector = {}, affinity } }: Pod): readonly string[] {
+  const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  const expressions = required?.nodeSelectorTerms?.flatMap((term) => term.matchExpressions ?? []);
+  return [...Object.keys(nodeSelector), ...(expressions ?? []).map(({ key }) => key)];
 }
 
 const namespaceRecord = ({ metadata }: AnyObject): NamespaceRecord => ({
@@ -78,6 +86,7 @@ const namespaceRecord = ({ metadata }: AnyObject): NamespaceRecord => ({
 
 const nodeRecord = ({ metadata, spec = {}, status = {} }: Node): NodeRecord => ({
   name: metadata.name,
+  labels: metadata.labels ?? {},
   allocatable: parseResources(status.allocatable),
   isOpen:
     status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True' &&
@@ -105,7 +114,8 @@ const scopeOf = ({ only }: Question): ListScope => (only === undefined ? {} : { 
 async function gatherCluster(inventory: Inventory, question: Question): Promise<ClusterFacts> {
   // The first call runs alone, so that a login plugin asks the user only once.
   const namespaces = await inventory.list(NAMESPACES, namespaceRecord);
-  const [pods, roles] = await Promise.all([
+  const [nodes, pods, roles] = await Promise.all([
+    inventory.list(NODES, nodeRecord),
     inventory.list(PODS, surveyedPod, { ...LIVE_PODS, ...scopeOf(question) }),
     inventory.list(ROLES, ({ metadata: { name }, spec }: RoleObject) => ({
       name,
@@ -113,22 +123,19 @@ async function gatherCluster(inventory: Inventory, question: Question): Promise<
       namespaces: spec.namespaces,
     })),
   ]);
-  return { ...question, namespaces, pods, roles };
+  return { ...question, namespaces, nodes, pods, roles };
 }
 
 export async function gatherSurvey(inventory: Inventory, question: Question): Promise<SurveyFacts> {
   const cluster = await gatherCluster(inventory, question);
-  const [nodes, usage] = await Promise.all([
-    inventory.list(NODES, nodeRecord),
-    inventory.list(POD_METRICS, usageRecord, scopeOf(question)),
-  ]);
-  return { ...cluster, nodes, usage };
+  return { ...cluster, usage: await inventory.list(POD_METRICS, usageRecord, scopeOf(question)) };
 }
 
 export async function gatherPlan(inventory: Inventory, question: Question): Promise<PlanFacts> {
   const cluster = await gatherCluster(inventory, question);
   const scope = scopeOf(question);
-  const [resourceQuotas, quotas, ...jobs] = await Promise.all([
+  const [pools, resourceQuotas, quotas, ...jobs] = await Promise.all([
+    inventory.list(POOLS, ({ metadata }: AnyObject) => metadata.name),
     inventory.list(RESOURCE_QUOTAS, resourceQuotaRecord, scope),
     inventory.list(QUOTAS, ({ metadata: { name }, spec }: QuotaObject) => ({
       name,
@@ -138,5 +145,5 @@ export async function gatherPlan(inventory: Inventory, question: Question): Prom
       inventory.list(kind, ({ metadata }: AnyObject) => metadata.namespace, scope),
     ),
   ]);
-  return { ...cluster, resourceQuotas, quotas, jobs };
+  return { ...cluster, pools, resourceQuotas, quotas, jobs };
 }

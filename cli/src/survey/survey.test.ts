@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import type { Resources } from '../../../common/model/resources.ts';
+import { Pool } from '../../../common/schema/crd/pool.ts';
 import { QuotaSpec } from '../../../common/schema/crd/quota.ts';
 import { RoleSpec } from '../../../common/schema/crd/role.ts';
 import type { Unread } from '../inventory/unread.ts';
@@ -37,6 +38,7 @@ const pod = (namespace: string, cpus = 1, more: Partial<SurveyedPod> = {}): Surv
 const node = (name: string, isOpen = true) => ({
   name,
   isOpen,
+  labels: {},
   allocatable: { cpus: 10_000, gpus: 4000, pods: 110_000 },
 });
 const inTeam = (name: string, team: string): NamespaceRecord => ({ name, labels: { team } });
@@ -49,6 +51,7 @@ const factsOf = (given: Given): SurveyFacts & PlanFacts => ({
   usage: list(),
   roles: list(),
   quotas: list(),
+  pools: list(),
   resourceQuotas: list(),
   jobs: [],
   ...given,
@@ -257,4 +260,40 @@ test('the plan names every workload that may lose Pods', () => {
   const pods = named(9).map((name) => pod('a', 1, { owner: { kind: 'Deployment', name } }));
   const text = formatPlan(decidePlan(factsOf({ pods: list(...pods) })));
   expect(named(9).filter((name) => !text.includes(`a/${name}`))).toEqual([]);
+});
+
+describe('the Pools of the plan', () => {
+  const [MODEL, ARCH, ZONE] = [
+    'nvidia.com/gpu.product',
+    'kubernetes.io/arch',
+    'topology.kubernetes.io/zone',
+  ];
+  const nodesWith = (label: string, ...values: readonly string[]) =>
+    values.map((value) => ({ ...node(value), labels: { [label]: value } }));
+  const choosing = (label: string, ...teams: readonly string[]) =>
+    list(...teams.map((team) => pod(team, 1, { nodeLabels: [label] })));
+  const models = list(...nodesWith(MODEL, 'H100', 'T4'));
+  const arches = list(...nodesWith(ARCH, 'amd64', 'arm64'));
+
+  test.each<[string, Given, readonly string[]]>([
+    ['two GPU models', { nodes: models }, [MODEL]],
+    ['one GPU model', { nodes: list(node('plain'), ...nodesWith(MODEL, 'T4')) }, []],
+    ['a label that two teams select', { nodes: arches, pods: choosing(ARCH, 'a', 'b') }, [ARCH]],
+    ['a label that one team selects', { nodes: arches, pods: choosing(ARCH, 'a', 'a') }, []],
+    [
+      'models and a label',
+      { nodes: list(...models.items, ...arches.items), pods: choosing(ARCH, 'a', 'b') },
+      [MODEL, ARCH],
+    ],
+    ['models that two teams select', { nodes: models, pods: choosing(MODEL, 'a', 'b') }, [MODEL]],
+    ['zones', { nodes: list(...nodesWith(ZONE, 'x', 'y')), pods: choosing(ZONE, 'a', 'b') }, []],
+    ['too many values', { nodes: list(...nodesWith(MODEL, ...named(40))) }, []],
+    ['an existing Pool', { nodes: models, pools: list('mine') }, []],
+    ['Pools that cannot be read', { nodes: models, pools: forbidden }, []],
+    ['no team that needs a role', { nodes: models, pods: list() }, [MODEL]],
+  ])('%s', (_name, given, labels) => {
+    const objects = loadAll(formatPlan(decidePlan(factsOf(given)))) as { kind: string }[];
+    const pools = objects.filter(({ kind }) => kind === 'Pool');
+    expect(pools.map((pool) => Pool.parse(pool).spec.byLabel)).toEqual(labels);
+  });
 });

@@ -41,7 +41,7 @@ function answerPlan(facts: PlanFacts, { options }: Call): Answer {
     requireRead(list, 'the plan must know what is set up already');
   const plan = decidePlan(facts);
   for (const unread of plan.unread) printNote(describeUnread(unread));
-  if (plan.teams.length === 0)
+  if (plan.teams.length === 0 && plan.pools.length === 0)
     throw new Error(
       ['there is no namespace to plan a role for', ...describeLeftOut(plan)].join('\n'),
     );
@@ -72,7 +72,7 @@ export const SURVEY_COMMAND: CommandEntry = {
   usage: 'survey',
   does: 'shows what each namespace requests, uses and waits for; only reads, and needs no Mezzo in the cluster',
   options: [
-    ['--plan', 'prints Roles, Quotas and namespace labels to review and apply'],
+    ['--plan', 'prints Roles, Quotas, Pools and namespace labels to review and apply'],
     ['--group-by <label>', 'treats the namespaces with one value of this label as one team'],
   ],
   run: survey,
