@@ -17,6 +17,7 @@ const AGENTS: typeof COUNT = {
 const FLAGS = {
   agents: { type: AGENTS, default: 5000, help: 'Agents. Tasks, roles and backlog follow from it.' },
   changes: { type: COUNT, default: 200, help: 'Tasks that end or start per second.' },
+  pools: { type: COUNT, default: 1, help: 'Pools of equal size. With 1 there is no Pool object.' },
   rounds: { type: COUNT, default: 2, help: 'Measured rounds of 15 s.' },
   'heap-mb': {
     type: COUNT,

@@ -15,6 +15,7 @@ import { seed } from './seed.ts';
 
 export interface Size extends Pick<OperatorPlace, 'folder' | 'heapMb'> {
   readonly agents: number;
+  readonly pools: number;
   readonly changes: number;
   readonly rounds: number;
   readonly profile: string | undefined;
@@ -40,7 +41,7 @@ export async function startUnderLoad(size: Size) {
     report(`${round(process.uptime(), 0)} s, ${agents} agents: ${what}`);
   step('seeding');
   const api = new FakeApiServer({ clock: createSystemClock(), kinds: MEZZO_KINDS });
-  const seeded = seed(api, agents);
+  const seeded = seed(api, agents, size.pools);
   const front = new ApiFront(api);
   const [port = 0] = await freePorts(1);
   const place = { ...size, server: await front.listen(), port };

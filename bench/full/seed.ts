@@ -12,6 +12,7 @@ import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   AGENTS,
   FRAMEWORKS,
+  POOLS,
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
@@ -50,6 +51,7 @@ const JOBS_PER_SPREAD_JOB = 3;
 const JOBS_PER_UPDATE = 11;
 const ZONE = 'topology.kubernetes.io/zone';
 const ZONES = 3;
+const MODEL = 'example.com/model';
 
 /** Who owns the tasks of an agent: three fifths jobs, one fifth each frameworks and ReplicaSets. */
 const OWNERS = ['production', 'preemptible', 'framework', 'preemptible', 'guest'] as const;
@@ -61,27 +63,37 @@ export interface Seeded {
 }
 
 /** Stores a cluster that is nearly full, and a backlog that cannot run. */
-export function seed(api: FakeApiServer, agents: number): Seeded {
+export function seed(api: FakeApiServer, agents: number, pools: number): Seeded {
   const namespaces = { apps: {}, guests: { [NAMESPACE_ADMIT]: 'true' } };
   for (const [name, labels] of Object.entries(namespaces))
     api.create(NAMESPACES, { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } });
   for (let at = 0; at < agents; at += 1) {
     const places = TASKS_PER_AGENT + (at % AGENTS_PER_FREE_PLACE === 0 ? 1 : 0);
     const allocatable = { cpu: `${places}`, memory: `${places * 64}Mi`, pods: '110' };
-    const metadata = { name: agentName(at), labels: { [ZONE]: `zone-${at % ZONES}` } };
+    const model = pools > 1 && { [MODEL]: `${Math.floor(at / AGENTS_PER_FREE_PLACE) % pools}` };
+    const metadata = { name: agentName(at), labels: { [ZONE]: `zone-${at % ZONES}`, ...model } };
     api.create(NODES, nodeOf(metadata.name, allocatable, { metadata }));
     make(api, AGENTS, agentName(at), {});
   }
-  const teams = seedRoles(api, agents);
+  if (pools > 1) make(api, POOLS, 'model', { byLabel: MODEL });
+  const teams = seedRoles(api, agents, pools);
   seedBacklog(api, agents, teams);
   return { teams, pods: seedTasks(api, agents, teams) };
 }
 
-function seedRoles(api: FakeApiServer, agents: number): readonly string[] {
+function seedRoles(api: FakeApiServer, agents: number, pools: number): readonly string[] {
   const add = (path: string, guarantee: number, limit: number, more = {}): void => {
     make(api, ROLES, roleLabel(path), { path, ...more });
     const amounts = { guarantees: { cpus: `${guarantee}` }, limits: { cpus: `${limit}` } };
-    make(api, QUOTAS, roleLabel(path), { role: path, ...amounts });
+    const inPools = Array.from({ length: pools }, (_none, at) => ({
+      name: `model/${at}`,
+      limits: amounts.limits,
+    }));
+    make(api, QUOTAS, roleLabel(path), {
+      role: path,
+      ...amounts,
+      ...(pools > 1 && { pools: inPools }),
+    });
   };
   add(LIMITED, 1, 1);
   add(LARGE, agents, agents * 2);
