@@ -3,7 +3,7 @@ import { SCENARIOS } from '../scenarios.ts';
 import type { RunResult } from '../world.ts';
 
 /** Seeds that once found a fault. */
-const RARE = [94_000_066, 94_000_887, 94_001_062, 94_001_071];
+const RARE = [94_000_066, 94_000_887, 94_000_950, 94_001_062, 94_001_071];
 const SEEDS = [...Array(40).keys(), ...RARE];
 
 /** Each feature with its effect, as the lines of a story tell it. `[^]*` skips lines. */

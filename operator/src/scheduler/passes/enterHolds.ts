@@ -241,7 +241,8 @@ function placeWhole(
   const { awaitsQuota, awaitsTasks } = isForGuarantee
     ? { awaitsQuota: false, awaitsTasks: true }
     : delayOn(forecast, group, agent);
-  const waits = awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent));
+  const waits =
+    awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent, request.purpose));
   handovers.add(forecast.place(group, agent), request.victims);
   return waits ? { state: 'waiting' } : { state: 'usable', isFree: !awaitsTasks };
 }

@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import type { HoldPurpose } from '../../capacity/hold.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
 import {
   type ChargedTask,
@@ -42,11 +43,15 @@ export class Handovers {
     this.#uncharged.push([holder, parts]);
   }
 
-  /** True if a task that seems to wait for quota leaves the guarantees enough free room after all. */
-  allows(group: TaskGroup, agent: AllocatorAgent): boolean {
+  /**
+   * True if a task that seems to wait for quota leaves the guarantees enough free room after all, or
+   * if they would not get its held room anyway.
+   */
+  allows(group: TaskGroup, agent: AllocatorAgent, { yieldsTo }: HoldPurpose): boolean {
     const request = { ...group, agent };
     const veto = quotaVeto(this.#forecast.quotaNow, request);
     if (veto?.code !== 'HeldForGuarantee' || veto.limitOf !== undefined) return false;
+    if (yieldsTo === 'nothing') return true;
     for (const entry of this.#uncharged.splice(0)) this.#charge(...entry);
     return this.#uses?.every((use) => quotaVeto(use, request) === undefined) === true;
   }
