@@ -1,4 +1,4 @@
-import type { RolePath } from './ids.ts';
+import type { AgentId, RolePath } from './ids.ts';
 import type { NodeSelectorTerm, PodPlacement } from './podPlacement.ts';
 import type { Reason } from './reason.ts';
 import type { Resources } from './resources.ts';
@@ -81,6 +81,8 @@ export interface TaskGroup {
 
 /** The quota that a successor takes over from its old task. It needs no permission to use it. */
 export interface Replaced {
+  /** The old task's agent. The amounts count in the whole cluster, and in the pool of this agent. */
+  readonly agent?: AgentId | undefined;
   /**
    * The old task's resources outside reservations. If the successor needs no more, guarantees and
    * the rollback quota of other jobs do not delay it.

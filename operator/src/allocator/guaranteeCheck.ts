@@ -16,6 +16,8 @@ export interface ClusterRoom {
   readonly tainted?: { readonly free: Resources; readonly excess: Resources } | undefined;
   /** True if the room is for a preemptible task, which may borrow the guarantees that are lent. */
   readonly isPreemptible?: boolean;
+  /** The pools in which the task may run. The cluster's guarantees never block a claim there. */
+  readonly pools?: readonly RoleConsumption[];
 }
 
 /** A guarantee that could no longer be met. */
@@ -46,6 +48,9 @@ export function blockingGuarantee(
     const amount = amountOf(extra, resource);
     const { claim, unmet, holder, belowLimit } = standingOf(room, role, resource);
     if (amount <= claim || holder === undefined) continue;
+    const isClaimedIn = (consumption: RoleConsumption): boolean =>
+      amount <= standingOf({ ...room, consumption }, role, resource).claim;
+    if (room.pools?.some(isClaimedIn) === true) continue;
     if (belowLimit !== undefined && amount > belowLimit.room)
       return { role: belowLimit.holder, resource, limitOf: belowLimit.limitOf };
     if (amount > leftIn(backing, room, resource, unmet)) return { role: holder, resource };

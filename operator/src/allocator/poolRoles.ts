@@ -1,6 +1,8 @@
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { byOrder, type Pool, poolOf } from '../../../common/model/pools.ts';
+import { isEmpty } from '../../../common/model/resources.ts';
 import type { AllocatorAgent, RoleSpec } from './types.ts';
+import { guaranteedRoles } from './unmetGuarantees.ts';
 
 const rolesByPool = memoize(
   (_roles: readonly RoleSpec[]) => new Map<string, readonly RoleSpec[]>(),
@@ -19,3 +21,18 @@ export const rolesIn = (roles: readonly RoleSpec[], pool: string): readonly Role
 export const poolsAmong = memoize((agents: readonly AllocatorAgent[]): readonly Pool[] =>
   [...new Map(agents.map(poolOf).map((pool) => [pool.name, pool])).values()].sort(byOrder),
 );
+
+const poolQuotas = memoize((roles: readonly RoleSpec[]) =>
+  roles.flatMap(({ pools = [] }) => pools),
+);
+
+/** Returns the pools that a Quota names, whether or not they exist. */
+export const poolsWithQuota = memoize(
+  (roles: readonly RoleSpec[]): ReadonlySet<string> =>
+    new Set(poolQuotas(roles).map(({ name }) => name)),
+);
+
+/** Whether any role has a guarantee, in the whole cluster or in a pool. */
+export const hasGuarantees = (roles: readonly RoleSpec[]): boolean =>
+  guaranteedRoles(roles).resourceNames.size > 0 ||
+  poolQuotas(roles).some(({ guarantees }) => !isEmpty(guarantees));

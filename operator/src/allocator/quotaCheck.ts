@@ -1,13 +1,21 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
+import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
 import { amountOf, isEmpty, type Resources, subtract } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { backingOf, reclaimableOn } from './backing.ts';
 import { chargeReservations } from './chargeReservations.ts';
-import { lendsGuarantees } from './keptGuarantees.ts';
+import { hasGuarantees, rolesIn } from './poolRoles.ts';
 import { RoleSums } from './roleSums.ts';
+import { hasReclaim } from './sharingAt.ts';
 import { hasTierLimits, tierUseOf } from './tierCheck.ts';
-import type { Allocation, AllocatorSnapshot, RoleConsumption, RoleSpec } from './types.ts';
+import type {
+  Allocation,
+  AllocatorSnapshot,
+  PoolConsumption,
+  RoleConsumption,
+  RoleSpec,
+} from './types.ts';
 
 export interface QuotaExcess {
   /**
@@ -15,6 +23,8 @@ export interface QuotaExcess {
    * are several, this is the nearest.
    */
   readonly role: RolePath;
+  /** Set if the limit is that of a pool. */
+  readonly pool?: string;
   readonly resource: string;
   readonly limit: number;
   readonly consumed: number;
@@ -25,7 +35,41 @@ export interface QuotaExcess {
  * Computes consumption as the allocator does: reservations (used or not) plus unreserved
  * non-revocable allocations.
  */
-export function consumptionOf(snapshot: AllocatorSnapshot): RoleConsumption {
+export function consumptionOf(snapshot: Charges): RoleConsumption {
+  const { agents, allocations, roles } = snapshot;
+  const whole = sumConsumption(snapshot);
+  if (agents.every(({ pool }) => pool === undefined)) return whole;
+  const byId = new Map(agents.map((agent) => [agent.id, agent]));
+  const agentsIn = Map.groupBy(agents, (agent) => poolOf(agent).name);
+  const takenIn = Map.groupBy(allocations, ({ agent }) => poolOf(byId.get(agent)).name);
+  const sumIn = (pool: string) =>
+    sumConsumption({
+      agents: agentsIn.get(pool) ?? [],
+      allocations: takenIn.get(pool) ?? [],
+      roles: rolesIn(roles, pool),
+    });
+  const names = new Set([...agentsIn.keys(), ...takenIn.keys()]);
+  return { ...whole, pools: new Map(Array.from(names, (pool) => [pool, sumIn(pool)])) };
+}
+
+type Charges = Pick<AllocatorSnapshot, 'agents' | 'allocations' | 'roles'> &
+  Partial<AllocatorSnapshot>;
+
+const UNUSED: PoolConsumption = { consumed: new Map() };
+
+/** Returns the quotas and the consumption of one pool, as if it were a cluster of its own. */
+export function consumptionIn(tree: RoleConsumption, pool: string): RoleConsumption {
+  const isWhole = tree.pools === undefined && pool === DEFAULT_POOL.name;
+  const { consumed, preemptible } = isWhole ? tree : (tree.pools?.get(pool) ?? UNUSED);
+  return { roles: rolesIn(tree.roles, pool), pool, consumed, ...(preemptible && { preemptible }) };
+}
+
+/** Whether `RoleConsumption.preemptible` is needed, because some guarantee may be lent. */
+export const countsPreemptible = (roles: readonly RoleSpec[]): boolean =>
+  hasReclaim(roles) && hasGuarantees(roles);
+
+/** Like `consumptionOf`, but without the sums of each pool. */
+export function sumConsumption(snapshot: Charges): RoleConsumption {
   const sums = new RoleSums();
   const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of snapshot.agents) {
@@ -44,7 +88,7 @@ export function consumptionOf(snapshot: AllocatorSnapshot): RoleConsumption {
   const consumption = {
     roles,
     consumed: sums.withSubRoles(),
-    ...(lendsGuarantees(roles) && { preemptible: preemptibleUse(snapshot) }),
+    ...(countsPreemptible(roles) && { preemptible: preemptibleUse(snapshot) }),
   };
   if (!hasTierLimits(roles)) return consumption;
   const tasks = snapshot.allocations.filter((allocation) => allocation.kind === 'task');
@@ -90,17 +134,20 @@ const withoutOffers = new WeakMap<AllocatorSnapshot, RoleConsumption>();
  * Returns the first limit that a role would exceed by consuming `extra`, or null if it fits.
  *
  * `extra` is unreserved, non-revocable and not yet counted as consumed (outstanding offers are
- * already counted).
+ * already counted). With `pool`, the limits of that pool apply too.
  * Does not: consider other roles' guarantees, which restrict offers but never a launch.
  */
 export const wouldExceed = (
   tree: RoleConsumption,
   role: RolePath,
   extra: Resources,
-): QuotaExcess | null => limitExcesses(tree, role, extra)[0] ?? null;
+  pool?: string,
+): QuotaExcess | null =>
+  limitExcesses(tree, role, extra)[0] ??
+  (pool === undefined ? null : wouldExceed(consumptionIn(tree, pool), role, extra));
 
 /**
- * Like `wouldExceed`, but returns every exceeded limit, starting with the nearest role. A task
+ * Returns every exceeded limit of the cluster or of one pool, starting with the nearest role. A task
  * exceeds no limit with amounts that it has `takenOver` from an old task of its role.
  */
 export function limitExcesses(
@@ -110,7 +157,7 @@ export function limitExcesses(
   takenOver: Resources = {},
 ): readonly QuotaExcess[] {
   const excesses: QuotaExcess[] = [];
-  const specs = specsByPath(tree.roles);
+  const [specs, { pool }] = [specsByPath(tree.roles), tree];
   for (const path of pathAndAncestors(role)) {
     const spec = specs.get(path);
     if (spec === undefined) continue;
@@ -119,7 +166,14 @@ export function limitExcesses(
       const consumed = amountOf(tree.consumed.get(path) ?? {}, resource);
       const requested = amountOf(extra, resource);
       if (requested > amountOf(takenOver, resource) && consumed + requested > limit)
-        excesses.push({ role: spec.path, resource, limit, consumed, requested });
+        excesses.push({
+          role: spec.path,
+          resource,
+          limit,
+          consumed,
+          requested,
+          ...(pool && { pool }),
+        });
     }
   }
   return excesses;

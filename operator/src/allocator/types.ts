@@ -108,7 +108,13 @@ export interface RoleConsumption {
   readonly preemptible?: ReadonlyMap<string, Resources>;
   /** Usage per tier. Absent if no role has tier limits. */
   readonly tierUse?: ReadonlyMap<string, TierAmounts>;
+  /** Absent if all agents are in the default pool. Read it with `consumptionIn`. */
+  readonly pools?: ReadonlyMap<string, PoolConsumption> | undefined;
+  /** Set if the roles and sums are those of one pool. */
+  readonly pool?: string;
 }
+
+export type PoolConsumption = Pick<RoleConsumption, 'consumed' | 'preemptible'>;
 
 /** Amounts by tier. */
 export type TierAmounts = { readonly [One in Tier]?: Resources };
@@ -259,6 +265,8 @@ export interface ClusterTotals {
   readonly liveCapacity: Resources;
   /** By role path, including sub-roles. */
   readonly reserved: ReadonlyMap<string, Resources>;
+  /** Absent if all agents are in the default pool. Read it with `totalsIn`. */
+  readonly pools?: ReadonlyMap<string, ClusterTotals>;
 }
 
 /** Figures of a snapshot that its maker knows without reading all allocations. Offers count as free. */

@@ -1,8 +1,10 @@
 import { TIERS } from '../../../common/model/job.ts';
+import { entryOf } from '../../../common/model/memo.ts';
+import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
 import { add, isEmpty, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { backingOf } from '../allocator/backing.ts';
-import { lendsGuarantees } from '../allocator/keptGuarantees.ts';
-import { consumptionOf } from '../allocator/quotaCheck.ts';
+import { poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
+import { consumptionIn, countsPreemptible, sumConsumption } from '../allocator/quotaCheck.ts';
 import { RoleSums } from '../allocator/roleSums.ts';
 import { hasTierLimits } from '../allocator/tierCheck.ts';
 import type { AgentFacts, ClusterTotals, RoleSpec, TierAmounts } from '../allocator/types.ts';
@@ -13,24 +15,86 @@ export const NO_FACTS: AgentFacts = { agent: undefined, allocations: [] };
 export type AgentChange = readonly [before: AgentFacts, after: AgentFacts];
 
 /** Adds up all agents. */
-export const countTotals = (
+export function countTotals(
   facts: readonly AgentFacts[],
   roles: readonly RoleSpec[],
-): ClusterTotals =>
-  totalsAdded(
-    facts.map((after) => [NO_FACTS, after]),
-    roles,
-  );
+): ClusterTotals {
+  const changes = facts.map((after): AgentChange => [NO_FACTS, after]);
+  const whole = totalsAdded(changes, roles);
+  if (!facts.some(isInPool)) return whole;
+  const pools = new Map<string, ClusterTotals>();
+  for (const [pool, inPool] of changesByPool(changes))
+    pools.set(pool, totalsAdded(inPool, rolesIn(roles, pool)));
+  return withPools(whole, pools);
+}
+
+/** Returns the totals of one pool, as if it were a cluster of its own. */
+export function totalsIn(totals: ClusterTotals, pool: string): ClusterTotals {
+  const isWhole = totals.pools === undefined && pool === DEFAULT_POOL.name;
+  const sums = isWhole ? totals : (totals.pools?.get(pool) ?? totalsAdded([], []));
+  return { ...sums, consumption: consumptionIn(totals.consumption, pool) };
+}
 
 /** Some sums exist only if a role needs them. If this is false, all agents must be added up again. */
 export const needSameSums = (left: readonly RoleSpec[], right: readonly RoleSpec[]): boolean =>
-  left === right || [lendsGuarantees, hasTierLimits].every((needs) => needs(left) === needs(right));
+  left === right ||
+  ([countsPreemptible, hasTierLimits].every((needs) => needs(left) === needs(right)) &&
+    [...poolsWithQuota(left), ...poolsWithQuota(right)].every((pool) =>
+      needSameSums(rolesIn(left, pool), rolesIn(right, pool)),
+    ));
 
 /** Returns the totals after some agents have changed. `totals` stays as it is. */
 export function totalsAfter(
   totals: ClusterTotals,
   changes: readonly AgentChange[],
   roles = totals.consumption.roles,
+): ClusterTotals {
+  const whole = sumsAfter(totals, changes, roles);
+  const hasPools = totals.pools !== undefined || changes.some(([, after]) => isInPool(after));
+  if (whole === totals || !hasPools) return whole;
+  const changed = changesByPool(changes);
+  const pools = new Map(totals.pools ?? [[DEFAULT_POOL.name, totals]]);
+  for (const pool of new Set([...pools.keys(), ...changed.keys()])) {
+    const before = pools.get(pool) ?? totalsAdded([], []);
+    pools.set(pool, sumsAfter(before, changed.get(pool) ?? [], rolesIn(roles, pool)));
+  }
+  return withPools(whole, pools);
+}
+
+const isInPool = ({ agent }: AgentFacts): boolean => agent?.pool !== undefined;
+
+/** An agent that changes its pool leaves the one and joins the other, with all its allocations. */
+function changesByPool(changes: readonly AgentChange[]): ReadonlyMap<string, AgentChange[]> {
+  const byPool = new Map<string, AgentChange[]>();
+  const listOf = ({ agent }: AgentFacts) => entryOf(byPool, poolOf(agent).name, () => []);
+  for (const [before, after] of changes) {
+    const [left, joined] = [listOf(before), listOf(after)];
+    if (left !== joined) left.push([before, NO_FACTS]);
+    joined.push([left === joined ? before : NO_FACTS, after]);
+  }
+  return byPool;
+}
+
+/** Adds the pools to the cluster's totals, except those that have nothing left. */
+function withPools(whole: ClusterTotals, all: ReadonlyMap<string, ClusterTotals>): ClusterTotals {
+  const pools = [...all].filter(
+    ([, { total, liveCapacity, consumption }]) =>
+      !isEmpty(total) || !isEmpty(liveCapacity) || consumption.consumed.size > 0,
+  );
+  if (pools.every(([name]) => name === DEFAULT_POOL.name)) return whole;
+  const consumptions = new Map(pools.map(([name, { consumption }]) => [name, consumption]));
+  return {
+    ...whole,
+    consumption: { ...whole.consumption, pools: consumptions },
+    pools: new Map(pools),
+  };
+}
+
+/** Applies changes to the sums of the whole cluster, or of one pool. */
+function sumsAfter(
+  totals: ClusterTotals,
+  changes: readonly AgentChange[],
+  roles: readonly RoleSpec[],
 ): ClusterTotals {
   if (changes.length === 0 && roles === totals.consumption.roles) return totals;
   const less = totalsAdded(
@@ -96,7 +160,7 @@ function totalsAdded(changes: readonly AgentChange[], roles: readonly RoleSpec[]
   for (const { reservations } of agents)
     for (const { role, resources } of reservations) reserved.add(role, resources);
   return {
-    consumption: consumptionOf({ agents, allocations, roles, frameworks: [], filters: [] }),
+    consumption: sumConsumption({ agents, allocations, roles }),
     free: freeOn(agents, (agent) => roomBeside(agent, takenOn.get(agent) ?? [])),
     total: sumOf(agents.map((agent) => agent.total)),
     liveCapacity: sumOf(live.map((agent) => agent.allocatable ?? agent.total)),

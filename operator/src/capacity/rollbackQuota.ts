@@ -32,6 +32,13 @@ export interface RollbackQuota {
   readonly tier: Tier;
   readonly priority: number;
   readonly resources: Resources;
+  /** The amounts that are kept in each pool. */
+  readonly inPools?: readonly PoolAmounts[] | undefined;
+}
+
+interface PoolAmounts {
+  readonly name: string;
+  readonly resources: Resources;
 }
 
 /** The caches from which `RollbackQuota` is computed. */

@@ -220,13 +220,16 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
 
 /**
  * Returns a function that computes the quota veto for a host and caches the result. Without
- * reservations, the veto depends only on how the host's free room counts towards guarantees
- * (`freeBackingOf`). So hosts without reservations share cache entries.
+ * reservations, the veto depends only on the pool, and on how the host's free room counts towards
+ * guarantees (`freeBackingOf`). So hosts without reservations share cache entries.
  */
 function quotaVetoes({ quota }: Simulation, group: TaskGroup) {
   const known = new Map<AgentHost | string, ReturnType<typeof quotaVeto>>();
   return (host: AgentHost) => {
-    const key = host.reserved === undefined ? freeBackingOf(host.agent) : host;
+    const key =
+      host.reserved === undefined
+        ? freeBackingOf(host.agent) + (host.agent.pool?.name ?? '')
+        : host;
     if (!known.has(key)) known.set(key, quotaVeto(quota, requestOn(host, group)));
     return known.get(key);
   };

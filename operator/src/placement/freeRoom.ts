@@ -1,11 +1,14 @@
 import { attached } from '../../../common/model/attached.ts';
 import type { AgentId } from '../../../common/model/ids.ts';
 import { memoize } from '../../../common/model/memo.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
 import { excessGuarantees, freeBackingOf, isOffered } from '../allocator/backing.ts';
 import type { ClusterRoom } from '../allocator/guaranteeCheck.ts';
+import { rolesIn } from '../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot, Backing } from '../allocator/types.ts';
 import { freeOn } from '../capacity/agentRoom.ts';
+import { totalsIn } from '../capacity/clusterTotals.ts';
 import { clusterFigures } from './clusterFigures.ts';
 
 /**
@@ -42,6 +45,24 @@ function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
     tainted: { free: free.tainted, excess: excessFor(roles) },
   };
 }
+
+/** Returns the free resources of one pool's agents. */
+export function freeRoomIn(
+  snapshot: AllocatorSnapshot,
+  pool: string,
+): Pick<FreeRoom, 'free' | 'tainted'> {
+  const { roles, sums } = snapshot;
+  const agents = agentsByPool(snapshot.agents).get(pool) ?? [];
+  const free = sums
+    ? totalsIn(sums.totals(), pool).free
+    : freeOn(agents, clusterFigures(snapshot).roomOn);
+  const excess = groupsOf(agents).excessFor(rolesIn(roles, pool));
+  return { free: free.untainted, tainted: { free: free.tainted, excess } };
+}
+
+const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
+  Map.groupBy(agents, (agent) => poolOf(agent).name),
+);
 
 const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   const hasTainted = agents.some((agent) => isOffered(agent) && !agent.schedulable);

@@ -10,6 +10,7 @@ import {
   requestOn,
   withTask,
 } from './quotaChecks.ts';
+import { withoutVictim } from './quotaUse.ts';
 
 export interface GuaranteeInput {
   readonly snapshot: AllocatorSnapshot;
@@ -36,13 +37,4 @@ export class GuaranteeGuard {
   charge(group: TaskGroup, host: AgentHost): void {
     this.#use = withTask(this.#use, { ...requestOn(host, group), agent: host.agent.id }, 1);
   }
-}
-
-/**
- * Subtracts a victim from its role's consumption. The free resources stay the same, because the
- * victim's room goes to the task that preempts it.
- */
-function withoutVictim(use: QuotaUse, victim: ChargedTask): QuotaUse {
-  const { consumed, preemptible } = withTask(use, victim, -1);
-  return { ...use, consumed, ...(preemptible && { preemptible }) };
 }

@@ -28,7 +28,11 @@ export const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =
     ? group
     : {
         ...group,
-        replaces: { unreserved: hold.resources, inTier: checkedInTier(hold, group.tier) },
+        replaces: {
+          agent: hold.agent,
+          unreserved: hold.resources,
+          inTier: checkedInTier(hold, group.tier),
+        },
       };
 
 /**

@@ -217,7 +217,7 @@ export class Matcher {
     if (hold === undefined) guarantees?.charge(group, host);
     else this.#held.set(agent, this.#held.get(agent)?.filter((other) => other !== hold) ?? []);
     for (const each of [simulation, withoutHolders]) each?.place(group, { ...host });
-    if (hold !== undefined) simulation.refundHold(hold.role, subtract(hold.resources, reserved));
+    if (hold !== undefined) simulation.refundHold(hold, subtract(hold.resources, reserved));
     charge(placement);
     for (const [other, ranking] of this.#rankings) {
       if (other === group && own === undefined) ranking.notePlaced(agent);

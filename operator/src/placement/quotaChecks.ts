@@ -1,42 +1,38 @@
-import type { AgentId } from '../../../common/model/ids.ts';
 import { type Replaced, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
   fits,
-  isEmpty,
   min,
   NO_RESOURCES,
   type Resources,
-  shortfall,
-  subtract,
 } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
-import { freeBackingOf, reclaimableOn } from '../allocator/backing.ts';
+import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
-import { patched } from '../allocator/patchedMap.ts';
+import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { limitExcesses, type QuotaExcess } from '../allocator/quotaCheck.ts';
-import { type TierTask, tierExcesses } from '../allocator/tierCheck.ts';
-import type { AllocatorAgent, AllocatorSnapshot, RoleConsumption } from '../allocator/types.ts';
+import { tierExcesses } from '../allocator/tierCheck.ts';
+import type { AllocatorAgent, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { type RollbackQuota, withRollbackQuotas } from '../capacity/rollbackQuota.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
-import { clusterFigures } from './clusterFigures.ts';
 import type { AgentHost } from './fitChecks.ts';
-import { type FreeRoom, freeAfter, freeRoomOf } from './freeRoom.ts';
 import { ruleFor } from './preemption/rules.ts';
+import {
+  type ChargedTask,
+  mayBorrow,
+  poolAt,
+  type QuotaUse,
+  unreserved,
+  useIn,
+} from './quotaUse.ts';
 import type { Veto } from './vetoes.ts';
 
-/** The inputs of the quota checks. Only the guarantee check needs the free resources. */
-export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /**
-   * The rollback quotas of running updates. A job's rollback quota counts as consumed when another
-   * job asks for room.
-   */
-  readonly kept: readonly RollbackQuota[];
-}
+export { type ChargedTask, mayBorrow, type QuotaUse, quotaUseOf, withTask } from './quotaUse.ts';
 
 /** A veto by a limit or by a guarantee. */
 export interface QuotaVeto extends Veto {
@@ -51,6 +47,8 @@ export interface QuotaVeto extends Veto {
    */
   readonly resource: string;
   readonly limitOf?: string | undefined;
+  /** Set if the limit or guarantee is that of a pool. */
+  readonly pool?: string | undefined;
   /** The exceeded limits of the task's role and of its ancestor roles. Omits tier limits. */
   readonly excesses?: readonly QuotaExcess[];
   /** Returns true if stopping the given task can help to lift the veto. */
@@ -68,22 +66,13 @@ interface QuotaRequest
   readonly protectedBy?: string | undefined;
   /**
    * The agent on which the task would run. If unset, only vetoes that apply on every agent are
-   * found.
+   * found, or on every agent of `pool`.
    */
   readonly agent?: AllocatorAgent;
+  readonly pool?: string | undefined;
   /** The part of `resources` that would come from reservations. */
   readonly reserved?: Resources;
 }
-
-/**
- * Returns the resources that a task uses outside of reservations. Only these are charged to its
- * role, because a reservation is already charged in full.
- */
-const unreserved = ({
-  resources,
-  reserved,
-}: Pick<ChargedTask, 'resources' | 'reserved'>): Resources =>
-  reserved === undefined ? resources : subtract(resources, reserved);
 
 /**
  * Returns the quota that a successor takes over from the old task (`TaskGroup.replaces`). It takes
@@ -96,18 +85,8 @@ export function replacedBy(
 ): Replaced | undefined {
   if (role !== old.role || TIER_RANK[tier] > TIER_RANK[old.tier]) return undefined;
   const inTier = tier === old.tier ? add(old.resources, old.revocable) : undefined;
-  return { unreserved: unreserved(old), inRole: unreserved(old), inTier };
+  return { agent: old.agent, unreserved: unreserved(old), inRole: unreserved(old), inTier };
 }
-
-/**
- * True if the task may use another role's guaranteed room. A task may do so only if Mezzo can evict
- * it to reclaim the room.
- */
-export const mayBorrow = ({
-  tier,
-  protectedBy,
-}: Pick<TaskGroup, 'tier' | 'protectedBy'>): boolean =>
-  tier === 'preemptible' && protectedBy === undefined;
 
 /** True for a successor that adds nothing to the consumption of its role. */
 const needsNoMore = (request: QuotaRequest): boolean =>
@@ -152,13 +131,6 @@ export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup)
   agent,
   reserved: min(group.resources, reserved),
 });
-
-/** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
-export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly RollbackQuota[]): QuotaUse {
-  const { consumption } = clusterFigures(snapshot);
-  const hasGuarantees = snapshot.roles.some(({ guarantees }) => !isEmpty(guarantees));
-  return { ...consumption, kept, ...(hasGuarantees && freeRoomOf(snapshot)) };
-}
 
 interface QuotaCheck {
   readonly name: string;
@@ -211,7 +183,8 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
       const consumption = consumptionFor(use, request);
-      const room = { consumption, free, tainted, isPreemptible: mayBorrow(request) };
+      const pools = possiblePools(use, request);
+      const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
       const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
       if (hold === null) return undefined;
@@ -226,7 +199,7 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
         isGuaranteed(use, task, resource, request.role);
       return {
         code: 'HeldForGuarantee',
-        detail: hold.role,
+        detail: hold.role + inPool(use.pool),
         resource,
         limitOf,
         isEasedBy,
@@ -235,6 +208,20 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
     },
   },
 ];
+
+/** Returns the words that follow a limit or a guarantee of a pool in a message. */
+export const inPool = (pool: string | undefined): string =>
+  pool === undefined ? '' : ` in pool ${pool}`;
+
+const requestedPool = ({ agent, pool }: QuotaRequest): string | undefined =>
+  agent === undefined ? pool : poolOf(agent).name;
+
+/** Returns the pools with quotas in which the task may be charged. */
+function possiblePools(use: QuotaUse, request: QuotaRequest): readonly QuotaUse[] {
+  const pool = requestedPool(request);
+  const names = pool === undefined ? [...poolsWithQuota(use.roles)] : [pool];
+  return names.flatMap((name) => useIn(use, name) ?? []);
+}
 
 const usesUnreserved = (
   { resources, reserved = NO_RESOURCES }: ChargedTask,
@@ -276,18 +263,46 @@ export const SCHEDULER_CHECKS = QUOTA_CHECKS.filter((check) => !check.isInAlloca
 export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
 export const LIMIT_CHECKS = QUOTA_CHECKS.filter(({ name }) => name !== 'Guarantees');
 
-/** Runs `checks` in order, and returns the veto of the first check that fails. */
+/** Runs each of `checks` for the cluster and then for the task's pool. Returns the first veto. */
 export function quotaVeto(
   use: QuotaUse | undefined,
   request: QuotaRequest,
   checks = QUOTA_CHECKS,
 ): QuotaVeto | undefined {
   if (use === undefined) return undefined;
+  const hasPools = poolsWithQuota(use.roles).size > 0;
   for (const check of checks) {
-    const veto = check.veto(use, request);
+    const veto =
+      check.veto(use, request) ?? (hasPools ? poolVeto(use, request, [check]) : undefined);
     if (veto !== undefined) return veto;
   }
   return undefined;
+}
+
+/** Like `quotaVeto`, but applies only the quotas of the task's pool. */
+export function poolVeto(
+  use: QuotaUse | undefined,
+  request: QuotaRequest,
+  checks = QUOTA_CHECKS,
+): QuotaVeto | undefined {
+  const pool = requestedPool(request);
+  const scope = use && useIn(use, pool);
+  if (use === undefined || scope === undefined) return undefined;
+  const changesPool = request.replaces !== undefined && poolAt(use, request.replaces) !== pool;
+  const veto = quotaVeto(
+    scope,
+    changesPool ? { ...request, replaces: undefined } : request,
+    checks,
+  );
+  if (veto === undefined) return undefined;
+  const isHere = (task: ChargedTask): boolean => poolAt(use, task) === pool;
+  const { isEasedBy, isFutile } = veto;
+  return {
+    ...veto,
+    pool,
+    isEasedBy: (task) => isHere(task) && isEasedBy(task),
+    ...(isFutile && { isFutile: (task: ChargedTask) => isHere(task) && isFutile(task) }),
+  };
 }
 
 /**
@@ -323,12 +338,20 @@ function limitVeto(
   const sentences = Array.from(
     Map.groupBy(excesses, (each) => each.role),
     ([path, ofRole]) =>
-      `role ${path} is at its limit: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role`,
+      `role ${path} is at its limit${inPool(use.pool)}: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role`,
   );
   const summary = sentences.join('; ') + kept;
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
-  return { code, resource: excess.resource, limitOf: excess.role, excesses, summary, isEasedBy };
+  return {
+    code,
+    ...(use.pool && { detail: use.pool }),
+    resource: excess.resource,
+    limitOf: excess.role,
+    excesses,
+    summary,
+    isEasedBy,
+  };
 }
 
 function excessText({ resource, limit, consumed, requested }: QuotaExcess): string {
@@ -345,45 +368,4 @@ export function describeLimits(use: QuotaUse, request: QuotaRequest): string {
     return check.veto(use, request)?.summary ?? [];
   });
   return [...new Set(summaries)].join('; ');
-}
-
-/** The properties of a task that the quota checks read. */
-export interface ChargedTask extends TierTask {
-  readonly jobUid: string | undefined;
-  readonly protectedBy?: string | undefined;
-  readonly agent?: AgentId;
-  /** The part of `resources` that is charged to reservations. */
-  readonly reserved?: Resources;
-}
-
-/** Returns the quota usage with one task added (`by` = 1) or removed (`by` = -1). */
-export function withTask(use: QuotaUse, task: ChargedTask, by: 1 | -1): QuotaUse {
-  const charge = by === 1 ? add : subtract;
-  const charged = unreserved(task);
-  const backing = (task.agent && use.backings?.get(task.agent)) ?? 'untainted';
-  const held = add(task.resources, task.revocable);
-  const paths = pathAndAncestors(task.role);
-  const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
-  const preemptible =
-    use.preemptible &&
-    mayBorrow(task) &&
-    patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimableOn(backing, charged)));
-  const tierUse = patched(use.tierUse, paths, (tiers = {}) => ({
-    ...tiers,
-    [task.tier]: charge(tiers[task.tier] ?? NO_RESOURCES, held),
-  }));
-  // A new task uses up the rollback quota of its own job first.
-  const kept = use.kept.map((room) =>
-    by === 1 && room.jobUid === task.jobUid
-      ? { ...room, resources: shortfall(room.resources, task.resources) }
-      : room,
-  );
-  return {
-    ...use,
-    consumed,
-    tierUse,
-    kept,
-    ...(preemptible && { preemptible }),
-    ...freeAfter(use, task.agent, charged, by),
-  };
 }

@@ -7,15 +7,14 @@ import {
   type Resources,
   subtract,
 } from '../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { patched } from '../allocator/patchedMap.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
 import { type ChargedTask, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
+import { withoutHold } from './quotaUse.ts';
 import type { Refusal } from './refusals.ts';
 import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
@@ -210,12 +209,8 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /** Removes the charge of a hold whose task was placed, so that the role does not pay twice. */
-  refundHold(role: string, unreserved: Resources): void {
-    const refund = (sum = NO_RESOURCES): Resources => subtract(sum, unreserved);
-    this.#quota &&= {
-      ...this.#quota,
-      consumed: patched(this.#quota.consumed, pathAndAncestors(role), refund),
-    };
+  refundHold(hold: Pick<ExistingTask, 'role' | 'agent'>, unreserved: Resources): void {
+    this.#quota &&= withoutHold(this.#quota, hold, unreserved);
   }
 
   /** Charges a role for quota that it will need soon. `undo` cannot revert the charge. */

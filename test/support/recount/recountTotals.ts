@@ -23,12 +23,20 @@ export const recountTotals: Recount = ({ controllers: { allocation } }) => {
   };
 };
 
-function amountsIn({ consumption, reserved, free, ...capacities }: ClusterTotals) {
+function amountsIn({
+  consumption,
+  reserved,
+  free,
+  pools,
+  ...capacities
+}: ClusterTotals): Map<string, Resources> {
   const amounts = new Map<string, Resources>(Object.entries({ ...free, ...capacities }));
   const { consumed, preemptible, tierUse } = consumption;
   for (const [name, byRole] of Object.entries({ consumed, preemptible, reserved }))
     for (const [role, sum] of byRole ?? []) amounts.set(`${name} of ${role}`, sum);
   for (const [role, tiers] of tierUse ?? [])
     for (const [tier, sum] of Object.entries(tiers)) amounts.set(`tier ${tier} of ${role}`, sum);
+  for (const [pool, totals] of pools ?? [])
+    for (const [name, sum] of amountsIn(totals)) amounts.set(`${name} in pool ${pool}`, sum);
   return amounts;
 }

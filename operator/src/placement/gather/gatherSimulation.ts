@@ -1,5 +1,3 @@
-import { subtract, sumOf } from '../../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import { chargeTier } from '../../allocator/tierCheck.ts';
 import type { AgentRoom, Allocation, AllocatorAgent } from '../../allocator/types.ts';
@@ -9,6 +7,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsWithHolds, clusterFigures } from '../clusterFigures.ts';
 import type { AgentHost } from '../fitChecks.ts';
 import { type QuotaUse, quotaUseOf } from '../quotaChecks.ts';
+import { withoutHold } from '../quotaUse.ts';
 import { refusalsOf } from '../refusals.ts';
 import { Simulation, type SimulationInput } from '../simulation.ts';
 import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
@@ -85,10 +84,8 @@ function withoutOwnHolds(use: QuotaUse, { snapshot, role, holder }: SimulationSo
     .filter((agent) => roomOn(agent).taken.some(isOwn))
     .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
     .filter(isOwn);
-  if (charges.length === 0) return use;
-  const held = sumOf(charges.map(({ unreserved }) => unreserved));
-  const consumed = new Map(use.consumed);
-  for (const path of pathAndAncestors(role))
-    consumed.set(path, subtract(consumed.get(path) ?? {}, held));
-  return { ...use, consumed };
+  return charges.reduce(
+    (rest, { agent, unreserved }) => withoutHold(rest, { role, agent }, unreserved),
+    use,
+  );
 }

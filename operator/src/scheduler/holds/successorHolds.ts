@@ -182,7 +182,8 @@ export class SuccessorHolds implements HoldSource {
     const ending = live === undefined ? [] : [live];
     const quota = replacement.isPresumed ? undefined : replacedBy({ role, tier }, old);
     const keepsQuota = this.#keepsQuota(replacement, pending);
-    const replaces = quota && !keepsQuota ? { unreserved: quota.unreserved } : quota;
+    const replaces =
+      quota && !keepsQuota ? { agent: old.agent, unreserved: quota.unreserved } : quota;
     const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
     const request = this.#requestOf(whole, replacement, keepsQuota);
     replacement.isRoomless = request === undefined;

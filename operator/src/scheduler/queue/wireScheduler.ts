@@ -1,9 +1,9 @@
 import type { Metrics } from '../../../../common/ports/metrics.ts';
-import { consumptionWithoutOffers } from '../../allocator/quotaCheck.ts';
-import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
+import { hasGuarantees } from '../../allocator/poolRoles.ts';
 import { rollbackQuotasIn, withoutCharged } from '../../capacity/rollbackQuota.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
+import { quotaUseOf } from '../../placement/quotaUse.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
 import { StartTimes } from './startTimes.ts';
 import {
@@ -42,10 +42,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
       const awaitsQuota = world.quotas.size > 0 && current.some(({ awaited }) => awaited);
       if (kept.length === 0 && !awaitsQuota) return undefined;
       const gathered = allocation.snapshot();
-      return {
-        ...consumptionWithoutOffers(gathered.snapshot),
-        kept: withoutCharged(kept, gathered),
-      };
+      return quotaUseOf(gathered.snapshot, withoutCharged(kept, gathered));
     },
     workloads,
     kube,
@@ -63,7 +60,7 @@ function guaranteesAtRisk({
   loop: { state },
 }: Options): GuaranteeInput | undefined {
   const roles = state.roles();
-  if (guaranteedRoles(roles).resourceNames.size === 0) return undefined;
+  if (!hasGuarantees(roles)) return undefined;
   const victims = workloads.preempting().flatMap(({ role, records }) =>
     records.preemptions
       .filter((record) => isOpen(record) && record.rule === 'TierAboveVictims')

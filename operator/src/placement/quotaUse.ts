@@ -1,0 +1,209 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../common/model/memo.ts';
+import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
+import {
+  add,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  shortfall,
+  subtract,
+} from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { reclaimableOn } from '../allocator/backing.ts';
+import { patched } from '../allocator/patchedMap.ts';
+import { hasGuarantees, poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
+import { consumptionIn } from '../allocator/quotaCheck.ts';
+import type { TierTask } from '../allocator/tierCheck.ts';
+import type {
+  AllocatorAgent,
+  AllocatorSnapshot,
+  PoolConsumption,
+  RoleConsumption,
+} from '../allocator/types.ts';
+import type { RollbackQuota } from '../capacity/rollbackQuota.ts';
+import { agentsById, clusterFigures } from './clusterFigures.ts';
+import { type FreeRoom, freeAfter, freeRoomIn, freeRoomOf } from './freeRoom.ts';
+
+/** The inputs of the quota checks. Only the guarantee check needs the free resources. */
+export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
+  /**
+   * The rollback quotas of running updates. A job's rollback quota counts as consumed when another
+   * job asks for room.
+   */
+  readonly kept: readonly RollbackQuota[];
+  /** Only the pools that a Quota names are kept current. Read them with `useIn`. */
+  readonly pools?: ReadonlyMap<string, PoolConsumption & Partial<FreeRoom>> | undefined;
+  /** Gives the pool of a task's agent. */
+  readonly agents?: ReadonlyMap<AgentId, AllocatorAgent>;
+}
+
+/** Where a task is charged. With neither field, it counts in the whole cluster but in no pool. */
+export interface Location {
+  readonly agent?: AgentId | undefined;
+  /** The pool of a task that has no agent. */
+  readonly pool?: string | undefined;
+}
+
+/** The properties of a task that the quota checks read. */
+export interface ChargedTask extends TierTask, Location {
+  readonly jobUid: string | undefined;
+  readonly protectedBy?: string | undefined;
+  /** The part of `resources` that is charged to reservations. */
+  readonly reserved?: Resources;
+}
+
+/**
+ * Returns the resources that a task uses outside of reservations. Only these are charged to its
+ * role, because a reservation is already charged in full.
+ */
+export const unreserved = ({
+  resources,
+  reserved,
+}: Pick<ChargedTask, 'resources' | 'reserved'>): Resources =>
+  reserved === undefined ? resources : subtract(resources, reserved);
+
+/**
+ * True if the task may use another role's guaranteed room. A task may do so only if Mezzo can evict
+ * it to reclaim the room.
+ */
+export const mayBorrow = ({
+  tier,
+  protectedBy,
+}: Pick<TaskGroup, 'tier' | 'protectedBy'>): boolean =>
+  tier === 'preemptible' && protectedBy === undefined;
+
+/** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
+export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly RollbackQuota[]): QuotaUse {
+  const { roles } = snapshot;
+  return {
+    ...clusterFigures(snapshot).consumption,
+    kept,
+    ...(hasGuarantees(roles) && freeRoomOf(snapshot)),
+    ...(poolsWithQuota(roles).size > 0 && poolUsesOf(snapshot)),
+  };
+}
+
+const poolUsesOf = memoize((snapshot: AllocatorSnapshot) => {
+  const { consumption } = clusterFigures(snapshot);
+  const pools = Array.from(
+    poolsWithQuota(snapshot.roles),
+    (pool) =>
+      [pool, { ...consumptionIn(consumption, pool), ...freeRoomIn(snapshot, pool) }] as const,
+  );
+  return { pools: new Map(pools), agents: agentsById(snapshot.agents) };
+});
+
+export const poolAt = ({ agents }: QuotaUse, { agent, pool }: Location): string | undefined =>
+  agent === undefined ? pool : poolOf(agents?.get(agent)).name;
+
+const usesByPool = memoize((_use: QuotaUse) => new Map<string, QuotaUse>());
+
+/** Returns a pool as if it were a cluster of its own, or undefined if no Quota names the pool. */
+export function useIn(use: QuotaUse, pool: string | undefined): QuotaUse | undefined {
+  if (pool === undefined || !poolsWithQuota(use.roles).has(pool)) return undefined;
+  const { backings, anywhere } = use;
+  return entryOf(usesByPool(use), pool, () => ({
+    ...(use.pools?.get(pool) ?? consumptionIn(use, pool)),
+    ...(backings && { backings }),
+    ...(anywhere && { anywhere }),
+    roles: rolesIn(use.roles, pool),
+    pool,
+    kept: use.kept.flatMap(({ inPools, ...room }) => {
+      const { resources = NO_RESOURCES } = inPools?.find(({ name }) => name === pool) ?? {};
+      return isEmpty(resources) ? [] : { ...room, resources };
+    }),
+  }));
+}
+
+/** Changes the sums of the whole cluster, and in the same way those of some pools. */
+function changeSums(
+  use: QuotaUse,
+  names: readonly (string | undefined)[],
+  change: (scope: QuotaUse) => QuotaUse,
+): QuotaUse {
+  if (poolsWithQuota(use.roles).size === 0) return change(use);
+  const pools = new Map(use.pools ?? [[DEFAULT_POOL.name, consumptionIn(use, DEFAULT_POOL.name)]]);
+  for (const name of names) {
+    const scope = useIn(use, name);
+    if (scope?.pool !== undefined) pools.set(scope.pool, change(scope));
+  }
+  return { ...change(use), pools };
+}
+
+/**
+ * Returns the quota usage with one task added (`by` = 1) or removed (`by` = -1). Pass `pools` for a
+ * task whose pool is not certain yet.
+ */
+export function withTask(
+  use: QuotaUse,
+  task: ChargedTask,
+  by: 1 | -1,
+  pools: readonly (string | undefined)[] = [poolAt(use, task)],
+): QuotaUse {
+  const lessTask = <Part extends Pick<ChargedTask, 'resources'>>(part: Part): Part => ({
+    ...part,
+    resources: shortfall(part.resources, task.resources),
+  });
+  // A new task uses up the rollback quota of its own job first.
+  const kept = use.kept.map((room) => {
+    if (by === -1 || room.jobUid !== task.jobUid) return room;
+    const inPools = room.inPools?.map((part) =>
+      pools.includes(part.name) ? lessTask(part) : part,
+    );
+    return { ...lessTask(room), ...(inPools && { inPools }) };
+  });
+  return changeSums(use, pools, (scope) => ({
+    ...scope,
+    kept,
+    ...consumptionAfter(scope, task, by),
+    ...(scope === use && { tierUse: tierUseAfter(use, task, by) }),
+    ...freeAfter(scope, task.agent, unreserved(task), by),
+  }));
+}
+
+/**
+ * Subtracts a victim from its role's consumption. The free resources stay the same, because the
+ * victim's room goes to the task that preempts it.
+ */
+export const withoutVictim = (use: QuotaUse, victim: ChargedTask): QuotaUse =>
+  changeSums(use, [poolAt(use, victim)], (scope) => ({
+    ...scope,
+    ...consumptionAfter(scope, victim, -1),
+  }));
+
+/** Subtracts the unreserved `amounts` of a hold from its role's consumption. */
+export const withoutHold = (
+  use: QuotaUse,
+  hold: Pick<ChargedTask, 'role' | 'agent'>,
+  amounts: Resources,
+): QuotaUse =>
+  changeSums(use, [poolAt(use, hold)], (scope) => ({
+    ...scope,
+    consumed: patched(scope.consumed, pathAndAncestors(hold.role), (sum = {}) =>
+      subtract(sum, amounts),
+    ),
+  }));
+
+function consumptionAfter(use: QuotaUse, task: ChargedTask, by: 1 | -1): PoolConsumption {
+  const charge = by === 1 ? add : subtract;
+  const charged = unreserved(task);
+  const backing = (task.agent && use.backings?.get(task.agent)) ?? 'untainted';
+  const paths = pathAndAncestors(task.role);
+  const consumed = patched(use.consumed, paths, (sum = {}) => charge(sum, charged));
+  if (use.preemptible === undefined || !mayBorrow(task)) return { consumed };
+  const reclaimable = reclaimableOn(backing, charged);
+  return {
+    consumed,
+    preemptible: patched(use.preemptible, paths, (sum = {}) => charge(sum, reclaimable)),
+  };
+}
+
+function tierUseAfter({ tierUse }: QuotaUse, task: ChargedTask, by: 1 | -1) {
+  const held = add(task.resources, task.revocable);
+  return patched(tierUse, pathAndAncestors(task.role), (tiers = {}) => ({
+    ...tiers,
+    [task.tier]: (by === 1 ? add : subtract)(tiers[task.tier] ?? NO_RESOURCES, held),
+  }));
+}
