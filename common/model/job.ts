@@ -32,6 +32,8 @@ export interface PlacementConstraint {
   readonly ofGang?: true;
   /** True for the rule that `spec.pools` implies. Its values are in the order of preference. */
   readonly isPoolList?: true;
+  /** True for the rule that closes the later pools during a Pool's `fallbackSeconds`. */
+  readonly isPoolWait?: true;
 }
 
 /** True for a rule that a user wrote; false for a rule derived from claims. */

@@ -1,4 +1,5 @@
-import type { PlacementConstraint } from './job.ts';
+import type { PlacementConstraint, TaskGroup } from './job.ts';
+import { memoize } from './memo.ts';
 import { comparePaths } from './rolePaths.ts';
 
 /** A kind of node that roles share on its own. Each agent is in exactly one pool. */
@@ -52,3 +53,9 @@ export function poolsToTry(
   if (names === undefined) return pools.toSorted(byOrder);
   return names.flatMap((name) => pools.find((pool) => pool.name === name) ?? []);
 }
+
+/** Returns the group as its workload defines it, whichever pools `fallbackSeconds` closes now. */
+export const withoutPoolWait = memoize((group: TaskGroup): TaskGroup => {
+  const constraints = group.constraints.filter(({ isPoolWait }) => !isPoolWait);
+  return constraints.length === group.constraints.length ? group : { ...group, constraints };
+});
