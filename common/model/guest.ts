@@ -17,6 +17,7 @@ export const GUEST_SETTING = {
   role: 'mezzo.dev/role',
   tier: 'mezzo.dev/tier',
   priority: 'mezzo.dev/priority',
+  pools: 'mezzo.dev/pools',
   gang: 'mezzo.dev/gang',
   gangSize: 'mezzo.dev/gang-size',
   gangTimeout: 'mezzo.dev/gang-timeout-seconds',
@@ -89,6 +90,8 @@ export interface Guest {
   readonly isProtected?: true | undefined;
   /** True if it was deleted while its node is not ready, so that nothing will report its end. */
   readonly isLost: boolean;
+  /** The only pools in which it starts, in the order in which it tries them. */
+  readonly pools?: readonly string[] | undefined;
   readonly gang?: GuestGang | undefined;
   /** Why its settings are refused. A gated guest stays gated; any other counts as production. */
   readonly fault?: (JobFault & { readonly unknownRole?: string }) | undefined;

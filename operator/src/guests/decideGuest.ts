@@ -83,6 +83,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
       ? evictability(pod, tier, facts)
       : { isEvictable: false }),
     isLost: facts.isNodeDown && pod.metadata.deletionTimestamp !== undefined,
+    pools: settings.pools,
     gang: joinsGang ? settings.gang : undefined,
     fault,
   };

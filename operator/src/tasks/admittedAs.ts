@@ -12,6 +12,17 @@ const AdmittedAs = z.object({
   set: z.string().regex(/^[a-z0-9-]{1,63}$/),
   instance: z.int().min(0),
   at: z.iso.datetime(),
+  /** The requirements that the release adds to each term of the Pod's node affinity. */
+  pin: z
+    .array(
+      z.object({
+        key: z.string(),
+        operator: z.enum(['In', 'NotIn', 'DoesNotExist']),
+        values: z.array(z.string()).optional(),
+      }),
+    )
+    .min(1)
+    .optional(),
 });
 
 /** The terms on which a guest was released: the value of `ADMITTED_AS`. */

@@ -13,8 +13,9 @@ import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
+import { poolListOf } from '../../placement/guestRules.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
-import type { AdmittedAs } from '../../tasks/admittedAs.ts';
+import { type AdmittedAs, admittedAsOf } from '../../tasks/admittedAs.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
@@ -44,6 +45,7 @@ function readNeeds(pod: GuestPod): Needs {
   const { owner } = pod.guest;
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
   const placement = { ...readPlacement(pod, namespace), countsLostPods: true };
+  const constraints = poolListOf(pod);
   const terms = {
     role,
     tier,
@@ -51,6 +53,7 @@ function readNeeds(pod: GuestPod): Needs {
     resources,
     revocable,
     spread: isService(pod),
+    ...(constraints.length > 0 && { constraints }),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
     ...(ownerKindOf(owner).isService && { service: ownerKeyOf(namespace, owner) }),
     ...rightsOf(pod),
@@ -62,7 +65,7 @@ function readNeeds(pod: GuestPod): Needs {
   const rules = { ...placement, labels: controllerOf(pod)?.uid ?? placement.labels };
   return {
     shape: shortHash(JSON.stringify([terms, rules, claims, pod.spec.resourceClaims]), 10),
-    group: { ...terms, jobKey, jobUid: jobKey, constraints: [], placement },
+    group: { ...terms, jobKey, jobUid: jobKey, constraints, placement },
   };
 }
 
@@ -90,7 +93,9 @@ export function releasedPod(
   // The value of a PriorityClass needs no record, because it cannot change.
   const priority = readSettings(pod).priority ?? 0;
   const { uid = '', labels, annotations } = pod.metadata;
-  const terms: AdmittedAs = { uid, role, tier, priority, set, instance, at: isoTime(nowMs) };
+  // A Pod that is placed again has no gate, so its pin cannot change.
+  const { pin } = admittedAsOf(pod) ?? {};
+  const terms: AdmittedAs = { uid, role, tier, priority, set, instance, at: isoTime(nowMs), pin };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {
     ...pod,

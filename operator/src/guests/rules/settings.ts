@@ -1,9 +1,11 @@
 import { ADMITTED_LABEL, GUEST_SETTING, type GuestGang } from '../../../../common/model/guest.ts';
 import { TIERS, type Tier } from '../../../../common/model/job.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
+import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
+import { JobPools } from '../../../../common/schema/crd/pool.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
@@ -15,6 +17,7 @@ export interface Settings {
   readonly role: string | undefined;
   readonly tier: Tier | undefined;
   readonly priority: number | undefined;
+  readonly pools: readonly string[] | undefined;
   readonly gangName: string | undefined;
   readonly gang: GuestGang | undefined;
   /** Describes the first setting that is invalid. */
@@ -50,6 +53,11 @@ const REQUESTS: Format<Resources> = {
   expected: 'requests such as cpu=500m,memory=1Gi',
 };
 
+const POOLS: Format<readonly string[]> = {
+  parse: (text) => JobPools.safeParse([...new Set(text.match(/[^\s,]+/g))]).data,
+  expected: `up to ${MAX_POOLS} names of pools with commas between them, such as reserved,gpu/Tesla-T4`,
+};
+
 const MAX_QUOTED = 80;
 
 const KEYS: readonly string[] = Object.values(GUEST_SETTING);
@@ -77,6 +85,7 @@ export function readSettings(pod: Pod): Settings {
   }
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
+  const pools = read(GUEST_SETTING.pools, POOLS);
   const size = read(GUEST_SETTING.gangSize, wholeNumber(1, MAX_GANG_SIZE));
   const children = read(GUEST_SETTING.children, wholeNumber(1, MAX_GANG_SIZE - 1));
   const requests = read(GUEST_SETTING.childRequests, REQUESTS);
@@ -95,6 +104,7 @@ export function readSettings(pod: Pod): Settings {
     role: settingOf(pod, GUEST_SETTING.role),
     tier,
     priority,
+    pools,
     gangName: named ?? (children === undefined ? undefined : pod.metadata.name),
     gang: members ? { ...members, ...timeout } : undefined,
     error: errors[0],
