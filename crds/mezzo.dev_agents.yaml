@@ -72,6 +72,11 @@ spec:
           description: Release of the kernel.
           jsonPath: .status.hardware.kernel.release
           priority: 1
+        - name: Pool
+          type: string
+          description: Pool of the agent, unless that is default.
+          jsonPath: .status.pool
+          priority: 1
         - name: Ready
           type: string
           description: 'Status of the condition Ready: True, False or Unknown.'
@@ -525,6 +530,10 @@ spec:
                         psi:
                           description: True when the kernel reports pressure stall information.
                           type: boolean
+                pool:
+                  description: Name of the pool of the agent. Absent in the pool default.
+                  type: string
+                  maxLength: 127
                 capacity:
                   description: >-
                     Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign

@@ -18,6 +18,10 @@ export const PLATFORM_REASONS = [
         'The quota is less than its sub-roles are guaranteed. Raise it, lower theirs, or set `spec.force`.',
       GuaranteesAboveCapacity:
         'All guarantees together exceed the live agents. Lower them, add nodes, or set `spec.force`.',
+      PoolNotFound:
+        'An entry of `spec.pools` names no pool. The rest of the Quota holds. Create the Pool, or correct the name.',
+      PoolEmpty:
+        'The Quota holds, but one of its pools has no live agent. Check the spelling of the value, unless the pool is scaled to zero.',
       WithinBounds: 'In `OverCommitted`, consumption is within the limits.',
       AboveBounds:
         'In `OverCommitted`, consumption exceeds a limit, or guarantees exceed the live agents. The message has the amounts.',

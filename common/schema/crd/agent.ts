@@ -76,6 +76,7 @@ export const AgentSpec = z
 
 export const AgentStatus = StatusBase.extend({
   hardware: HardwareInventory.optional(),
+  pool: text(127, 'Name of the pool of the agent. Absent in the pool default.').optional(),
   capacity: ResourceAmounts.optional().describe(
     'Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign and the requests of lost tasks.',
   ),

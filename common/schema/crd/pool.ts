@@ -1,7 +1,8 @@
 import { z } from 'zod';
 import { MAX_POOLS } from '../../model/pools.ts';
+import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
-import { labelKey, labels, patterned, seconds } from './fields.ts';
+import { count, labelKey, labels, patterned, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 
 export const PoolName = patterned(
@@ -59,7 +60,26 @@ const PoolSpec = z
     }),
   );
 
-const PoolStatus = StatusBase.extend({});
+/** A list in a status, with one entry for each pool. */
+export const byPool = <Shape extends z.ZodRawShape>(description: string, shape: Shape) =>
+  z
+    .array(z.object({ name: text(127, 'Name of the pool.'), ...shape }))
+    .max(MAX_POOLS + 1)
+    .optional()
+    .meta(kube({ description, list: { keys: ['name'] } }));
+
+const FIGURES = {
+  agents: count('Number of agents.'),
+  capacity: ResourceAmounts.describe('Resources that Mezzo may offer on these agents.'),
+  allocated: ResourceAmounts.describe('Resources allocated to tasks on these agents.'),
+};
+
+const PoolStatus = StatusBase.extend({
+  agents: count('Number of agents in all pools of this object.').optional(),
+  capacity: ResourceAmounts.optional().describe('Resources that Mezzo may offer on these agents.'),
+  allocated: ResourceAmounts.optional().describe('Resources allocated to tasks on these agents.'),
+  pools: byPool('The pools that have agents: one, or with byLabel one for each value.', FIGURES),
+});
 
 export const Pool = z.object({ spec: PoolSpec, status: bornUnobserved(PoolStatus) }).meta(
   kube({

@@ -5,7 +5,7 @@ import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, RolePathField, roleIsImmutable, text } from './fields.ts';
 import { withValue } from './intOrString.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
-import { PoolName } from './pool.ts';
+import { byPool, PoolName } from './pool.ts';
 
 /**
  * Returns CEL that is true unless the guarantee of `key` exceeds its limit. It uses `withValue` so
@@ -157,6 +157,12 @@ export const QuotaStatus = StatusBase.extend({
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',
   ),
   headroom: ResourceAmounts.optional().describe('Resources remaining until the limit is reached.'),
+  pools: byPool('Consumption and headroom in each existing pool that the quota names.', {
+    consumed: ResourceAmounts.describe('Resources counted against the quota of the pool.'),
+    headroom: ResourceAmounts.describe(
+      'Resources remaining until the limit in the pool is reached.',
+    ),
+  }),
   tiers: z
     .array(
       z.object({

@@ -5,6 +5,7 @@ import { bornUnobserved, StatusBase, Tier } from './common.ts';
 import { count, patterned, RolePathField, roleIsImmutable, seconds, text } from './fields.ts';
 import { kube } from './kubeMeta.ts';
 import { Notify, Receivers } from './notices.ts';
+import { byPool } from './pool.ts';
 
 /**
  * Bounds of a role's weight. Mesos has no bounds, but Mezzo stores weights in thousandths, which
@@ -196,6 +197,22 @@ export const RoleStatus = StatusBase.extend({
     'Resources that would be freed if the jobs of the role and of the roles below requested only what they need; see status.sizing of the jobs.',
   ),
   tasks: count('Live tasks of the role and of the roles below.').optional(),
+  pools: byPool(
+    'The role and its sub-roles in each pool where they have tasks, demand or a quota. Absent while no agent is in a Pool.',
+    {
+      dominantShare: text(
+        32,
+        'The largest fraction of any one resource of the pool that they hold.',
+      ),
+      allocated: ResourceAmounts.describe('Resources allocated to their tasks in the pool.'),
+      entitlement: ResourceAmounts.optional().describe('The part of the pool that is due to them.'),
+      borrowed: ResourceAmounts.optional().describe('Resources held beyond that entitlement.'),
+      guaranteed: ResourceAmounts.describe(
+        'Resources of the pool guaranteed to the role by quota.',
+      ),
+      limit: ResourceAmounts.describe("Limits in the pool under the role's own quota."),
+    },
+  ),
   receivers: Receivers,
 });
 

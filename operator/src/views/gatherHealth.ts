@@ -7,7 +7,7 @@ import type { RoleConsumption } from '../allocator/types.ts';
 import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
-import { GuaranteeTree } from '../platform/role/judgeQuotas.ts';
+import { GuaranteeTree } from '../platform/role/guaranteeTrees.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';

@@ -72,6 +72,11 @@ spec:
           description: Release of the kernel.
           jsonPath: .status.hardware.kernel.release
           priority: 1
+        - name: Pool
+          type: string
+          description: Pool of the agent, unless that is default.
+          jsonPath: .status.pool
+          priority: 1
         - name: Ready
           type: string
           description: 'Status of the condition Ready: True, False or Unknown.'
@@ -539,6 +544,10 @@ spec:
                           type: boolean
                       x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-preserve-unknown-fields: true
+                pool:
+                  description: Name of the pool of the agent. Absent in the pool default.
+                  type: string
+                  maxLength: 127
                 capacity:
                   description: >-
                     Resources that Mezzo may offer: the allocatable resources of the node minus status.foreign

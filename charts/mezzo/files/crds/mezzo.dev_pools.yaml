@@ -28,6 +28,31 @@ spec:
           type: integer
           description: Work tries the pool with the lowest order first.
           jsonPath: .spec.order
+        - name: By label
+          type: string
+          description: The node label whose values make the pools.
+          jsonPath: .spec.byLabel
+          priority: 1
+        - name: Agents
+          type: integer
+          description: Agents in the pools of this object.
+          jsonPath: .status.agents
+        - name: CPU
+          type: string
+          description: CPUs that Mezzo may offer on these agents.
+          jsonPath: .status.capacity.cpus
+        - name: Allocated CPU
+          type: string
+          description: CPUs allocated to tasks there.
+          jsonPath: .status.allocated.cpus
+        - name: GPUs
+          type: string
+          description: GPUs that Mezzo may offer on these agents.
+          jsonPath: .status.capacity.gpus
+        - name: Allocated GPUs
+          type: string
+          description: GPUs allocated to tasks there.
+          jsonPath: .status.allocated.gpus
         - name: Ready
           type: string
           description: 'Status of the condition Ready: True, False or Unknown.'
@@ -174,4 +199,66 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
+                agents:
+                  description: Number of agents in all pools of this object.
+                  type: integer
+                  minimum: 0
+                  maximum: 2147483647
+                capacity:
+                  description: Resources that Mezzo may offer on these agents.
+                  type: object
+                  maxProperties: 32
+                  additionalProperties:
+                    description: 'Quantity: 500m, 2, 1Gi.'
+                    type: string
+                    maxLength: 32
+                allocated:
+                  description: Resources allocated to tasks on these agents.
+                  type: object
+                  maxProperties: 32
+                  additionalProperties:
+                    description: 'Quantity: 500m, 2, 1Gi.'
+                    type: string
+                    maxLength: 32
+                pools:
+                  description: 'The pools that have agents: one, or with byLabel one for each value.'
+                  type: array
+                  maxItems: 65
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - agents
+                      - capacity
+                      - allocated
+                    properties:
+                      name:
+                        description: Name of the pool.
+                        type: string
+                        maxLength: 127
+                      agents:
+                        description: Number of agents.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      capacity:
+                        description: Resources that Mezzo may offer on these agents.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      allocated:
+                        description: Resources allocated to tasks on these agents.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
               x-kubernetes-preserve-unknown-fields: true

@@ -763,6 +763,41 @@ spec:
                     description: 'Quantity: 500m, 2, 1Gi.'
                     type: string
                     maxLength: 32
+                pools:
+                  description: Consumption and headroom in each existing pool that the quota names.
+                  type: array
+                  maxItems: 65
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - consumed
+                      - headroom
+                    properties:
+                      name:
+                        description: Name of the pool.
+                        type: string
+                        maxLength: 127
+                      consumed:
+                        description: Resources counted against the quota of the pool.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      headroom:
+                        description: Resources remaining until the limit in the pool is reached.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 tiers:
                   description: Consumption and headroom of each tier that has limits.
                   type: array

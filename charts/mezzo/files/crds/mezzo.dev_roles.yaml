@@ -546,6 +546,73 @@ spec:
                   type: integer
                   minimum: 0
                   maximum: 2147483647
+                pools:
+                  description: >-
+                    The role and its sub-roles in each pool where they have tasks, demand or a quota. Absent
+                    while no agent is in a Pool.
+                  type: array
+                  maxItems: 65
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - dominantShare
+                      - allocated
+                      - guaranteed
+                      - limit
+                    properties:
+                      name:
+                        description: Name of the pool.
+                        type: string
+                        maxLength: 127
+                      dominantShare:
+                        description: The largest fraction of any one resource of the pool that they hold.
+                        type: string
+                        maxLength: 32
+                      allocated:
+                        description: Resources allocated to their tasks in the pool.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      entitlement:
+                        description: The part of the pool that is due to them.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      borrowed:
+                        description: Resources held beyond that entitlement.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      guaranteed:
+                        description: Resources of the pool guaranteed to the role by quota.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                      limit:
+                        description: Limits in the pool under the role's own quota.
+                        type: object
+                        maxProperties: 32
+                        additionalProperties:
+                          description: 'Quantity: 500m, 2, 1Gi.'
+                          type: string
+                          maxLength: 32
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                 receivers:
                   description: State of the receivers in spec.notify.
                   type: array

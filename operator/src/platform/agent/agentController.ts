@@ -203,8 +203,10 @@ function agentStatus(
     ready,
     { kind: 'Agent', generation, nowIso },
   );
+  const { pool: _former, ...stored } = agent.status ?? {};
   return {
-    ...agent.status,
+    ...stored,
+    ...(known.pool && { pool: known.pool.name }),
     observedGeneration: generation,
     capacity: formatResources(known.total),
     foreign: formatResources(ledger.foreign.get(id) ?? NO_RESOURCES),

@@ -1,34 +1,22 @@
 import { rolePath } from '../../../../common/model/ids.ts';
 import { TIERS } from '../../../../common/model/job.ts';
-import {
-  add,
-  amountOf,
-  max,
-  type Resources,
-  subtract,
-} from '../../../../common/model/resources.ts';
-import { parentPath, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
-import type { TierUse } from '../../allocator/tierCheck.ts';
 import {
   type QuotaValues,
   quotaAsked,
   quotaInEffect,
   type RoleTable,
 } from '../../capacity/roleTable.ts';
+import { CHECKS_ACROSS_POOLS, type QuotaEdit } from './checksAcrossPools.ts';
+import { firstFault } from './firstFault.ts';
+import { type GuaranteeTree, GuaranteeTrees, quotaIn } from './guaranteeTrees.ts';
+import { type ClusterUse, isLive, type ScopeUse, useOfPool } from './scopeUse.ts';
 
-export interface JudgeInput {
+export interface JudgeInput extends ClusterUse {
   readonly table: Pick<RoleTable, 'quotaOf' | 'withoutRole'>;
-  /**
-   * Resources that each role and its sub-roles consume through tasks and reservations, as quotas
-   * count them.
-   */
-  readonly consumed: ReadonlyMap<string, Resources>;
-  /** Usage of tasks by tier and role; absent while no quota limits a tier. */
-  readonly tierUse?: TierUse;
-  /** Capacity of the live agents. */
-  readonly capacity: Resources;
 }
 
 export type QuotaVerdict =
@@ -46,17 +34,13 @@ const QUOTA_FAULTS = [
 ] as const;
 type QuotaFault = (typeof QUOTA_FAULTS)[number];
 
-interface Candidate {
-  readonly path: string;
-  readonly quota: QuotaObject;
-  readonly asked: QuotaValues;
-  /** The values currently in effect. */
-  readonly former: QuotaValues;
+/** The part of an edit that is for the whole cluster, or for one pool. */
+interface Candidate extends Omit<QuotaEdit, 'trees'> {
   /** All guarantees as they would be with this quota. */
   readonly tree: GuaranteeTree;
 }
 
-type Check = (candidate: Candidate, input: JudgeInput) => string | undefined;
+type Check = (candidate: Candidate, use: ScopeUse) => string | undefined;
 
 /**
  * The checks of a new quota; `spec.force` skips them. They refuse only changes that make things
@@ -91,17 +75,17 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
     const isNew = quota.status?.inEffect === undefined && quota.spec.force !== true;
     if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
   }
-  let tree: GuaranteeTree | undefined;
+  let trees: GuaranteeTrees | undefined;
   for (const quota of waiting.toSorted(byAge)) {
     if (until !== undefined && verdicts.has(until)) break;
     const path = quota.spec.role;
     const asked = quotaAsked(quota);
-    tree ??= new GuaranteeTree(values);
-    tree.set(path, asked);
+    trees ??= new GuaranteeTrees(values, (pool) => isLive(input, pool));
+    trees.set(path, asked);
     const former = values.get(path) ?? { guarantees: {}, limits: {} };
-    const verdict = judge({ path, quota, asked, former, tree }, input);
+    const verdict = judge({ path, asked, former, trees }, input);
     verdicts.set(quota.metadata.name, verdict);
-    if (verdict.kind !== 'inEffect' || withoutRole.has(path)) tree.set(path, former);
+    if (verdict.kind !== 'inEffect' || withoutRole.has(path)) trees.set(path, former);
   }
   return verdicts;
 }
@@ -118,12 +102,27 @@ export const isDecided = ({ spec, status, metadata }: QuotaObject): boolean =>
   spec.force === true ||
   (status?.inEffect !== undefined && status.inEffect.generation === (metadata.generation ?? 0));
 
-function judge(candidate: Candidate, input: JudgeInput): QuotaVerdict {
+function judge(edit: QuotaEdit, use: ClusterUse): QuotaVerdict {
   for (const reason of QUOTA_FAULTS) {
-    const message = CHECKS[reason](candidate, input);
+    const message =
+      CHECKS[reason]({ ...edit, tree: edit.trees.cluster }, use) ??
+      faultInPools(reason, edit, use) ??
+      CHECKS_ACROSS_POOLS[reason]?.(edit, use);
     if (message !== undefined) return { kind: 'refused', reason, message };
   }
   return { kind: 'inEffect' };
+}
+
+function faultInPools(reason: QuotaFault, edit: QuotaEdit, use: ClusterUse): string | undefined {
+  for (const asked of edit.asked.pools ?? []) {
+    const pool = asked.name;
+    // A refusal would lift the limits too, and the pool's first agent would be filled past them.
+    if (reason === 'GuaranteesAboveCapacity' && !isLive(use, pool)) continue;
+    const [former, tree] = [quotaIn(edit.former, pool), edit.trees.inPool(pool)];
+    const message = CHECKS[reason]({ path: edit.path, asked, former, tree }, useOfPool(use, pool));
+    if (message !== undefined) return `in pool ${pool}, ${message}`;
+  }
+  return undefined;
 }
 
 /** The API server makes this check too, but not between `gpus` and `nvidia.com/gpu`. */
@@ -137,7 +136,7 @@ function guaranteeAboveLimit({ asked }: Candidate): string | undefined {
 
 function limitBelowConsumption(
   { path, asked, former }: Candidate,
-  { consumed }: JudgeInput,
+  { consumed }: ScopeUse,
 ): string | undefined {
   return firstFault(asked.limits, (name, limit) => {
     const has = amountOf(consumed.get(path) ?? {}, name);
@@ -152,7 +151,7 @@ function limitBelowConsumption(
 
 function tierLimitBelowConsumption(
   { path, asked, former }: Candidate,
-  { tierUse }: JudgeInput,
+  { tierUse }: ScopeUse,
 ): string | undefined {
   for (const tier of TIERS) {
     const use = tierUse?.get(path)?.[tier] ?? {};
@@ -206,7 +205,7 @@ function belowGuaranteesOfChildren({ path, asked, former, tree }: Candidate): st
 
 function guaranteesAboveCapacity(
   { asked, former, tree }: Candidate,
-  { capacity }: JudgeInput,
+  { capacity }: ScopeUse,
 ): string | undefined {
   const all = tree.ofAll();
   return firstFault(asked.guarantees, (name, guarantee) => {
@@ -219,74 +218,7 @@ function guaranteesAboveCapacity(
   });
 }
 
-function firstFault(
-  amounts: Resources,
-  faultOf: (name: string, amount: number) => string | undefined,
-): string | undefined {
-  for (const name of Object.keys(amounts).toSorted()) {
-    const fault = faultOf(name, amounts[name] ?? 0);
-    if (fault !== undefined) return fault;
-  }
-  return undefined;
-}
-
 const format = formatQuantity;
-
-/**
- * Guarantees across the role tree. A role is owed its own guarantee or the sum of its sub-roles'
- * guarantees, whichever is larger.
- */
-export class GuaranteeTree {
-  readonly #values: Map<string, QuotaValues>;
-  readonly #below = new Map<string, Resources>();
-
-  constructor(values: ReadonlyMap<string, QuotaValues>) {
-    this.#values = new Map(values);
-    const paths = new Set([...values.keys()].flatMap((path) => pathAndAncestors(path)));
-    const childrenFirst = [...paths].toSorted((left, right) => right.length - left.length);
-    for (const path of childrenFirst) {
-      const own = values.get(path)?.guarantees ?? {};
-      const owed = max(own, this.ofChildren(path));
-      const parent = parentPath(path) ?? '';
-      this.#below.set(parent, add(this.#below.get(parent) ?? {}, owed));
-    }
-  }
-
-  /** Replaces the values of one role, and corrects the sums of its ancestors. */
-  set(path: string, values: QuotaValues): void {
-    const owedTo = (role: string) =>
-      max(this.#values.get(role)?.guarantees ?? {}, this.ofChildren(role));
-    const before = pathAndAncestors(path).map((role) => [role, owedTo(role)] as const);
-    this.#values.set(path, values);
-    for (const [role, owed] of before) {
-      const parent = parentPath(role) ?? '';
-      this.#below.set(parent, subtract(add(this.ofChildren(parent), owedTo(role)), owed));
-    }
-  }
-
-  ofChildren(path: string): Resources {
-    return this.#below.get(path) ?? {};
-  }
-
-  ofAll(): Resources {
-    return this.ofChildren('');
-  }
-
-  /**
-   * Returns the upper bound for the guarantees of a role's sub-roles. The bound is the role's own
-   * guarantee for the resource, or its limit if it has no guarantee.
-   */
-  boundOf(
-    path: string,
-    name: string,
-  ): { readonly field: 'guarantees' | 'limits'; readonly amount: number } | undefined {
-    const { guarantees, limits } = this.#values.get(path) ?? { guarantees: {}, limits: {} };
-    const guarantee = guarantees[name];
-    if (guarantee !== undefined) return { field: 'guarantees', amount: guarantee };
-    const limit = limits[name];
-    return limit === undefined ? undefined : { field: 'limits', amount: limit };
-  }
-}
 
 function byAge(left: QuotaObject, right: QuotaObject): number {
   const keyOf = ({ metadata }: QuotaObject): string =>

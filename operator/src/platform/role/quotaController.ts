@@ -1,28 +1,35 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { ClusterTotals } from '../../allocator/types.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares } from '../../reservations/reservedShares.ts';
-import type { Controller } from '../../runtime/controller.ts';
+import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { decideGuaranteeOccupied, withShareWarning } from './decideShareWarnings.ts';
 import { isDecided, judgeQuota, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
 import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
+import { clusterUse, type QuotaTotals } from './scopeUse.ts';
 
 interface QuotaControllerOptions extends RefreshOptions {
   /** Returns the current totals. Held room counts as consumed unless `withoutHolds` is true. */
-  readonly totals: (withoutHolds: boolean) => Pick<ClusterTotals, 'consumption' | 'liveCapacity'>;
+  readonly totals: (withoutHolds: boolean) => QuotaTotals;
 }
 
 /** Judges Quotas and updates their status. An edit takes effect only once it is judged. */
 export function createQuotaController(options: QuotaControllerOptions): Controller {
   const { world } = options;
+  const edits = editsFirst(world.quotas);
+  const withPools = () =>
+    world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
   return {
     name: 'quota',
-    ...editsFirst(world.quotas),
+    ...edits,
+    watches: [
+      ...edits.watches,
+      watch(world.pools, (event) => (isSpecChange(event) ? withPools() : [])),
+    ],
     async reconcile(name) {
       const quota = world.quotas.get({ name });
       // The cache replaces an invalid Quota with a substitute. The substitute is enforced but gets
@@ -45,8 +52,8 @@ async function writeQuota(
   const totals = options.totals(!isDecided(quota) && quota.status?.inEffect === undefined);
   const figures = {
     table: roleTableOf(world.roles.list(), world.quotas.list()),
-    consumed: totals.consumption.consumed,
-    capacity: totals.liveCapacity,
+    ...clusterUse(totals),
+    poolObjects: world.pools.list(),
     reservedShares: (limits: Resources) => reservedShares(world, quota.spec.role, limits),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };

@@ -1,14 +1,15 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { TIERS } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { amountOf, equal, type Resources, subtract } from '../../../../common/model/resources.ts';
-import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { PoolObject, QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import { poolNamed } from '../../../../common/schema/poolTable.ts';
 import {
   formatQuantity,
   formatResources,
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../../common/schema/quantity.ts';
-import type { TierUse } from '../../allocator/tierCheck.ts';
 import type { TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import type { ReservedShare } from '../../capacity/describeReserved.ts';
@@ -21,14 +22,14 @@ import {
 } from '../../capacity/roleTable.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
-import { GuaranteeTree, type QuotaVerdict } from './judgeQuotas.ts';
+import { decidePoolNames } from './decidePoolNames.ts';
+import { GuaranteeTrees } from './guaranteeTrees.ts';
+import type { QuotaVerdict } from './judgeQuotas.ts';
+import { type ClusterUse, isLive, livePools, type ScopeUse, useOfPool } from './scopeUse.ts';
 
-export interface QuotaFigures {
+export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
-  readonly consumed: ReadonlyMap<string, Resources>;
-  /** Usage of tasks by tier and role. */
-  readonly tierUse?: TierUse;
-  readonly capacity: Resources;
+  readonly poolObjects: readonly PoolObject[];
   /** Returns the Reservations that count against these limits of the Quota's role. */
   readonly reservedShares: (limits: Resources) => readonly ReservedShare[];
 }
@@ -56,13 +57,15 @@ export function quotaStatus(
   const inEffect = effectAfter(quota, verdict);
   const decided = { ...quota, status: { ...quota.status, inEffect } };
   const values = quotaInEffect(decided);
-  const consumed = figures.consumed.get(quota.spec.role) ?? {};
   const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
-  const tree = treeWith(table, decided);
-  const over = overCommitted(values, { consumed, tierUse }, tree, figures);
+  const over = overCommitted(quota.spec.role, values, figures);
+  const pools = existing(values, figures.poolObjects).map((pool) => ({
+    name: pool.name,
+    ...consumption(quota.spec.role, pool, useOfPool(figures, pool.name)),
+  }));
   const unknown = table.withoutRole.has(quota.spec.role)
     ? roleNotFound(quota.spec.role)
-    : undefined;
+    : decidePoolNames(values, figures.poolObjects, livePools(figures));
   const ready =
     verdict.kind === 'refused' ? refusal(verdict, inEffect) : (unknown ?? accepted(quota, over));
   const conditions = withMainCondition(quota.status?.conditions, ready, observation);
@@ -70,9 +73,20 @@ export function quotaStatus(
     observedGeneration: generation,
     conditions: withCondition(conditions, over, generation, nowIso),
     inEffect,
-    consumed: formatWithZeros({ ...values.limits, ...values.guarantees }, consumed),
-    headroom: formatWithZeros(values.limits, subtract(values.limits, consumed)),
+    ...consumption(quota.spec.role, values, figures),
+    ...(pools.length > 0 && { pools }),
     ...(values.tierLimits === undefined ? {} : { tiers: tierRows(values.tierLimits, tierUse) }),
+  };
+}
+
+const existing = ({ pools = [] }: QuotaValues, objects: readonly PoolObject[]) =>
+  pools.filter(({ name }) => poolNamed(objects, name) !== undefined);
+
+function consumption(role: string, { limits, guarantees }: QuotaValues, use: ScopeUse) {
+  const consumed = use.consumed.get(role) ?? {};
+  return {
+    consumed: formatWithZeros({ ...limits, ...guarantees }, consumed),
+    headroom: formatWithZeros(limits, subtract(limits, consumed)),
   };
 }
 
@@ -86,6 +100,10 @@ function accepted({ spec }: QuotaObject, over: ConditionValue): ConditionValue {
       amounts: limits,
       chosen: 'lower',
     })),
+    ...(spec.pools ?? []).flatMap(({ name, guarantees, limits }) => [
+      { field: `guarantees of pool ${name}`, amounts: guarantees, chosen: 'larger' },
+      { field: `limits of pool ${name}`, amounts: limits, chosen: 'lower' },
+    ]),
   ];
   const notes = maps
     .filter(({ amounts }) => hasGpuConflict(amounts))
@@ -117,12 +135,12 @@ function effectAfter(
   verdict: QuotaVerdict,
 ): NonNullable<QuotaStatus['inEffect']> {
   if (verdict.kind === 'refused') return quota.status?.inEffect ?? { generation: 0 };
-  const { guarantees, limits, tierLimits } = quotaAsked(quota);
+  const asked = quotaAsked(quota);
+  const { tierLimits, pools } = asked;
   return {
     generation: quota.metadata.generation ?? 0,
-    guarantees: formatResources(guarantees),
-    // Keeps zeros: a limit of zero forbids the resource.
-    limits: formatWithZeros(limits, limits),
+    ...formatAmounts(asked),
+    ...(pools && { pools: pools.map((pool) => ({ name: pool.name, ...formatAmounts(pool) })) }),
     ...(tierLimits === undefined
       ? {}
       : {
@@ -134,17 +152,29 @@ function effectAfter(
   };
 }
 
+const formatAmounts = ({ guarantees, limits }: QuotaValues) => ({
+  guarantees: formatResources(guarantees),
+  // Keeps zeros: a limit of zero forbids the resource.
+  limits: formatWithZeros(limits, limits),
+});
+
 const valuesIn = memoize(
   (specs: RoleTable['specs']): ReadonlyMap<string, QuotaValues> =>
     new Map(specs.map((spec) => [spec.path, spec])),
 );
-const treeOf = memoize((specs: RoleTable['specs']) => new GuaranteeTree(valuesIn(specs)));
+const lastTrees = memoize((_specs: RoleTable['specs']) => new Map<string, GuaranteeTrees>());
 
-function treeWith({ specs, withoutRole }: RoleTable, decided: QuotaObject): GuaranteeTree {
-  const [{ role }, values] = [decided.spec, quotaInEffect(decided)];
-  const counted = valuesIn(specs).get(role)?.guarantees ?? {};
-  if (withoutRole.has(role) || equal(counted, values.guarantees)) return treeOf(specs);
-  return new GuaranteeTree(new Map(valuesIn(specs)).set(role, values));
+function treesWith(figures: QuotaFigures, role: string, values: QuotaValues): GuaranteeTrees {
+  const { specs, withoutRole } = figures.table;
+  const build = (all: ReadonlyMap<string, QuotaValues>) =>
+    new GuaranteeTrees(all, (pool) => isLive(figures, pool));
+  const { guarantees = {}, pools } = valuesIn(specs).get(role) ?? {};
+  const isCounted = equal(guarantees, values.guarantees) && equalJson(pools, values.pools);
+  if (!isCounted && !withoutRole.has(role))
+    return build(new Map(valuesIn(specs)).set(role, values));
+  const [known, live] = [lastTrees(specs), livePools(figures).join()];
+  if (!known.has(live)) known.clear();
+  return entryOf(known, live, () => build(valuesIn(specs)));
 }
 
 function refusal(
@@ -169,12 +199,11 @@ const IN_EFFECT: ConditionValue = {
  * Computes the OverCommitted condition. It is True if the cluster cannot meet a quota that is in
  * effect, because the quota was forced, Reservations exceed it, or agents are gone or closed.
  */
-function overCommitted(
-  { limits, guarantees, tierLimits }: QuotaValues,
-  { consumed, tierUse }: { readonly consumed: Resources; readonly tierUse: TierAmounts },
-  tree: GuaranteeTree,
-  { capacity, reservedShares }: QuotaFigures,
-): ConditionValue {
+function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures): ConditionValue {
+  const { limits, guarantees, tierLimits } = values;
+  const { capacity, reservedShares, poolObjects } = figures;
+  const [consumed = {}, tierUse = {}] = [figures.consumed.get(role), figures.tierUse?.get(role)];
+  const trees = treesWith(figures, role, values);
   const exceeded = Object.entries(limits).filter(
     ([name, limit]) => amountOf(consumed, name) > limit,
   );
@@ -184,15 +213,15 @@ function overCommitted(
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),
+    ...aboveCapacity(guarantees, trees.ofAll(), capacity),
+    ...existing(values, poolObjects).flatMap((pool) => {
+      const use = useOfPool(figures, pool.name);
+      return [
+        ...aboveLimits(pool.limits, use.consumed.get(role) ?? {}, ''),
+        ...aboveCapacity(pool.guarantees, trees.inPool(pool.name).ofAll(), use.capacity),
+      ].map((part) => `in pool ${pool.name}, ${part}`);
+    }),
   ];
-  const all = tree.ofAll();
-  for (const name of Object.keys(guarantees).toSorted()) {
-    const missing = amountOf(all, name) - amountOf(capacity, name);
-    if (missing > 0)
-      parts.push(
-        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, missing)} more than the live agents have`,
-      );
-  }
   if (parts.length > 0)
     return {
       type: 'OverCommitted',
@@ -219,4 +248,15 @@ function aboveLimits(limits: Resources, consumed: Resources, of: string): readon
         `${name}: consumed ${formatQuantity(name, has)} is ${over} above the limit ${formatQuantity(name, limit)}${of}`,
       ];
     });
+}
+
+function aboveCapacity(own: Resources, all: Resources, capacity: Resources): readonly string[] {
+  const missing = subtract(all, capacity);
+  return Object.keys(own)
+    .filter((name) => name in missing)
+    .sort()
+    .map(
+      (name) =>
+        `${name}: guarantees of all roles add up to ${formatQuantity(name, amountOf(all, name))}, ${formatQuantity(name, amountOf(missing, name))} more than the live agents have`,
+    );
 }

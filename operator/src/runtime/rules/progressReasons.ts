@@ -86,6 +86,7 @@ export const OUTLOOKS = {
     GuaranteeAboveLimit: FAILED,
     DuplicatePath: NEEDS_OBJECT,
     RoleNotFound: NEEDS_OBJECT,
+    PoolNotFound: NEEDS_OBJECT,
     GuaranteesAboveParent: NEEDS_OBJECT,
     BelowGuaranteesOfChildren: NEEDS_OBJECT,
     LimitBelowConsumption: NEEDS_TIME,
