@@ -1,9 +1,9 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { selects } from '../../../common/model/labelSelector.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import { USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { groupPlacement } from './groupPlacement.ts';
-import { selects } from './podRules/labelSelector.ts';
 
 interface Sources {
   readonly budgets: { byIndex(index: string, value: string): readonly DisruptionBudget[] };

@@ -1,11 +1,11 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { selects, selectsAll } from '../../../common/model/labelSelector.ts';
 import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
 import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { brokenConstraint } from './constraints.ts';
 import { checksReading, type FitContext, failedCheck } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
-import { selects, selectsAll } from './podRules/labelSelector.ts';
 import { termMatchesPod } from './podRules/podCounter.ts';
 import type { SeenCluster } from './podRules/seen.ts';
 import { topologyOf } from './podRules/spreading.ts';

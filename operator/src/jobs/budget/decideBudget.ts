@@ -1,10 +1,10 @@
 import { equalJson, shortHash } from '../../../../common/model/hash.ts';
 import { rolePath } from '../../../../common/model/ids.ts';
 import { jobKeyOf } from '../../../../common/model/job.ts';
+import { selects } from '../../../../common/model/labelSelector.ts';
 import { ANNOTATION, LABEL } from '../../../../common/model/labels.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { selects } from '../../placement/podRules/labelSelector.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 import { groupLabels } from '../../tasks/buildTaskPod.ts';
 import { hasLeft } from '../../tasks/discovery.ts';

@@ -1,9 +1,9 @@
+import { selects } from '../../../../common/model/labelSelector.ts';
 import type {
   LabelSelector,
   PodPlacement,
   PodTerm,
 } from '../../../../common/model/podPlacement.ts';
-import { selects } from './labelSelector.ts';
 import type { Namespaces, PodCounter, PodLookup } from './seen.ts';
 
 type Neighbour = Pick<PodPlacement, 'namespace' | 'labels'>;

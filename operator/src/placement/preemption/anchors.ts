@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { selects } from '../../../../common/model/labelSelector.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { groupPlacement } from '../groupPlacement.ts';
-import { selects } from '../podRules/labelSelector.ts';
 import type { PlacementRules } from '../podRules/placementRules.ts';
 import { termMatchesPod } from '../podRules/podCounter.ts';
 import type { SeenCluster, SeenPod } from '../podRules/seen.ts';

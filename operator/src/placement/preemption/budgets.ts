@@ -1,6 +1,6 @@
+import { selects } from '../../../../common/model/labelSelector.ts';
 import type { DisruptionBudget, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
-import { selects } from '../podRules/labelSelector.ts';
 
 /** A limit on evictions. All Pods under the same limit share one `EvictionLimit` object. */
 export interface EvictionLimit {

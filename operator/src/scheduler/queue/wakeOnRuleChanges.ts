@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { selects } from '../../../../common/model/labelSelector.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { isNodeChange } from '../../capacity/changes.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { selects } from '../../placement/podRules/labelSelector.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import type { World } from '../../runtime/world.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';

@@ -1,6 +1,7 @@
 import { shortHash } from '../../../../../common/model/hash.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
+import { selects } from '../../../../../common/model/labelSelector.ts';
 import { LABEL, PLACEHOLDER_LABEL } from '../../../../../common/model/labels.ts';
 import type { LabelSelector, PodTerm } from '../../../../../common/model/podPlacement.ts';
 import { add } from '../../../../../common/model/resources.ts';
@@ -8,7 +9,6 @@ import { ANY_DEVICE } from '../../../../../common/model/taints.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { POD_SETS } from '../../../../../common/schema/mezzoKinds.ts';
 import { groupPlacement } from '../../../placement/groupPlacement.ts';
-import { selects } from '../../../placement/podRules/labelSelector.ts';
 import {
   containerResources,
   RESTRICTED_CONTAINER,

@@ -1,4 +1,4 @@
-import type { LabelRequirement, LabelSelector } from '../../../../common/model/podPlacement.ts';
+import type { LabelRequirement, LabelSelector } from './podPlacement.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
