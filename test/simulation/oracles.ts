@@ -42,6 +42,8 @@ export const ORACLES = {
   due: 'an instance starts in time if room is free, owed to it or gathered for it',
   hopeless: 'an instance that cannot run delays no other, and holds nothing',
   gangs: 'a gang runs no instance or at least minCount',
+  pools: 'a task starts in the first of its pools that has room, and a gang in one pool',
+  shares: 'each role gets its share of each pool, and its status shows that share',
   holds: 'every hold has an owner and an end, and survives a restart',
   release: 'a guest is released once, to a node, and only when no other gate is left',
   untouched: 'a guest gets no finalizer, and keeps what its author wrote',

@@ -11,6 +11,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { listedPools } from '../safety/facts/nodePools.ts';
 import { eventsAbout, isActive, isGated, isRelease, isReleased } from './guestFacts.ts';
 
 // The references of the stories know only jobs. This file presents the guests of one owner as a job.
@@ -68,6 +69,7 @@ export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
       priority: Number(labels['mezzo.dev/priority'] ?? 0),
       instances: pods.filter(isActive).length + finished.length,
       podTemplate: pod,
+      pools: listedPools(pod),
       // The last ready Pod of a Deployment is evicted last.
       ...(ownerReferences?.[0]?.kind === 'ReplicaSet' && { sla: { minAvailable: 1 } }),
       ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),

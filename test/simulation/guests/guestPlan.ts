@@ -21,8 +21,9 @@ export function guestTemplate(name: string, plan: GuestPlan): PodTemplateSpec {
     ...(tier !== undefined && { 'mezzo.dev/tier': tier }),
     ...(priority !== undefined && { 'mezzo.dev/priority': String(priority) }),
   };
+  const list = plan.pools && { 'mezzo.dev/pools': plan.pools.join() };
   return {
-    metadata: { labels, annotations: { ...metadata?.annotations, ...annotations } },
+    metadata: { labels, annotations: { ...metadata?.annotations, ...list, ...annotations } },
     spec: { ...spec, ...podSpec },
   };
 }

@@ -16,7 +16,7 @@ import {
 import { largest, waitersSince } from '../safety/facts/demand.ts';
 import { isReady } from '../safety/facts/facts.ts';
 import { type PodRecord, settingOf } from '../safety/facts/podRecord.ts';
-import type { Quota } from '../safety/facts/quotaRules.ts';
+import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts';
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
 import type { Finding } from '../untidy/finding.ts';
 import type { StoredEvent } from './guestFacts.ts';
@@ -67,6 +67,12 @@ const mayBeHeld = ({ facts, sinceMs, guest }: Subject, name: Resource, role?: st
 
 const poolsOn = ({ reservations, sinceMs }: Subject, { metadata }: Node) =>
   reservations.possibleOn(metadata.name, sinceMs);
+
+/** Returns a Quota for the cluster, and for each pool that it names. */
+const withItsPools = (quota: Quota): readonly Quota[] => [
+  quota,
+  ...poolsNamedBy([quota]).map((pool) => quotaIn(quota, pool)),
+];
 
 const quotasAbove = ({ quotas, sinceMs, guest }: Subject): readonly Quota[] =>
   quotas.possible(sinceMs).filter(({ role }) => isWithin(guest.role, role));
@@ -132,6 +138,7 @@ const ABOUT_AGENTS: readonly (readonly [RegExp, AgentTest])[] = [
     ({ quotas, sinceMs }, _node, role) =>
       quotas
         .possible(sinceMs)
+        .flatMap(withItsPools)
         .some((quota) => isWithin(quota.role, role) && namesIn(quota.guarantees).length > 0),
   ],
   [
@@ -174,8 +181,9 @@ const SENTENCES: readonly (readonly [
       ),
   ],
   [
-    /^role (\S+) is at its limit/,
-    (subject, role) => isAtLimit(subject, role, ({ limits }) => limits),
+    /^role (\S+) is at its limit(?:.*? pool ([\w./-]*\w))?/,
+    (subject, role, pool) =>
+      isAtLimit(subject, role, (quota) => (pool ? quotaIn(quota, pool) : quota).limits),
   ],
   [
     /limits tier (\S+) of role (\S+)/,
@@ -208,6 +216,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
   TierNotAllowed: (subject) => mayRoleBe(subject, (spec) => spec?.tiers !== undefined),
   QuotaExceeded: (subject) =>
     quotasAbove(subject)
+      .flatMap(withItsPools)
       .flatMap(({ limits, tierLimits }) => [limits, tierLimits[subject.guest.tier] ?? {}])
       .some((limit) =>
         namesIn(subject.guest.amounts).some(
@@ -221,9 +230,13 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
     const hasRules = waitersSince(facts, sinceMs).some(
       (waiter) => waiter.owner === guest.owner && waiter.hasRules,
     );
-    return (
-      hasRules || sum(nodes, (node) => copiesIn(sizeOf(node), guest.amounts)) < gangSize(subject)
-    );
+    const pools = Map.groupBy(nodes, ({ metadata }) => facts.certainPoolOf(metadata.name, sinceMs));
+    const limited = poolsNamedBy(quotasAbove(subject));
+    const isLargeEnough = ([pool, inPool]: [string | undefined, Node[]]): boolean =>
+      pool !== undefined &&
+      !limited.includes(pool) &&
+      sum(inPool, (node) => copiesIn(sizeOf(node), guest.amounts)) >= gangSize(subject);
+    return hasRules || ![...pools].some(isLargeEnough);
   },
   NamespaceNotAllowed: undefined,
   InvalidSetting: undefined,

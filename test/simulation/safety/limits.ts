@@ -4,14 +4,14 @@ import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
 import type { PodRecord } from './facts/podRecord.ts';
-import type { Quota } from './facts/quotaRules.ts';
+import { type Quota, quotaIn } from './facts/quotaRules.ts';
 import { poolsWithin, totalOf } from './facts/reservations.ts';
 import { Vacancies } from './facts/vacancies.ts';
 
 /**
- * No launch passes a limit or a tier limit of its role or of a role above it. If several specs of a
- * Quota may be in effect, the highest limit counts. In a role that is above a limit already, an
- * update may reuse the quota of an old task, unless another launch has used it.
+ * No launch passes a limit of its role or of a role above it: in the cluster, in its tier, or in its
+ * pool. If several specs of a Quota may be in effect, the highest limit counts. In a role that is
+ * above a limit already, an update may reuse the quota of an old task, unless another launch has used it.
  * Source: docs/concepts/roles-and-quotas.md and reservations.md; docs/reference/update-rules.md.
  */
 export function limits(books: Books): Check {
@@ -45,7 +45,7 @@ interface Launch {
   readonly by: string;
 }
 
-/** Yields the limit and the tier limit of a Quota on one resource, with the use after the launch. */
+/** Yields the limits of a Quota on one resource, with the use after the launch. */
 function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
   const { facts } = books;
   const { tier } = launched;
@@ -55,13 +55,24 @@ function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
   const tasks = facts
     .knownTo(by)
     .filter((task) => isWithin(task.role, role) && !facts.isLost(task));
-  if (!isInReservation(books, launched, name))
+  const chargeOf = (task: PodRecord) => Math.max(0, amountIn(task) - (task.reserved[name] ?? 0));
+  const isReserved = isInReservation(books, launched, name);
+  const pool = specs.every(({ pools }) => pools) ? facts.certainPoolOf(launched.node) : undefined;
+  if (!isReserved && pool !== undefined)
+    yield {
+      kind: 'a role passes its limit in a pool',
+      payer: `role ${role} in pool ${pool}`,
+      used: leastConsumed(books, { role, tasks, name, pool }),
+      limit: Math.max(...specs.map((spec) => quotaIn(spec, pool).limits[name] ?? Infinity)),
+      chargeOf: (task: PodRecord) => (facts.poolsOf(task.node).includes(pool) ? chargeOf(task) : 0),
+    };
+  if (!isReserved)
     yield {
       kind: 'a role passes its limit',
       payer: `role ${role}`,
       used: leastConsumed(books, { role, tasks, name }),
       limit: Math.max(...specs.map((spec) => spec.limits[name] ?? Infinity)),
-      chargeOf: (task: PodRecord) => Math.max(0, amountIn(task) - (task.reserved[name] ?? 0)),
+      chargeOf,
     };
   const inTier = (task: PodRecord): number => (task.tier === tier ? amountIn(task) : 0);
   yield {
@@ -77,18 +88,24 @@ interface Use {
   readonly role: string;
   readonly tasks: readonly PodRecord[];
   readonly name: Resource;
+  /** If set, only the nodes that are certain to be in this pool count. */
+  readonly pool?: string;
 }
 
 /**
  * Returns the least that a role consumes: its reservations, used or not, and its tasks outside of
  * them. A task in a reservation of an ancestor is charged to that ancestor alone.
  */
-function leastConsumed({ facts, reservations }: Books, { role, tasks, name }: Use): number {
+function leastConsumed(
+  { facts, reservations }: Books,
+  { role, tasks, name, pool: only }: Use,
+): number {
   const nodes = new Set([
     ...facts.nodes.map(({ metadata }) => metadata.name),
     ...tasks.map(({ node }) => node),
   ]);
   return sum([...nodes], (node) => {
+    if (only !== undefined && facts.certainPoolOf(node) !== only) return 0;
     const here = tasks.filter((task) => task.node === node);
     const inPools = sum(here, ({ reserved }) => reserved[name]);
     const outside = sum(here, ({ amounts }) => amounts[name]) - inPools;
@@ -136,9 +153,16 @@ export function isOverLimit(
     (name) => !isReleased(pod) || (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
   );
   const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;
-  const passes = ({ role, limits: roleLimits, tierLimits }: Quota, name: Resource): boolean => {
-    const pods = [...facts.aliveSince(sinceMs), ...arriving].filter((other) =>
-      isWithin(other.role, role),
+  const passes = (quota: Quota, name: Resource, pool: string | undefined): boolean => {
+    const {
+      role,
+      limits: roleLimits,
+      tierLimits,
+    } = pool === undefined ? quota : quotaIn(quota, pool);
+    const pods = [...facts.aliveSince(sinceMs), ...arriving].filter(
+      (other) =>
+        isWithin(other.role, role) &&
+        (pool === undefined || other.node === '' || facts.poolsOf(other.node).includes(pool)),
     );
     const reserved = sum(facts.nodes, ({ metadata }) =>
       totalOf(poolsWithin(reservations.possibleOn(metadata.name), role), name),
@@ -155,7 +179,10 @@ export function isOverLimit(
       .possible(sinceMs)
       .some(
         (quota) =>
-          isWithin(record.role, quota.role) && unchecked.some((name) => passes(quota, name)),
+          isWithin(record.role, quota.role) &&
+          unchecked.some((name) =>
+            [undefined, ...facts.poolsOf(record.node)].some((pool) => passes(quota, name, pool)),
+          ),
       )
   );
 }

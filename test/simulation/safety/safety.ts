@@ -12,6 +12,7 @@ import { Reservations } from './facts/reservations.ts';
 import { gangs } from './gangs.ts';
 import { instances } from './instances.ts';
 import { limits } from './limits.ts';
+import { pools } from './pools.ts';
 import { successors } from './successors.ts';
 import { victims } from './victims.ts';
 
@@ -22,6 +23,7 @@ const CHECKS = {
   successor: successors,
   victim: victims,
   gangs,
+  pools,
 } as const satisfies { readonly [Name in Oracle]?: (books: Books) => Check };
 
 export interface Safety {

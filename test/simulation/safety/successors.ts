@@ -235,7 +235,12 @@ const EXCUSES: readonly ((facts: Facts, gap: Gap) => boolean)[] = [
     );
     return own.length > 1 || own.some(({ atMs }) => atMs > gap.stoppedMs);
   },
-  // A Role, a Quota, a Reservation or a budget changed.
+  // A node moved to another pool.
+  (facts, { stoppedMs }) =>
+    facts.nodeNames.some(
+      (node) => facts.certainPoolOf(node, stoppedMs - facts.lagMs - REACTION_MS) === undefined,
+    ),
+  // A Role, a Quota, a Pool, a Reservation or a budget changed.
   (facts, gap) =>
     unseenEdits(facts, gap).some(({ plural }) => plural !== 'nodes' && !plural.endsWith('jobs')),
   // A node closed. The successor may have been meant for another node than the old instance's.

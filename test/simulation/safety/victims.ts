@@ -26,6 +26,7 @@ import {
 import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { deploymentOf, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
 
@@ -177,11 +178,28 @@ function isOccupant(
   return !isFellow && !(isEnding && stopped.atMs < sinceMs);
 }
 
-/** Whether all instances of the taker fit, even if all rivals and all guarantees are served first. */
+/** Whether one pool has room for the taker. A wait for an earlier pool may close any pool to it. */
 function surelyFits(moment: Moment, taker: Waiter): boolean {
-  const { facts, quotas, reservations, occupants, sinceMs } = moment;
+  const { facts, occupants, sinceMs } = moment;
   if (taker.hasRules || occupants.some(({ pod }) => pod.spec.affinity?.podAntiAffinity))
     return false;
+  if (facts.pools.since(sinceMs).some((pools) => pools.some(({ spec }) => spec.fallbackSeconds)))
+    return false;
+  const poolsOf = (node: string) => facts.poolsOf(node, sinceMs);
+  const members = occupants.filter(
+    (record) => record.owner === taker.owner && readGang(facts, record),
+  );
+  return [...new Set(facts.nodeNames.flatMap(poolsOf))].some(
+    (pool) =>
+      members.every(({ node }) => facts.certainPoolOf(node, sinceMs) === pool) &&
+      surelyFitsIn(moment, taker, pool),
+  );
+}
+
+/** Whether all instances of the taker fit, even if all rivals and all guarantees are served first. */
+function surelyFitsIn(moment: Moment, taker: Waiter, pool: string): boolean {
+  const { facts, quotas, reservations, occupants, sinceMs } = moment;
+  const ofPool = quotasIn(quotas.possible(sinceMs), pool);
   const size = largest(taker);
   const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
   // Work of a lower tier has a hold on free room only while an update replaces it.
@@ -198,11 +216,18 @@ function surelyFits(moment: Moment, taker: Waiter): boolean {
   const needed =
     taker.count +
     sum(rivals, (rival) => rival.count * displaced(largest(rival))) +
-    displaced(perResource((name) => quotas.guaranteedBelow(undefined, name, sinceMs)));
+    displaced(
+      perResource(
+        (name) =>
+          quotas.guaranteedBelow(undefined, name, sinceMs) +
+          guaranteedBelow(ofPool, undefined, name),
+      ),
+    );
   const reserved = (node: string, name: Resource) =>
     totalOf(reservations.possibleOn(node, sinceMs), name);
   const onNodes = sum(facts.nodes, ({ metadata: { name: node }, status }) => {
     if (facts.hasEdit({ metadata: { name: node } }, sinceMs) || !isOpen(facts.node(node))) return 0;
+    if (facts.certainPoolOf(node, sinceMs) !== pool) return 0;
     const pods = occupants.filter((record) => record.node === node);
     const free = (name: Resource): number =>
       (readAmounts(status?.allocatable)[name] ?? 0) -
@@ -211,22 +236,27 @@ function surelyFits(moment: Moment, taker: Waiter): boolean {
     const slots = Number(status?.allocatable?.['pods'] ?? Infinity) - pods.length;
     return Math.min(slots, copiesIn(perResource(free), size));
   });
-  const underLimits = quotas
-    .possible(sinceMs)
-    .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
-    .flatMap(({ role, limits, tierLimits }) => {
-      const tasks = occupants.filter((record) => isWithin(record.role, role));
-      const used = (name: Resource): number =>
-        sum(tasks, ({ amounts }) => amounts[name]) +
-        sum(facts.nodes, ({ metadata }) => reserved(metadata.name, name));
-      return [limits, ...taker.ranks.map(({ tier }) => tierLimits[tier] ?? {})].map((limit) =>
-        copiesIn(
-          perResource((name) => (limit[name] ?? Infinity) - used(name)),
-          size,
-        ),
-      );
-    });
-  return Math.min(onNodes, ...underLimits) >= needed;
+  const underLimits = (specs: readonly Quota[], charged: readonly PodRecord[]) =>
+    specs
+      .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
+      .flatMap(({ role, limits, tierLimits }) => {
+        const tasks = charged.filter((record) => isWithin(record.role, role));
+        const used = (name: Resource): number =>
+          sum(tasks, ({ amounts }) => amounts[name]) +
+          sum(facts.nodes, ({ metadata }) => reserved(metadata.name, name));
+        return [limits, ...taker.ranks.map(({ tier }) => tierLimits[tier] ?? {})].map((limit) =>
+          copiesIn(
+            perResource((name) => (limit[name] ?? Infinity) - used(name)),
+            size,
+          ),
+        );
+      });
+  const inPool = occupants.filter(({ node }) => facts.poolsOf(node, sinceMs).includes(pool));
+  const allowed = [
+    ...underLimits(quotas.possible(sinceMs), occupants),
+    ...underLimits(ofPool, inPool),
+  ];
+  return Math.min(onNodes, ...allowed) >= needed;
 }
 
 /** Whether the victim's owner has just deleted its job or scaled it down, which deletes Pods too. */

@@ -6,6 +6,7 @@ import {
   ADHOC_JOBS,
   API_VERSION,
   CRON_JOBS,
+  POOLS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -36,6 +37,8 @@ export interface PodPlan {
   /** A label that several jobs may share. The label `app` is the name. */
   readonly team?: string;
   readonly tolerates?: readonly string[];
+  readonly nodeSelector?: Labels;
+  readonly pools?: readonly string[];
   readonly hostPort?: number;
   readonly near?: AppTerm;
   readonly avoids?: AppTerm;
@@ -68,11 +71,13 @@ export interface NodePlan {
   readonly zone?: string;
   readonly gpus?: number;
   readonly taint?: string;
+  readonly labels?: Labels;
 }
 
 const KINDS = {
   role: ROLES,
   quota: QUOTAS,
+  pool: POOLS,
   reservation: RESERVATIONS,
   budget: DISRUPTION_BUDGETS,
   service: SERVICE_JOBS,
@@ -180,10 +185,17 @@ function evictGuestsByTaint(api: FakeApiServer, node: string): void {
       api.delete(PODS, keyOf(pod), { by: 'node-controller' });
 }
 
-function buildNode({ name, cpus, zone = 'a', gpus, taint }: NodePlan): ReturnType<typeof nodeOf> {
+function buildNode({
+  name,
+  cpus,
+  zone = 'a',
+  gpus,
+  taint,
+  labels,
+}: NodePlan): ReturnType<typeof nodeOf> {
   const amounts = { cpu: String(cpus), memory: `${2 * cpus}Gi`, pods: '110' };
   return nodeOf(name, { ...amounts, ...(gpus && { 'nvidia.com/gpu': String(gpus) }) }, {
-    metadata: { name, labels: { [TOPOLOGY.host]: name, [TOPOLOGY.zone]: zone } },
+    metadata: { name, labels: { [TOPOLOGY.host]: name, [TOPOLOGY.zone]: zone, ...labels } },
     spec: { taints: taintsFor(taint) },
   } as object);
 }
@@ -231,6 +243,7 @@ export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
       containers: [container],
       terminationGracePeriodSeconds: graceFor(plan),
       ...((near ?? avoids) && { affinity }),
+      ...(plan.nodeSelector && { nodeSelector: plan.nodeSelector }),
       ...(plan.spreads && { topologySpreadConstraints: plan.spreads }),
       ...(tolerates && { tolerations: tolerates.map((key) => ({ key, operator: 'Exists' })) }),
     },
@@ -247,15 +260,16 @@ function buildJobSpec(plan: JobPlan): object {
     resources: { cpus: `${plan.cpus * 1000}m`, mem: memoryFor(plan) },
     killGraceSeconds: graceFor(plan),
   };
-  const needsPodTemplate = [gpus, hostPort, near, avoids, spreads, tolerates, neverStops].some(
-    Boolean,
-  );
+  const needsPodTemplate =
+    plan.nodeSelector !== undefined ||
+    [gpus, hostPort, near, avoids, spreads, tolerates, neverStops].some(Boolean);
   return {
     role,
     instances,
     tier,
     priority,
     ...(needsPodTemplate ? { podTemplate: buildPodTemplate(plan) } : { template }),
+    ...(plan.pools && { pools: plan.pools }),
     ...(onePer && {
       constraints: [{ attribute: TOPOLOGY[onePer], operator: 'MaxPerValue', limit: 1 }],
     }),

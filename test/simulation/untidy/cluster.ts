@@ -5,6 +5,8 @@ import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKind
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
+  POOLS,
+  type PoolObject,
   QUOTAS,
   type QuotaObject,
   RESERVATIONS,
@@ -19,7 +21,8 @@ import { isGated, isLostGuest } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
-import { type Quota, readQuota } from '../safety/facts/quotaRules.ts';
+import { DEFAULT_POOL, type NodePool, poolFor } from '../safety/facts/nodePools.ts';
+import { type Quota, quotasIn, readQuota } from '../safety/facts/quotaRules.ts';
 import type { BudgetObject } from './disruptionController.ts';
 
 // The cluster as the reference sees it. It is read from specs, Nodes and Pods. The operator's
@@ -63,6 +66,9 @@ export interface Job extends Shape {
   readonly instances: number;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
+  readonly nodeSelector?: Labels | undefined;
+  /** The job's own list of pools. */
+  readonly poolList?: readonly string[] | undefined;
   readonly affinity: readonly Term[];
   readonly maxPerValue: readonly { readonly attribute: string; readonly limit: number }[];
   /** Set while a service is being updated. `held` is the size of its tasks when that began. */
@@ -97,6 +103,7 @@ export interface Agent {
   readonly isCordoned: boolean;
   /** Keys of the taints that keep Pods away. */
   readonly taints: readonly string[];
+  readonly pool?: NodePool;
 }
 
 export interface Reservation {
@@ -150,6 +157,15 @@ export const perResource = (amount: (name: Resource) => number): Required<Amount
   gpus: amount('gpus'),
 });
 
+export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEFAULT_POOL;
+
+/** Returns one pool as a cluster of its own, with the quotas of that pool. */
+export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): Whole {
+  const agents = cluster.agents.filter((agent) => poolOf(agent).name === pool);
+  const pods = cluster.pods.filter(({ node }) => agents.some(({ name }) => name === node));
+  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool) };
+}
+
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
 export const waitingCount = ({ pods }: Cluster, job: Job): number =>
   job.instances -
@@ -168,7 +184,7 @@ export function readCluster(api: FakeApiServer): Cluster {
   const roles = all<RoleObject>(ROLES);
   const reservations = all<ReservationObject>(RESERVATIONS).map(readReservation);
   return {
-    agents: all<Node>(NODES).map(readAgent),
+    agents: all<Node>(NODES).map((node) => readAgent(node, all<PoolObject>(POOLS))),
     pods: all<Pod>(PODS)
       .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
       .map((pod) => readPod(pod, api)),
@@ -197,7 +213,7 @@ export function readCluster(api: FakeApiServer): Cluster {
   };
 }
 
-function readAgent({ metadata, spec, status }: Node): Agent {
+function readAgent({ metadata, spec, status }: Node, pools: readonly PoolObject[]): Agent {
   return {
     name: metadata.name,
     labels: { ...metadata.labels, hostname: metadata.name },
@@ -205,6 +221,7 @@ function readAgent({ metadata, spec, status }: Node): Agent {
     isReady: status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True',
     isCordoned: spec?.unschedulable === true,
     taints: (spec?.taints ?? []).map(({ key }) => key),
+    pool: poolFor(pools, metadata.labels),
   };
 }
 
@@ -266,6 +283,8 @@ function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
     isAdhoc: kind === ADHOC_JOBS.kind,
     instances: spec.instances ?? 1,
     tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),
+    nodeSelector: podSpec?.nodeSelector,
+    poolList: spec.pools,
     affinity: readTerms(podSpec?.affinity?.podAffinity),
     maxPerValue: (spec.constraints ?? []).map(({ attribute, limit = 1 }) => ({ attribute, limit })),
     status: status ?? {},

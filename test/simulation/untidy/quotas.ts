@@ -1,11 +1,18 @@
 import type { QuotaObject } from '../../../common/schema/mezzoKinds.ts';
-import { isRefused, type Quota, readQuota } from '../safety/facts/quotaRules.ts';
+import {
+  isRefused,
+  poolsNamedBy,
+  type Quota,
+  quotaIn,
+  readQuota,
+} from '../safety/facts/quotaRules.ts';
 import { consumed, heldByTier } from './books.ts';
 import {
   type Amounts,
   type Cluster,
   isOpen,
   isWithin,
+  onlyPool,
   RESOURCES,
   type Resource,
   sum,
@@ -27,13 +34,16 @@ const withQuota = (cluster: Cluster, quota: Quota): Cluster => ({
 /** Whether the spec is acceptable. `held` is consumed beside the tasks. */
 function fitsIn(cluster: Cluster, asked: Quota, held: Amounts = {}): boolean {
   const { role } = asked;
-  const live = cluster.agents.filter(({ isReady, isCordoned }) => isReady && !isCordoned);
+  const part = (pool?: string): Cluster => (pool === undefined ? cluster : onlyPool(cluster, pool));
+  const live = (pool?: string) =>
+    part(pool).agents.filter(({ isReady, isCordoned }) => isReady && !isCordoned);
   return !isRefused(asked, {
     former: cluster.quotas.find((quota) => quota.role === role),
     others: cluster.quotas.filter((quota) => quota.role !== role),
-    consumed: (name) => consumed(cluster, role, name) + (held[name] ?? 0),
+    consumed: (name, pool) => consumed(part(pool), role, name) + (held[name] ?? 0),
     heldByTier: (tier, name) => heldByTier(cluster, role, tier, name),
-    capacity: (name) => sum(live, ({ allocatable }) => allocatable[name]),
+    capacity: (name, pool) => sum(live(pool), ({ allocatable }) => allocatable[name]),
+    hasLiveAgents: (pool) => live(pool).length > 0,
   });
 }
 
@@ -147,7 +157,14 @@ export class QuotaLedger {
   }
 }
 
-const amountsIn = ({ guarantees, limits, tierLimits }: Quota): string =>
+const amountsIn = (quota: Quota): string =>
+  poolsNamedBy([quota])
+    .map((pool) => `${pool} ${ownAmountsIn(quotaIn(quota, pool))}`)
+    .concat(ownAmountsIn(quota))
+    .toSorted()
+    .join();
+
+const ownAmountsIn = ({ guarantees, limits, tierLimits }: Quota): string =>
   [guarantees, limits, tierLimits['production'], tierLimits['preemptible']]
     .map((amounts) => RESOURCES.map((name) => amounts?.[name]).join())
     .join(' ');

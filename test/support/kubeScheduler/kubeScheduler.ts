@@ -25,6 +25,8 @@ export class KubeScheduler {
   isPaused = false;
   /** Selects the Pods that a plugin refuses on every node. */
   refuses: (pod: Pod) => boolean = () => false;
+  /** Selects the Pods that are bound to any node that fits, as if they had no nomination. */
+  ignoresNomination: (pod: Pod) => boolean = () => false;
   /** The names of the Pods that it has preempted. */
   readonly victims: string[] = [];
   readonly #api: FakeApiServer;
@@ -88,8 +90,9 @@ export class KubeScheduler {
       );
     const attempts = nodes.map((node) => ({ api, pod, node, nodes, podsOn }));
     const fits = (attempt: Attempt): boolean => this.#reasonAgainst(attempt) === undefined;
+    const nominated = this.ignoresNomination(pod) ? '' : placeOf(pod);
     const chosen =
-      attempts.find((attempt) => attempt.node.metadata.name === placeOf(pod) && fits(attempt)) ??
+      attempts.find((attempt) => attempt.node.metadata.name === nominated && fits(attempt)) ??
       attempts
         .filter(fits)
         .toSorted((left, right) => freeAmount(right, 'cpu') - freeAmount(left, 'cpu'))[0];

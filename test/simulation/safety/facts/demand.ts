@@ -27,7 +27,7 @@ export interface Waiter {
   /** The size of an instance in each revision. */
   readonly sizes: readonly Amounts[];
   readonly isUpdating: boolean;
-  /** Whether constraints, affinity, host ports or volumes may keep it from a node that has room. */
+  /** Whether constraints, a list of pools, affinity, host ports or volumes may keep it from a node that has room. */
   readonly hasRules: boolean;
   readonly createdMs: number;
 }
@@ -57,7 +57,7 @@ export const outranks = (rank: Rank, other: Rank): boolean =>
     : rank.tier === 'production';
 
 const RULES =
-  /"(affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
+  /"((mezzo.dev\/)?pools|affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
 const hasRules = (spec: object): boolean => RULES.test(JSON.stringify(spec));
 
 export const sizeOf = ({ spec }: JobObject): Amounts =>
@@ -137,7 +137,7 @@ function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
       ranks: records.flatMap((record) => takersOf(facts, record, sinceMs)),
       sizes: records.map(({ amounts }) => amounts),
       isUpdating: false,
-      hasRules: hasRules(pod.spec),
+      hasRules: hasRules([pod.spec, pod.metadata.labels, pod.metadata.annotations]),
       createdMs,
     };
   });

@@ -2,9 +2,10 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { type JobObject, POOLS, type PoolObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
+import { DEFAULT_POOL, poolFor } from './nodePools.ts';
 import { isOperator, nextRecord, type PodRecord } from './podRecord.ts';
 import { Versions } from './versions.ts';
 
@@ -39,7 +40,7 @@ export const REACTION_MS = 1000;
 const STUCK_MS = 15_000;
 
 const JOBS = new Set(['servicejobs', 'adhocjobs']);
-const SETTINGS = new Set(['roles', 'quotas', 'reservations', 'poddisruptionbudgets']);
+const SETTINGS = new Set(['roles', 'quotas', 'pools', 'reservations', 'poddisruptionbudgets']);
 
 export const isReady = (node: Node | undefined): boolean =>
   node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
@@ -55,6 +56,8 @@ export class Facts {
   readonly lostAfterMs: number;
   /** The readable specs of each job, by uid. */
   readonly jobs = new Map<string, Versions<JobObject>>();
+  /** The versions of the list of all Pools. */
+  readonly pools = new Versions<readonly PoolObject[]>();
   readonly edits: Edit[] = [];
   /** When a Secret last changed, which begins a new update of the jobs that follow it. */
   secretChangedMs = 0;
@@ -76,6 +79,7 @@ export class Facts {
     this.lagMs = lagMs;
     this.lostAfterMs = lostAfterMs;
     this.#startedMs = startedMs;
+    this.pools.add(-Infinity, []);
   }
 
   get nowMs(): number {
@@ -121,6 +125,25 @@ export class Facts {
 
   nodeVersions(name: string, sinceMs: number): readonly Node[] {
     return this.#nodes.get(name)?.since(sinceMs) ?? [];
+  }
+
+  /**
+   * Returns the pools in which an operator can have seen a node since `sinceMs`. Its watches of Pools
+   * and of Nodes may be late independently. A node that is gone counts in the default pool.
+   */
+  poolsOf(node: string, sinceMs = this.nowMs - this.lagMs - REACTION_MS): readonly string[] {
+    const versions = this.nodeVersions(node, sinceMs);
+    const pools = this.pools
+      .since(sinceMs)
+      .flatMap((objects) => versions.map(({ metadata }) => poolFor(objects, metadata.labels)));
+    if (this.node(node) === undefined) pools.push(DEFAULT_POOL);
+    return [...new Set(pools.map(({ name }) => name))];
+  }
+
+  /** Returns the pool of a node, unless an operator can have seen it in several. */
+  certainPoolOf(node: string, sinceMs?: number): string | undefined {
+    const [pool, other] = this.poolsOf(node, sinceMs);
+    return other === undefined ? pool : undefined;
   }
 
   /** Returns every Pod that the owner has had. */
@@ -226,6 +249,8 @@ export class Facts {
     // The former spec of a job stays in force while the stored one is unreadable.
     else if (JOBS.has(plural) && typeof ((written as JobObject).spec.instances ?? 1) === 'number')
       this.#addVersion(this.jobs, uid, isGone ? undefined : (written as JobObject));
+    if (plural === POOLS.plural)
+      this.pools.add(this.nowMs, [...this.api.all(POOLS)] as PoolObject[]);
     if (!isOperator(by)) this.edits.push(edit);
     return edit;
   }

@@ -62,14 +62,22 @@ export class Quotas {
     if (!roles.some((role) => isWithin(role.spec.path, spec.role))) return false;
     if (spec.force) return true;
     const tasks = facts.live.filter(({ role }) => isWithin(role, spec.role));
+    const mayBeIn = (node: string, pool: string | undefined): boolean =>
+      pool === undefined || facts.poolsOf(node).includes(pool);
     return !isRefused(spec, {
       others: this.possible(),
-      consumed: (name) =>
-        sum(tasks, ({ amounts }) => amounts[name]) + this.#mostHeld(spec.role, name, writtenMs),
+      consumed: (name, pool) =>
+        sum(tasks, ({ node, amounts }) => (mayBeIn(node, pool) ? amounts[name] : 0)) +
+        this.#mostHeld(spec.role, name, writtenMs),
       heldByTier: (tier, name) =>
         sum(tasks, (task) => (task.tier === tier ? task.amounts[name] : 0)),
-      capacity: (name) =>
-        sum(facts.nodes.filter(isOpen), ({ status }) => readAmounts(status?.allocatable)[name]),
+      capacity: (name, pool) =>
+        sum(facts.nodes.filter(isOpen), ({ metadata, status }) =>
+          pool === undefined || facts.certainPoolOf(metadata.name) === pool
+            ? readAmounts(status?.allocatable)[name]
+            : 0,
+        ),
+      hasLiveAgents: (pool) => facts.nodeNames.some((node) => mayBeIn(node, pool)),
     });
   }
 
