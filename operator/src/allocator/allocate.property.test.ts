@@ -12,6 +12,7 @@ import {
 } from '../../../common/model/resources.ts';
 import { isAllocatableTo, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
+import { inSomePool, poolQuotas } from '../../../test/support/poolArbitraries.ts';
 import { slowAllocate } from '../../../test/support/slowAllocator/slowAllocate.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { consumptionOf, wouldExceed } from './quotaCheck.ts';
@@ -146,6 +147,18 @@ const snapshots: fc.Arbitrary<AllocatorSnapshot> = fc.record({
     { maxLength: 3 },
   ),
 });
+const withPools: fc.Arbitrary<AllocatorSnapshot> = snapshots.chain((snapshot) =>
+  fc
+    .record({
+      agents: fc.tuple(
+        ...snapshot.agents.map((agent) => inSomePool(1).map((pool) => ({ ...agent, ...pool }))),
+      ),
+      roles: fc.tuple(
+        ...snapshot.roles.map((spec) => poolQuotas.map((pools) => ({ ...spec, pools }))),
+      ),
+    })
+    .map((changed) => ({ ...snapshot, ...changed })),
+);
 const seeds = fc.integer();
 const modes = fc.constantFrom('mezzo' as const, 'mesos' as const);
 
@@ -278,9 +291,12 @@ describe('allocate', () => {
     );
   });
 
-  test('makes the same decisions as the slow reference allocator', () => {
+  test.each([
+    ['without', snapshots],
+    ['with', withPools],
+  ])('makes the same decisions as the slow reference allocator, %s pools', (_, drawn) => {
     fc.assert(
-      fc.property(snapshots, seeds, modes, (snapshot, seed, mode) => {
+      fc.property(drawn, seeds, modes, (snapshot, seed, mode) => {
         const plan = allocate(snapshot, { ...OPTIONS, seed, mode });
         const slow = slowAllocate(snapshot, { ...OPTIONS, seed, mode });
         expect(plan.offers.map(inOrder)).toEqual(slow.offers.map(inOrder));

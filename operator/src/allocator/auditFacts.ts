@@ -1,7 +1,9 @@
+import { poolOf } from '../../../common/model/pools.ts';
 import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { BucketKind } from './engine/agentTable.ts';
 import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';
+import type { Shares } from './engine/shareTable.ts';
 import type { AgentFacts, Allocation } from './types.ts';
 
 /**
@@ -13,6 +15,9 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
   const { agents, buckets, space } = core.ledger;
   const row = agents.find(agent.id);
   if (row === undefined) return `agent ${agent.id} is not in the ledger`;
+  const pool = poolOf({ pool: core.ledger.pools.of(row)?.spec }).name;
+  if (pool !== poolOf(agent).name)
+    return `agent ${agent.id} is in pool ${pool}, not ${poolOf(agent).name}`;
   const sums = { total: {}, taken: {}, lent: {} } as Record<'total' | 'taken' | 'lent', Sum>;
   for (let bucket = agents.firstBucket[row] as number; bucket !== NONE; ) {
     const isLent = buckets.kind[bucket] === BucketKind.revocable;
@@ -37,9 +42,20 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
 
 /**
  * Describes each framework whose amounts in the sorters do not match the sum of the framework's
- * allocations.
+ * allocations, in the cluster or in a pool.
  */
-export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly string[] {
+export function faultsOfClients(core: Core, all: readonly AgentFacts[]): readonly string[] {
+  const { clients, pools } = core.ledger;
+  const byPool = Map.groupBy(all, ({ agent }) => pools.find(agent?.pool?.name));
+  const inPools = pools.all.flatMap((pool) =>
+    faultsIn(core, pool.clients, byPool.get(pool) ?? []).map(
+      (fault) => `pool ${pool.spec.name}: ${fault}`,
+    ),
+  );
+  return [...faultsIn(core, clients.shares, all), ...inPools];
+}
+
+function faultsIn(core: Core, shares: Shares, all: readonly AgentFacts[]): readonly string[] {
   const { ledger } = core;
   const expected = new Map<number, Sum>();
   // Holds and shared volumes cannot be checked by sums.
@@ -59,7 +75,7 @@ export function faultsOfClients(core: Core, all: Iterable<AgentFacts>): readonly
     for (const [path, client] of framework.clients) {
       if (uncheckable.has(client)) continue;
       const at = client * ledger.space.stride;
-      const actual = ledger.space.write(ledger.clients.shares.allocated.data, at);
+      const actual = ledger.space.write(shares.allocated.data, at);
       const fault = difference(`${framework.id} in ${path}`, actual, expected.get(client) ?? {});
       if (fault !== undefined) faults.push(fault);
     }

@@ -1,4 +1,5 @@
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { add, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Core } from './engine/core.ts';
@@ -67,14 +68,20 @@ export function countsOf(
   core: Core,
   frameworks: readonly AllocatorFramework[],
 ): readonly AllocationCount[] {
-  const { shares } = core.ledger.clients;
+  const { clients, pools } = core.ledger;
+  const names = [...new Set([DEFAULT_POOL, ...pools.specs].map(({ name }) => name))];
   const pairs: { readonly framework: FrameworkId; readonly role: RolePath }[] = frameworks.flatMap(
     (framework) => framework.roles.map((role) => ({ framework: framework.id, role })),
   );
   return pairs.flatMap((pair) => {
     const client = core.findClient(pair.framework, pair.role);
-    const count = client === undefined ? 0 : (shares.count[client] as number);
-    return count === 0 ? [] : [{ ...pair, count }];
+    if (client === undefined) return [];
+    return names.flatMap((name) => {
+      const count = (pools.find(name)?.clients ?? clients.shares).count[client] as number;
+      return count === 0
+        ? []
+        : [{ ...pair, ...(name !== DEFAULT_POOL.name && { pool: name }), count }];
+    });
   });
 }
 

@@ -1,7 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { isEmpty, type Resources, resources } from '../../../common/model/resources.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
+import { inSomePool, poolQuotas } from '../../../test/support/poolArbitraries.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
 import { IncrementalAllocator } from './incrementalAllocator.ts';
 import type {
@@ -161,6 +163,20 @@ const steps = (isLimited: boolean): fc.Arbitrary<readonly Step[]> =>
     { minLength: 1, maxLength: 60 },
   );
 
+/** The pools have equal order, because the order of unequal pools depends on earlier declines. */
+function withPools(step: Step): fc.Arbitrary<Step> {
+  if (step.kind === 'roles')
+    return fc
+      .tuple(...step.specs.map((given) => poolQuotas.map((pools) => ({ ...given, pools }))))
+      .map((specs) => ({ ...step, specs }));
+  if (step.kind !== 'agent') return fc.constant(step);
+  const { agent, allocations } = step.facts;
+  return inSomePool(0).map((pool) => ({
+    ...step,
+    facts: { agent: agent && { ...agent, ...pool }, allocations },
+  }));
+}
+
 /** Replays steps, tracks the facts given to the allocator, and checks the result after each run. */
 class Replay {
   readonly allocator = new IncrementalAllocator(OPTIONS);
@@ -227,6 +243,11 @@ class Replay {
   #set(id: (typeof AGENTS)[number], facts: AgentFacts): void {
     this.#facts.set(id, facts);
     this.allocator.setAgent(id, facts);
+    // A pool forgets its counts with its last agent, unless it is the default pool.
+    const agents = [...this.#facts.values()].flatMap(({ agent }) => agent ?? []);
+    this.#counts = this.#counts.filter(
+      ({ pool }) => pool === undefined || agents.some((agent) => poolOf(agent).name === pool),
+    );
   }
 
   #answer(how: 'use' | 'return' | 'refuse', pick: number): void {
@@ -309,8 +330,8 @@ class Replay {
   }
 }
 
-const hasQuota = ({ guarantees, limits }: RoleSpec): boolean =>
-  Object.keys(guarantees).length + Object.keys(limits).length > 0;
+const hasQuota = ({ guarantees, limits, pools = [] }: RoleSpec): boolean =>
+  pools.length + Object.keys(guarantees).length + Object.keys(limits).length > 0;
 
 const sorted = (offers: readonly PlannedOffer[]): readonly PlannedOffer[] => {
   const key = (offer: PlannedOffer): string => `${offer.framework} ${offer.role} ${offer.agent}`;
@@ -319,13 +340,14 @@ const sorted = (offers: readonly PlannedOffer[]): readonly PlannedOffer[] => {
 
 describe('the incremental allocator', () => {
   test.each([
-    ['without quotas', false],
-    ['with quotas', true],
+    ['without quotas', steps(false)],
+    ['with quotas', steps(true)],
+    ['with pools', steps(true).chain((history) => fc.tuple(...history.map(withPools)))],
   ])(
     'makes the same plan after any history as it does from a snapshot of the final state, %s',
-    (_, isLimited) => {
+    (_, histories) => {
       fc.assert(
-        fc.property(steps(isLimited), (history) => {
+        fc.property(histories, (history) => {
           const played = new Replay();
           for (const step of history) played.play(step);
         }),

@@ -17,11 +17,11 @@ import {
 import { dropFramework, enterFilter, putFramework } from './engine/enterFramework.ts';
 import { enterPastUse } from './engine/enterPastUse.ts';
 import { admitRole, dropRole, putRole } from './engine/enterRole.ts';
-import { Loans } from './engine/loans.ts';
+import { LoanBook } from './engine/loanBook.ts';
 import { engineOptionsOf } from './engine/options.ts';
+import type { QuotaColumns } from './engine/quotaColumns.ts';
 import { findDue, Run } from './engine/run.ts';
 import { leaveIdleRoles, takeTurns } from './engine/turns.ts';
-import { lendsGuarantees } from './keptGuarantees.ts';
 import { Rooms } from './rooms.ts';
 import { type ShareTree, shareTreeOf } from './shareTree.ts';
 import type {
@@ -43,6 +43,8 @@ import { sumOfGuarantees } from './unmetGuarantees.ts';
 export interface OverLimit {
   readonly path: RolePath;
   readonly over: Resources;
+  /** Set if the limits are those of a pool. */
+  readonly pool?: string;
 }
 
 export interface AllocationRun {
@@ -88,7 +90,7 @@ export class IncrementalAllocator {
   readonly #roles = new Map<RolePath, string>();
   #specs: readonly RoleSpec[] | undefined;
   readonly #frameworks = new Map<FrameworkId, AllocatorFramework>();
-  #loans: Loans | undefined;
+  readonly #loans: LoanBook;
   #running: Run | undefined;
   #plan: AllocationPlan | undefined;
   #revision = 0;
@@ -99,6 +101,7 @@ export class IncrementalAllocator {
     core = new Core(engineOptionsOf(options)),
   ) {
     this.#core = core;
+    this.#loans = new LoanBook(core.ledger, this.#facts);
   }
 
   /**
@@ -108,18 +111,24 @@ export class IncrementalAllocator {
   setAgent(id: AgentId, facts: AgentFacts): void {
     this.#assertNotRunning();
     this.#revision += 1;
+    this.#enterAgent(id, facts);
+    this.#loans.renewBounds();
+  }
+
+  #enterAgent(id: AgentId, facts: AgentFacts): void {
     const core = this.#core;
-    core.ledger.quota.maxKept = this.#loans?.maxKept();
     const row = core.ledger.agents.find(id);
+    const before = (row === undefined ? this.#gone.get(id) : this.#facts[row]) ?? NOTHING;
+    if (row !== undefined) core.poolOrder.noteChange(row, before, facts);
     if (row !== undefined && facts === this.#beforeOffers[row]) {
       endOffers(core, row);
       core.due(row);
       this.#facts[row] = facts;
       return;
     }
-    const before = (row === undefined ? this.#gone.get(id) : this.#facts[row]) ?? NOTHING;
-    this.#loans?.replace(before, facts);
-    if (row !== undefined && isPlain(before) && isPlain(facts)) {
+    this.#loans.replace(before, facts);
+    const isInSamePool = before.agent?.pool?.name === facts.agent?.pool?.name;
+    if (row !== undefined && isInSamePool && isPlain(before) && isPlain(facts)) {
       changeAgent(core, row, before, facts);
       core.due(row);
       this.#store(row, facts);
@@ -222,17 +231,9 @@ export class IncrementalAllocator {
     }
     if (!isChanged) return false;
     core.ledger.headroom.setGuaranteed(sumOfGuarantees(specs));
-    this.#loans = lendsGuarantees(specs) ? (this.#loans ?? this.#countLoans()) : undefined;
-    this.#loans?.setRoles(specs);
-    core.ledger.quota.maxKept = this.#loans?.maxKept();
+    this.#loans.setRoles(specs);
     core.dueAll();
     return true;
-  }
-
-  #countLoans(): Loans {
-    const loans = new Loans(this.#core.ledger);
-    for (const facts of this.#facts) loans.replace(NOTHING, facts);
-    return loans;
   }
 
   /** Replaces the past use, which orders roles with equal shares. Mode `mesos` ignores it. */
@@ -320,7 +321,16 @@ export class IncrementalAllocator {
 
   /** Returns the roles that exceed their limits, counting outstanding offers as consumption. */
   overLimits(): readonly OverLimit[] {
-    const { quota, roles, space } = this.#core.ledger;
+    const { quota, pools } = this.#core.ledger;
+    const inPools = pools.withQuota.flatMap((pool) =>
+      this.#overLimitsOf(pool.quota).map((found) => ({ ...found, pool: pool.spec.name })),
+    );
+    // An offer that is rescinded for a pool's limit also counts for the cluster's.
+    return [...inPools, ...this.#overLimitsOf(quota)];
+  }
+
+  #overLimitsOf(quota: QuotaColumns): readonly OverLimit[] {
+    const { roles, space } = this.#core.ledger;
     const found: OverLimit[] = [];
     for (const role of quota.limited) {
       let over: Resources | undefined;
@@ -335,8 +345,8 @@ export class IncrementalAllocator {
   }
 
   /** Returns a view of the sorter's role tree. It may be read while a run is paused. */
-  shareTree(): ShareTree {
-    return shareTreeOf(this.#core.ledger);
+  shareTree(pool?: string): ShareTree {
+    return shareTreeOf(this.#core.ledger, pool);
   }
 
   /**
@@ -347,7 +357,7 @@ export class IncrementalAllocator {
     this.#assertNotRunning();
     const { ledger } = this.#core;
     leaveIdleRoles(this.#core, pending);
-    if (ledger.quota.guaranteed.size > 0) ledger.refreshHeadroom();
+    if (ledger.hasGuarantees) ledger.refreshHeadroom();
     return new Rooms(this.#core);
   }
 
@@ -357,7 +367,7 @@ export class IncrementalAllocator {
    */
   takeTurns(options: TurnOptions): boolean {
     this.#assertNotRunning();
-    findDue(this.#core, options.nowMs);
+    findDue(this.#core, options.nowMs, this.#core.ledger.pools.find(options.pool));
     return takeTurns(this.#core, options);
   }
 
@@ -366,7 +376,7 @@ export class IncrementalAllocator {
     this.#assertNotRunning();
     this.#revision += 1;
     const core = this.#core;
-    core.ledger.quota.maxKept = this.#loans?.maxKept();
+    this.#loans.renewBounds();
     let taken = 0;
     const all: PlannedOffer[] = [];
     const run = new Run(core, options, (offer) => all.push(offer));

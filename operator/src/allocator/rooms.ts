@@ -1,5 +1,6 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import { type TaskGroup, TIERS } from '../../../common/model/job.ts';
+import { type Pool, poolOf } from '../../../common/model/pools.ts';
 import { add, amountOf, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import { type Toleration, tolerates } from '../../../common/model/taints.ts';
 import { BucketKind, Openness } from './engine/agentTable.ts';
@@ -7,6 +8,7 @@ import { allowanceOf, hasGrown, REVOCABLE_ROW, TIER_ROW } from './engine/allowan
 import type { Core } from './engine/core.ts';
 import type { Reach } from './engine/freeAgents.ts';
 import { BACKING_ROW } from './engine/headroom.ts';
+import type { PoolSums } from './engine/poolTable.ts';
 import { ownClient } from './engine/turns.ts';
 import type { AllocatorAgent } from './types.ts';
 
@@ -17,6 +19,8 @@ export interface Need extends Size, Pick<TaskGroup, 'role' | 'tier'> {
   /** True if the task may use the guarantees that other roles lend. */
   readonly borrows: boolean;
   readonly tolerations: readonly Toleration[];
+  /** The pools whose agents a search reads. Default: all. */
+  readonly pools?: ReadonlySet<string> | undefined;
   /** A quick test that lets a search skip the agents that can never take the task. */
   readonly maySuit: (agent: AllocatorAgent) => boolean;
 }
@@ -41,6 +45,11 @@ export class Rooms {
 
   get agentCount(): number {
     return this.#core.ledger.agents.size;
+  }
+
+  /** The pools that have agents, sorted by `byOrder`. The list is replaced when it changes. */
+  get pools(): readonly Pool[] {
+    return this.#core.ledger.pools.specs;
   }
 
   /** Returns the most of each resource that one of the agents has free. */
@@ -75,7 +84,8 @@ export class RoomSearch {
   readonly #client: number;
   readonly #size: readonly number[];
   readonly #revocable: readonly number[];
-  #allowance: readonly number[] | undefined;
+  /** The pools without quotas of their own share the key undefined. */
+  readonly #allowances = new Map<PoolSums | undefined, readonly number[]>();
 
   constructor(core: Core, need: Need) {
     const { names, stride } = core.ledger.space;
@@ -89,15 +99,28 @@ export class RoomSearch {
     this.#revocable = vectorOf(need.revocable);
   }
 
-  /** How much of the task the quotas allow. Keep it to ask a later search `allowsMoreThan`. */
+  /**
+   * How much of the task the quotas allow. Keep it to ask a later search `allowsMoreThan`. It covers
+   * all pools, so that searches in different pools can be compared.
+   */
   get allowance(): readonly number[] {
+    const { all, withQuota } = this.#core.ledger.pools;
+    return withQuota.length === 0
+      ? this.#allowanceIn()
+      : all.flatMap((pool) => this.#allowanceIn(pool));
+  }
+
+  #allowanceIn(sums?: PoolSums): readonly number[] {
+    const pool = sums?.quota.isSet ? sums : undefined;
+    const known = this.#allowances.get(pool);
+    if (known !== undefined) return known;
     const { ledger } = this.#core;
-    const { stride } = ledger.space;
-    const terms = { borrows: this.#need.borrows, tier: TIERS.indexOf(this.#need.tier) };
-    this.#allowance ??= allowanceOf(ledger, this.#client, terms).map((amount, at) =>
-      Math.min(amount, this.#totalOf(at % stride)),
+    const terms = { borrows: this.#need.borrows, tier: TIERS.indexOf(this.#need.tier), pool };
+    const allowance = allowanceOf(ledger, this.#client, terms).map((amount, at) =>
+      Math.min(amount, this.#totalOf(at % ledger.space.stride)),
     );
-    return this.#allowance;
+    this.#allowances.set(pool, allowance);
+    return allowance;
   }
 
   allowsMoreThan(former: readonly number[]): boolean {
@@ -115,6 +138,7 @@ export class RoomSearch {
     const { ids, facts } = core.ledger.agents;
     const rows = among ? rowsOf(core, among) : core.freeAgents.drawFor(this.#size, this.#reach());
     for (const row of rows) {
+      if (this.#need.pools?.has(poolOf(facts[row]).name) === false) continue;
       if (ids[row] === except || !this.#mayFitOn(row)) continue;
       if (this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
     }
@@ -128,16 +152,25 @@ export class RoomSearch {
 
   /** True if the quotas let the task start in the room. It uses reserved and held room first. */
   allows({ agent, resources, open }: Room): boolean {
-    const { agents, space, headroom } = this.#core.ledger;
-    const backing = headroom.rowOf(agents.find(agent.id) as number);
+    const { agents, space, headroom, pools } = this.#core.ledger;
+    const row = agents.find(agent.id) as number;
     const paidOf = (name = '') => Math.max(0, amountOf(resources, name) - amountOf(open, name));
-    return this.#hasQuotaIn(backing, (k) => paidOf(space.names[k]));
+    return this.#hasQuotaIn(pools.of(row), headroom.rowOf(row), (k) => paidOf(space.names[k]));
+  }
+
+  #reach(): ReadonlyMap<PoolSums | undefined, Reach> {
+    const { pools } = this.#core.ledger;
+    const reach = new Map<PoolSums | undefined, Reach>();
+    for (const { name } of pools.specs)
+      if (this.#need.pools?.has(name) !== false)
+        reach.set(pools.find(name), this.#reachIn(pools.find(name)));
+    return reach;
   }
 
   /** A task without quota can start only in a reservation, or in its hold, which needs no search. */
-  #reach(): Reach {
-    if (this.#hasQuotaIn(BACKING_ROW.untainted)) return 'all';
-    return this.#hasQuotaIn(BACKING_ROW.none) ? 'tainted' : 'reserving';
+  #reachIn(pool: PoolSums | undefined): Reach {
+    if (this.#hasQuotaIn(pool, BACKING_ROW.untainted)) return 'all';
+    return this.#hasQuotaIn(pool, BACKING_ROW.none) ? 'tainted' : 'reserving';
   }
 
   #mayFitOn(row: number): boolean {
@@ -152,21 +185,23 @@ export class RoomSearch {
     if (open[row] === Openness.toTolerant && !tolerates(this.#need.tolerations, taints))
       return false;
     return (
-      holds[row] !== 0 || reservations.length > 0 || this.#hasQuotaIn(ledger.headroom.rowOf(row))
+      holds[row] !== 0 ||
+      reservations.length > 0 ||
+      this.#hasQuotaIn(ledger.pools.of(row), ledger.headroom.rowOf(row))
     );
   }
 
-  #hasQuotaIn(backing: number, paidOf = (_k: number) => 0): boolean {
+  #hasQuotaIn(pool: PoolSums | undefined, backing: number, paidOf = (_k: number) => 0): boolean {
     if (!this.#core.ledger.isBoundByQuotas) return true;
     const hasQuota =
-      this.#isAllowed(backing, (k) => (this.#size[k] as number) - paidOf(k)) &&
-      this.#isAllowed(REVOCABLE_ROW, (k) => this.#revocable[k] as number);
+      this.#isAllowed(backing, (k) => (this.#size[k] as number) - paidOf(k), pool) &&
+      this.#isAllowed(REVOCABLE_ROW, (k) => this.#revocable[k] as number, pool);
     this.isOverQuota ||= !hasQuota;
     return hasQuota;
   }
 
-  #isAllowed(row: number, neededOf: (k: number) => number): boolean {
-    const allowance = this.#allowance ?? this.allowance;
+  #isAllowed(row: number, neededOf: (k: number) => number, pool?: PoolSums): boolean {
+    const allowance = this.#allowanceIn(pool);
     const base = row * this.#size.length;
     return this.#size.every((_amount, k) => neededOf(k) <= (allowance[base + k] as number));
   }

@@ -154,6 +154,8 @@ export interface AllocatorFramework {
 export type RunOptions = Pick<AllocateOptions, 'nowMs' | 'seed'>;
 
 export interface TurnOptions extends RunOptions {
+  /** The pool whose shares and guarantees order the turns, and whose agents are offered. Default: `default`. */
+  readonly pool?: string;
   /** The roles in which Mezzo's own scheduler has tasks to try. */
   readonly roles: readonly RolePath[];
   /**
@@ -239,6 +241,8 @@ export interface OfferFilter {
 export interface AllocationCount {
   readonly role: RolePath;
   readonly framework: FrameworkId;
+  /** Unset for the default pool. */
+  readonly pool?: string;
   readonly count: number;
 }
 
@@ -288,11 +292,11 @@ export interface AgentRoom {
   readonly hasHolds: boolean;
 }
 
-/** The decayed average of the resources that tasks have held, by role path. */
+/** The decayed average of the resources that tasks have held, by role path and pool. */
 export interface AverageUse {
   /** The use of a role together with the roles below it. */
-  readonly subtrees: { average(path: string): Resources };
-  readonly roles: { average(path: string): Resources };
+  readonly subtrees: { average(path: string, pool: string): Resources };
+  readonly roles: { average(path: string, pool: string): Resources };
 }
 
 export interface AllocateOptions {
@@ -353,6 +357,8 @@ export interface HeldBack {
   readonly framework: FrameworkId;
   readonly role: RolePath;
   readonly check: HoldBackCheck;
+  /** Set if a quota of this pool fails the check. */
+  readonly pool?: string;
   readonly agents: number;
   readonly nearest?: { readonly agent: AgentId; readonly shortfall: Resources };
 }

@@ -133,8 +133,8 @@ export class AllocationState {
   }
 
   /** The shares by which the last cycle ordered the roles, including the offers that it made. */
-  shareTree(): ShareTree {
-    return this.#parts.updater.shareTree();
+  shareTree(pool?: string): ShareTree {
+    return this.#parts.updater.shareTree(pool);
   }
 
   /** The resources that each job holds, and has held recently. */

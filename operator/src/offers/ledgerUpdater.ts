@@ -248,8 +248,8 @@ export class LedgerUpdater {
     return this.#allocator.lastExpiryMs(framework, role);
   }
 
-  shareTree(): ShareTree {
-    return this.#allocator.shareTree();
+  shareTree(pool?: string): ShareTree {
+    return this.#allocator.shareTree(pool);
   }
 
   overLimits(): readonly OverLimit[] {

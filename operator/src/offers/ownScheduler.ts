@@ -32,7 +32,7 @@ export interface Round {
   readonly rooms: Rooms;
   readonly holds: readonly Hold[];
   readonly tiers: () => TierMeter | undefined;
-  readonly takeTurns: (own: Pick<TurnOptions, 'roles' | 'ask' | 'defers'>) => boolean;
+  readonly takeTurns: (own: Pick<TurnOptions, 'pool' | 'roles' | 'ask' | 'defers'>) => boolean;
   /** Charges a placed task to its role. The task must be launched before the round ends. */
   readonly charge: (placement: Placement) => void;
   readonly launch: Operations['start'];

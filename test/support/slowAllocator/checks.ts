@@ -26,7 +26,7 @@ import {
   quantitiesOf,
   shortfallPpm,
 } from './agentLedger.ts';
-import { type Cycle, offerKey } from './cycle.ts';
+import { type Cycle, offerKey, poolCycle, seenIn } from './cycle.ts';
 import { QuotaTree } from './quotaTree.ts';
 
 /** The input of the checks: one framework, in one role, on one agent. */
@@ -108,13 +108,18 @@ export function judge(candidate: Candidate): Verdict {
   let draft = visibleDraft(candidate, 'own and ancestors');
   if (isEmpty(quantitiesOf(draft))) return { fit: false, check: 'NothingFree' };
   for (const step of SIZING_STEPS) {
-    draft = step.size(candidate, draft);
+    draft = step.size(inPool(candidate), step.size(candidate, draft));
     if (!isAllocatable(candidate, draft))
       return { fit: false, check: step.check, shortfall: missingFor(candidate, draft) };
   }
   if (isRefused(candidate, draft)) return { fit: false, check: 'RefusedByFilter' };
   return { fit: true, draft };
 }
+
+export const inPool = (candidate: Candidate): Candidate => ({
+  ...candidate,
+  cycle: poolCycle(candidate.cycle, candidate.ledger),
+});
 
 export function visibleDraft(
   candidate: Candidate,
@@ -155,8 +160,9 @@ export function headroomLeft({ cycle, ledger, role }: Candidate, granted: Resour
 }
 
 /** The group of agents in which an agent backs guarantees. */
-export function groupOf({ options }: Cycle, agent: AllocatorAgent): Backing {
-  if (options.mode === 'mesos') return 'untainted';
+export function groupOf(cycle: Cycle, given: AllocatorAgent): Backing {
+  const agent = seenIn(cycle, given);
+  if (cycle.options.mode === 'mesos') return 'untainted';
   const closed = agent.taints === undefined ? 'none' : 'tainted';
   return agent.backing ?? (agent.schedulable ? 'untainted' : closed);
 }

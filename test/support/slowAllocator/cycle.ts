@@ -1,7 +1,9 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { add, amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { poolsAmong, rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
 import type {
   AgentReservation,
   AllocateOptions,
@@ -38,6 +40,8 @@ export interface Cycle {
   readonly filters: ReadonlyMap<string, readonly OfferFilter[]>;
   readonly offers: Map<string, PlannedOffer>;
   readonly counts: Map<string, number>;
+  /** Each pool as a cluster of its own, by order. It shares the agents' ledgers, and has no pools. */
+  readonly pools?: ReadonlyMap<string, Cycle>;
 }
 
 export const offerKey = (framework: FrameworkId, role: RolePath, agent: AgentId): string =>
@@ -50,6 +54,38 @@ export const countKey = (framework: FrameworkId, role: RolePath): string => `${f
  */
 export function openCycle(snapshot: AllocatorSnapshot, options: AllocateOptions): Cycle {
   const ledgers = ledgersOf(snapshot);
+  const poolName = (id: AgentId) => poolOf(snapshot.agents.find((agent) => agent.id === id)).name;
+  const pools = poolsAmong(snapshot.agents).map(({ name }) => {
+    const members = ledgers.filter(({ agent }) => poolOf(agent).name === name);
+    const part = {
+      ...snapshot,
+      agents: members.map(({ agent }) => ignoringTaints(agent)),
+      roles: rolesIn(snapshot.roles, name),
+      allocations: snapshot.allocations.filter(({ agent }) => poolName(agent) === name),
+      counts: (snapshot.counts ?? []).filter(({ pool = 'default' }) => pool === name),
+    };
+    return [name, openScope(part, members, options)] as const;
+  });
+  return { ...openScope(snapshot, ledgers, options), pools: new Map(pools) };
+}
+
+export const poolCycle = (cycle: Cycle, { agent }: AgentLedger): Cycle =>
+  cycle.pools?.get(poolOf(agent).name) as Cycle;
+
+const ignoringTaints = (agent: AllocatorAgent): AllocatorAgent =>
+  agent.taints === undefined || agent.backing === 'none'
+    ? agent
+    : { ...agent, backing: 'untainted' };
+
+/** Returns the agent as the cluster or pool sees it. */
+export const seenIn = ({ pools }: Cycle, agent: AllocatorAgent): AllocatorAgent =>
+  pools === undefined ? ignoringTaints(agent) : agent;
+
+function openScope(
+  snapshot: AllocatorSnapshot,
+  ledgers: readonly AgentLedger[],
+  options: AllocateOptions,
+): Cycle {
   const totals = fairnessTotals(snapshot, options.fairnessExclude);
   const weightsMilli = new Map<string, number>(
     snapshot.roles.map((role) => [role.path, role.weightMilli]),
@@ -107,13 +143,16 @@ export function grant(
   draft: Draft,
 ): void {
   const fromHold = ledger.take(framework, role, draft);
-  cycle.quota.consume(role, draft.unreserved);
-  if (isBacked(cycle.options, ledger.agent)) cycle.backedQuota.consume(role, draft.unreserved);
   const charged = subtract(nonRevocableOf(draft), fromHold);
-  cycle.roleSorter.charge(role, [charged, draft.revocable], 1);
-  cycle.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);
   const counted = countKey(framework, role);
-  cycle.counts.set(counted, (cycle.counts.get(counted) ?? 0) + 1);
+  for (const scope of [cycle, poolCycle(cycle, ledger)]) {
+    scope.quota.consume(role, draft.unreserved);
+    if (isBacked(scope.options, seenIn(scope, ledger.agent)))
+      scope.backedQuota.consume(role, draft.unreserved);
+    scope.roleSorter.charge(role, [charged, draft.revocable], 1);
+    scope.frameworkSorters.get(role)?.charge(framework, [charged, draft.revocable], 1);
+    scope.counts.set(counted, (scope.counts.get(counted) ?? 0) + 1);
+  }
   const key = offerKey(framework, role, ledger.agent.id);
   const before = cycle.offers.get(key);
   cycle.offers.set(key, {

@@ -1,20 +1,29 @@
-import { add, capTo, isEmpty, min, subtract } from '../../../common/model/resources.ts';
+import {
+  add,
+  capTo,
+  isEmpty,
+  max,
+  min,
+  type Resources,
+  subtract,
+} from '../../../common/model/resources.ts';
 import type { AgentLedger, Draft } from './agentLedger.ts';
 import {
   agentFault,
   type Candidate,
   groupOf,
   headroomLeft,
+  inPool,
   isAllocatable,
   isRefused,
   visibleDraft,
 } from './checks.ts';
-import { type Cycle, grant } from './cycle.ts';
+import { type Cycle, grant, poolCycle } from './cycle.ts';
 import { roomAfter } from './quotaTree.ts';
 
 /**
  * First stage: roles with an unmet guarantee take the missing amounts from each agent before any
- * other role is served. Tainted agents come last.
+ * other role is served. Tainted agents come last if a guarantee of the cluster is unmet.
  *
  * The offer also includes the role's own reservations, revocable capacity, and as much more as
  * limits and other roles' guarantees allow. Guarantees are honoured even if their sum exceeds the
@@ -22,13 +31,14 @@ import { roomAfter } from './quotaTree.ts';
  * Source: Mesos `hierarchical.cpp`, first loop of `__generateOffers`.
  */
 export function satisfyGuarantees(cycle: Cycle, ledgers: readonly AgentLedger[]): void {
-  const rank = ({ agent }: AgentLedger): number => (groupOf(cycle, agent) === 'tainted' ? 1 : 0);
+  const isUnmet = cycle.quota.hasUnmet();
+  const rank = ({ agent }: AgentLedger): number =>
+    Number(isUnmet && groupOf(cycle, agent) === 'tainted');
   for (const ledger of ledgers.toSorted((left, right) => rank(left) - rank(right)))
-    for (const path of cycle.roleSorter.sort()) {
+    for (const path of poolCycle(cycle, ledger).roleSorter.sort()) {
       if (ledger.isExhausted()) break;
       const role = path as Candidate['role'];
-      if (isEmpty(cycle.quota.claim(role))) continue;
-      for (const id of cycle.frameworkSorters.get(role)?.sort() ?? []) {
+      for (const id of poolCycle(cycle, ledger).frameworkSorters.get(role)?.sort() ?? []) {
         const framework = cycle.frameworks.get(id as Candidate['framework']['id']);
         if (framework === undefined) continue;
         const draft = guaranteedDraft({ cycle, ledger, framework, role });
@@ -42,16 +52,22 @@ function guaranteedDraft(candidate: Candidate): Draft | undefined {
   if (agentFault(candidate) !== undefined) return undefined;
   const visible = visibleDraft(candidate, 'own');
   if (!isAllocatable(candidate, visible)) return undefined;
-  const granted = capTo(
-    min(visible.unreserved, cycle.quota.claim(role)),
-    cycle.quota.hardRoom(role),
-  );
-  if (isEmpty(granted)) return undefined;
+  const pool = inPool(candidate);
+  const poolClaim = pool.cycle.quota.claim(role);
+  const { allowed } = withClaim(pool, visible.unreserved, poolClaim);
+  const inCluster = withClaim(candidate, allowed, max(cycle.quota.claim(role), poolClaim));
+  if (isEmpty(inCluster.granted)) return undefined;
+  const draft = { ...visible, unreserved: inCluster.allowed };
+  return isAllocatable(candidate, draft) && !isRefused(candidate, draft) ? draft : undefined;
+}
+
+/** Returns the part of `free` that the claim covers, and the part that the quotas allow. */
+function withClaim(candidate: Candidate, free: Resources, claim: Resources) {
+  const { cycle, role } = candidate;
+  const granted = capTo(min(free, claim), cycle.quota.hardRoom(role));
   const withinLimits = capTo(
-    subtract(visible.unreserved, granted),
+    subtract(free, granted),
     roomAfter(cycle.quota.roomBesideGuarantees(role), granted),
   );
-  const additional = capTo(withinLimits, headroomLeft(candidate, granted));
-  const draft = { ...visible, unreserved: add(granted, additional) };
-  return isAllocatable(candidate, draft) && !isRefused(candidate, draft) ? draft : undefined;
+  return { granted, allowed: add(granted, capTo(withinLimits, headroomLeft(candidate, granted))) };
 }

@@ -1,6 +1,6 @@
 import type { AgentLedger } from './agentLedger.ts';
 import { type Candidate, judge } from './checks.ts';
-import { type Cycle, grant } from './cycle.ts';
+import { type Cycle, grant, poolCycle } from './cycle.ts';
 import type { Funnel } from './funnel.ts';
 
 /**
@@ -11,9 +11,9 @@ import type { Funnel } from './funnel.ts';
  */
 export function offerRest(cycle: Cycle, ledgers: readonly AgentLedger[], funnel: Funnel): void {
   for (const ledger of ledgers)
-    for (const path of cycle.roleSorter.sort()) {
+    for (const path of poolCycle(cycle, ledger).roleSorter.sort()) {
       const role = path as Candidate['role'];
-      for (const id of cycle.frameworkSorters.get(role)?.sort() ?? []) {
+      for (const id of poolCycle(cycle, ledger).frameworkSorters.get(role)?.sort() ?? []) {
         const framework = cycle.frameworks.get(id as Candidate['framework']['id']);
         if (framework === undefined) continue;
         const verdict = judge({ cycle, ledger, framework, role });

@@ -1,4 +1,5 @@
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 import type {
   AllocateOptions,
@@ -41,10 +42,16 @@ export function slowAllocate(
   };
 }
 
-/** Returns the offered agents in the cycle's seeded random order. */
+/** Shuffles the offered agents, and sorts them by pool. Equal pools alternate with 1, 2, 4… agents. */
 function candidates(cycle: Cycle): Cycle['ledgers'] {
   const open = cycle.ledgers.filter((ledger) => isOffered(ledger.agent));
-  return shuffled(open, cycle.rng);
+  const queues = [
+    ...Map.groupBy(shuffled(open, cycle.rng), ({ agent }) => poolOf(agent).name).values(),
+  ];
+  const order: typeof open = [];
+  for (let size = 1; order.length < open.length; size *= 2)
+    for (const queue of queues) order.push(...queue.splice(0, size));
+  return order.toSorted((left, right) => poolOf(left.agent).order - poolOf(right.agent).order);
 }
 
 function compareOffers(left: PlannedOffer, right: PlannedOffer): number {
@@ -60,8 +67,10 @@ function countsOf(cycle: Cycle): readonly AllocationCount[] {
     cycle.snapshot.frameworks.flatMap((framework) =>
       framework.roles.map((role) => ({ framework: framework.id, role })),
     );
-  return pairs.flatMap((pair) => {
-    const count = cycle.counts.get(countKey(pair.framework, pair.role)) ?? 0;
-    return count === 0 ? [] : [{ ...pair, count }];
-  });
+  return pairs.flatMap((pair) =>
+    [...(cycle.pools ?? [])].flatMap(([pool, { counts }]) => {
+      const count = counts.get(countKey(pair.framework, pair.role)) ?? 0;
+      return count === 0 ? [] : [{ ...pair, ...(pool !== 'default' && { pool }), count }];
+    }),
+  );
 }

@@ -37,10 +37,11 @@ export function loadSnapshot(
       for (const allocation of allocations) chargeElsewhere(core, allocation, 1);
   for (const filter of snapshot.filters)
     if (filter.untilMs > options.nowMs) enterFilter(core, filter);
-  for (const { framework, role, count } of snapshot.counts ?? []) {
+  for (const { framework, role, count, pool } of snapshot.counts ?? []) {
     const client = core.findClient(framework, role);
     const isCurrent = core.ledger.frameworks.get(framework)?.roles.has(role) === true;
-    if (client !== undefined && isCurrent) core.ledger.addCount(client, count);
+    if (client !== undefined && isCurrent)
+      core.ledger.addCount(client, count, core.ledger.pools.find(pool));
   }
   core.dueAll();
   return core;

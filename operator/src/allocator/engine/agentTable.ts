@@ -242,6 +242,11 @@ export class BucketTable {
     return this.kind[row] === BucketKind.volume && this.spec[row]?.isShared === true;
   }
 
+  /** Whether allocations from the bucket count as consumed: it is unreserved and not revocable. */
+  isConsumed(row: number): boolean {
+    return this.owner[row] === NONE && this.kind[row] !== BucketKind.revocable;
+  }
+
   release(row: number): void {
     this.#rows.release(row);
   }

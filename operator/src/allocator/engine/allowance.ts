@@ -1,9 +1,19 @@
-import { BACKING_ROW } from './headroom.ts';
+import { BACKING_ROW, rowInPool } from './headroom.ts';
 import type { Ledger } from './ledger.ts';
+import type { Scope } from './poolTable.ts';
 
 /** The rows of an allowance after those of `BACKING_ROW`. */
 export const REVOCABLE_ROW = 3;
 export const TIER_ROW = 4;
+
+const ROWS = Object.values(BACKING_ROW);
+
+interface Terms {
+  readonly borrows: boolean;
+  readonly tier?: number;
+  /** The pool whose quotas apply beside those of the cluster. */
+  readonly pool?: Scope | undefined;
+}
 
 /**
  * Returns a client's *allowance*: how much more the quotas let it take. There is one vector for the
@@ -11,31 +21,52 @@ export const TIER_ROW = 4;
  * tasks of `tier`. The first four are the amounts at which `Cycle` caps an offer.
  */
 export function allowanceOf(
-  { quota, tiers, headroom, clients, space: { stride } }: Ledger,
+  ledger: Ledger,
   client: number,
-  { borrows, tier }: { readonly borrows: boolean; readonly tier?: number },
+  { borrows, tier, pool }: Terms,
 ): number[] {
-  const vector = (fill = 0) => new Float64Array(stride).fill(fill);
+  const { tiers, clients } = ledger;
+  const { stride } = ledger.space;
   const role = clients.role[client] as number;
-  const [claim, hard, beside, left, nothing] = [vector(), vector(), vector(), vector(), vector()];
-  quota.claim(role, claim, left);
-  quota.hardRoom(role, hard);
-  tiers.narrow(role, clients.tiers[client] as number, hard);
-  quota.roomBesideGuarantees(role, borrows, beside, left);
+  const inCluster = boundsIn(ledger, role, borrows);
+  const inPool = pool && boundsIn(pool, role, borrows);
+  tiers.narrow(role, clients.tiers[client] as number, inCluster.hard);
   const amounts: number[] = [];
-  for (const row of Object.values(BACKING_ROW)) {
-    quota.heldFrom(role, borrows, nothing, left);
-    if (row === BACKING_ROW.untainted) quota.addPending(role, left);
-    headroom.leftIn(row, nothing, left);
+  for (const row of ROWS)
     for (let k = 0; k < stride; k++) {
-      const unclaimed = Math.min(beside[k] as number, left[k] as number);
-      amounts.push(Math.min(hard[k] as number, Math.max(claim[k] as number, unclaimed)));
+      // The guarantees of the cluster do not block a claim under a guarantee of the pool.
+      const amount = inCluster.allowed(row, k, inPool?.claim[k]);
+      amounts.push(inPool ? Math.min(amount, inPool.allowed(rowInPool(row), k)) : amount);
     }
-  }
-  const [revocable, inTier] = [vector(Number.POSITIVE_INFINITY), vector(Number.POSITIVE_INFINITY)];
+  const unlimited = () => new Float64Array(stride).fill(Number.POSITIVE_INFINITY);
+  const [revocable, inTier] = [unlimited(), unlimited()];
   tiers.narrowLent(role, revocable);
   if (tier !== undefined) tiers.narrowToTier(role, tier, inTier);
   return [...amounts, ...revocable, ...inTier];
+}
+
+/** Reads what the quotas of one scope let a role take. */
+function boundsIn({ quota, headroom, totals }: Scope, role: number, borrows: boolean) {
+  const { stride } = totals.space;
+  const vector = () => new Float64Array(stride);
+  const [claim, hard, beside, left, nothing] = [vector(), vector(), vector(), vector(), vector()];
+  quota.claim(role, claim, left);
+  quota.hardRoom(role, hard);
+  quota.roomBesideGuarantees(role, borrows, beside, left);
+  const unclaimed: number[] = [];
+  for (const row of ROWS) {
+    quota.heldFrom(role, borrows, nothing, left);
+    if (row === BACKING_ROW.untainted) quota.addPending(role, left);
+    headroom.leftIn(row, nothing, left);
+    for (let k = 0; k < stride; k++)
+      unclaimed.push(Math.min(beside[k] as number, left[k] as number));
+  }
+  const allowed = (row: number, k: number, otherClaim = 0): number =>
+    Math.min(
+      hard[k] as number,
+      Math.max(claim[k] as number, otherClaim, unclaimed[row * stride + k] as number),
+    );
+  return { claim, hard, allowed };
 }
 
 /** True if the allowance `now` has more of anything. A new resource name counts as more. */

@@ -9,6 +9,7 @@ import { Cycle } from './cycle.ts';
 import { FreeAgents } from './freeAgents.ts';
 import { Ledger } from './ledger.ts';
 import type { EngineOptions } from './options.ts';
+import { PoolOrder } from './poolOrder.ts';
 import { QuotaWaits } from './quotaWaits.ts';
 import { NONE } from './roleTree.ts';
 import { maskOf, REVOCABLE_TIER } from './tierColumns.ts';
@@ -23,6 +24,7 @@ export class Core {
   readonly constraints: ConstraintTable;
   readonly cycle: Cycle;
   readonly freeAgents: FreeAgents;
+  readonly poolOrder: PoolOrder;
   readonly quotaWaits: QuotaWaits = new QuotaWaits(this);
   /** Agents that the next run must visit. If `isAllDue` is true, it visits every agent. */
   readonly dueAgents: number[] = [];
@@ -36,6 +38,7 @@ export class Core {
     this.constraints = new ConstraintTable(this.ledger.agents);
     this.cycle = new Cycle(this.ledger, this.constraints);
     this.freeAgents = new FreeAgents(this.ledger);
+    this.poolOrder = new PoolOrder(this.ledger.pools);
     this.#read = this.ledger.space.column();
   }
 
@@ -131,7 +134,7 @@ export class Core {
     if (framework.known && framework.roles.has(path)) return;
     if (framework.clients.get(path) !== client) return;
     filters.removeOfClient(client);
-    this.ledger.addCount(client, -(clients.shares.count[client] as number));
+    this.ledger.resetCounts(client);
     const constraints = clients.constraints[client];
     if (constraints !== undefined) this.constraints.forget(constraints);
     clients.remove(client, path);

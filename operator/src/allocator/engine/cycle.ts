@@ -7,6 +7,8 @@ import type { ConstraintTable } from './constraintTable.ts';
 import { Draft } from './draft.ts';
 import type { Ledger } from './ledger.ts';
 import { PlanBook } from './planBook.ts';
+import type { PoolSums } from './poolTable.ts';
+import { QuotaCaps } from './quotaCaps.ts';
 import { childrenOf, drawNext, randomOrder } from './randomOrder.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
@@ -26,17 +28,14 @@ export type Stage = 'guarantees' | 'rest';
 export class Cycle {
   readonly book: PlanBook;
   readonly draft: Draft;
+  readonly caps: QuotaCaps;
   readonly #ledger: Ledger;
   readonly #constraints: ConstraintTable;
   readonly #free: VectorColumn;
-  readonly #room: VectorColumn;
-  readonly #held: VectorColumn;
-  readonly #claim: VectorColumn;
-  readonly #granted: VectorColumn;
-  readonly #nothing: VectorColumn;
   #rng: { next(): number } = { next: () => 0 };
   #stage: Stage = 'rest';
   #agent = NONE;
+  #pool: PoolSums | undefined;
   /** Set while `first` walks the roles. It ends the walk at a client by returning true. */
   #isChosen: ((client: number) => boolean) | undefined;
 
@@ -46,16 +45,20 @@ export class Cycle {
     this.book = new PlanBook(ledger);
     this.draft = new Draft(ledger);
     this.#free = ledger.space.column();
-    this.#room = ledger.space.column();
-    this.#held = ledger.space.column();
-    this.#claim = ledger.space.column();
-    this.#granted = ledger.space.column();
-    this.#nothing = ledger.space.column();
+    this.caps = new QuotaCaps(ledger, this.draft);
   }
 
   start(rng: { next(): number }): void {
     this.#rng = rng;
     this.book.clear();
+  }
+
+  /** Orders roles and frameworks by their shares of this pool, and serves its guarantees. */
+  enterPool(pool: PoolSums | undefined): void {
+    if (pool === this.#pool) return;
+    this.#pool = pool;
+    this.#ledger.roles.shares.sortBy(pool?.roles);
+    this.#ledger.clients.shares.sortBy(pool?.clients);
   }
 
   /** Returns true if the agent may have room left that some client has not declined. */
@@ -66,7 +69,9 @@ export class Cycle {
     this.#ledger.refreshClosed();
     if (this.isExhausted(agent)) return false;
     filters.refresh(agent);
-    return filters.someUnblocked(agent) && !this.#visitRoles(this.#hasMoreThanUnreserved());
+    if (!filters.someUnblocked(agent)) return false;
+    this.enterPool(this.#ledger.pools.of(agent));
+    return !this.#visitRoles(this.#hasMoreThanUnreserved());
   }
 
   /** Returns the candidate that a visit would serve first, or `NONE`. */
@@ -81,10 +86,10 @@ export class Cycle {
 
   /** Returns what guarantees still owe the role of the client that `first` has just returned. */
   claim(): Resources {
-    return this.#ledger.space.write(this.#claim.data, 0);
+    return this.#ledger.space.write(this.caps.claim.data, 0);
   }
 
-  /** Offers an agent to the client that `first` has just returned, if the client can use it. */
+  /** Offers an agent of the pool to the client that `first` has just returned, if it can use it. */
   offerTo(client: number, agent: number): PlannedOffer | undefined {
     this.#agent = agent;
     this.#ledger.filters.refresh(agent);
@@ -165,20 +170,23 @@ export class Cycle {
   }
 
   #enter(row: number, parent: number, includesClosed: boolean): boolean {
-    const { roles, quota } = this.#ledger;
+    const { roles } = this.#ledger;
     if (roles.isLeaf[row] === 1) return this.#visitRole(parent);
-    if (this.#stage === 'guarantees' && parent === ROOT && !quota.isUnmet(row)) return false;
+    if (this.#stage === 'guarantees' && parent === ROOT && !this.#isUnmet(row)) return false;
     if (roles.leaf[row] === NONE) return this.#visitRole(row);
     return this.#walk(row, includesClosed);
   }
 
+  #isUnmet(role: number): boolean {
+    return this.#ledger.quota.isUnmet(role) || this.#pool?.quota.isUnmet(role) === true;
+  }
+
   /** Offers to the frameworks of one role; returns true when the agent has nothing left. */
   #visitRole(role: number): boolean {
-    const { clients, quota } = this.#ledger;
+    const { clients } = this.#ledger;
     const group = clients.groups[role];
     if (group === undefined || group.size === 0) return false;
-    if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
-      return false;
+    if (this.#stage === 'guarantees' && !this.caps.readClaim(role, this.#pool)) return false;
     group.reorder();
     const shuffled = this.#takesTurnsAtRandom(role) ? this.#shuffled(group.members()) : undefined;
     const agent = this.#agent;
@@ -188,8 +196,7 @@ export class Cycle {
       if (this.#isChosen !== undefined || !this.#fits(client)) continue;
       this.#grant(client);
       if (this.isExhausted(agent)) return true;
-      if (this.#stage === 'guarantees' && !quota.claim(role, this.#claim.data, this.#held.data))
-        return false;
+      if (this.#stage === 'guarantees' && !this.caps.readClaim(role, this.#pool)) return false;
     }
     return false;
   }
@@ -236,15 +243,17 @@ export class Cycle {
    * limits and leaves enough headroom for unmet guarantees.
    */
   #fitRest(client: number): boolean {
-    const { clients, quota } = this.#ledger;
-    const { draft } = this;
+    const { clients } = this.#ledger;
+    const { draft, caps } = this;
     draft.gather(client, this.#agent, 'own and ancestors');
     const minimum = clients.minimum[client] as number;
     if (!this.accepts(minimum)) return false;
     if (!this.#ledger.isBoundByQuotas) return !this.isRefused(client, this.#agent);
-    if (quota.limited.size > 0) this.capToRoom(client);
-    this.capToTiers(client);
-    if (quota.guaranteed.size > 0) this.capToHeadroom(client, this.#agent);
+    caps.toLimits(this.#ledger, client);
+    caps.toLimits(this.#pool, client);
+    caps.toTiers(client);
+    caps.toHeadroom(this.#ledger, client, this.#agent);
+    caps.toHeadroom(this.#pool, client, this.#agent);
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 
@@ -253,77 +262,11 @@ export class Cycle {
    * resources that limits and other roles' guarantees allow.
    */
   #fitGuarantee(client: number): boolean {
-    const { clients, quota, space } = this.#ledger;
-    const { stride } = space;
-    const { draft } = this;
-    draft.gather(client, this.#agent, 'own');
-    const minimum = clients.minimum[client] as number;
-    if (!this.accepts(minimum)) return false;
-    const role = clients.role[client] as number;
-    const granted = this.#granted.data;
-    quota.hardRoom(role, this.#room.data);
-    this.#ledger.tiers.narrow(role, clients.tiers[client] as number, this.#room.data);
-    let isAny = false;
-    for (let k = 0; k < stride; k++) {
-      granted[k] = Math.min(
-        draft.open.data[k] as number,
-        this.#claim.data[k] as number,
-        this.#room.data[k] as number,
-      );
-      if ((granted[k] as number) > 0) isAny = true;
-    }
-    // An indivisible disk counts as granted only if it fits entirely within the unmet guarantee.
-    if (draft.pieces.count > 1 && draft.grantVolumes(this.#claim.data, this.#room.data, granted))
-      isAny = true;
-    if (!isAny) return false;
-    // Cap the draft at `granted` plus the amount allowed by other roles' guarantees and the
-    // headroom.
-    quota.roomBesideGuarantees(role, clients.borrows(client), this.#room.data, this.#held.data);
-    this.#headroomLeft(client, this.#agent, granted, this.#held.data);
-    for (let k = 0; k < stride; k++) {
-      const beside = Math.max(0, (this.#room.data[k] as number) - (granted[k] as number));
-      this.#room.data[k] = (granted[k] as number) + Math.min(beside, this.#held.data[k] as number);
-    }
-    draft.cap(this.#room.data);
-    this.capToTiers(client);
+    this.draft.gather(client, this.#agent, 'own');
+    const minimum = this.#ledger.clients.minimum[client] as number;
+    if (!this.accepts(minimum) || !this.caps.toClaim(client, this.#agent)) return false;
+    this.caps.toTiers(client);
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
-  }
-
-  /** Caps the draft at the limits of the tiers that the client's framework uses. */
-  capToTiers(client: number): void {
-    const { clients, tiers, space } = this.#ledger;
-    if (tiers.limited.size === 0) return;
-    const role = clients.role[client] as number;
-    const room = this.#room.data;
-    room.fill(Number.POSITIVE_INFINITY, 0, space.stride);
-    tiers.narrow(role, clients.tiers[client] as number, room);
-    this.draft.cap(room);
-    room.fill(Number.POSITIVE_INFINITY, 0, space.stride);
-    tiers.narrowLent(role, room);
-    this.draft.capRevocable(room);
-  }
-
-  /** Caps the draft at the amount allowed by limits and by other roles' guarantees. */
-  capToRoom(client: number): void {
-    const { quota, clients } = this.#ledger;
-    const role = clients.role[client] as number;
-    quota.roomBesideGuarantees(role, clients.borrows(client), this.#room.data, this.#held.data);
-    this.draft.cap(this.#room.data);
-  }
-
-  /** Caps the draft at the free capacity of the agent's group that guarantees do not keep. */
-  capToHeadroom(client: number, agent: number): void {
-    this.#headroomLeft(client, agent, this.#nothing.data, this.#room.data);
-    this.draft.cap(this.#room.data);
-  }
-
-  /** Computes how much the guarantees of other roles leave to the client beyond `granted`. */
-  #headroomLeft(client: number, agent: number, granted: Float64Array, into: Float64Array): void {
-    const { quota, headroom, clients } = this.#ledger;
-    const role = clients.role[client] as number;
-    quota.heldFrom(role, clients.borrows(client), granted, into);
-    if (headroom.isUntainted(agent)) quota.addPending(role, into);
-    headroom.leftIn(headroom.rowOf(agent), granted, into);
   }
 
   /** Whether the draft meets the client's minimum offer size. */
@@ -356,7 +299,7 @@ export class Cycle {
       if (buckets.isShared(bucket)) buckets.offeredInRun[bucket] = ledger.run;
     }
     ledger.agents.offeredTo[agent] = client;
-    ledger.addCount(client, 1);
+    ledger.addCount(client, 1, this.#pool);
     ledger.refreshAfterOffers(agent);
   }
 

@@ -142,7 +142,7 @@ export class Draft {
     const { space } = this.#ledger;
     let isAny = false;
     for (let at = 0; at < this.pieces.count; at++) {
-      if (!this.#isWholeDisk(at)) continue;
+      if (!this.#isWholeDisk(at) || !this.pieces.amounts.hasAny(at)) continue;
       const base = at * space.stride;
       const amounts = this.pieces.amounts.data;
       let fits = true;

@@ -62,7 +62,7 @@ export function putAgent(
   return row;
 }
 
-/** Like `putAgent`, for an agent that has no reservations or holds before or after the change. */
+/** Like `putAgent`, for an agent that stays in its pool, and has no reservations or holds. */
 export function changeAgent(core: Core, row: number, before: AgentFacts, now: AgentFacts): void {
   const agent = now.agent as AllocatorAgent;
   const idle: number[] = [];
@@ -147,6 +147,7 @@ export function dropAgent(core: Core, id: AllocatorAgent['id']): void {
     bucket = next;
   }
   agents.firstBucket[row] = NONE;
+  ledger.pools.setAgent(row, undefined);
   ledger.headroom.setAgent(row, agents.facts[row], undefined);
   agents.remove(row);
   for (const client of idle) core.maybeForget(client);
@@ -158,7 +159,8 @@ function enterFields(
   agent: AllocatorAgent,
   before: AllocatorAgent | undefined,
 ): void {
-  const { agents, headroom } = core.ledger;
+  const { agents, headroom, pools } = core.ledger;
+  pools.setAgent(row, agent);
   headroom.setAgent(row, agents.facts[row], agent);
   agents.facts[row] = agent;
   agents.onlyForJobs[row] = agent.onlyForJobs;
@@ -282,16 +284,18 @@ function enterAllocation(core: Core, agent: number, allocation: ChargedAllocatio
 
 /**
  * Charges an allocation on an agent that no longer exists, or credits it if `sign` is −1. The whole
- * allocation counts as unreserved. The client is not removed until the allocation is credited.
+ * allocation counts as unreserved, and in the default pool. The client is not removed until the
+ * allocation is credited.
  */
 export function chargeElsewhere(core: Core, allocation: Allocation, sign: 1 | -1): void {
   const { ledger } = core;
   const client = core.clientOf(allocation.framework, allocation.role);
   const role = ledger.clients.role[client] as number;
   const amounts = vectorOf(core, allocation.resources);
-  ledger.chargeClient(client, amounts, 0, sign);
-  ledger.consume(role, amounts, 0, sign);
-  ledger.chargeClient(client, vectorOf(core, allocation.revocable), 0, sign);
+  const pool = ledger.pools.find();
+  ledger.chargeClient(client, amounts, 0, sign, pool);
+  ledger.consume(role, amounts, 0, sign, pool);
+  ledger.chargeClient(client, vectorOf(core, allocation.revocable), 0, sign, pool);
   if (allocation.kind === 'task') {
     addTo(amounts, vectorOf(core, allocation.revocable), 1);
     ledger.tiers.charge(role, TIERS.indexOf(allocation.tier ?? 'production'), amounts, sign);

@@ -70,7 +70,7 @@ function forgetRefusals(core: Core, record: FrameworkRecord, role: string): void
 export function leaveRole(core: Core, record: FrameworkRecord, role: string): void {
   const client = record.clients.get(role);
   if (client === undefined) return;
-  core.ledger.addCount(client, -(core.ledger.clients.shares.count[client] as number));
+  core.ledger.resetCounts(client);
   core.setEligible(client);
   core.maybeForget(client);
 }

@@ -3,21 +3,25 @@ import type { Resources } from '../../../../common/model/resources.ts';
 import type { AverageUse } from '../types.ts';
 import type { Ledger } from './ledger.ts';
 import { NONE } from './roleTree.ts';
+import type { Shares } from './shareTable.ts';
 
 /** Sets the past use by which the sorter orders roles with equal shares. */
 export function enterPastUse(ledger: Ledger, use: AverageUse): void {
-  const { roles } = ledger;
+  const { roles, pools } = ledger;
   const byCount = aboveExternalClients(ledger);
-  const enter = (row: number, average: Resources): void => {
-    const past = byCount.has(roles.parent[row] as number) ? 0 : fractionOf(ledger, average);
-    if (past === roles.shares.past[row]) return;
-    roles.shares.past[row] = past;
+  const enter = (shares: Shares, row: number, average: Resources): void => {
+    const past = byCount.has(roles.parent[row] as number) ? 0 : fractionOf(shares, average);
+    if (past === shares.past[row]) return;
+    shares.past[row] = past;
     roles.touch(row);
   };
-  for (const role of roles.roles()) {
-    const [path, leaf] = [roles.paths[role] as string, roles.leaf[role] as number];
-    enter(role, use.subtrees.average(path));
-    if (leaf !== NONE) enter(leaf, use.roles.average(path));
+  for (const { name } of pools.specs) {
+    const shares = pools.find(name)?.roles ?? roles.shares;
+    for (const role of roles.roles()) {
+      const [path, leaf] = [roles.paths[role] as string, roles.leaf[role] as number];
+      enter(shares, role, use.subtrees.average(path, name));
+      if (leaf !== NONE) enter(shares, leaf, use.roles.average(path, name));
+    }
   }
 }
 
@@ -41,8 +45,8 @@ function aboveExternalClients({ frameworks, clients, roles }: Ledger): ReadonlyS
   return rows;
 }
 
-const fractionOf = ({ space, totals }: Ledger, amounts: Resources): number =>
-  space.names.reduce((dominant, name, k) => {
+const fractionOf = ({ totals }: Shares, amounts: Resources): number =>
+  totals.space.names.reduce((dominant, name, k) => {
     const total = totals.counts(k) ? (totals.column.data[k] as number) : 0;
     return total > 0 ? Math.max(dominant, (amounts[name] ?? 0) / total) : dominant;
   }, 0);

@@ -6,8 +6,10 @@ import type { Core } from './core.ts';
 /** Registers the resource names in a role's quota. */
 export function admitRole(core: Core, role: RoleSpec): void {
   const { space } = core.ledger;
-  space.admit(role.guarantees);
-  space.admit(role.limits);
+  for (const { guarantees, limits } of [role, ...(role.pools ?? [])]) {
+    space.admit(guarantees);
+    space.admit(limits);
+  }
   for (const tier of TIERS) space.admit(role.tierLimits?.[tier]);
 }
 
@@ -37,16 +39,16 @@ export function dropRole(core: Core, path: RoleSpec['path']): void {
 function setQuota({ ledger }: Core, role: number, spec: RoleSpec): void {
   const { space, options } = ledger;
   if (options.mode === 'mesos' && parentPath(spec.path) !== undefined) return;
-  const vectorOf = (amounts: RoleSpec['limits'] | undefined, absent: number): Float64Array => {
+  const vectorOf = (amounts: RoleSpec['limits'] | undefined): Float64Array => {
     const vector = new Float64Array(space.stride);
-    space.read(amounts, vector, 0, absent);
+    space.read(amounts, vector, 0, Number.POSITIVE_INFINITY);
     return vector;
   };
-  const unlimited = Number.POSITIVE_INFINITY;
-  ledger.quota.set(role, vectorOf(spec.guarantees, 0), vectorOf(spec.limits, unlimited));
+  ledger.quota.set(role, spec);
+  ledger.pools.setQuotas(role, spec.pools);
   ledger.tiers.set(
     role,
-    TIERS.map((tier) => vectorOf(spec.tierLimits?.[tier], unlimited)),
+    TIERS.map((tier) => vectorOf(spec.tierLimits?.[tier])),
   );
   ledger.noteLimits(role);
 }

@@ -2,7 +2,7 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { RoleShare } from '../types.ts';
 import { BucketKind } from './agentTable.ts';
-import type { VectorColumn } from './columns.ts';
+import { VectorColumn } from './columns.ts';
 import type { Core } from './core.ts';
 import { NONE } from './roleTree.ts';
 
@@ -37,12 +37,9 @@ export function rolesOf(core: Core): readonly RoleShare[] {
 
 function sumsByRole(core: Core): Sums {
   const { agents, buckets, holdings, clients, roles, space } = core.ledger;
-  const sums = {
-    allocated: space.column(),
-    offered: space.column(),
-    revocable: space.column(),
-    reserved: space.column(),
-  };
+  // The space keeps the columns that it creates, and these are needed only for this call.
+  const empty = () => new VectorColumn(space.stride, 0);
+  const sums = { allocated: empty(), offered: empty(), revocable: empty(), reserved: empty() };
   const credit = (column: VectorColumn, role: number, from: Float64Array, base: number): void => {
     for (let row = role; row !== NONE; row = roles.parent[row] as number) {
       column.ensure(row);

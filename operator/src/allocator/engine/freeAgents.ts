@@ -1,17 +1,30 @@
+import { entryOf } from '../../../../common/model/memo.ts';
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import { BucketKind, Openness } from './agentTable.ts';
 import type { Ledger } from './ledger.ts';
+import type { PoolSums } from './poolTable.ts';
 import { NONE } from './roleTree.ts';
 
 /** The open agents to which quotas confine a search. `tainted` includes `reserving`. */
 export type Reach = 'all' | 'tainted' | 'reserving';
 
-/** Lists, for each resource, the agents that have some of it free. A search reads no other agent. */
+interface Rng {
+  int(bound: number): number;
+}
+
+interface Lists {
+  readonly byReach: Record<Reach, RowSet>;
+  readonly byResource: RowSet[];
+}
+
+/** Lists, for each pool and resource, the agents that have some free. A search reads no others. */
 export class FreeAgents {
   readonly #ledger: Ledger;
   readonly #rng = createSeededRng('free agents');
-  readonly #byReach = { all: new RowSet(), tainted: new RowSet(), reserving: new RowSet() };
-  readonly #byResource: RowSet[] = [];
+  /** The default pool has the key undefined, because it may have no sums. */
+  readonly #byPool = new Map<PoolSums | undefined, Lists>();
+  readonly #ofAgent: Lists[] = [];
   readonly #changed: number[] = [];
   readonly #isChanged: boolean[] = [];
 
@@ -25,24 +38,46 @@ export class FreeAgents {
     this.#isChanged[agent] = true;
   }
 
-  /** Returns the shortest list that has every agent within reach with `size` free, in random order. */
-  drawFor(size: readonly number[], reach: Reach): Iterable<number> {
-    const { agents, space, headroom } = this.#ledger;
-    while (this.#byResource.length < space.stride) this.#byResource.push(new RowSet());
-    for (const agent of this.#changed.splice(0)) {
-      this.#isChanged[agent] = false;
-      const isOpen = agents.open[agent] !== Openness.closed;
-      const reserves = isOpen && agents.facts[agent]?.reservations.length !== 0;
-      this.#byReach.all.set(agent, isOpen);
-      this.#byReach.tainted.set(agent, reserves || (isOpen && !headroom.isUntainted(agent)));
-      this.#byReach.reserving.set(agent, reserves);
-      for (const [k, rows] of this.#byResource.entries())
-        rows.set(agent, isOpen && this.amountOn(agent, k, false) > 0);
-    }
-    return this.#byResource
-      .filter((_rows, k) => (size[k] as number) > 0)
-      .reduce((fewest, rows) => (rows.size < fewest.size ? rows : fewest), this.#byReach[reach])
-      .draw(this.#rng);
+  /** Returns, in random order, the agents of the pools that are within reach and may have `size` free. */
+  drawFor(
+    size: readonly number[],
+    reachIn: ReadonlyMap<PoolSums | undefined, Reach>,
+  ): Iterable<number> {
+    for (const agent of this.#changed.splice(0)) this.#list(agent);
+    const shortest = [...reachIn].map(([pool, reach]) => {
+      const { byResource, byReach } = this.#listsOf(pool);
+      return byResource
+        .filter((_rows, k) => (size[k] as number) > 0)
+        .reduce((fewest, rows) => (rows.size < fewest.size ? rows : fewest), byReach[reach]);
+    });
+    return drawFrom(shortest, this.#rng);
+  }
+
+  #list(agent: number): void {
+    const { agents, headroom, pools } = this.#ledger;
+    const [former, lists] = [this.#ofAgent[agent], this.#listsOf(pools.of(agent))];
+    if (former !== undefined && former !== lists)
+      for (const rows of [...Object.values(former.byReach), ...former.byResource])
+        rows.set(agent, false);
+    this.#ofAgent[agent] = lists;
+    this.#isChanged[agent] = false;
+    const isOpen = agents.open[agent] !== Openness.closed;
+    const reserves = isOpen && agents.facts[agent]?.reservations.length !== 0;
+    lists.byReach.all.set(agent, isOpen);
+    lists.byReach.tainted.set(agent, reserves || (isOpen && !headroom.isUntainted(agent)));
+    lists.byReach.reserving.set(agent, reserves);
+    for (const [k, rows] of lists.byResource.entries())
+      rows.set(agent, isOpen && this.amountOn(agent, k, false) > 0);
+  }
+
+  #listsOf(pool: PoolSums | undefined): Lists {
+    const key = pool?.spec.name === DEFAULT_POOL.name ? undefined : pool;
+    const lists = entryOf(this.#byPool, key, () => ({
+      byReach: { all: new RowSet(), tainted: new RowSet(), reserving: new RowSet() },
+      byResource: [],
+    }));
+    while (lists.byResource.length < this.#ledger.space.stride) lists.byResource.push(new RowSet());
+    return lists;
   }
 
   /** Returns an agent's free amount of resource `k`, including reserved and held room. */
@@ -55,6 +90,22 @@ export class FreeAgents {
       bucket = buckets.next[bucket] as number;
     }
     return sum;
+  }
+}
+
+/** Shuffles the sets together, as far as the caller reads. They must not be used meanwhile. */
+function* drawFrom(sets: readonly RowSet[], rng: Rng): Generator<number, void> {
+  const cursors = sets.map((rows) => ({ rows, at: 0 }));
+  for (let left = sets.reduce((sum, { size }) => sum + size, 0); left > 0; left--) {
+    let skipped = rng.int(left);
+    for (const cursor of cursors) {
+      const { rows, at } = cursor;
+      if (at + skipped < rows.size) {
+        yield rows.swap(cursor.at++, at + skipped);
+        break;
+      }
+      skipped -= rows.size - at;
+    }
   }
 }
 
@@ -76,15 +127,12 @@ class RowSet {
     this.#places.delete(row);
   }
 
-  /** Shuffles as far as the caller reads. The set must not be used otherwise meanwhile. */
-  *draw(rng: { int(bound: number): number }): Generator<number, void> {
-    for (let at = 0; at < this.size; at++) {
-      const other = at + rng.int(this.size - at);
-      const drawn = this.#rows[other] as number;
-      this.#put(this.#rows[at] as number, other);
-      this.#put(drawn, at);
-      yield drawn;
-    }
+  /** Swaps the rows in two places, and returns the row that is then in the first. */
+  swap(place: number, other: number): number {
+    const row = this.#rows[other] as number;
+    this.#put(this.#rows[place] as number, other);
+    this.#put(row, place);
+    return row;
   }
 
   #put(row: number, place: number): void {

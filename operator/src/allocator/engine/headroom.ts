@@ -10,6 +10,16 @@ export const BACKING_ROW = {
   none: 2,
 } as const satisfies Record<Backing, number>;
 
+/** The columns with a row per agent. All pools share one, since an agent is in only one pool. */
+export interface AgentHeadroom {
+  readonly counted: VectorColumn;
+  readonly rows: number[];
+}
+
+/** Returns the group in its pool of an agent of this group. Taints do not matter within a pool. */
+export const rowInPool = (row: number): number =>
+  row === BACKING_ROW.tainted ? BACKING_ROW.untainted : row;
+
 /**
  * The free resources that are neither reserved nor held, summed for each group of agents, and the
  * part of them that guarantees keep. In `mesos` mode every agent counts as untainted.
@@ -18,18 +28,21 @@ export class Headroom {
   readonly free: VectorColumn;
   /** The amounts of each agent that `free` includes. */
   readonly #counted: VectorColumn;
-  readonly #rowOfAgent: number[] = [];
+  readonly #rowOfAgent: number[];
   readonly #untaintedCapacity: VectorColumn;
   readonly #guaranteed: VectorColumn;
   readonly #space: VectorSpace;
   readonly #countsAll: boolean;
+  readonly #isPool: boolean;
 
-  constructor(space: VectorSpace, mode: 'mezzo' | 'mesos') {
+  constructor(space: VectorSpace, mode: 'mezzo' | 'mesos', ofPools?: AgentHeadroom) {
+    this.#isPool = ofPools !== undefined;
     this.#space = space;
     this.#countsAll = mode === 'mesos';
     this.free = space.column();
     this.free.ensure(BACKING_ROW.none);
-    this.#counted = space.column();
+    this.#counted = ofPools?.counted ?? space.column();
+    this.#rowOfAgent = ofPools?.rows ?? [];
     this.#untaintedCapacity = space.column();
     this.#guaranteed = space.column();
   }
@@ -56,7 +69,8 @@ export class Headroom {
     }
     if (now === undefined) return;
     this.#addCapacity(now, 1);
-    this.#rowOfAgent[agent] = BACKING_ROW[this.#countsAll ? 'untainted' : freeBackingOf(now)];
+    const row = BACKING_ROW[this.#countsAll ? 'untainted' : freeBackingOf(now)];
+    this.#rowOfAgent[agent] = this.#isPool ? rowInPool(row) : row;
   }
 
   /** Replaces the free amounts of an agent. */

@@ -6,6 +6,7 @@ import { Headroom } from './headroom.ts';
 import { HoldingTable } from './holdingTable.ts';
 import { MinimumTable } from './minimumTable.ts';
 import type { EngineOptions } from './options.ts';
+import { type PoolSums, PoolTable } from './poolTable.ts';
 import { QuotaColumns } from './quotaColumns.ts';
 import { NONE, ROOT, RoleTree } from './roleTree.ts';
 import { ClusterTotals } from './shareTable.ts';
@@ -15,7 +16,8 @@ import { TierColumns } from './tierColumns.ts';
  * Owns all columns of the engine, and moves amounts between the states free, offered, used and
  * held.
  *
- * Guarantees: every move charges exactly its amounts to the sorters, the quota and the headroom.
+ * Guarantees: every move charges exactly its amounts to the sorters, the quota and the headroom,
+ * both of the cluster and of the agent's pool.
  * Does not: check whether a move is allowed.
  */
 export class Ledger {
@@ -33,6 +35,7 @@ export class Ledger {
   readonly tiers: TierColumns;
   readonly frameworks = new Map<string, FrameworkRecord>();
   readonly headroom: Headroom;
+  readonly pools: PoolTable;
   /** Number of allocation runs so far. */
   run = 0;
   /**
@@ -58,6 +61,7 @@ export class Ledger {
     this.tiers = new TierColumns(this.space, this.roles, this.holdings, options.mode);
     this.filters = new FilterTable(this.space, this.agents, this.buckets, this.clients);
     this.headroom = new Headroom(this.space, options.mode);
+    this.pools = new PoolTable(this);
     this.#scratch = this.space.column();
     this.#counted = this.space.column();
     this.quota.open(ROOT);
@@ -68,7 +72,11 @@ export class Ledger {
    * offers on any other agent.
    */
   get isBoundByQuotas(): boolean {
-    return this.quota.limited.size + this.quota.guaranteed.size + this.tiers.limited.size > 0;
+    return this.quota.isSet || this.tiers.limited.size + this.pools.withQuota.length > 0;
+  }
+
+  get hasGuarantees(): boolean {
+    return this.quota.guaranteed.size > 0 || this.pools.hasGuarantees;
   }
 
   /** Returns a role's row, creating it if needed, and increments its reference count. */
@@ -88,6 +96,7 @@ export class Ledger {
       if (at >= this.#minimumMask.length) this.#minimumMask = grownInts(this.#minimumMask, at + 1);
       this.#minimumMask[at] = 0;
       this.quota.open(at);
+      for (const pool of this.pools.all) pool.quota.open(at);
       this.tiers.open(at);
     }
   }
@@ -150,18 +159,12 @@ export class Ledger {
   /** See `QuotaColumns`. The part of an offer that comes from a hold stays consumed in any case. */
   #markUnbacked(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
     const bucket = this.holdings.bucket[holding] as number;
-    if (
-      !this.headroom.isUntainted(this.buckets.agent[bucket] as number) &&
-      this.#isConsumed(bucket)
-    )
-      this.quota.markUnbacked(this.#roleOf(holding), amounts, base, sign);
-  }
-
-  /** Whether allocations from the bucket count as consumed: it is unreserved and not revocable. */
-  #isConsumed(bucket: number): boolean {
-    return (
-      this.buckets.owner[bucket] === NONE && this.buckets.kind[bucket] !== BucketKind.revocable
-    );
+    const agent = this.buckets.agent[bucket] as number;
+    if (this.headroom.isUntainted(agent) || !this.buckets.isConsumed(bucket)) return;
+    const [role, pool] = [this.#roleOf(holding), this.pools.of(agent)];
+    this.quota.markUnbacked(role, amounts, base, sign);
+    if (pool?.headroom.isUntainted(agent) === false)
+      pool.quota.markUnbacked(role, amounts, base, sign);
   }
 
   #moveOffer(holding: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
@@ -241,9 +244,11 @@ export class Ledger {
     const { buckets } = this;
     buckets.total.add(bucket, amounts, base, sign);
     buckets.free.add(bucket, amounts, base, sign);
+    const pool = this.pools.ofBucket(bucket);
     this.totals.add(amounts, base, sign);
+    pool?.totals.add(amounts, base, sign);
     const owner = buckets.owner[bucket] as number;
-    if (owner !== NONE) this.consume(owner, amounts, base, sign);
+    if (owner !== NONE) this.consume(owner, amounts, base, sign, pool);
     this.filters.grew(buckets.agent[bucket] as number, bucket);
   }
 
@@ -271,8 +276,7 @@ export class Ledger {
    * headroom, so the headroom update is deferred while no role has a guarantee.
    */
   refreshAfterOffers(agent: number): void {
-    if (this.quota.guaranteed.size > 0 || this.agents.overdrawn[agent] === 1)
-      this.refreshAgent(agent);
+    if (this.hasGuarantees || this.agents.overdrawn[agent] === 1) this.refreshAgent(agent);
     else this.#isHeadroomExact = false;
   }
 
@@ -309,14 +313,16 @@ export class Ledger {
     }
     agents.overdrawn[agent] = isOverdrawn ? 1 : 0;
     this.headroom.count(agent, amount);
+    this.pools.of(agent)?.headroom.count(agent, amount);
   }
 
   /**
    * Charges a role's consumption, and queues the role for a check against its limit (see
    * `refreshClosed`).
    */
-  consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+  consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1, pool?: PoolSums): void {
     this.quota.consume(role, amounts, base, sign);
+    pool?.quota.consume(role, amounts, base, sign);
     if (this.quota.limited.size > 0) this.noteLimits(role);
   }
 
@@ -367,34 +373,49 @@ export class Ledger {
    * unreserved and non-revocable.
    */
   #charge(client: number, bucket: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
-    this.chargeClient(client, amounts, base, sign);
-    if (this.#isConsumed(bucket))
-      this.consume(this.clients.role[client] as number, amounts, base, sign);
+    const pool = this.pools.ofBucket(bucket);
+    this.chargeClient(client, amounts, base, sign, pool);
+    if (this.buckets.isConsumed(bucket))
+      this.consume(this.clients.role[client] as number, amounts, base, sign, pool);
   }
 
   /** Charges (or credits) the role sorter and the framework sorter. */
-  chargeClient(client: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+  chargeClient(
+    client: number,
+    amounts: Float64Array,
+    base: number,
+    sign: 1 | -1,
+    pool?: PoolSums,
+  ): void {
     const { clients } = this;
     const role = clients.role[client] as number;
     clients.shares.charge(client, amounts, base, sign);
+    pool?.clients.charge(client, amounts, base, sign);
     if (clients.eligible[client] === 1) clients.groups[role]?.touch(client);
-    this.roles.charge(role, amounts, base, sign);
+    this.roles.charge(role, amounts, base, sign, pool?.roles);
   }
 
   /**
    * Increases the allocation count of a client and its role. The sorters use this count to break
-   * ties.
+   * ties. Each pool counts on its own.
    */
-  addCount(client: number, count: number): void {
+  addCount(client: number, count: number, pool?: PoolSums): void {
     const { clients, roles } = this;
     const role = clients.role[client] as number;
-    const { shares } = clients;
-    shares.count[client] = (shares.count[client] as number) + count;
+    const ofClients = (pool?.clients ?? clients.shares).count;
+    const ofRoles = (pool?.roles ?? roles.shares).count;
+    ofClients[client] = (ofClients[client] as number) + count;
     if (clients.eligible[client] === 1) clients.groups[role]?.touch(client);
     const own = roles.leaf[role] as number;
     for (let row = own === NONE ? role : own; row !== ROOT; row = roles.parent[row] as number) {
-      roles.shares.count[row] = (roles.shares.count[row] as number) + count;
+      ofRoles[row] = (ofRoles[row] as number) + count;
       roles.touch(row);
     }
+  }
+
+  resetCounts(client: number): void {
+    this.addCount(client, -(this.clients.shares.count[client] as number));
+    for (const pool of this.pools.all)
+      this.addCount(client, -(pool.clients.count[client] as number), pool);
   }
 }

@@ -8,9 +8,12 @@ import type { Ledger } from './ledger.ts';
 import type { MaxKept } from './quotaColumns.ts';
 import { NONE, ROOT } from './roleTree.ts';
 
+/** The columns of the cluster, or of one pool. */
+type Columns = Pick<Ledger, 'space' | 'roles' | 'quota'>;
+
 /** Applies `KeptGuarantees` to offers. It exists only while guarantees may be lent. */
 export class Loans {
-  readonly #ledger: Ledger;
+  readonly #ledger: Columns;
   readonly #preemptible = new Map<string, Resources>();
   /** The roles whose preemptible use has changed since the last `#read`. */
   readonly #changed = new Set<string>();
@@ -18,7 +21,7 @@ export class Loans {
   /** One entry per position in a vector; undefined for a resource without guarantees. */
   #resources: readonly (LentResource | undefined)[] | undefined;
 
-  constructor(ledger: Ledger) {
+  constructor(ledger: Columns) {
     this.#ledger = ledger;
   }
 
@@ -72,7 +75,7 @@ export class Loans {
 
 /** Keeps the `KeptGuarantees` of one resource between runs, for as long as no policy changes. */
 class LentResource {
-  readonly #ledger: Ledger;
+  readonly #ledger: Columns;
   readonly #name: string;
   readonly #kept: KeptGuarantees;
   readonly #consumed = new Map<string, Resources>();
@@ -80,7 +83,7 @@ class LentResource {
   readonly #rows: Int32Array;
   readonly #amounts: Float64Array;
 
-  constructor(ledger: Ledger, use: Omit<RoleConsumption, 'consumed'>, name: string) {
+  constructor(ledger: Columns, use: Omit<RoleConsumption, 'consumed'>, name: string) {
     const paths = [...guaranteedRoles(use.roles).children.values()].flat();
     this.#ledger = ledger;
     this.#name = name;

@@ -1,3 +1,4 @@
+import type { RoleSpec } from '../types.ts';
 import type { VectorColumn, VectorSpace } from './columns.ts';
 import { NONE, ROOT, type RoleTree } from './roleTree.ts';
 
@@ -66,19 +67,22 @@ export class QuotaColumns {
     }
   }
 
-  set(role: number, guarantees: Float64Array, limits: Float64Array): void {
-    const { stride, names } = this.#space;
-    let hasGuarantee = false;
-    let hasLimit = false;
-    for (let k = 0; k < names.length; k++) {
-      this.guarantee.data[role * stride + k] = guarantees[k] as number;
-      this.limit.data[role * stride + k] = limits[k] as number;
-      if ((guarantees[k] as number) > 0) hasGuarantee = true;
-      if (limits[k] !== Number.POSITIVE_INFINITY) hasLimit = true;
-    }
-    if (hasGuarantee) this.guaranteed.add(role);
+  /** Whether any role has a guarantee or a limit. */
+  get isSet(): boolean {
+    return this.guaranteed.size + this.limited.size > 0;
+  }
+
+  /** Replaces a role's quota. The resource names must already be registered with `admit`. */
+  set(
+    role: number,
+    { guarantees = {}, limits = {} }: Partial<Pick<RoleSpec, 'guarantees' | 'limits'>>,
+  ): void {
+    const space = this.#space;
+    space.read(guarantees, this.guarantee.data, role * space.stride);
+    space.read(limits, this.limit.data, role * space.stride, Number.POSITIVE_INFINITY);
+    if (this.guarantee.hasAny(role)) this.guaranteed.add(role);
     else this.guaranteed.delete(role);
-    if (hasLimit) this.limited.add(role);
+    if (Object.values(limits).some(Number.isFinite)) this.limited.add(role);
     else this.limited.delete(role);
     this.#refreshUnmet(role);
   }

@@ -1,6 +1,8 @@
+import { entryOf } from '../../../../common/model/memo.ts';
 import { allowanceOf, hasGrown } from './allowance.ts';
 import type { Cycle } from './cycle.ts';
 import type { Ledger } from './ledger.ts';
+import type { PoolSums } from './poolTable.ts';
 
 interface Core {
   readonly ledger: Ledger;
@@ -15,6 +17,34 @@ interface Core {
  */
 export class QuotaWaits {
   readonly #core: Core;
+  /** The pools without quotas of their own share the key undefined. */
+  readonly #byPool = new Map<PoolSums | undefined, PoolWaits>();
+
+  constructor(core: Core) {
+    this.#core = core;
+  }
+
+  /** Call it when a run has finished with an agent that still has room. */
+  note(agent: number): void {
+    const pool = this.#core.ledger.pools.of(agent);
+    const key = pool?.quota.isSet ? pool : undefined;
+    entryOf(this.#byPool, key, () => new PoolWaits(this.#core, key)).note(agent);
+  }
+
+  /** Reads the allowances. Call it after each run, whose offers have lowered them. */
+  read(): void {
+    for (const waits of this.#byPool.values()) waits.read();
+  }
+
+  /** Makes the agents due if an allowance has grown. Call it before each run. */
+  wake(only?: PoolSums): void {
+    for (const [pool, waits] of this.#byPool) if (!only || !pool || pool === only) waits.wake();
+  }
+}
+
+class PoolWaits {
+  readonly #core: Core;
+  readonly #pool: PoolSums | undefined;
   readonly #agents = new Set<number>();
   /** The allowance of each client when it was last read. It is empty if it is not known. */
   #clients = new Map<number, readonly number[]>();
@@ -22,11 +52,11 @@ export class QuotaWaits {
   #woken = new Map<number, readonly number[]>();
   #hasGrown = false;
 
-  constructor(core: Core) {
+  constructor(core: Core, pool: PoolSums | undefined) {
     this.#core = core;
+    this.#pool = pool;
   }
 
-  /** Call it when a run has finished with an agent that still has room. */
   note(agent: number): void {
     const { cycle, ledger } = this.#core;
     ledger.filters.someUnblocked(agent, (client) => {
@@ -37,18 +67,17 @@ export class QuotaWaits {
     });
   }
 
-  /** Reads the allowances. Call it after each run, whose offers have lowered them. */
   read(): void {
     const { ledger } = this.#core;
     for (const [client, before] of this.#clients) {
       if (ledger.clients.eligible[client] !== 1) continue;
-      const now = allowanceOf(ledger, client, { borrows: ledger.clients.borrows(client) });
+      const borrows = ledger.clients.borrows(client);
+      const now = allowanceOf(ledger, client, { borrows, pool: this.#pool });
       this.#hasGrown ||= hasGrown(before, now);
       this.#clients.set(client, now);
     }
   }
 
-  /** Makes the agents due if an allowance has grown. Call it before each run. */
   wake(): void {
     this.read();
     if (!this.#hasGrown) return;

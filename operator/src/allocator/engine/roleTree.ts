@@ -1,7 +1,7 @@
 import { parentPath } from '../../../../common/model/rolePaths.ts';
 import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
-import { type ClusterTotals, ShareTable } from './shareTable.ts';
+import { type ClusterTotals, type Shares, ShareTable } from './shareTable.ts';
 
 /** Row of the root node, the parent of all top-level roles. It has no quota and no share. */
 export const ROOT = 0;
@@ -102,11 +102,12 @@ export class RoleTree {
     this.release(parent);
   }
 
-  /** Charges (or, with −1, credits) a role and its ancestors. */
-  charge(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+  /** Charges (or, with −1, credits) a role and its ancestors, in the cluster and in a pool. */
+  charge(role: number, amounts: Float64Array, base: number, sign: 1 | -1, pool?: Shares): void {
     const own = this.leaf[role] as number;
     for (let row = own === NONE ? role : own; row !== ROOT; row = this.parent[row] as number) {
       this.shares.charge(row, amounts, base, sign);
+      pool?.charge(row, amounts, base, sign);
       this.touch(row);
     }
   }
@@ -190,9 +191,10 @@ export class RoleTree {
     const leaf = this.#newRow(this.paths[role] as string, '.', role);
     this.isLeaf[leaf] = 1;
     this.leaf[role] = leaf;
-    const stride = this.shares.totals.space.stride;
-    this.shares.charge(leaf, this.shares.allocated.data, role * stride, 1);
-    this.shares.count[leaf] = this.shares.count[role] as number;
+    for (const { allocated, count } of this.shares.scopes) {
+      allocated.set(leaf, allocated.data, role);
+      count[leaf] = count[role] as number;
+    }
     if ((this.eligible[role] as number) > 0) this.#setPlace(leaf, OPEN);
   }
 

@@ -5,6 +5,7 @@ import { Openness } from './agentTable.ts';
 import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
+import type { PoolSums } from './poolTable.ts';
 import { PREFETCH_BATCH, prefetch } from './prefetch.ts';
 
 /**
@@ -101,7 +102,10 @@ export class Run {
     }
     this.#endPhase();
     if (this.#phase !== 'guarantees') return;
-    if (ledger.quota.hasUnmet()) this.#order = untaintedFirst(core, this.#order);
+    const { quota, pools } = ledger;
+    if (quota.hasUnmet()) this.#order = untaintedFirst(core, this.#order);
+    else if (pools.hasGuarantees)
+      this.#order = filterRows(this.#order, (agent) => pools.of(agent)?.quota.hasUnmet() === true);
     else this.#endPhase();
   }
 
@@ -115,14 +119,14 @@ export class Run {
 }
 
 /** Makes the agents due whose filters have expired, and those that a quota no longer withholds. */
-export function findDue(core: Core, nowMs: number): void {
+export function findDue(core: Core, nowMs: number, pool?: PoolSums): void {
   const { ledger } = core;
   ledger.filters.expire(nowMs, (agent) => {
     // Mesos does not reallocate when a filter expires; it waits for its allocation timer.
     if (core.options.mode === 'mezzo') core.due(agent);
   });
-  if (ledger.quota.guaranteed.size > 0) ledger.refreshHeadroom();
-  core.quotaWaits.wake();
+  if (ledger.hasGuarantees) ledger.refreshHeadroom();
+  core.quotaWaits.wake(pool);
 }
 
 export function inSeededOrder(
@@ -138,7 +142,7 @@ export function inSeededOrder(
     order[other] = kept;
   }
   if (core.options.agentOrder === 'bestFit') orderByFree(core, order);
-  return order;
+  return core.poolOrder.sort(order);
 }
 
 /** Returns the rows of all due agents, in order of id. */

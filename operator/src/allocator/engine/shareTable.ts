@@ -8,8 +8,8 @@ import {
 } from './columns.ts';
 
 /**
- * The cluster's total resources, which are the denominator of every share. `version` increases when
- * they change.
+ * The total resources of the cluster or a pool, which are the denominator of its shares. The
+ * cluster's `version` increases whenever all sort keys become stale.
  */
 export class ClusterTotals {
   readonly space: VectorSpace;
@@ -39,61 +39,40 @@ export class ClusterTotals {
   }
 }
 
-/**
- * Stores the allocations and the sort key for each member of a sorter. Members sort by dominant
- * share divided by weight, then by past use divided by weight, then by number of allocations, then
- * by name.
- *
- * Keys are cached, so a charged member keeps its position until its group is reordered.
- * Source: Mesos `sorter/drf/sorter.cpp`.
- */
-export class ShareTable {
+/** The figures by which a sorter orders its members, in the cluster or in one pool. */
+export class Shares {
   readonly totals: ClusterTotals;
   readonly allocated: VectorColumn;
   count = new Float64Array(16);
-  weightMilli = new Float64Array(16);
   /** The dominant share of the member's average use. It stays 0 in mode `mesos`. */
   past = new Float64Array(16);
-  keyPast = new Float64Array(16);
-  keyShare = new Float64Array(16);
-  keyCount = new Float64Array(16);
-  /** 1 if the member was charged since its group was last reordered. */
-  touched = new Uint8Array(16);
-  readonly names: string[] = [];
-  /**
-   * Sort rank of each name. 0 means not ranked yet, in which case names are compared as strings.
-   */
-  #rank = new Int32Array(16);
-  #hasUnranked = false;
 
   constructor(totals: ClusterTotals) {
     this.totals = totals;
     this.allocated = totals.space.column();
   }
 
-  open(row: number, name: string, weightMilli: number): void {
+  /** Empties a row, which is created if needed. */
+  clear(row: number): void {
     if (row >= this.count.length) {
       this.count = grownFloats(this.count, row + 1);
-      this.weightMilli = grownFloats(this.weightMilli, row + 1);
       this.past = grownFloats(this.past, row + 1);
-      this.keyPast = grownFloats(this.keyPast, row + 1);
-      this.keyShare = grownFloats(this.keyShare, row + 1);
-      this.keyCount = grownFloats(this.keyCount, row + 1);
-      this.touched = grownBytes(this.touched, row + 1);
-      this.#rank = grownInts(this.#rank, row + 1);
     }
     this.allocated.ensure(row);
     this.allocated.clear(row);
     this.count[row] = 0;
-    this.weightMilli[row] = weightMilli;
     this.past[row] = 0;
-    this.keyPast[row] = 0;
-    this.keyShare[row] = 0;
-    this.keyCount[row] = 0;
-    this.touched[row] = 0;
-    this.names[row] = name;
-    this.#rank[row] = 0;
-    this.#hasUnranked = true;
+  }
+
+  copy(from: Shares): void {
+    this.allocated.data = from.allocated.data.slice();
+    this.count = from.count.slice();
+    this.past = from.past.slice();
+  }
+
+  forgetHistory(): void {
+    this.count.fill(0);
+    this.past.fill(0);
   }
 
   charge(row: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
@@ -101,7 +80,7 @@ export class ShareTable {
   }
 
   /**
-   * Returns the member's largest fraction of any cluster resource, ignoring resources excluded from
+   * Returns the member's largest fraction of any resource, ignoring resources excluded from
    * fair sharing.
    */
   fraction(row: number): number {
@@ -120,12 +99,72 @@ export class ShareTable {
     }
     return dominant;
   }
+}
+
+/**
+ * Stores the allocations and the sort key for each member of a sorter. Members sort by dominant
+ * share divided by weight, then by past use divided by weight, then by number of allocations, then
+ * by name.
+ *
+ * Keys are cached, so a charged member keeps its position until its group is reordered.
+ * Source: Mesos `sorter/drf/sorter.cpp`.
+ */
+export class ShareTable extends Shares {
+  /** The figures of the cluster, followed by those of each pool. */
+  readonly scopes: Shares[] = [this];
+  #sortedBy: Shares = this;
+  weightMilli = new Float64Array(16);
+  keyPast = new Float64Array(16);
+  keyShare = new Float64Array(16);
+  keyCount = new Float64Array(16);
+  /** 1 if the member was charged since its group was last reordered. */
+  touched = new Uint8Array(16);
+  readonly names: string[] = [];
+  /**
+   * Sort rank of each name. 0 means not ranked yet, in which case names are compared as strings.
+   */
+  #rank = new Int32Array(16);
+  #hasUnranked = false;
+
+  addPool(totals: ClusterTotals): Shares {
+    const shares = new Shares(totals);
+    shares.clear(this.names.length);
+    this.scopes.push(shares);
+    return shares;
+  }
+
+  /** Takes the sort keys from these figures. Each group is sorted again when it is next entered. */
+  sortBy(shares: Shares = this): void {
+    if (shares !== this.#sortedBy) this.totals.version++;
+    this.#sortedBy = shares;
+  }
+
+  open(row: number, name: string, weightMilli: number): void {
+    if (row >= this.weightMilli.length) {
+      this.weightMilli = grownFloats(this.weightMilli, row + 1);
+      this.keyPast = grownFloats(this.keyPast, row + 1);
+      this.keyShare = grownFloats(this.keyShare, row + 1);
+      this.keyCount = grownFloats(this.keyCount, row + 1);
+      this.touched = grownBytes(this.touched, row + 1);
+      this.#rank = grownInts(this.#rank, row + 1);
+    }
+    for (const shares of this.scopes) shares.clear(row);
+    this.weightMilli[row] = weightMilli;
+    this.keyPast[row] = 0;
+    this.keyShare[row] = 0;
+    this.keyCount[row] = 0;
+    this.touched[row] = 0;
+    this.names[row] = name;
+    this.#rank[row] = 0;
+    this.#hasUnranked = true;
+  }
 
   refreshKey(row: number): void {
     const weight = this.weightMilli[row] as number;
-    this.keyShare[row] = (this.fraction(row) * 1000) / Math.max(1, weight);
-    this.keyPast[row] = (this.past[row] as number) / Math.max(1, weight);
-    this.keyCount[row] = this.count[row] as number;
+    const shares = this.#sortedBy;
+    this.keyShare[row] = (shares.fraction(row) * 1000) / Math.max(1, weight);
+    this.keyPast[row] = (shares.past[row] as number) / Math.max(1, weight);
+    this.keyCount[row] = shares.count[row] as number;
     this.touched[row] = 0;
   }
 

@@ -1,9 +1,11 @@
 import { JOBS_FRAMEWORK, type RolePath } from '../../../../common/model/ids.ts';
 import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { TurnOptions } from '../types.ts';
+import { filterRows } from './columns.ts';
 import type { Core } from './core.ts';
 import type { Stage } from './cycle.ts';
 import { leaveRole } from './enterFramework.ts';
+import type { PoolSums } from './poolTable.ts';
 import { NONE } from './roleTree.ts';
 import { dueRows, inSeededOrder, untaintedFirst } from './run.ts';
 
@@ -27,7 +29,7 @@ export function leaveIdleRoles(core: Core, pending: ReadonlySet<string>): void {
 }
 
 /**
- * Serves all clients in the sorter's order for as long as Mezzo's own scheduler has tasks to try:
+ * Serves all clients by their shares of one pool, while Mezzo's own scheduler has tasks to try:
  * first those with unmet guarantees, then all. In its turn the scheduler places one task, and an
  * external framework is offered one due agent. Each turn is charged before the next is chosen.
  * Output: false if the scheduler stopped early.
@@ -38,11 +40,14 @@ export function takeTurns(core: Core, options: TurnOptions): boolean {
   // A shared volume is offered once in each run.
   core.ledger.run++;
   core.cycle.start(rng);
+  const pool = core.ledger.pools.find(options.pool);
+  core.cycle.enterPool(pool);
   for (const client of own) setEligible(core, client, true);
-  const stages: Stage[] = core.ledger.quota.hasUnmet() ? ['guarantees', 'rest'] : ['rest'];
+  const hasUnmet = core.ledger.quota.hasUnmet() || pool?.quota.hasUnmet();
+  const stages: Stage[] = hasUnmet ? ['guarantees', 'rest'] : ['rest'];
   const isComplete = stages.every((stage) => {
-    const offerTo = offersIn(core, { ...options, rng });
-    return serve(core, stage, { ...options, own, offerTo });
+    const offerTo = offersIn(core, pool, { ...options, rng });
+    return serve(core, stage, { ...options, own, offerTo, pool });
   });
   for (const client of own) setEligible(core, client, false);
   return isComplete;
@@ -51,10 +56,11 @@ export function takeTurns(core: Core, options: TurnOptions): boolean {
 interface Clients extends Pick<TurnOptions, 'ask' | 'defers'> {
   /** The clients of the scheduler that have tasks left to try. */
   readonly own: Set<number>;
+  readonly pool: PoolSums | undefined;
   readonly offerTo: (client: number) => boolean;
 }
 
-function serve(core: Core, stage: Stage, { own, offerTo, ask, defers }: Clients): boolean {
+function serve(core: Core, stage: Stage, { own, offerTo, ask, defers, pool }: Clients): boolean {
   const { cycle, ledger } = core;
   const passed = new Set<number>();
   const roleOf = (client: number) => ledger.clients.paths[client] as RolePath;
@@ -70,7 +76,7 @@ function serve(core: Core, stage: Stage, { own, offerTo, ask, defers }: Clients)
     const claim = stage === 'guarantees' ? cycle.claim() : undefined;
     const answer = ask(roleOf(client), claim);
     if (answer === 'stop') return false;
-    if (answer === 'placed') ledger.addCount(client, 1);
+    if (answer === 'placed') ledger.addCount(client, 1, pool);
     else if (stage === 'guarantees') passed.add(client);
     else if (own.delete(client)) setEligible(core, client, false);
   }
@@ -80,13 +86,15 @@ function serve(core: Core, stage: Stage, { own, offerTo, ask, defers }: Clients)
 /** Returns a function that offers a client the next due agent that it can use, if there is one. */
 function offersIn(
   core: Core,
+  pool: PoolSums | undefined,
   { rng, offered, onOffer }: TurnOptions & { readonly rng: ReturnType<typeof createSeededRng> },
 ): (client: number) => boolean {
-  const { agents, clients } = core.ledger;
+  const { agents, clients, pools } = core.ledger;
+  const isInPool = (agent: number): boolean => pools.of(agent) === pool;
   const cursors = new Map<number, number>();
   let order: Int32Array | undefined;
   return (client) => {
-    order ??= untaintedFirst(core, inSeededOrder(core, dueRows(core), rng));
+    order ??= untaintedFirst(core, inSeededOrder(core, filterRows(dueRows(core), isInPool), rng));
     const key = `${clients.shares.names[client]} ${clients.paths[client]}`;
     const before = offered.get(key) ?? new Set();
     for (let at = cursors.get(client) ?? 0; at < order.length; at++) {

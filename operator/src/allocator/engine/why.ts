@@ -6,9 +6,13 @@ import { Need } from './agentTable.ts';
 import type { FrameworkRecord } from './clientTable.ts';
 import type { Core } from './core.ts';
 
-interface Cause {
+interface Fault extends Pick<HeldBack, 'check' | 'pool'> {
+  readonly missing?: Resources;
+}
+
+interface Cause extends Pick<HeldBack, 'check' | 'pool'> {
   agents: number;
-  nearest: { readonly agent: AgentId; readonly shortfall: Resources } | undefined;
+  nearest?: { readonly agent: AgentId; readonly shortfall: Resources };
 }
 
 /**
@@ -26,30 +30,28 @@ export function whyNot(
   const { agents } = core.ledger;
   const client = core.findClient(id, path);
   if (client === undefined) return [];
-  const causes = new Map<HoldBackCheck, Cause>();
+  const causes = new Map<string, Cause>();
   for (const agent of agents.inOrder()) {
     if (core.cycle.book.has(client, agent)) continue;
-    const { check, missing } = faultOf(core, client, agent);
-    const cause = causes.get(check) ?? { agents: 0, nearest: undefined };
-    causes.set(check, cause);
+    const { check, pool, missing } = faultOf(core, client, agent);
+    const key = pool === undefined ? check : `${check} ${pool}`;
+    const cause: Cause = causes.get(key) ?? {
+      check,
+      ...(pool !== undefined && { pool }),
+      agents: 0,
+    };
+    causes.set(key, cause);
     cause.agents++;
     if (missing === undefined || Object.keys(missing).length === 0) continue;
     if (cause.nearest === undefined || isNearer(missing, cause.nearest.shortfall))
       cause.nearest = { agent: agents.ids[agent] as AgentId, shortfall: missing };
   }
-  return HOLD_BACK_CHECKS.flatMap((check) => {
-    const cause = causes.get(check);
-    if (cause === undefined) return [];
-    const nearest = cause.nearest === undefined ? {} : { nearest: cause.nearest };
-    return [{ check, agents: cause.agents, ...nearest }];
-  });
+  return [...causes.values()].sort(
+    (left, right) => HOLD_BACK_CHECKS.indexOf(left.check) - HOLD_BACK_CHECKS.indexOf(right.check),
+  );
 }
 
-function faultOf(
-  core: Core,
-  client: number,
-  agent: number,
-): { readonly check: HoldBackCheck; readonly missing?: Resources } {
+function faultOf(core: Core, client: number, agent: number): Fault {
   const fault = clientFault(core, client) ?? agentFault(core, client, agent);
   return fault === undefined ? amountFault(core, client, agent) : { check: fault };
 }
@@ -72,23 +74,26 @@ function agentFault(core: Core, client: number, agent: number): HoldBackCheck | 
   return core.cycle.isVisible(client, agent) ? undefined : 'ConstraintNotMet';
 }
 
-function amountFault(
-  core: Core,
-  client: number,
-  agent: number,
-): { readonly check: HoldBackCheck; readonly missing?: Resources } {
+function amountFault(core: Core, client: number, agent: number): Fault {
   const { cycle, ledger } = core;
-  const { clients, quota } = ledger;
-  const { draft } = cycle;
+  const { clients, pools } = ledger;
+  const { draft, caps } = cycle;
+  const pool = pools.of(agent);
   const minimum = clients.minimum[client] as number;
   draft.gather(client, agent, 'own and ancestors');
   if (draft.pieces.isEmpty()) return { check: 'NothingFree' };
   const missing = (): Resources => missingFor(core, minimum);
   if (!cycle.accepts(minimum)) return { check: 'BelowMinAllocatable', missing: missing() };
-  if (quota.limited.size > 0) cycle.capToRoom(client);
-  cycle.capToTiers(client);
+  caps.toLimits(ledger, client);
+  caps.toTiers(client);
   if (!cycle.accepts(minimum)) return { check: 'LimitReached', missing: missing() };
-  if (quota.guaranteed.size > 0) cycle.capToHeadroom(client, agent);
+  caps.toLimits(pool, client);
+  if (pool && !cycle.accepts(minimum))
+    return { check: 'LimitReached', pool: pool.spec.name, missing: missing() };
+  caps.toHeadroom(pool, client, agent);
+  if (pool && !cycle.accepts(minimum))
+    return { check: 'HeldForGuarantees', pool: pool.spec.name, missing: missing() };
+  caps.toHeadroom(ledger, client, agent);
   if (!cycle.accepts(minimum)) return { check: 'HeldForGuarantees', missing: missing() };
   if (cycle.isRefused(client, agent)) return { check: 'RefusedByFilter' };
   // The agent could be offered now, but could not be when the last run visited it.
