@@ -2631,6 +2631,31 @@ spec:
                         description: 'Quantity: 500m, 2, 1Gi.'
                         type: string
                         maxLength: 32
+                    heldInPools:
+                      description: >-
+                        The same by pool, for the quotas of pools. Absent if all tasks ran in the default
+                        pool.
+                      type: array
+                      maxItems: 65
+                      items:
+                        description: The resources in one pool.
+                        type: object
+                        required:
+                          - name
+                          - resources
+                        properties:
+                          name:
+                            description: Name of the pool.
+                            type: string
+                            maxLength: 127
+                          resources:
+                            description: Amounts by resource name.
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
                     pulse:
                       description: The last spec.update.pulse that was seen.
                       type: string

@@ -44,6 +44,8 @@ export const CHECK_TEXTS = {
   StuckTerminating: 'Occupied by Pods stuck in Terminating',
   RoleLimit: 'Outside the reservations, and the role is at its limit',
   KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
+  PoolLimit: 'At the limit for pool %',
+  PoolNotListed: 'Outside the listed pools (%)',
   HeldForGuarantee: 'Kept for the guarantee of %',
   Constraint: 'Constraint on %',
   GangDomain: "Outside the gang's domain %",

@@ -43,6 +43,8 @@ export const PLATFORM_REASONS = [
       NoAgentMatches:
         'Too few agents match. Correct `spec.agent`, `spec.selector` or `spec.count`.',
       LargerThanAgents: 'The matching agents are too small. Lower `spec.resources`.',
+      RefusedByPoolQuota:
+        "On the agents with room, it would exceed a limit of their pool or take another role's guarantee there.",
       NotEnoughFree: 'The matching agents have too little free at present.',
       AgentsClosed:
         'Matching agents are closed, for example cordoned. It is bound once one is open and has room.',

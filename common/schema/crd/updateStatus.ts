@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_POOLS } from '../../model/pools.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
@@ -49,6 +50,17 @@ export const UpdateStatus = z
     held: ResourceAmounts.optional().describe(
       'Resources that the tasks held when the update began. This much of the quota limit of the role is set aside for a rollback.',
     ),
+    heldInPools: z
+      .array(
+        z
+          .object({ name: text(127, 'Name of the pool.'), resources: ResourceAmounts })
+          .describe('The resources in one pool.'),
+      )
+      .max(MAX_POOLS + 1)
+      .optional()
+      .describe(
+        'The same by pool, for the quotas of pools. Absent if all tasks ran in the default pool.',
+      ),
     pulse: text(253, 'The last spec.update.pulse that was seen.').optional(),
     pulsedAt: time('When that value was first seen.').optional(),
     replaced: text(

@@ -22,7 +22,13 @@ export function describeReserved(
     role,
     resource,
     limit,
-  }: { readonly role: string; readonly resource: string; readonly limit: number },
+    pool,
+  }: {
+    readonly role: string;
+    readonly resource: string;
+    readonly limit: number;
+    readonly pool?: string | undefined;
+  },
 ): ReservedShare | undefined {
   const parts = all.filter(
     (part) => isWithin(part.role, role) && amountOf(part.resources, resource) > 0,
@@ -32,9 +38,10 @@ export function describeReserved(
   const names = [...new Set(parts.map(({ reservationId }) => reservationId))].toSorted();
   const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
   const isAboveLimit = reserved > limit;
+  const where = pool === undefined ? '' : ` in pool ${pool}`;
   const effect = isAboveLimit
-    ? `is above its limit of ${formatQuantity(resource, limit)}: they stay in effect, but the role gets no further ${resource} outside them until you raise its Quota or shrink them`
+    ? `is above its limit of ${formatQuantity(resource, limit)}: they stay in effect, but the role gets no further ${resource}${where} outside them until you raise its Quota or shrink them`
     : 'counts as consumed even when idle, so shrink those that it does not need';
-  const message = `Reservations (${names.slice(0, MAX_NAMED).join(', ')}${more}) keep ${formatQuantity(resource, reserved)} ${resource} for role ${role} and its sub-roles, which ${effect}`;
+  const message = `Reservations (${names.slice(0, MAX_NAMED).join(', ')}${more}) keep ${formatQuantity(resource, reserved)} ${resource}${where} for role ${role} and its sub-roles, which ${effect}`;
   return { reservations: names, isAboveLimit, message };
 }

@@ -1,5 +1,6 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
 import { poolForLabels, poolsWithinLimit } from '../../../common/schema/poolTable.ts';
@@ -73,6 +74,13 @@ export class PoolBook {
     for (const node of nodes.list()) nodes.revise(keyOf(node), this.withPool);
   }
 }
+
+/** Returns the name of an agent's pool. An agent without a node is in the default pool. */
+export const poolOfAgent = (nodes: Pick<CacheReader<Node>, 'get'>, agent: string): string =>
+  poolOf(nodes.get({ name: agent })?.status).name;
+
+export const isInOtherPool = (before: Node | undefined, now: Node | undefined): boolean =>
+  poolOf(before?.status).name !== poolOf(now?.status).name;
 
 const definitionOf = (pool: PoolObject | undefined) =>
   pool && [pool.metadata.uid, pool.metadata.deletionTimestamp, pool.spec];

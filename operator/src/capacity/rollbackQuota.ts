@@ -3,6 +3,7 @@ import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
+import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
 import {
   add,
   isEmpty,
@@ -16,10 +17,12 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
-import type { RoleConsumption, RoleSpec } from '../allocator/types.ts';
+import { rolesIn } from '../allocator/poolRoles.ts';
+import type { AllocatorAgent, RoleConsumption, RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { isInOtherPool, poolOfAgent } from './poolBook.ts';
 import { roleTableOf } from './roleTable.ts';
 import type { GatheredSnapshot } from './snapshot.ts';
 
@@ -42,7 +45,10 @@ interface PoolAmounts {
 }
 
 /** The caches from which `RollbackQuota` is computed. */
-export type RollbackQuotaSources = Pick<World, 'serviceJobs' | 'pods' | 'roles' | 'quotas'>;
+export type RollbackQuotaSources = Pick<
+  World,
+  'serviceJobs' | 'pods' | 'nodes' | 'roles' | 'quotas'
+>;
 
 /**
  * Returns the rollback quota of each running update. It is the job's resources at the start of the
@@ -58,11 +64,13 @@ export function rollbackQuotasIn(world: RollbackQuotaSources): readonly Rollback
 
 const books = new WeakMap<World['serviceJobs'], RollbackBook>();
 
+type ByPool = ReadonlyMap<string, Resources>;
+
 interface RunningUpdate {
   /** Its `resources` are those that the job had at the start of the update. */
   readonly start: RollbackQuota;
-  /** The running sum of the job's tasks that have not ended. */
-  readonly used: Resources;
+  /** The running sum of the job's tasks that have not ended, by pool. */
+  readonly used: ByPool;
   readonly quota: RollbackQuota | undefined;
 }
 
@@ -72,6 +80,8 @@ class RollbackBook {
   /** The keys are the uids of the jobs. */
   readonly #updates = new Map<string | undefined, RunningUpdate>();
   #listed: { readonly roles: unknown; readonly quotas: readonly RollbackQuota[] } | undefined;
+  /** True if a node has changed its pool, so that the tasks must be added up again. */
+  #hasMoves = false;
 
   constructor(world: RollbackQuotaSources) {
     this.#world = world;
@@ -82,6 +92,9 @@ class RollbackBook {
       if (former !== undefined) this.#charge(former, subtract);
       if (present !== undefined) this.#charge(present, add);
     });
+    world.nodes.track((before, after) => {
+      this.#hasMoves ||= this.#updates.size > 0 && isInOtherPool(before, after);
+    });
     world.serviceJobs.track((before, after) => {
       const start = after && startOf(after);
       if (start !== undefined) this.#begin(start);
@@ -91,47 +104,95 @@ class RollbackBook {
 
   list(): readonly RollbackQuota[] {
     if (this.#updates.size === 0) return NO_QUOTAS;
+    if (this.#hasMoves) for (const { start } of this.#updates.values()) this.#count(start);
+    this.#hasMoves = false;
     const { specs } = roleTableOf(this.#world.roles.list(), this.#world.quotas.list());
     if (this.#listed?.roles === specs) return this.#listed.quotas;
-    const bound = rolesWithQuota(specs);
-    const quotas: RollbackQuota[] = [];
-    for (const { quota } of this.#updates.values())
-      if (quota && pathAndAncestors(quota.role).some((path) => bound.has(path))) quotas.push(quota);
+    const quotas = [...this.#updates.values()].flatMap(
+      ({ quota }) => (quota && underQuotas(quota, specs)) ?? [],
+    );
     this.#listed = { roles: specs, quotas: quotas.length === 0 ? NO_QUOTAS : quotas };
     return this.#listed.quotas;
   }
 
   #begin(start: RollbackQuota): void {
-    if (equalJson(this.#updates.get(start.jobUid)?.start, start)) return;
-    this.#set(start, sumOf(this.#world.pods.byIndex('jobUid', start.jobUid).map(usedBy)));
+    if (!equalJson(this.#updates.get(start.jobUid)?.start, start)) this.#count(start);
+  }
+
+  #count(start: RollbackQuota): void {
+    const pods = this.#world.pods.byIndex('jobUid', start.jobUid);
+    this.#set(start, sumByPool(pods.map((pod) => this.#usedBy(pod))));
+  }
+
+  #usedBy(pod: Pod): PoolAmounts {
+    const { terminal, resources, agent } = taskViewOf(pod);
+    return {
+      name: poolOfAgent(this.#world.nodes, agent),
+      resources: terminal ? NO_RESOURCES : resources,
+    };
   }
 
   #chargeOf(pod: Pod | undefined): Charge | undefined {
     const jobUid = pod && jobOfPod(pod)?.uid;
-    return pod && this.#updates.has(jobUid) ? { jobUid, resources: usedBy(pod) } : undefined;
+    return pod && this.#updates.has(jobUid) ? { jobUid, ...this.#usedBy(pod) } : undefined;
   }
 
-  #charge({ jobUid, resources }: Charge, combine: typeof add): void {
+  #charge({ jobUid, name, resources }: Charge, combine: typeof add): void {
     const update = this.#updates.get(jobUid);
-    if (update !== undefined) this.#set(update.start, combine(update.used, resources));
+    if (update === undefined) return;
+    const sum = combine(update.used.get(name) ?? NO_RESOURCES, resources);
+    this.#set(update.start, new Map(update.used).set(name, sum));
   }
 
-  #set(start: RollbackQuota, used: Resources): void {
-    const resources = shortfall(start.resources, used);
-    const quota = isEmpty(resources) ? undefined : { ...start, resources };
+  #set(start: RollbackQuota, used: ByPool): void {
+    const quota = reducedBy(start, used);
     if (!equalJson(quota, this.#updates.get(start.jobUid)?.quota)) this.#listed = undefined;
     this.#updates.set(start.jobUid, { start, used, quota });
   }
 }
 
-type Charge = Pick<TaskView, 'jobUid' | 'resources'>;
+type Charge = Pick<TaskView, 'jobUid'> & PoolAmounts;
 
 const NO_QUOTAS: readonly RollbackQuota[] = [];
 
-function usedBy(pod: Pod): Resources {
-  const { terminal, resources } = taskViewOf(pod);
-  return terminal ? NO_RESOURCES : resources;
+function sumByPool(parts: readonly PoolAmounts[]): ByPool {
+  const sums = new Map<string, Resources>();
+  for (const { name, resources } of parts) sums.set(name, add(sums.get(name) ?? {}, resources));
+  return sums;
 }
+
+/** Drops the pools in which nothing is kept. Returns undefined if nothing is kept at all. */
+function unlessEmpty({ inPools: parts = [], ...quota }: RollbackQuota): RollbackQuota | undefined {
+  const inPools = parts.filter(({ resources }) => !isEmpty(resources));
+  if (inPools.length > 0) return { ...quota, inPools };
+  return isEmpty(quota.resources) ? undefined : quota;
+}
+
+const reducedBy = (quota: RollbackQuota, used: ByPool): RollbackQuota | undefined =>
+  unlessEmpty({
+    ...quota,
+    resources: shortfall(quota.resources, sumOf([...used.values()])),
+    inPools: quota.inPools?.map(({ name, resources }) => ({
+      name,
+      resources: shortfall(resources, used.get(name) ?? NO_RESOURCES),
+    })),
+  });
+
+/** Keeps the amounts of the cluster, and of each pool, only if the job's role has a quota there. */
+function underQuotas(quota: RollbackQuota, specs: readonly RoleSpec[]): RollbackQuota | undefined {
+  const isBoundBy = (roles: readonly RoleSpec[]): boolean =>
+    pathAndAncestors(quota.role).some((path) => rolesWithQuota(roles).has(path));
+  return unlessEmpty({
+    ...quota,
+    resources: isBoundBy(specs) ? quota.resources : NO_RESOURCES,
+    inPools: quota.inPools?.filter(({ name }) => isBoundBy(rolesIn(specs, name))),
+  });
+}
+
+const poolsByAgent = memoize(
+  (agents: readonly AllocatorAgent[]) =>
+    new Map(agents.map((agent) => [agent.id, poolOf(agent).name])),
+);
 
 /** The last result of `withoutCharged`. All jobs that read one snapshot share it. */
 const uncharged = attached<GatheredSnapshot, Record<'kept' | 'rest', readonly RollbackQuota[]>>();
@@ -150,9 +211,12 @@ export function withoutCharged(
   if (last?.kept === kept) return last.rest;
   const byJob = Map.groupBy(promised(), ({ jobKey }) => jobKey);
   const rest = kept.flatMap((room) => {
-    const charged = byJob.get(`ServiceJob/${room.job}`)?.map((promise) => promise.resources) ?? [];
-    const resources = shortfall(room.resources, sumOf(charged));
-    return isEmpty(resources) ? [] : { ...room, resources };
+    const pools = room.inPools && poolsByAgent(gathered.snapshot.agents);
+    const charged = (byJob.get(`ServiceJob/${room.job}`) ?? []).map(({ agent, resources }) => ({
+      name: pools?.get(agent) ?? DEFAULT_POOL.name,
+      resources,
+    }));
+    return reducedBy(room, sumByPool(charged)) ?? [];
   });
   uncharged.set(gathered, { kept, rest });
   return rest;
@@ -173,7 +237,22 @@ function startOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | 
   const { uid: jobUid = '', namespace = '', name } = metadata;
   const { tier = 'preemptible', priority = 0 } = spec;
   const rank = { role: rolePath(spec.role), tier, priority };
-  return { ...rank, jobUid, job: `${namespace}/${name}`, resources: parseResources(held) };
+  return {
+    ...rank,
+    jobUid,
+    job: `${namespace}/${name}`,
+    resources: parseResources(held),
+    inPools: heldInPoolsOf(status?.update),
+  };
+}
+
+/** Returns what the job had in each pool when the update began. */
+export function heldInPoolsOf(
+  update: NonNullable<ServiceJobObject['status']>['update'],
+): readonly PoolAmounts[] {
+  if (update?.held === undefined) return [];
+  const parts = update.heldInPools ?? [{ name: DEFAULT_POOL.name, resources: update.held }];
+  return parts.map(({ name, resources }) => ({ name, resources: parseResources(resources) }));
 }
 
 /** Returns the consumption of the roles with the rollback quotas counted as consumed. */

@@ -27,7 +27,7 @@ export interface GatheredSnapshot {
   readonly snapshot: AllocatorSnapshot;
   readonly ledger: Ledger;
   /** What `snapshot` charges for instances without a cached Pod: their holds and launches. */
-  readonly promised?: () => readonly Pick<TaskView, 'jobKey' | 'resources'>[];
+  readonly promised?: () => readonly Pick<TaskView, 'jobKey' | 'agent' | 'resources'>[];
 }
 
 /**

@@ -405,6 +405,7 @@ function platformControllers(
       kube,
       clock,
       agents: () => allocation.records(),
+      snapshot: () => allocation.snapshot().snapshot,
       inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
       suspects: () => suspects.list(),
     }),

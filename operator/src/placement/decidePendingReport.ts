@@ -1,9 +1,17 @@
 import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
-import { describeLimit, limitOnAllAgents, reservedRemark } from './describeLimit.ts';
+import {
+  describeLimit,
+  describePoolLimits,
+  limitOnAllAgents,
+  reservedRemark,
+  usablePools,
+} from './describeLimit.ts';
+import { describeMissingPools } from './describeMissingPools.ts';
 import {
   type AgentHost,
   checksBefore,
@@ -11,7 +19,7 @@ import {
   NODE_RULES,
   whyNotSelected,
 } from './fitChecks.ts';
-import { quotaVeto, requestOn } from './quotaChecks.ts';
+import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
 import type { Simulation } from './simulation.ts';
@@ -52,6 +60,8 @@ export interface AgentCount extends Omit<PendingReport, 'summary'> {
   readonly tooLarge?: string | undefined;
   /** The result of `exceedsAllowedAgents`. */
   readonly exceedsAllowed: boolean;
+  /** The result of `usablePools`. */
+  readonly usablePools: readonly string[];
 }
 
 /** Stands for the count of a task that is known to fit somewhere. */
@@ -59,6 +69,7 @@ export const UNCOUNTED: AgentCount = {
   fits: true,
   sentences: [WAITING_FOR_TURN],
   exceedsAllowed: false,
+  usablePools: [],
   heldBack: [],
 };
 
@@ -109,17 +120,19 @@ export function decidePendingReport(
   group: TaskGroup,
   notes: PreemptionNotes = {},
 ): PendingReport {
-  return wordReport(countAgents(simulation, group), describeLimit(simulation, group), notes);
+  return wordReport(countAgents(simulation, group), { simulation, group }, notes);
 }
 
-/** Joins the parts of a report. `limit` is the result of `describeLimit`. */
+/** Joins the parts of a report. The limits and the missing pools are read from `present`. */
 export function wordReport(
   count: AgentCount,
-  limit: string | undefined,
+  present: { readonly simulation: Simulation; readonly group: TaskGroup } | undefined,
   notes: PreemptionNotes,
 ): PendingReport {
+  const limit = present && describeLimit(present.simulation, present.group, count.usablePools);
   const withNotes = (sentences: readonly string[]): readonly (string | undefined)[] => [
     ...sentences,
+    count.fits ? undefined : present && describeMissingPools(present.simulation, present.group),
     count.fits || notes.roomBeingMade !== undefined ? undefined : notes.whyNotPreempting?.(),
   ];
   const sentences =
@@ -136,13 +149,19 @@ export function wordReport(
 /** Evaluates every agent. The result refers to no part of the simulation, so it can be stored. */
 export function countAgents(simulation: Simulation, group: TaskGroup): AgentCount {
   const isAtLimit = limitOnAllAgents(simulation, group) !== undefined;
-  const verdicts = verdictsOn(simulation, group, isAtLimit);
+  const pools = usablePools(simulation, group);
+  const poolLimits = describePoolLimits(simulation, group, pools);
+  const verdicts = verdictsOn(simulation, group, { isAtLimit, poolLimits });
   const hasPlace = !isAtLimit && verdicts.length < simulation.hosts.length;
   return {
     fits: hasPlace,
     tooLarge: hasPlace ? undefined : largerThanAgents(simulation, group),
     exceedsAllowed: !hasPlace && exceedsAllowedAgents(simulation, group),
-    sentences: describeAgents(simulation, group, verdicts),
+    usablePools: pools,
+    sentences: [
+      ...describeAgents(simulation, group, verdicts),
+      ...(hasPlace ? [] : poolLimits.values()),
+    ],
     heldBack: rowsOf(byVeto(verdicts).flatMap(byCheck), MAX_HELD_BACK_ROWS).map(
       ({ nearest: { veto, check, host, lacks }, agents }) => ({
         // The status allows 64 characters here, and names of extended resources can be longer.
@@ -173,8 +192,30 @@ function budgetRemark(
   return `that capacity is lent only to tasks that can be evicted at any time, and ${cause} give role ${group.role} a guarantee`;
 }
 
+/** Names the guarantee of the host's pool, if it refuses the task as well as one of the cluster. */
+function poolRemark(
+  { quota }: Simulation,
+  request: Parameters<typeof poolVeto>[1],
+  first: QuotaVeto,
+) {
+  const veto = first.pool === undefined ? poolVeto(quota, request) : undefined;
+  return veto?.code === 'HeldForGuarantee'
+    ? `free capacity is also guaranteed to role ${veto.detail}`
+    : undefined;
+}
+
+interface ReachedLimits {
+  /** True if a limit of the whole cluster refuses the task on all agents. */
+  readonly isAtLimit: boolean;
+  readonly poolLimits: ReadonlyMap<string, unknown>;
+}
+
 /** Returns a verdict for each agent that does not take the task. */
-function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean): Verdict[] {
+function verdictsOn(
+  simulation: Simulation,
+  group: TaskGroup,
+  { isAtLimit, poolLimits }: ReachedLimits,
+): Verdict[] {
   const context = simulation.contextOf(group);
   const { occupancy } = simulation;
   const verdicts: Verdict[] = [];
@@ -183,6 +224,12 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
     const check = failedCheck(host, context);
     const passed = checksBefore(check);
     const veto = check?.veto(host, context);
+    // More room would not help in a pool at its limit.
+    const pool = poolOf(host.agent).name;
+    if (poolLimits.has(pool) && (check === undefined || check.reads === 'resources')) {
+      verdicts.push({ host, passed, veto: { code: 'PoolLimit', detail: pool } });
+      continue;
+    }
     if (veto === undefined) {
       const quota = isAtLimit ? undefined : quotaVetoOn(host);
       if (quota !== undefined)
@@ -191,7 +238,9 @@ function verdictsOn(simulation: Simulation, group: TaskGroup, isAtLimit: boolean
           passed,
           veto: quota,
           details: () =>
-            reservedRemark(simulation.hosts, quota) ?? budgetRemark(simulation, group, host),
+            reservedRemark(simulation.hosts, quota) ??
+            budgetRemark(simulation, group, host) ??
+            poolRemark(simulation, requestOn(host, group), quota),
         });
       continue;
     }

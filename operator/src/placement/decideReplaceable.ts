@@ -1,9 +1,14 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { lazy, memoize } from '../../../common/model/memo.ts';
+import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { fits, type Resources } from '../../../common/model/resources.ts';
+import { poolsAmong } from '../allocator/poolRoles.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
+import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
 import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
+import { poolAt, unreserved } from './quotaUse.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
@@ -77,22 +82,26 @@ export function decideReplaceable<Task extends ExistingTask>(
   const placeAny = successorPlacer(simulation, group);
   const placeSuccessor = (old: Task): AgentId | undefined =>
     groupOf === undefined ? placeAny(old) : successorPlacer(simulation, groupOf(old))(old);
+  const poolsOf = memoize((successor: TaskGroup) => usablePools(simulation, successor));
   for (const task of dropped) simulation.remove(task);
   for (const old of leaving) {
     simulation.remove(old);
     if (placeSuccessor(old) !== undefined) continue;
     simulation.undo();
-    simulation.setQuotaAside(groupOf?.(old) ?? group, old);
+    const successor = groupOf?.(old) ?? group;
+    simulation.setQuotaAside(successor, poolsOf(successor), old);
   }
   let isQuotaOwed = false;
   for (let successor = 0; successor < owed; successor++)
-    if (placeAny() === undefined && !simulation.setQuotaAside(group)) isQuotaOwed = true;
+    if (placeAny() === undefined && !simulation.setQuotaAside(group, poolsOf(group)))
+      isQuotaOwed = true;
   const reasons: { onOpenAgent?: string; onClosedAgent?: string } = {};
   for (const old of candidates) {
     if (agents.size >= count) break;
     simulation.remove(old);
     const agent = placeSuccessor(old);
-    if (agent !== undefined && isQuotaOwed && !fits(group.resources, old.resources)) {
+    const takesQuota = !fits(group.resources, old.resources) || leftPool(simulation, old, agent);
+    if (agent !== undefined && isQuotaOwed && takesQuota) {
       reasons.onOpenAgent ??= QUOTA_IS_OWED;
       simulation.undo();
       simulation.undo();
@@ -122,7 +131,7 @@ export function decideReplaceable<Task extends ExistingTask>(
 /**
  * Explains why an update waits: an instance was stopped earlier, and its successor still lacks
  * quota. A hold may protect only part of the quota for that successor. So the update replaces no
- * other task with a larger one, which would take the remaining quota.
+ * other task with a larger one, or with one in another pool, which would take the remaining quota.
  */
 const QUOTA_IS_OWED = 'the quota that is left is kept for an instance that was stopped earlier';
 
@@ -140,7 +149,8 @@ function isOpenTo(simulation: Simulation, agent: AgentId, group: TaskGroup): boo
  */
 function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
   const { summary } = decidePendingReport(simulation, group);
-  return 'summary' in (quotaVeto(simulation.quota, group) ?? {})
+  return 'summary' in (quotaVeto(simulation.quota, group) ?? {}) ||
+    describeLimit(simulation, group, usablePools(simulation, group)) !== undefined
     ? `${summary}; these figures leave out the instance that would be stopped`
     : summary;
 }
@@ -155,18 +165,46 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
   // True if the last successor had enough quota but fit on no agent. The next successor then tries
   // only the agent of its old task.
   let isFull = false;
+  const hosts = lazy(() => inOrderOfPools(simulation.hosts, group));
   return (old?: ExistingTask): AgentId | undefined => {
     const successor = { ...group, replaces: old && replacedBy(group, old) };
-    const accepts = (host: AgentHost): boolean =>
-      failedCheck(host, context) === undefined &&
-      quotaVeto(simulation.quota, requestOn(host, successor)) === undefined;
+    let isRefusedByPool = false;
+    const accepts = (host: AgentHost): boolean => {
+      if (failedCheck(host, context) !== undefined) return false;
+      const veto = quotaVeto(simulation.quota, requestOn(host, successor));
+      isRefusedByPool ||= veto?.pool !== undefined;
+      return veto === undefined;
+    };
     const own = old && simulation.hostOn(old.agent);
     // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an
     // old task can make any agent eligible. So search all agents even if `isFull` is true.
     const maySearch = !isFull || hasMaxPerValue || context.rules?.dependOnPods === true;
-    const host = own && accepts(own) ? own : maySearch ? simulation.hosts.find(accepts) : undefined;
-    isFull = host === undefined && quotaVeto(simulation.quota, successor) === undefined;
+    const host = own && accepts(own) ? own : maySearch ? hosts().find(accepts) : undefined;
+    isFull =
+      host === undefined &&
+      !isRefusedByPool &&
+      quotaVeto(simulation.quota, successor) === undefined;
     if (host !== undefined) simulation.place(group, host);
+    // No successor waits for the end of a task that leaves its pool, so its quota there stays used.
+    const pool = old && leftPool(simulation, old, host?.agent.id);
+    if (old && pool) simulation.transferQuota({ to: old.role, resources: unreserved(old), pool });
     return host?.agent.id;
   };
+}
+
+/** Returns the pool of an old task if its successor on `agent` is charged in another pool. */
+function leftPool({ quota }: Simulation, old: ExistingTask, agent: AgentId | undefined) {
+  if (quota === undefined || agent === undefined) return undefined;
+  const pool = poolAt(quota, old);
+  return pool === poolAt(quota, { agent }) ? undefined : pool;
+}
+
+function inOrderOfPools(
+  hosts: readonly AgentHost[],
+  { constraints }: TaskGroup,
+): readonly AgentHost[] {
+  if (hosts.every(({ agent }) => agent.pool === undefined)) return hosts;
+  const byPool = Map.groupBy(hosts, ({ agent }) => poolOf(agent).name);
+  const pools = poolsToTry(poolsAmong(hosts.map(({ agent }) => agent)), constraints);
+  return pools.flatMap(({ name }) => byPool.get(name) ?? []);
 }

@@ -1,15 +1,20 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { type Pool, poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { amountOf, isEmpty } from '../../../common/model/resources.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { describeReserved } from '../capacity/describeReserved.ts';
-import type { AgentHost } from './fitChecks.ts';
+import { type AgentHost, NODE_RULES } from './fitChecks.ts';
 import {
   describeLimits,
+  inPool,
   LIMIT_CHECKS,
+  poolVeto,
   type QuotaVeto,
   quotaVeto,
   requestOn,
 } from './quotaChecks.ts';
+import { fitsWhenEmpty } from './roomWhenEmpty.ts';
 import type { Simulation } from './simulation.ts';
 
 /**
@@ -24,8 +29,60 @@ export function limitOnAllAgents({ quota, hosts }: Simulation, group: TaskGroup)
   return veto === undefined || hosts.some(isExempt) ? undefined : veto;
 }
 
-/** Describes the limits that the task exceeds on all agents. It reads only hosts with reservations. */
-export function describeLimit(simulation: Simulation, group: TaskGroup): string | undefined {
+/**
+ * Returns the pools that have an agent on which the task could ever run, in the task's order. The
+ * result is empty if no Quota names a pool.
+ */
+export function usablePools(simulation: Simulation, group: TaskGroup): readonly string[] {
+  const { quota, hosts } = simulation;
+  if (quota === undefined || poolsWithQuota(quota.roles).size === 0) return [];
+  const context = simulation.contextOf(group);
+  const pools = new Map<string, Pool>();
+  for (const { agent } of hosts) {
+    const pool = poolOf(agent);
+    if (!pools.has(pool.name) && fitsWhenEmpty(agent, context, NODE_RULES))
+      pools.set(pool.name, pool);
+  }
+  return poolsToTry([...pools.values()], group.constraints).map(({ name }) => name);
+}
+
+/** Describes, by pool, the limits of these pools that the task exceeds on all their agents. */
+export function describePoolLimits(
+  simulation: Simulation,
+  group: TaskGroup,
+  pools: readonly string[],
+): ReadonlyMap<string, string> {
+  const { quota, hosts } = simulation;
+  const texts = new Map<string, string>();
+  for (const pool of pools) {
+    const veto = poolVeto(quota, { ...group, pool }, LIMIT_CHECKS);
+    const isExempt = (host: AgentHost): boolean =>
+      !isEmpty(host.reserved ?? {}) &&
+      poolOf(host.agent).name === pool &&
+      !poolVeto(quota, requestOn(host, group), LIMIT_CHECKS);
+    if (veto === undefined || hosts.some(isExempt)) continue;
+    const sentences = [veto.summary ?? [], reservedRemark(hosts, veto) ?? []].flat();
+    texts.set(pool, sentences.join('; ') + heldRemark(simulation, group, veto));
+  }
+  return texts;
+}
+
+/**
+ * Describes all limits that the task exceeds, if together they refuse it on every agent. `pools` is
+ * the result of `usablePools`. It reads only hosts with reservations.
+ */
+export function describeLimit(
+  simulation: Simulation,
+  group: TaskGroup,
+  pools: readonly string[],
+): string | undefined {
+  const ofCluster = describeClusterLimit(simulation, group);
+  const ofPools = [...describePoolLimits(simulation, group, pools).values()];
+  if (ofCluster !== undefined) return [ofCluster, ...ofPools].join('; ');
+  return pools.length > 0 && ofPools.length === pools.length ? ofPools.join('; ') : undefined;
+}
+
+function describeClusterLimit(simulation: Simulation, group: TaskGroup): string | undefined {
   const { quota, hosts } = simulation;
   const veto = limitOnAllAgents(simulation, group);
   if (quota === undefined || veto === undefined) return undefined;
@@ -36,6 +93,8 @@ export function describeLimit(simulation: Simulation, group: TaskGroup): string 
     .map((host) => requestOn(host, group));
   const { request, text } = [group, ...requests]
     .map((candidate) => ({ request: candidate, text: describeLimits(quota, candidate) }))
+    // A reservation may avoid the cluster's limits in a pool whose own limit refuses the task.
+    .filter((candidate) => candidate.text !== '')
     .reduce((best, next) => (next.text.length < best.text.length ? next : best));
   const reserved = reservedRemark(hosts, quotaVeto(quota, request));
   return (
@@ -50,13 +109,13 @@ export function describeLimit(simulation: Simulation, group: TaskGroup): string 
 function heldRemark(
   { occupancy }: Simulation,
   { jobKey, tier }: TaskGroup,
-  { code, limitOf, resource }: QuotaVeto,
+  { code, limitOf, resource, pool }: QuotaVeto,
 ): string {
   if (limitOf === undefined || occupancy === undefined) return '';
   const inTier = code === 'TierLimit' ? tier : undefined;
-  const held = amountOf(occupancy.heldWithin(limitOf, jobKey, inTier), resource);
+  const held = amountOf(occupancy.heldWithin(limitOf, jobKey, { tier: inTier, pool }), resource);
   if (held === 0) return '';
-  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} held for other waiting tasks, which counts as consumed`;
+  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} held for other waiting tasks${inPool(pool)}, which counts as consumed`;
 }
 
 /**
@@ -67,7 +126,9 @@ export function reservedRemark(
   hosts: readonly AgentHost[],
   veto: QuotaVeto | undefined,
 ): string | undefined {
-  const reservations = hosts.flatMap(({ agent }) => agent.reservations);
+  const reservations = hosts
+    .filter(({ agent }) => veto?.pool === undefined || poolOf(agent).name === veto.pool)
+    .flatMap(({ agent }) => agent.reservations);
   const shares = (veto?.excesses ?? []).flatMap(
     (excess) => describeReserved(reservations, excess) ?? [],
   );

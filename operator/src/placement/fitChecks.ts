@@ -149,7 +149,9 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
   const { group, attributesOf, rules } = context;
   const broken = brokenConstraint(group.constraints, attributesOf(agent.id), () => 0);
   const veto = broken && constraintVeto(broken);
-  return veto?.code === 'Constraint' || veto?.code === 'Claim' ? veto : rules?.labelFault(agent.id);
+  return veto?.code === 'Constraint' || veto?.code === 'PoolNotListed' || veto?.code === 'Claim'
+    ? veto
+    : rules?.labelFault(agent.id);
 }
 
 function constraintVeto(rule: PlacementConstraint): Veto {
@@ -157,6 +159,8 @@ function constraintVeto(rule: PlacementConstraint): Veto {
   if (rule.ofGang === true)
     return { code: 'GangDomain', detail: `${attribute}=${rule.values?.join()}` };
   if (perAgent === true) return { code: 'HasInstance' };
+  if (rule.isPoolList === true)
+    return { code: 'PoolNotListed', detail: rule.values?.join(', ') ?? '' };
   if (claim !== undefined)
     return { code: operator === 'NotIn' ? 'VolumeLimit' : 'Claim', detail: claim };
   return devices === undefined

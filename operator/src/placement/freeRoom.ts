@@ -24,6 +24,8 @@ export interface FreeRoom extends Pick<ClusterRoom, 'free' | 'tainted'> {
    * agents.
    */
   readonly anywhere: Backing;
+  /** The sum that a task without an agent reduces. Default: `untainted`. */
+  readonly usual?: Backing;
 }
 
 const rooms = attached<AllocatorSnapshot, FreeRoom>();
@@ -38,9 +40,10 @@ export function freeRoomOf(snapshot: AllocatorSnapshot): FreeRoom {
 function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
   const { agents, roles, sums } = snapshot;
   const free = sums?.totals().free ?? freeOn(agents, clusterFigures(snapshot).roomOn);
-  const { excessFor, ...groups } = groupsOf(agents);
+  const { excessFor, backings, anywhere } = groupsOf(agents);
   return {
-    ...groups,
+    backings,
+    anywhere,
     free: free.untainted,
     tainted: { free: free.tainted, excess: excessFor(roles) },
   };
@@ -50,14 +53,15 @@ function readFreeRoom(snapshot: AllocatorSnapshot): FreeRoom {
 export function freeRoomIn(
   snapshot: AllocatorSnapshot,
   pool: string,
-): Pick<FreeRoom, 'free' | 'tainted'> {
+): Pick<FreeRoom, 'free' | 'tainted' | 'usual'> {
   const { roles, sums } = snapshot;
   const agents = agentsByPool(snapshot.agents).get(pool) ?? [];
   const free = sums
     ? totalsIn(sums.totals(), pool).free
     : freeOn(agents, clusterFigures(snapshot).roomOn);
-  const excess = groupsOf(agents).excessFor(rolesIn(roles, pool));
-  return { free: free.untainted, tainted: { free: free.tainted, excess } };
+  const { excessFor, hasUntainted } = groupsOf(agents);
+  const tainted = { free: free.tainted, excess: excessFor(rolesIn(roles, pool)) };
+  return { free: free.untainted, tainted, usual: hasUntainted ? 'untainted' : 'tainted' };
 }
 
 const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
@@ -69,6 +73,7 @@ const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
   return {
     excessFor: memoize((roles: AllocatorSnapshot['roles']) => excessGuarantees({ agents, roles })),
     backings: new Map(agents.map((agent) => [agent.id, freeBackingOf(agent)])),
+    hasUntainted: agents.some((agent) => freeBackingOf(agent) === 'untainted'),
     anywhere: hasTainted ? 'none' : 'untainted',
   } as const;
 });
@@ -78,13 +83,13 @@ const groupsOf = memoize((agents: readonly AllocatorAgent[]) => {
  * agent. Pass `by = 1` to take and `by = -1` to release.
  */
 export function freeAfter(
-  { free = NO_RESOURCES, tainted, backings }: Partial<FreeRoom>,
+  { free = NO_RESOURCES, tainted, backings, usual = 'untainted' }: Partial<FreeRoom>,
   agent: AgentId | undefined,
   amounts: Resources,
   by: 1 | -1,
 ): Partial<FreeRoom> {
   const adjust = by === 1 ? subtract : add;
-  const backing = agent === undefined || backings === undefined ? 'untainted' : backings.get(agent);
+  const backing = agent === undefined || backings === undefined ? usual : backings.get(agent);
   if (backing === 'untainted') return { free: adjust(free, amounts) };
   if (backing !== 'tainted' || tainted === undefined) return {};
   return { tainted: { ...tainted, free: adjust(tainted.free, amounts) } };

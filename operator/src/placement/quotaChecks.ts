@@ -5,6 +5,7 @@ import {
   add,
   amountOf,
   fits,
+  isEmpty,
   min,
   NO_RESOURCES,
   type Resources,
@@ -327,8 +328,8 @@ function limitVeto(
   const excesses = exceededLimits(consumption, request);
   const [excess] = excesses;
   if (excess === undefined) return undefined;
-  const counted = rollbackQuotasAgainst(use, request).filter((room) =>
-    excesses.some((each) => isWithin(room.role, each.role)),
+  const counted = rollbackQuotasAgainst(use, request).filter(
+    (room) => !isEmpty(room.resources) && excesses.some((each) => isWithin(room.role, each.role)),
   );
   const jobs = new Set(counted.map((room) => room.job));
   const kept =
@@ -338,7 +339,7 @@ function limitVeto(
   const sentences = Array.from(
     Map.groupBy(excesses, (each) => each.role),
     ([path, ofRole]) =>
-      `role ${path} is at its limit${inPool(use.pool)}: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role`,
+      `role ${path} is at its limit${inPool(use.pool)}: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role${use.pool === undefined ? '' : ' in that pool'}`,
   );
   const summary = sentences.join('; ') + kept;
   const isEasedBy = (task: ChargedTask): boolean =>

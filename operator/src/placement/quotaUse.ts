@@ -40,9 +40,9 @@ export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
 }
 
 /** Where a task is charged. With neither field, it counts in the whole cluster but in no pool. */
-export interface Location {
+interface Location {
   readonly agent?: AgentId | undefined;
-  /** The pool of a task that has no agent. */
+  /** The pool of a task that has no known agent. */
   readonly pool?: string | undefined;
 }
 
@@ -95,8 +95,11 @@ const poolUsesOf = memoize((snapshot: AllocatorSnapshot) => {
   return { pools: new Map(pools), agents: agentsById(snapshot.agents) };
 });
 
-export const poolAt = ({ agents }: QuotaUse, { agent, pool }: Location): string | undefined =>
-  agent === undefined ? pool : poolOf(agents?.get(agent)).name;
+export function poolAt({ agents }: QuotaUse, { agent, pool }: Location): string | undefined {
+  if (agent === undefined) return pool;
+  const known = agents?.get(agent);
+  return known === undefined ? (pool ?? DEFAULT_POOL.name) : poolOf(known).name;
+}
 
 const usesByPool = memoize((_use: QuotaUse) => new Map<string, QuotaUse>());
 
@@ -124,7 +127,9 @@ function changeSums(
   change: (scope: QuotaUse) => QuotaUse,
 ): QuotaUse {
   if (poolsWithQuota(use.roles).size === 0) return change(use);
-  const pools = new Map(use.pools ?? [[DEFAULT_POOL.name, consumptionIn(use, DEFAULT_POOL.name)]]);
+  const pools = new Map<string, PoolConsumption>(
+    use.pools ?? [[DEFAULT_POOL.name, consumptionIn(use, DEFAULT_POOL.name)]],
+  );
   for (const name of names) {
     const scope = useIn(use, name);
     if (scope?.pool !== undefined) pools.set(scope.pool, change(scope));

@@ -34,9 +34,13 @@ export interface Occupancy {
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
   /**
    * Sums the holds in the role `path` and its sub-roles, except the holds of the job `jobKey`. If
-   * `tier` is given, the sum covers only what is charged to that tier.
+   * a tier or a pool is given, the sum covers only what is charged to it.
    */
-  heldWithin(path: string, jobKey: string, tier?: Tier): Resources;
+  heldWithin(
+    path: string,
+    jobKey: string,
+    only: { readonly tier?: Tier | undefined; readonly pool?: string | undefined },
+  ): Resources;
   /** Returns the Pods that are still terminating although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the total requests of the agent's unmanaged Pods. The sum is cached. */

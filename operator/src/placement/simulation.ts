@@ -9,12 +9,13 @@ import {
 } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
+import type { KnownPools } from './describeMissingPools.ts';
 import { type AgentHost, type FitContext, type Host, POD_LIMIT } from './fitChecks.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
 import { type ChargedTask, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
-import { withoutHold } from './quotaUse.ts';
+import { useIn, withoutHold } from './quotaUse.ts';
 import type { Refusal } from './refusals.ts';
 import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
@@ -37,6 +38,8 @@ export interface SimulationInput<H extends Host> {
   readonly quota?: QuotaUse | undefined;
   /** Tells what occupies each agent. Only the report that explains a pending task needs it. */
   readonly occupancy?: Occupancy | undefined;
+  /** Only the report needs it, to name the pools in a task's list that cannot be used. */
+  readonly knownPools?: (() => KnownPools) | undefined;
 }
 
 /** A task that the simulation can remove. */
@@ -50,6 +53,8 @@ export interface QuotaTransfer {
   readonly from?: string;
   readonly to: string;
   readonly resources: Resources;
+  /** If set, the transfer counts only in this pool. Otherwise it counts only in the whole cluster. */
+  readonly pool?: string;
 }
 
 export interface RoomOnAgent extends Pick<Host, 'resources' | 'revocable'> {
@@ -98,6 +103,10 @@ export class Simulation<H extends Host = AgentHost> {
 
   get occupancy(): Occupancy | undefined {
     return this.#input.occupancy;
+  }
+
+  get knownPools(): KnownPools | undefined {
+    return this.#input.knownPools?.();
   }
 
   get scarceDevices(): ScarceDevices | undefined {
@@ -199,12 +208,15 @@ export class Simulation<H extends Host = AgentHost> {
   /**
    * Charges one task of the group to the group's role, without choosing an agent. Also removes the
    * charge of the task `replaced`, if given. Returns false and changes nothing if the quota does
-   * not allow the new task. `undo` cannot revert the charge.
+   * not allow the new task. The task may start in any of `pools`, so it is charged in each of them
+   * that allows it. `undo` cannot revert the charge.
    */
-  setQuotaAside(group: TaskGroup, replaced?: ChargedTask): boolean {
+  setQuotaAside(group: TaskGroup, pools: readonly string[], replaced?: ChargedTask): boolean {
     const quota = this.#quota && replaced ? withTask(this.#quota, replaced, -1) : this.#quota;
     if (quotaVeto(quota, group) !== undefined) return false;
-    this.#quota = quota && withTask(quota, group, 1);
+    const allowed = pools.filter((pool) => quotaVeto(quota, { ...group, pool }) === undefined);
+    if (allowed.length === 0 && pools.length > 0) return false;
+    this.#quota = quota && withTask(quota, group, 1, allowed);
     return true;
   }
 
@@ -214,11 +226,14 @@ export class Simulation<H extends Host = AgentHost> {
   }
 
   /** Charges a role for quota that it will need soon. `undo` cannot revert the charge. */
-  transferQuota({ from, to, resources }: QuotaTransfer): void {
+  transferQuota({ from, to, resources, pool }: QuotaTransfer): void {
+    const before = this.#quota;
+    if (before === undefined || (pool !== undefined && useIn(before, pool) === undefined)) return;
     // The tier `revocable` is a placeholder: only the limits of roles are affected.
-    const task = { resources, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
-    this.#quota &&= withTask(this.#quota, { ...task, role: to }, 1);
-    if (from !== undefined) this.#quota &&= withTask(this.#quota, { ...task, role: from }, -1);
+    const task = { resources, pool, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
+    const charged = withTask(before, { ...task, role: to }, 1);
+    const after = from === undefined ? charged : withTask(charged, { ...task, role: from }, -1);
+    this.#quota = pool === undefined ? after : { ...before, pools: after.pools };
   }
 
   /**

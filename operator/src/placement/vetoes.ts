@@ -43,6 +43,10 @@ export const SENTENCES = {
   Constraint: ['breaks the constraint on %', 'break the constraint on %'],
   GangDomain: ["is outside the gang's domain %", "are outside the gang's domain %"],
   HasInstance: ['already has an instance of the job', 'already have an instance of the job'],
+  PoolNotListed: [
+    'is outside the pools that the job lists (%)',
+    'are outside the pools that the job lists (%)',
+  ],
   Claim: ['cannot mount PersistentVolumeClaim %, whose volume is elsewhere'],
   VolumeLimit: [
     'is at its volume limit and cannot attach PersistentVolumeClaim %',
@@ -99,6 +103,11 @@ export const SENTENCES = {
   HeldForGuarantee: [
     'has free capacity that is guaranteed to role %',
     'have free capacity that is guaranteed to role %',
+  ],
+  // The pending report uses this code if a pool's limit refuses the task on all agents of the pool.
+  PoolLimit: [
+    'is in pool %, where the role has reached a limit',
+    'are in pool %, where the role has reached a limit',
   ],
   // Only the search for victims returns this code.
   BreaksNeededGang: [

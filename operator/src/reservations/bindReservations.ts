@@ -15,6 +15,7 @@ import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import type { QuotaUse } from '../placement/quotaUse.ts';
 import {
   type BindAgent,
   type Binding,
@@ -25,17 +26,21 @@ import {
 import { ClaimedRoom } from './claimedRoom.ts';
 import { explainBinding, type NearestFit, nearer } from './explainBinding.ts';
 import { isMadeByOperation } from './operationRecords.ts';
+import { type Share, whyRefused, withShare } from './poolQuota.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
 
 export interface BindInput {
   readonly reservations: readonly ReservationObject[];
   readonly agents: readonly BindAgent[];
   readonly nowMs: number;
+  /** The present use, which includes the bindings in the statuses. Unset if no pool has a quota. */
+  readonly quota?: QuotaUse | undefined;
 }
 
 /** Capacity left while reservations are bound one after the other. */
 interface Board {
   readonly input: BindInput;
+  quota: QuotaUse | undefined;
   readonly agents: ReadonlyMap<string, BindAgent>;
   /** Unreserved capacity by agent. */
   readonly open: Map<string, Resources>;
@@ -53,11 +58,12 @@ interface Board {
  * reservations go to open agents with free unreserved capacity: untainted agents first, then in
  * order of name. A refinement uses its parent's resources, on the parent's agents.
  * Guarantees: the reservations on an agent never exceed its capacity in total, and refinements
- * never exceed their parent.
+ * never exceed their parent. A new or larger binding keeps to the quotas of its agent's pool.
  */
 export function bindReservations(input: BindInput): ReadonlyMap<string, Binding> {
   const board: Board = {
     input,
+    quota: input.quota,
     agents: new Map(input.agents.map((agent) => [agent.name, agent])),
     open: new Map(input.agents.map((agent) => [agent.name, agent.total])),
     claimed: new ClaimedRoom(input.reservations),
@@ -154,6 +160,8 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
   const agents: string[] = [];
   const closed: BindAgent[] = [];
   let nearest: NearestFit | undefined;
+  let quota = isPromised(reservation) ? undefined : board.quota;
+  let refusal: string | undefined;
   const consider = (agent: BindAgent, wasHere: boolean): void => {
     if (agents.length === wanted) return;
     if (agent.closed !== undefined && !wasHere && !isPromised(reservation)) {
@@ -161,18 +169,33 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
       return;
     }
     const available = availableOn(board, reservation, agent, wasHere);
-    if (fits(needed, available)) agents.push(agent.name);
-    else
+    if (!fits(needed, available)) {
       nearest = nearer(nearest, { agent, available, lack: shortfall(needed, available) }, needed);
+      return;
+    }
+    const share = { ...ownerOf(board, reservation), agent: agent.name, amounts: needed };
+    const why = quota && whyRefused(quota, share);
+    refusal ??= why;
+    if (why !== undefined) return;
+    agents.push(agent.name);
+    quota &&= withShare(quota, share);
   };
   for (const agent of ordered) if (former.present.has(agent.name)) consider(agent, true);
   const missing = former.missing.slice(0, wanted - agents.length);
   agents.push(...missing.map((absent) => absent.name));
   for (const agent of ordered) if (!former.present.has(agent.name)) consider(agent, false);
   const base = { agents: agents.toSorted(), missing, wanted };
-  const search = { ...base, ...request, spec: reservation.spec, closed, nearest };
+  const search = { ...base, ...request, spec: reservation.spec, closed, nearest, refusal };
   return { ...base, resources: needed, ...explainBinding(search) };
 }
+
+const ownerOf = (
+  { byName }: Board,
+  reservation: ReservationObject,
+): Omit<Share, 'agent' | 'amounts'> => ({
+  reservation,
+  parentRole: byName.get(reservation.spec.parent ?? '')?.spec.role,
+});
 
 /**
  * True for a volume, whose data are on its agent, and for a reservation that a Mesos call has
@@ -296,6 +319,8 @@ function take(board: Board, reservation: ReservationObject, binding: Binding): v
   for (const agent of binding.agents) {
     from?.set(agent, subtract(from.get(agent) ?? {}, binding.resources));
     own.set(agent, binding.resources);
+    const share = { ...ownerOf(board, reservation), agent, amounts: binding.resources };
+    board.quota &&= withShare(board.quota, share);
   }
   board.unrefined.set(metadata.name, own);
 }

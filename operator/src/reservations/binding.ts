@@ -9,6 +9,7 @@ export type BindReason =
   | 'NoAgentMatches'
   | 'LargerThanAgents'
   | 'NotEnoughFree'
+  | 'RefusedByPoolQuota'
   | 'AgentsClosed'
   | 'AgentNotReady'
   | 'AgentAway';

@@ -13,6 +13,8 @@ interface AgentSearch extends Pick<Binding, 'agents' | 'missing' | 'wanted'> {
   /** Matching agents that were skipped because they take no new reservation. */
   readonly closed: readonly BindAgent[];
   readonly nearest: NearestFit | undefined;
+  /** Why a pool's quota refused the first agent that had room. */
+  readonly refusal: string | undefined;
 }
 
 /** Maximum number of closed or dead agents that a message names. */
@@ -74,6 +76,8 @@ function shortfallMessage(search: AgentSearch): Explanation {
     return { reason: 'NoAgentMatches', message: what };
   }
   const soFar = `bound on ${agents.length} of ${wanted} agents; ${matching.length} match`;
+  if (search.refusal !== undefined)
+    return { reason: 'RefusedByPoolQuota', message: `${soFar}; ${search.refusal}` };
   const usable = closed.filter((agent) => fits(needed, agent.total));
   if (closed.length > 0 && (nearest === undefined || usable.length > 0)) {
     const others = nearest === undefined ? '' : ', and the others lack free resources';

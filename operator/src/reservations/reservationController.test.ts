@@ -26,6 +26,7 @@ beforeEach(() => {
     world: all.world,
     kube: all.kube,
     clock,
+    snapshot: () => ({ agents: [], roles: [], frameworks: [], allocations: [], filters: [] }),
     inMaintenance: () => new Set(['maintained']),
     suspects: () => new Set(['suspect']),
     agents: () => {

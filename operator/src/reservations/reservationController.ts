@@ -13,13 +13,15 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../common/schema/quantity.ts';
+import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
-import type { AgentFacts } from '../allocator/types.ts';
+import type { AgentFacts, AllocatorSnapshot } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
+import { quotaUseOf } from '../placement/quotaUse.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { type ConditionValue } from '../runtime/rules/conditions.ts';
@@ -45,6 +47,8 @@ export interface ReservationOptions {
   readonly clock: Clock;
   /** Returns the current use of each agent. No reservation is bound to held room. */
   readonly agents: () => AgentUses;
+  /** Read only if a pool has a quota. */
+  readonly snapshot: () => AllocatorSnapshot;
   /** Returns the agents on which maintenance windows block new tasks. */
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. */
@@ -123,6 +127,7 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
 }
 
 function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<string, Binding> {
+  const { specs } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   return bindReservations({
     reservations: options.world.reservations
       .list()
@@ -133,6 +138,7 @@ function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<
       ),
     agents: bindAgents(options, uses),
     nowMs: options.clock.nowMs(),
+    quota: poolsWithQuota(specs).size === 0 ? undefined : quotaUseOf(options.snapshot(), []),
   });
 }
 
@@ -244,7 +250,12 @@ async function writeBinding(
 function exceededLimits(world: World, { metadata, spec }: ReservationObject): readonly string[] {
   const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
   return pathAndAncestors(spec.role)
-    .flatMap((path) => reservedShares(world, path, specs.get(path)?.limits ?? {}))
+    .flatMap((path) => [
+      ...reservedShares(world, path, specs.get(path)?.limits ?? {}),
+      ...(specs.get(path)?.pools ?? []).flatMap(({ name, limits }) =>
+        reservedShares(world, path, limits, name),
+      ),
+    ])
     .filter(
       ({ isAboveLimit, reservations }) => isAboveLimit && reservations.includes(metadata.name),
     )

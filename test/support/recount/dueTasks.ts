@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { fits } from '../../../common/model/resources.ts';
 import { isWhole } from '../../../operator/src/capacity/hold.ts';
 import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
@@ -88,7 +89,10 @@ function fitsFreeRoom(claims: Claims, group: TaskGroup): boolean {
     return Array.from({ length }).every(() => ids.some((id) => room.take(id)));
   };
   const key = group.gang?.topologyKey;
-  return [...Map.groupBy(agents, ({ attributes }) => (key ? attributes[key] : 'all'))].some(
-    ([domain, within]) => domain !== undefined && fitsAmong(within.map(({ id }) => id)),
-  );
+  const pools = Map.groupBy(agents, (agent) => (isForming ? poolOf(agent).name : 'all'));
+  return [...pools.values()]
+    .flatMap((inPool) => [
+      ...Map.groupBy(inPool, ({ attributes }) => (key ? attributes[key] : 'all')),
+    ])
+    .some(([domain, within]) => domain !== undefined && fitsAmong(within.map(({ id }) => id)));
 }

@@ -1,11 +1,13 @@
 import { equalJson } from '../../../common/model/hash.ts';
-import { isEmpty, shortfall, sumOf } from '../../../common/model/resources.ts';
+import { isEmpty, type Resources, shortfall, sumOf } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
+import { rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
 import { heldPodsOf } from '../../../operator/src/capacity/heldPods.ts';
 import { holdKey } from '../../../operator/src/capacity/hold.ts';
+import { poolOfAgent } from '../../../operator/src/capacity/poolBook.ts';
 import { roleTableOf } from '../../../operator/src/capacity/roleTable.ts';
-import { rollbackQuotasIn } from '../../../operator/src/capacity/rollbackQuota.ts';
+import { heldInPoolsOf, rollbackQuotasIn } from '../../../operator/src/capacity/rollbackQuota.ts';
 import type { World } from '../../../operator/src/runtime/world.ts';
 import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import type { Recount } from './recount.ts';
@@ -17,7 +19,12 @@ export const recountUpdates: Recount = ({ world, controllers }) => {
     for (const [kept, decided] of controllers.holds.successors.recount())
       if (!equalJson(kept, decided))
         return `the hold of ${kept ? holdKey(kept) : 'a successor without room'} is outdated`;
-    const lists = [world.serviceJobs.list(), world.roles.list(), world.quotas.list()];
+    const lists = [
+      world.serviceJobs.list(),
+      world.roles.list(),
+      world.quotas.list(),
+      world.nodes.list(),
+    ];
     if (!hasPodChange && lists.every((list, at) => list === checked[at])) return undefined;
     checked = lists;
     return wrongHeldPods(world) ?? wrongRollbackQuotas(world);
@@ -37,22 +44,34 @@ function wrongHeldPods({ pods }: World): string | undefined {
 }
 
 function wrongRollbackQuotas(world: World): string | undefined {
-  const hasQuota = (role: string): boolean =>
-    roleTableOf(world.roles.list(), world.quotas.list()).specs.some(
+  const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
+  const hasQuota = (role: string, pool: string | undefined): boolean =>
+    (pool === undefined ? specs : rolesIn(specs, pool)).some(
       ({ path, limits, guarantees }) =>
         isWithin(role, path) && (Object.keys(limits).length > 0 || !isEmpty(guarantees)),
     );
   const recounted = world.serviceJobs.list().flatMap(({ metadata, spec, status }) => {
     const { held, state, finishedAt } = status?.update ?? {};
     if (!held || finishedAt || state === 'FAILED' || state === 'ABORTED') return [];
-    if (metadata.deletionTimestamp !== undefined || !hasQuota(spec.role)) return [];
+    if (metadata.deletionTimestamp !== undefined) return [];
     const { uid: jobUid = '', namespace, name } = metadata;
     const { role, tier = 'preemptible', priority = 0 } = spec;
     const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
-    const used = sumOf(tasks.filter((task) => !task.terminal).map((task) => task.resources));
-    const resources = shortfall(parseResources(held), used);
-    const job = `${namespace}/${name}`;
-    return isEmpty(resources) ? [] : { jobUid, job, role, tier, priority, resources };
+    const keptOf = (before: Resources, pool?: string): Resources => {
+      const live = tasks.filter(
+        ({ terminal, agent }) => !terminal && (!pool || poolOfAgent(world.nodes, agent) === pool),
+      );
+      return hasQuota(role, pool)
+        ? shortfall(before, sumOf(live.map((task) => task.resources)))
+        : {};
+    };
+    const resources = keptOf(parseResources(held));
+    const inPools = heldInPoolsOf(status?.update)
+      .map((part) => ({ name: part.name, resources: keptOf(part.resources, part.name) }))
+      .filter((part) => !isEmpty(part.resources));
+    const quota = { jobUid, job: `${namespace}/${name}`, role, tier, priority, resources };
+    if (inPools.length > 0) return [{ ...quota, inPools }];
+    return isEmpty(resources) ? [] : [quota];
   });
   const [kept, expected] = [rollbackQuotasIn(world), recounted].map((quotas) =>
     Object.fromEntries(quotas.map((quota) => [quota.jobUid, quota])),

@@ -1,6 +1,7 @@
 import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { lazy } from '../../../common/model/memo.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { min, subtract, sumOf } from '../../../common/model/resources.ts';
 import type { AllocatorSnapshot } from '../../../operator/src/allocator/types.ts';
 import type { Offer } from '../../../operator/src/offers/types.ts';
@@ -99,7 +100,8 @@ export class UnclaimedRoom {
       const { agent, role, jobKey, tier = this.#group.tier } = hold;
       const ending = sumOf(this.#endingFor(hold).map(({ resources }) => resources));
       const resources = min(hold.needs ?? hold.resources, ending);
-      const awaited = { ...CLAIM, agent: NO_AGENT, role, tier, resources, revocable: {} };
+      const pool = poolOf(state.hostOn(agent)?.agent).name;
+      const awaited = { ...CLAIM, agent: NO_AGENT, pool, role, tier, resources, revocable: {} };
       const holder = this.#claims.waiting.find(({ group }) => group.jobKey === jobKey);
       state.putBack(awaited);
       // A hold takes a Pod slot, and its waiting task counts for the rules of others.

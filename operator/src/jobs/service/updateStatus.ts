@@ -1,14 +1,6 @@
 import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
-import {
-  isEmpty,
-  max,
-  type Resources,
-  resources,
-  sumOf,
-} from '../../../../common/model/resources.ts';
 import { isSameButConfig, isSameRevision } from '../../../../common/model/templateHash.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import {
   askedHashOf,
@@ -18,6 +10,7 @@ import {
   isUnderWay,
   ownUpdate,
 } from './currentUpdate.ts';
+import { heldStatus } from './heldStatus.ts';
 import { ROLLBACK_FAILED } from './judgeUpdate.ts';
 import { decideLostAgents } from './rules/lostAgents.ts';
 import type { ServiceJobFacts, UpdateStatus } from './types.ts';
@@ -82,6 +75,7 @@ export function finished(
   ].join('; ');
   const {
     held: _held,
+    heldInPools: _inPools,
     approval: _approval,
     earlierTasksUntil: _until,
     noSurgeFor: _hash,
@@ -206,31 +200,6 @@ function withoutWaits(update: UpdateStatus): UpdateStatus {
   const { approval: _approval, asks: _asks, unproven: _unproven, stalledAt: _at, ...rest } = update;
   return rest;
 }
-
-/**
- * Returns the resources that the job held before the update. Consecutive updates keep the larger
- * amount; scaling down reduces it.
- */
-function heldStatus(
-  { tasks, status, spec }: ServiceJobFacts,
-  own: UpdateStatus | undefined,
-): Pick<UpdateStatus, 'held'> {
-  const { update, counts } = status;
-  const before = update?.finishedAt === undefined ? parseResources(update?.held ?? {}) : {};
-  const live = tasks.filter((task) => !task.terminal).map((task) => task.resources);
-  const held = own === undefined ? max(before, sumOf(live)) : before;
-  const { instances = 1 } = spec;
-  const was = counts?.desired ?? instances;
-  const kept = instances >= was ? held : scaled(held, instances / was);
-  return isEmpty(kept) ? {} : { held: formatResources(kept) };
-}
-
-const scaled = (of: Resources, factor: number): Resources =>
-  resources(
-    Object.fromEntries(
-      Object.entries(of).map(([name, amount]) => [name, Math.ceil(amount * factor)]),
-    ),
-  );
 
 /** The last pulse, and when it was seen. The start of an update counts as a pulse. */
 function pulseStatus(

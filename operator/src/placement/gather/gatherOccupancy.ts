@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import {
   min,
   NO_RESOURCES,
@@ -78,8 +79,9 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);
       return { own: min(own, all), all };
     },
-    heldWithin(path, jobKey, tier) {
+    heldWithin(path, jobKey, { tier, pool }) {
       const charges = agentsWithHolds(snapshot)
+        .filter((agent) => pool === undefined || poolOf(agent).name === pool)
         .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
         .filter(
           (charge) => isHold(charge) && charge.heldFor !== jobKey && isWithin(charge.role, path),

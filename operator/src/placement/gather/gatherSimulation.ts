@@ -1,8 +1,10 @@
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
+import { poolsAmong } from '../../allocator/poolRoles.ts';
 import { chargeTier } from '../../allocator/tierCheck.ts';
 import type { AgentRoom, Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import type { RollbackQuota } from '../../capacity/rollbackQuota.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
+import type { World } from '../../runtime/world.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsWithHolds, clusterFigures } from '../clusterFigures.ts';
 import type { AgentHost } from '../fitChecks.ts';
@@ -15,6 +17,7 @@ import { gatherOccupancy, type OccupancySources } from './gatherOccupancy.ts';
 export interface SimulationSources
   extends OccupancySources,
     Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots'> {
+  readonly world: Pick<World, 'pods' | 'pools'>;
   readonly kept: readonly RollbackQuota[];
   /** All tasks of the simulated job, including ended tasks. */
   readonly tasks: readonly TaskView[];
@@ -46,6 +49,10 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     refusedBy: () => refusalsOf(tasks, nowMs),
     cluster,
     podSlots,
+    knownPools: () => ({
+      objects: sources.world.pools.list(),
+      withAgents: poolsAmong(snapshot.agents),
+    }),
     occupancy: gatherOccupancy(sources),
     quota: withOtherHoldsInTiers(withoutOwnHolds(quotaUseOf(snapshot, kept), sources), sources),
   });

@@ -9,7 +9,6 @@ import {
   UNCOUNTED,
   wordReport,
 } from '../../placement/decidePendingReport.ts';
-import { describeLimit } from '../../placement/describeLimit.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
@@ -70,14 +69,18 @@ function explainFrom(
   const simulation = simulateQuota(sources, group);
   const why = whyForbidden(sources, waiting);
   const noPlan = preemption.whyNot(group.jobKey);
-  const report = wordReport(figures, describeLimit(simulation, group), {
-    roomBeingMade: beingMade,
-    whyNotPreempting: () => {
-      if (why === undefined) return sentenceOf(noPlan, { fits: false });
-      figures.hasVictims ??= Boolean(preemption.propose(group, []).plans[0]?.victims.length);
-      return figures.hasVictims ? why : undefined;
+  const report = wordReport(
+    figures,
+    { simulation, group },
+    {
+      roomBeingMade: beingMade,
+      whyNotPreempting: () => {
+        if (why === undefined) return sentenceOf(noPlan, { fits: false });
+        figures.hasVictims ??= Boolean(preemption.propose(group, []).plans[0]?.victims.length);
+        return figures.hasVictims ? why : undefined;
+      },
     },
-  });
+  );
   const held = gathering && describeGathering(gathering);
   // A gang needs room for several members, so it can be blocked although one member fits.
   const ofGang = group.gang && (sentenceOf(noPlan, report) ?? beingMade);

@@ -74,7 +74,8 @@ export function roomForUpdate(
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
-  const owed = quotaOwedToOthers(sources.world, holdsIn(current.snapshot().snapshot), group.jobKey);
+  const holds = holdsIn(current.snapshot().snapshot);
+  const owed = quotaOwedToOthers(sources.world, { holds, planned: ofOthers }, group.jobKey);
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
     for (const transfer of owed) simulation.transferQuota(transfer);
@@ -177,7 +178,7 @@ export function hasRoomOnlyFor(
   const hasRoom = (group: TaskGroup): boolean => {
     const holds = new Set(group === target ? own.slice(0, 1) : own);
     const simulation = simulateWithout(sources, target, { victims: [], holds });
-    const replaces = { unreserved: former.resources };
+    const replaces = { agent: own[0]?.agent, unreserved: former.resources };
     return decidePendingReport(simulation, { ...group, replaces }).fits;
   };
   const canPreempt = (group: TaskGroup): boolean =>

@@ -23,6 +23,7 @@ export interface WaitingService {
 export interface FreeAgent {
   readonly id: AgentId;
   readonly node: SeenNode;
+  readonly pool: string;
   readonly free: Resources;
 }
 
@@ -74,10 +75,16 @@ export function decideMissedVacancies(
     const task = taskViewOf(pod);
     const { role, tier, resources, revocable, protectedBy, jobUid = '' } = task;
     const request = { role, tier, resources, revocable, protectedBy, jobUid };
-    const [agent] = [...room]
+    const mayRunIn = ({ id, pool }: FreeAgent): boolean => {
+      const known = quota.agents?.get(id);
+      const isListed = pod.guest?.pools?.includes(pool) !== false;
+      return isListed && !(known && quotaVeto(quota, { ...request, agent: known }));
+    };
+    const agent = [...room]
       .filter(([, left]) => fits(task.resources, left))
       .flatMap(([each]) => (nodeFaultFor(seenPodOf(pod).placement, each.node) ? [] : each))
-      .sort((left, right) => cpusOf(right) - cpusOf(left));
+      .sort((left, right) => cpusOf(right) - cpusOf(left))
+      .find(mayRunIn);
     if (agent === undefined || quotaVeto(quota, request)) return [];
     quota = withTask(quota, { ...task, agent: agent.id }, 1);
     room.set(agent, subtract(room.get(agent) ?? {}, task.resources));

@@ -1,6 +1,7 @@
 import { podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasOtherScheduler } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -79,6 +80,6 @@ function freeAgents({ world, allocation, holds }: Sources): readonly FreeAgent[]
     const { agent, ledger } = allocation.agent(node);
     const taken = [...ledger.tasks, ...agent.reservations, ...(heldOn.get(id) ?? [])];
     const free = subtract(agent.total, sumOf(taken.map(({ resources }) => resources)));
-    return { id, node: seenNodeOf(node), free };
+    return { id, node: seenNodeOf(node), pool: poolOf(agent).name, free };
   });
 }

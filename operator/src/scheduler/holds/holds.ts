@@ -14,17 +14,20 @@
  *   2. A partial hold has no room, or its instance could not start even with enough room.
  *   3. All victims have ended, and the last pass found that the quota admits the instance.
  *   4. A pass found that the instance must wait for quota, or that its room will not become free.
+ *      Or the agent has moved to another pool, whose quotas no pass has checked yet.
  *
  * The state that a pass decides for a hold is called a *verdict*. Verdicts exist only in the
  * leader's memory. A hold without a verdict, such as one that a new leader has just restored,
  * starts in the state that `purpose.unchecked` names. A hold also loses its verdict if its source
  * stops requesting it for a while, because other tasks may be offered its quota meanwhile.
  */
+
 import { attached } from '../../../../common/model/attached.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import { isInOtherPool } from '../../capacity/poolBook.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
@@ -66,6 +69,8 @@ export class Holds {
   #verdicts = new Map<string, Decided>();
   /** The `verdictKey` of each request that the last call of `list` saw. */
   #listed: ReadonlySet<string> = new Set();
+  /** The agents that have changed their pool since the last verdicts. */
+  readonly #moved = new Set<string>();
   #gaps = 0;
   #charges = 0;
 
@@ -79,6 +84,13 @@ export class Holds {
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
     this.#sources = [preemptionHolds(options), this.comingRoom, this.successors, ...laterSources];
+    options.world.nodes.track((before, now) => {
+      if (now === undefined) this.#moved.delete(before?.metadata.name ?? '');
+      else if (before !== undefined && isInOtherPool(before, now)) {
+        this.#moved.add(now.metadata.name);
+        this.#gaps += 1;
+      }
+    });
   }
 
   /**
@@ -88,6 +100,7 @@ export class Holds {
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
     const { world, allocation } = this.#options;
+    this.#moved.clear();
     successors.inherit();
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
@@ -108,8 +121,8 @@ export class Holds {
   }
 
   /**
-   * Counts how often a hold has lost its verdict, by disappearing or by `noteGrowth`. Such a hold may
-   * need a new verdict. So the next pass checks the holds again if this count has changed.
+   * Counts how often a hold has lost its verdict: by disappearing, by `noteGrowth`, or by a change of
+   * its pool. The next pass checks the holds again if this count has changed.
    */
   get gaps(): number {
     return this.#gaps;
@@ -145,6 +158,7 @@ export class Holds {
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
     this.#countApprovals(changed);
+    this.#moved.clear();
     this.#verdicts = new Map(
       verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
     );
@@ -194,7 +208,12 @@ export class Holds {
   }
 
   #verdictOn(target: HoldTarget): Decided {
-    return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
+    const verdict: Decided = this.#verdicts.get(verdictKey(target)) ?? {
+      state: target.purpose.unchecked,
+    };
+    return verdict.state === 'usable' && this.#moved.has(target.agent)
+      ? { state: 'waiting' }
+      : verdict;
   }
 }
 

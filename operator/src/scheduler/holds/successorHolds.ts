@@ -4,6 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
+import { poolOfAgent } from '../../capacity/poolBook.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -304,7 +305,10 @@ export class SuccessorHolds implements HoldSource {
     const fitsWhole = isChecked && this.#hasRoom(whole, replacement);
     if (fitsWhole && isSlow && isStuckTerminating(live.pod, clock.nowMs())) return undefined;
     if (fitsWhole && !isSlow) {
-      const isLate = (!keepsQuota || (isLarger && hasGap)) && this.#options.world.quotas.size > 0;
+      const { nodes, quotas } = this.#options.world;
+      const needsQuota =
+        isLarger || poolOfAgent(nodes, whole.agent) !== poolOfAgent(nodes, old.agent);
+      const isLate = (!keepsQuota || (needsQuota && hasGap)) && quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }
     if (whole.tier === 'revocable' || replacement.isPresumed) return undefined;
