@@ -54,6 +54,12 @@ export interface GuestOwner {
 /** The owner of all Pods of a namespace that have no controller. */
 export const UNOWNED: GuestOwner = { kind: 'Pod', name: 'unowned' };
 
+/** The queue that the owner of a guest names in Kueue's label. */
+export interface OwnerQueue {
+  readonly isRead: boolean;
+  readonly name?: string | undefined;
+}
+
 /** The Pods that a guest must start with. */
 export interface GuestGang {
   /** The number of members, including the guest. */
@@ -70,6 +76,8 @@ export interface Guest {
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   readonly owner: GuestOwner;
+  /** Set only while the role depends on it. */
+  readonly ownerQueue?: OwnerQueue;
   /** The name of its PodSet. */
   readonly set: string;
   /** Its number in the PodSet, by which room is held for it. Users never see it. */

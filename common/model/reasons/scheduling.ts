@@ -54,6 +54,8 @@ export const SCHEDULING_REASONS = [
     reasons: {
       Pending: 'The Pod waits at the gate. The message says for what.',
       InvalidSetting: "Correct Mezzo's labels or annotations on the Pod and its template.",
+      QueueNotFound:
+        "The Pod or its owner has Kueue's queue label, and the namespace's annotation `mezzo.dev/queues` lacks that queue. Correct one of them.",
       RevocableHasRequests:
         'A revocable Pod has requests or limits of CPU or memory. Set them to 0, or use another tier.',
       NotBound: 'The Pod has passed the gate, but has no node. The message says why.',

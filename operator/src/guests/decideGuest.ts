@@ -18,10 +18,11 @@ import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
+import { decideQueueRole, ownerQueueMark, type QueueFacts } from './rules/queues.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
 
 /** The other objects on which the terms of a guest depend. */
-export interface GuestFacts {
+export interface GuestFacts extends QueueFacts {
   /** The role that the Pod's namespace names. */
   readonly namespaceRole: string | undefined;
   /** True if new Pods of the namespace are gated. */
@@ -73,6 +74,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     tier,
     priority,
     owner: guestOwnerOf(pod),
+    ...ownerQueueMark(pod, facts),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
     isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted !== undefined)),
@@ -120,7 +122,7 @@ const payerFacts = ({ metadata }: Pod, { roles, namespaceRole }: GuestFacts): Pa
   namespaceRole,
 });
 
-/** The first valid role applies: the Pod's, its parent's, one given to its namespace, or `*`. */
+/** The first valid role applies: the Pod's, its queue's, its parent's, its namespace's, or `*`. */
 function decideTerms(
   pod: Pod,
   settings: Settings,
@@ -129,14 +131,14 @@ function decideTerms(
   const payers = payerFacts(pod, facts);
   const { roles } = payers;
   const inherited = facts.parent && chargedTaskOf(facts.parent)?.role;
-  const named = [
-    { name: settings.role, by: 'Pod' },
-    { name: inherited && isInherited(inherited, payers) ? inherited : undefined, by: 'Pod' },
-    { name: facts.namespaceRole, by: 'namespace' },
-  ] as const;
-  const verdicts = named.flatMap(({ name, by }) =>
-    name === undefined ? [] : decideRole(roles, { name, by }, payers),
-  );
+  const named = (name: string | undefined, by: 'Pod' | 'namespace') =>
+    name === undefined ? undefined : decideRole(roles, { name, by }, payers);
+  const verdicts = [
+    named(settings.role, 'Pod'),
+    decideQueueRole(pod, facts, payers),
+    named(inherited && isInherited(inherited, payers) ? inherited : undefined, 'Pod'),
+    named(facts.namespaceRole, 'namespace'),
+  ].filter((verdict) => verdict !== undefined);
   const role = verdicts.find((verdict) => verdict.ok)?.value ?? defaultPayer(payers);
   const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };

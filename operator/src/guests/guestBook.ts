@@ -10,6 +10,7 @@ import {
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { NAMESPACE_QUEUES, parseQueues } from '../../../common/model/queues.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
@@ -63,9 +64,15 @@ export const GUEST_INDEXERS = {
 
 const settingsOf = (namespace: KubeObject | undefined) => ({
   namespaceRole: namedRoleOf(namespace),
+  queues: namespace?.metadata.annotations?.[NAMESPACE_QUEUES],
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
   protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
 });
+
+function rolesNamedBy(namespace: KubeObject): readonly (string | undefined)[] {
+  const { namespaceRole, queues = '' } = settingsOf(namespace);
+  return [namespaceRole, ...parseQueues(queues).values()];
+}
 
 export const isInAdmittedNamespace = (
   { namespaces }: Pick<Sources, 'namespaces'>,
@@ -111,6 +118,7 @@ function withTerms(
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
     hadGate: former !== undefined && (hasAdmissionGate(former) || former.guest?.isUngated === true),
+    ownerQueue: (former ?? pod).guest?.ownerQueue,
     ...supposed,
   });
   if (equalJson(guest, pod.guest)) return pod;
@@ -198,7 +206,7 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
     // A list concerns the namespaces that it excludes too.
     const isListChange = !equalJson(lists[0], lists[1] ?? []);
     for (const namespace of world.namespaces.list())
-      if (isListChange || names.includes(settingsOf(namespace).namespaceRole))
+      if (isListChange || rolesNamedBy(namespace).some((name) => names.includes(name)))
         revise('dependsOn', `Namespace/${namespace.metadata.name}`);
   });
   world.budgets.subscribe((event) => {

@@ -27,6 +27,7 @@ import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
+import { awaitsOwner } from './rules/queues.ts';
 import {
   avoidsGate,
   hasGrown,
@@ -112,6 +113,7 @@ export class TakeBackController implements Controller {
     const growths = [...this.#suspects].flatMap(([uid, suspect]) => {
       const after = this.#taskOf(suspect.pod);
       if (after === undefined) this.#suspects.delete(uid);
+      else if (awaitsOwner(after.pod)) return [];
       return after === undefined ? [] : [{ uid, suspect, before: suspect.before, after }];
     });
     const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>

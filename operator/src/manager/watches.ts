@@ -29,6 +29,7 @@ import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { PoolBook } from '../capacity/poolBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
+import { OwnerQueues } from '../guests/ownerQueues.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
 import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts';
@@ -77,6 +78,7 @@ export class Watches {
     { readonly ref: ResourceRef; readonly cache: Cache<KubeObject> }
   >();
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
+  readonly #ownerQueues: OwnerQueues;
   readonly world: World;
   readonly causes: ChangeCauses;
 
@@ -103,6 +105,7 @@ export class Watches {
       stages: this.#cache<kinds.StageObject>(kinds.STAGES),
     };
     followGuests(this.world, nodesAndPods.pods);
+    this.#ownerQueues = new OwnerQueues({ ...options, world: this.world, pods: nodesAndPods.pods });
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }
 
@@ -117,7 +120,7 @@ export class Watches {
     }));
     for (const { reflector } of this.#reflectors) reflector.start();
     const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
-    return synced.every(Boolean);
+    return synced.every(Boolean) && (await this.#ownerQueues.start());
   }
 
   /**
@@ -145,6 +148,7 @@ export class Watches {
   }
 
   async stop(): Promise<void> {
+    this.#ownerQueues.stop();
     await Promise.all(this.#reflectors.map((entry) => entry.reflector.stop()));
   }
 

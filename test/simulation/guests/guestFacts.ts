@@ -1,5 +1,12 @@
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { EVENTS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import {
+  BATCH_JOBS,
+  DEPLOYMENTS,
+  EVENTS,
+  NAMESPACES,
+  NODES,
+  PODS,
+} from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
@@ -100,7 +107,18 @@ export function guestRoleOf(api: FakeApiServer, pod: Pod): string | undefined {
   const isAdmitted = isGated(pod) || isReleased(pod) || isInAdmittedNamespace(api, pod);
   const fallback =
     namespace?.metadata.annotations?.['mezzo.dev/role'] ?? (isAdmitted ? '*' : undefined);
-  return fallback && (roleOf(pod) || fallback);
+  return fallback && (roleOf(pod) || queueRoleOf(api, pod, namespace) || fallback);
+}
+
+/** Returns the role of the queue that the Pod, its Job or its Deployment names. */
+function queueRoleOf(api: FakeApiServer, pod: Pod, home: KubeObject | undefined) {
+  const entries = home?.metadata.annotations?.['mezzo.dev/queues']?.split(/, */);
+  if (entries === undefined) return undefined;
+  const key = { namespace: pod.metadata.namespace ?? '', name: pod.metadata.labels?.['app'] ?? '' };
+  const queue = [pod, api.peek(BATCH_JOBS, key), api.peek(DEPLOYMENTS, key)]
+    .map((object) => object?.metadata.labels?.['kueue.x-k8s.io/queue-name'])
+    .find(Boolean);
+  return entries.find((entry) => entry.startsWith(`${queue}=`))?.split('=')[1];
 }
 
 /** Whether a guest was deleted on a node that cannot report its end. */

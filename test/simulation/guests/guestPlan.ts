@@ -7,6 +7,7 @@ export interface GuestPlan extends Partial<Omit<PodPlan, 'name'>> {
   readonly role?: string;
   readonly tier?: string;
   readonly priority?: number | string;
+  readonly labels?: Labels;
   readonly annotations?: Labels;
   /** Further fields of the Pod's spec. */
   readonly podSpec?: object;
@@ -17,6 +18,7 @@ export function guestTemplate(name: string, plan: GuestPlan): PodTemplateSpec {
   const { metadata, spec } = buildPodTemplate({ cpus: 1, ...plan, name });
   const labels = {
     ...metadata?.labels,
+    ...plan.labels,
     ...(role !== undefined && { 'mezzo.dev/role': role.replaceAll('/', '.') }),
     ...(tier !== undefined && { 'mezzo.dev/tier': tier }),
     ...(priority !== undefined && { 'mezzo.dev/priority': String(priority) }),

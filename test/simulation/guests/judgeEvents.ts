@@ -240,6 +240,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
   },
   NamespaceNotAllowed: undefined,
   InvalidSetting: undefined,
+  QueueNotFound: undefined,
   RevocableHasRequests: undefined,
   PodForbidden: undefined,
   PodInvalid: undefined,

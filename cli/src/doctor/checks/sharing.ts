@@ -28,6 +28,7 @@ const REFUSALS: ReadonlySet<string> = new Set<Reason>([
   'InvalidParent',
   'ParentNotFound',
   'PerAgentConflict',
+  'QueueNotFound',
   'RevocableHasRequests',
   'GangTooLarge',
   'QuotaExceeded',

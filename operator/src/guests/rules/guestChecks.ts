@@ -21,7 +21,7 @@ type Roles = RoleTable['roleOf'];
 /** Finds the role that a Pod or its namespace names, by its path or by its form in a label. */
 export function decideRole(
   roles: Roles,
-  named: { readonly name: string; readonly by: 'Pod' | 'namespace' },
+  named: { readonly name: string; readonly by: 'Pod' | 'namespace'; readonly key?: string },
   { namespace, namespaceRole }: Omit<PayerFacts, 'roles'>,
 ): Result<RolePath, Fault> {
   const name = rolePath(named.name);
@@ -35,7 +35,7 @@ export function decideRole(
   }
   if (path === undefined) {
     const quoted = name.slice(0, 253);
-    const message = `role \`${quoted}\` in ${NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
+    const message = `role \`${quoted}\` in ${named.key ?? NAMESPACE_ROLE} of the ${named.by} does not exist; correct the name, or create the Role`;
     return refuse({ reason: 'RoleNotFound', message, unknownRole: quoted });
   }
   const fault = namespaceFault(roles.get(path), namespace);

@@ -5,6 +5,7 @@ import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { queueLabelOf } from './queues.ts';
 import { readSettings } from './settings.ts';
 
 // Which changes of a Pod add to a role's use without having passed the check of its limits. The
@@ -46,4 +47,5 @@ export const hasGrown = (before: Pod, after: Pod): boolean =>
 export const isRelabelled = (before: Pod, after: Pod): boolean =>
   (before.guest?.role !== after.guest?.role || before.guest?.tier !== after.guest?.tier) &&
   avoidsGate(after) &&
-  !equalJson(readSettings(before), readSettings(after));
+  (queueLabelOf(before) !== queueLabelOf(after) ||
+    !equalJson(readSettings(before), readSettings(after)));

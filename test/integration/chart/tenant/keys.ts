@@ -65,6 +65,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   'kubernetes.io/config.hash': ({ metadata }) => [metadata.uid ?? ''],
   'kubernetes.io/config.mirror': of('forged'),
   'kubernetes.io/os': of('windows'),
+  'kueue.x-k8s.io/queue-name': of('other'),
   'pod-template-hash': of('forged'),
   'spark-app-name': of('forged'),
   'spark-app-selector': of('forged'),
@@ -78,7 +79,7 @@ const mezzo = (names: string): readonly string[] => Object.keys(each(names, of()
 /** The other keys in the operator's sources, by the reason why a tenant cannot use them. */
 export const OTHER_KEYS = {
   'on a Namespace': [
-    ...mezzo('admit protect-stateful'),
+    ...mezzo('admit protect-stateful queues'),
     'kubernetes.io/metadata.name',
     'pod-security.kubernetes.io/enforce',
   ],

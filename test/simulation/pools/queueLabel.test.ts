@@ -1,0 +1,110 @@
+import { expect, test } from '@jest/globals';
+import { BATCH_JOBS, DEPLOYMENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { BatchJob, Deployment } from '../guests/controllers.ts';
+import type { GuestPlan } from '../guests/guestPlan.ts';
+import { GuestWorld } from '../guests/guestWorld.ts';
+
+const inQueue = (queue: string) => ({ labels: { 'kueue.x-k8s.io/queue-name': queue } });
+
+const releasedAs = ({ metadata }: Pod): string | undefined =>
+  (JSON.parse(metadata.annotations?.['mezzo.dev/admitted-as'] ?? '{}') as { role?: string }).role;
+
+async function start(queues: string | null, mode: 'counted' | 'admitted' = 'admitted') {
+  const roles = { web: {}, batch: {}, closed: { namespaces: ['closed'] } };
+  const world = await GuestWorld.start({ nodes: [8], roles });
+  world.namespace('team', '*', mode);
+  const annotations = { 'mezzo.dev/queues': queues };
+  world.api.patch(NAMESPACES, { name: 'team' }, 'merge', { metadata: { annotations } });
+  return world;
+}
+
+function runJob(world: GuestWorld, name: string, queue: string, plan: GuestPlan = {}): BatchJob {
+  world.api.create(BATCH_JOBS, { metadata: { name, namespace: 'team', ...inQueue(queue) } });
+  return world.run(BatchJob, `team/${name}`, 1, plan);
+}
+
+test("the role comes from the Pod's setting, its queue, its owner's queue or its namespace", async () => {
+  const world = await start('fast=web, slow=batch');
+  const jobs = [
+    runJob(world, 'own-role', 'fast', { role: 'batch', ...inQueue('fast') }),
+    runJob(world, 'own-queue', 'fast', inQueue('slow')),
+    runJob(world, 'fast', 'fast'),
+    runJob(world, 'slow', 'slow'),
+    world.run(BatchJob, 'team/no-queue', 1),
+  ];
+  await world.until(() => jobs.every(({ running }) => running.length === 1));
+  const pods = jobs.flatMap(({ running }) => running);
+  expect(pods.map(releasedAs)).toEqual(['batch', 'batch', 'web', 'batch', '*']);
+  expect(pods.map((pod) => world.events(pod)).join()).not.toContain('queue-name');
+});
+
+test('a namespace without the annotation ignores the label, and no owner is read', async () => {
+  const world = await start(null);
+  const calls: string[] = [];
+  world.network.faultOf = (call) => void calls.push(call);
+  const jobs = [runJob(world, 'a', 'web'), runJob(world, 'b', 'web', inQueue('web'))];
+  await world.until(() => jobs.every(({ running }) => running.length === 1));
+  expect(world.pods.map(releasedAs)).toEqual(['*', '*']);
+  expect(calls.filter((call) => call.startsWith('get jobs'))).toEqual([]);
+});
+
+test('a Pod with a wrong queue waits, says why, and starts once that is corrected', async () => {
+  const world = await start('fast=web,foreign=closed,early=later');
+  const jobs = ['fsat', 'foreign', 'early'].map((queue) => runJob(world, queue, queue));
+  await world.pass(5);
+  expect(jobs.map(({ pods }) => world.events(pods[0]))).toEqual([
+    expect.stringMatching(/QueueNotFound: .*`fsat` .* of Job fsat .* has fast, foreign, early/),
+    expect.stringContaining('NamespaceNotAllowed'),
+    expect.stringContaining('role `later` in mezzo.dev/queues of the namespace does not exist'),
+  ]);
+  const roles = () => jobs.flatMap(({ pods }) => pods.map(releasedAs));
+  world.role('later');
+  await world.pass(2);
+  expect(roles()).toEqual([undefined, undefined, 'later']);
+  const key = { name: 'fsat', namespace: 'team' };
+  world.api.patch(BATCH_JOBS, key, 'merge', { metadata: inQueue('fast') });
+  await world.pass(30);
+  expect(roles()).toEqual(['web', undefined, 'later']);
+});
+
+test('a Pod stays gated while its owner cannot be read', async () => {
+  const world = await start('fast=web');
+  world.network.faultOf = (call) => (call.startsWith('get jobs') ? 'forbidden' : undefined);
+  const job = runJob(world, 'a', 'fast');
+  await world.untilEvent(() => job.pods[0], /waits until the operator has read the label/);
+  world.network.faultOf = () => undefined;
+  await world.until(() => job.running.length === 1, 40);
+  expect(job.running.map(releasedAs)).toEqual(['web']);
+});
+
+test("a Pod that ran before counts in its queue's limit, also for a new leader", async () => {
+  const world = await start('fast=web', 'counted');
+  world.quota('web', { limits: { cpus: '1' } });
+  const old = runJob(world, 'old', 'fast');
+  await world.untilAllocated('web', 1);
+  world.namespace('team', '*', 'admitted');
+  const next = runJob(world, 'next', 'fast', inQueue('fast'));
+  world.leader.clock.kill();
+  world.network.webhook = { calls: /^get jobs/, delayMs: 20_000, fails: false };
+  world.startOperator();
+  await world.untilEvent(() => next.pods[0], /limit/, 60);
+  expect([old.running.length, next.running.length]).toEqual([1, 0]);
+});
+
+test("a Deployment at its queue's limit keeps its quota in a rollout", async () => {
+  const world = await start('fast=web');
+  world.quota('web', { limits: { cpus: '2' } });
+  world.api.create(DEPLOYMENTS, {
+    metadata: { name: 'shop', namespace: 'team', ...inQueue('fast') },
+  });
+  const shop = world.run(Deployment, 'team/shop', 2);
+  await world.until(() => shop.running.length === 2);
+  const rival = runJob(world, 'rival', 'fast');
+  const old = shop.running.map(({ metadata }) => metadata.uid);
+  await world.pass(2);
+  shop.rollOut();
+  const renewed = () => shop.running.filter(({ metadata }) => !old.includes(metadata.uid));
+  await world.until(() => renewed().length === 2, 120);
+  expect([renewed().map(releasedAs), rival.running]).toEqual([['web', 'web'], []]);
+});
