@@ -37,7 +37,7 @@ export class QueueWorld {
       stopMsOf: ({ metadata }) => this.stopMs.get(metadata.labels?.[LABEL.job] ?? ''),
       stepsOf: ({ metadata, spec }) => {
         this.starts.push(metadata.labels?.[LABEL.job] ?? '');
-        const afterMs = 1_000 * Number(spec.containers[0]?.image?.split(':')[1]);
+        const afterMs = 1_000 * Number(spec.containers[0]?.image?.split('runs:')[1]);
         return afterMs > 0 ? [{ afterMs, exitCode: 0 }] : [];
       },
     });

@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../common/model/boundedMap.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
@@ -10,7 +11,7 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { CacheReader } from '../runtime/cache.ts';
+import type { World } from '../runtime/world.ts';
 import { liveTaskOf } from './ledger.ts';
 import { taskChanges } from './taskChanges.ts';
 
@@ -26,6 +27,9 @@ interface Account {
   readonly atMs: number;
 }
 
+const keyIn = (pool: string, owner: string): string =>
+  pool === DEFAULT_POOL.name ? owner : `${pool} ${owner}`;
+
 /** The current and the average holdings of some owners of tasks. */
 class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
@@ -40,8 +44,9 @@ class Accounts {
     return this.#active.get(owner)?.held ?? NO_RESOURCES;
   }
 
-  average(owner: string): Resources {
-    const account = this.#active.get(owner) ?? this.#idle.get(owner);
+  average(owner: string, pool = DEFAULT_POOL.name): Resources {
+    const key = keyIn(pool, owner);
+    const account = this.#active.get(key) ?? this.#idle.get(key);
     if (account === undefined) return NO_RESOURCES;
     const kept = 0.5 ** ((this.#clock.monotonicMs() - account.atMs) / HALF_LIFE_MS);
     const average = { ...account.average, ...account.held };
@@ -62,16 +67,20 @@ class Accounts {
 
 /**
  * Tracks the resources that the tasks of roles and jobs hold, and have held recently.
- * Does not: survive a restart. The history only breaks ties.
+ * Does not: survive a restart, or follow a task's node into another pool. The history only breaks ties.
  */
 export class PastUse {
-  /** Accounts by role path. `subtrees` includes the roles below; `roles` does not. */
+  /** Accounts by pool and role path. `subtrees` includes the roles below; `roles` does not. */
   readonly subtrees: Accounts;
   readonly roles: Accounts;
   /** Accounts by job uid. */
   readonly jobs: Accounts;
+  readonly #nodes: World['nodes'];
+  /** The pool that each live task outside the default pool was charged in, by the uid of its Pod. */
+  readonly #pools = new Map<string | undefined, string>();
 
-  constructor(clock: Pick<Clock, 'monotonicMs'>, pods: CacheReader<Pod>) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, { pods, nodes }: Pick<World, 'pods' | 'nodes'>) {
+    this.#nodes = nodes;
     this.subtrees = new Accounts(clock);
     this.roles = new Accounts(clock);
     this.jobs = new Accounts(clock);
@@ -86,8 +95,13 @@ export class PastUse {
     if (task === undefined) return;
     const { role, jobUid, resources, revocable } = task;
     const amounts = add(resources, revocable);
-    for (const path of pathAndAncestors(role)) this.subtrees.charge(path, amounts, by);
-    this.roles.charge(role, amounts, by);
+    const { uid } = task.pod.metadata;
+    const entered = by === 1 ? this.#nodes.get({ name: task.agent })?.status?.pool : undefined;
+    if (entered !== undefined) this.#pools.set(uid, entered.name);
+    const pool = this.#pools.get(uid) ?? DEFAULT_POOL.name;
+    if (by === -1) this.#pools.delete(uid);
+    for (const path of pathAndAncestors(role)) this.subtrees.charge(keyIn(pool, path), amounts, by);
+    this.roles.charge(keyIn(pool, role), amounts, by);
     if (jobUid !== undefined) this.jobs.charge(jobUid, amounts, by);
   }
 }

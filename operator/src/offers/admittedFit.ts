@@ -1,4 +1,5 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
@@ -7,7 +8,6 @@ import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type { ClusterTotals, OfferFilter } from '../allocator/types.ts';
-import { roleTableOf } from '../capacity/roleTable.ts';
 import { type TierGate, tierExcessSentence } from '../capacity/tierGate.ts';
 import type { World } from '../runtime/world.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
@@ -18,7 +18,7 @@ import { additionText, decideAddition, decideNodeFault } from './decideAdmittedF
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
 
 interface AdmittedFitOptions {
-  readonly world: Pick<World, 'nodes' | 'roles' | 'quotas'>;
+  readonly world: Pick<World, 'nodes' | 'quotas'>;
   readonly agentCache: AgentCache;
   /** Brings the agent cache up to date, and returns its sums. */
   readonly totals: () => ClusterTotals;
@@ -88,10 +88,9 @@ export class AdmittedFit {
       this.#checked.additions === this.#additions &&
       (world.quotas.size === 0 || this.#checked.charges === otherCharges());
     if (first === undefined || isChecked) return [];
-    const { consumed } = this.#options.totals().consumption;
-    const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
+    const { consumption } = this.#options.totals();
     const facts = agentCache.record(first.agent)?.facts;
-    return facts === undefined ? [] : decideOverdrawn(offers, facts, { roles, consumed });
+    return facts === undefined ? [] : decideOverdrawn(offers, facts, consumption);
   }
 
   #verdict(task: TaskView, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
@@ -111,8 +110,8 @@ export class AdmittedFit {
   }
 
   #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
-    const { world, agentCache, tiers } = this.#options;
-    const { consumed } = this.#options.totals().consumption;
+    const { agentCache, tiers } = this.#options;
+    const { consumption } = this.#options.totals();
     const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
     if (agent === undefined)
       return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });
@@ -121,8 +120,8 @@ export class AdmittedFit {
       const message = `${additionText(added)}, and ${tierExcessSentence(overTier)}`;
       return refuse({ reason: 'QuotaExceeded', message });
     }
-    const { specs: roles } = roleTableOf(world.roles.list(), world.quotas.list());
-    const excessOf = (more: Resources) => wouldExceed({ roles, consumed }, task.role, more);
+    const excessOf = (more: Resources) =>
+      wouldExceed(consumption, task.role, more, poolOf(agent).name);
     return decideAddition({ task, added, agent, allocations, excessOf });
   }
 }

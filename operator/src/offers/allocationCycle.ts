@@ -1,6 +1,7 @@
 import { equalJson } from '../../../common/model/hash.ts';
 import { type AgentId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
+import { type Pool, poolOf } from '../../../common/model/pools.ts';
 import { fits, isEmpty, sumOf } from '../../../common/model/resources.ts';
 import { compareOffers } from '../allocator/describePlan.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
@@ -179,7 +180,11 @@ export class AllocationCycle {
     }
     const over = updater.overLimits();
     if (over.length === 0) return;
-    const offers = offersToMeetLimits(over, newestFirst(outstanding.all()));
+    const offers = offersToMeetLimits(
+      over,
+      newestFirst(outstanding.all()),
+      (offer) => this.#poolOf(offer).name,
+    );
     yield* this.#rescind(offers.map((offer) => ({ offer, reason: 'LimitExceeded' })));
   }
 
@@ -216,6 +221,10 @@ export class AllocationCycle {
     return changes.agents.has(agent) ? changes.agents.get(agent) : this.#factsOf(agent);
   }
 
+  #poolOf({ agent }: Pick<PlannedOffer, 'agent'>): Pool {
+    return poolOf(this.#factsOf(agent)?.agent);
+  }
+
   #factsOf(agent: AgentId): AgentFacts | undefined {
     return this.#parts.agentCache.record(agent)?.facts;
   }
@@ -242,7 +251,7 @@ export class AllocationCycle {
     const steps = options.sliceMs === 0 ? 1 : RUN_STEPS;
     for (let isDone = false; !isDone; ) {
       isDone = run.step(steps);
-      const planned = run.take().toSorted(compareOffers);
+      const planned = this.#inPoolOrder(run.take().toSorted(compareOffers));
       if (planned.length > 0) {
         const issued = this.#issue(planned);
         updater.confirmOffers(planned, issued);
@@ -250,6 +259,12 @@ export class AllocationCycle {
       }
       if (!isDone) yield;
     }
+  }
+
+  /** Most frameworks use the offers of an event from first to last. */
+  #inPoolOrder(offers: readonly PlannedOffer[]): readonly PlannedOffer[] {
+    const byOrder = Map.groupBy(offers, (offer) => this.#poolOf(offer).order);
+    return [...byOrder].sort(([left], [right]) => left - right).flatMap(([, equal]) => equal);
   }
 
   #issue(planned: readonly PlannedOffer[]): readonly OutstandingOffer[] {

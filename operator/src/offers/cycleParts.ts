@@ -86,7 +86,7 @@ export class CycleParts {
     });
     this.holdWatch = new HoldWatch(world.pods);
     this.#snapshots = new SnapshotCache(this.agentCache);
-    this.pastUse = new PastUse(clock, world.pods);
+    this.pastUse = new PastUse(clock, world);
     this.updater = new LedgerUpdater({
       agentCache: this.agentCache,
       holdWatch: this.holdWatch,

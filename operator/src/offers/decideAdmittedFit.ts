@@ -89,10 +89,11 @@ function unreservedFault(
     );
   const excess = isEmpty(needed) ? null : excessOf(needed);
   if (excess === null) return undefined;
-  const { role, resource, limit } = excess;
+  const { role, resource, limit, pool } = excess;
+  const where = pool === undefined ? '' : ` in pool ${pool}`;
   return {
     reason: 'QuotaExceeded',
-    message: `${additionText(added)}, which would exceed the limit of ${formatQuantity(resource, limit)} ${resource} of role ${role}; launch fewer or smaller tasks, or raise the Quota`,
+    message: `${additionText(added)}, which would exceed the limit of ${formatQuantity(resource, limit)} ${resource} of role ${role}${where}; launch fewer or smaller tasks, or raise the Quota`,
   };
 }
 

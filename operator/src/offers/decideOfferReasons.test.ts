@@ -33,6 +33,11 @@ const offer = (framework: string, agent: string) => ({
 });
 
 test.each<[string, Partial<OfferReasonsInput>, string]>([
+  [
+    'is at the limit of a pool',
+    { heldBack: [{ ...held('LimitReached', 2), pool: 'h100' }] },
+    'in pool h100, the role or an ancestor role is at its limit',
+  ],
   ['suppressed its role', { heldBack: [held('RoleSuppressed', 3)] }, 'it suppressed the role'],
   [
     'is excluded for several reasons, most frequent reason first',

@@ -13,7 +13,7 @@ export interface RoleReasons {
    * Number of agents that are not offered, grouped by the first check that excludes them, largest
    * group first.
    */
-  readonly heldBack: readonly Pick<HeldBack, 'check' | 'agents'>[];
+  readonly heldBack: readonly Pick<HeldBack, 'check' | 'pool' | 'agents'>[];
 }
 
 export interface OfferReasonsInput {
@@ -83,7 +83,7 @@ export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReaso
     const unanswered = own.get(role)?.length ?? 0;
     if (closed.includes(role)) return { role, offers: unanswered, why: CLOSED, heldBack: [] };
     const heldBack = (heldBackIn.get(role) ?? [])
-      .map(({ check, agents }) => ({ check, agents }))
+      .map(({ check, pool, agents }) => ({ check, ...(pool !== undefined && { pool }), agents }))
       .toSorted((left, right) => right.agents - left.agents);
     const parts = [
       ...(unanswered === 0 ? [] : [`it has not answered ${countOf(unanswered, 'offer')}`]),
@@ -102,10 +102,11 @@ export function decideOfferReasons(input: OfferReasonsInput): readonly RoleReaso
 }
 
 function wordsFor(
-  { check, agents }: Pick<HeldBack, 'check' | 'agents'>,
+  { check, pool, agents }: Pick<HeldBack, 'check' | 'pool' | 'agents'>,
   withOthers: number,
 ): readonly string[] {
   const words = CHECK_MESSAGES[check].replace('%', countOf(agents, 'agent'));
+  if (pool !== undefined) return [`in pool ${pool}, ${words}`];
   return check === 'NothingFree' && withOthers > 0
     ? [words, OFFERED_TO_OTHERS.replace('%', countOf(withOthers, 'agent'))]
     : [words];

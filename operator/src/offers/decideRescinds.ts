@@ -1,7 +1,9 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import { equal, fits, sumOf } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
+import { poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
 import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type {
   AgentFacts,
@@ -10,6 +12,7 @@ import type {
   RoleConsumption,
   RoleSpec,
 } from '../allocator/types.ts';
+import { partIn } from './partIn.ts';
 import {
   beyondHold,
   blockingGuarantees,
@@ -22,6 +25,7 @@ import {
 /** Why an offer is rescinded, in the order in which the rules are checked. */
 export const RESCIND_REASONS = [
   'AgentClosed',
+  'PoolChanged',
   'UnavailabilityChanged',
   'RevocableChanged',
   'AgentOverdrawn',
@@ -65,6 +69,7 @@ type Rule = (
  */
 const RESCIND_RULES = {
   AgentClosed: { mesos: onClosedAgents, mezzo: onClosedAgents },
+  PoolChanged: { mesos: withChangedPool, mezzo: withChangedPool },
   UnavailabilityChanged: { mesos: withChangedUnavailability, mezzo: withChangedUnavailability },
   RevocableChanged: { mesos: withChangedEstimate, mezzo: none },
   // In `mezzo` mode, this also rescinds exactly the offers that the revocable estimate no longer
@@ -103,10 +108,11 @@ export function decideOverdrawn(
   const input = { snapshot: { agents, allocations, roles: [], frameworks: [], filters: [] } };
   const offers = newestFirst(accepted);
   const charged = sumOf(offers.map(beyondHold));
+  const pool = poolOf(agent).name;
   const rules = [
     ['AgentOverdrawn', exceedingAgents(input, offers)],
     ['ReservationsChanged', exceedingReservations(input, offers)],
-    ['LimitExceeded', offers.filter(({ role }) => wouldExceed(consumption, role, charged))],
+    ['LimitExceeded', offers.filter(({ role }) => wouldExceed(consumption, role, charged, pool))],
   ] as const;
   return offers.flatMap((offer) => {
     const [reason] = rules.find(([, gone]) => gone.includes(offer)) ?? [];
@@ -124,6 +130,19 @@ export function newestFirst(offers: readonly OutstandingOffer[]): readonly Outst
 function none(): readonly OutstandingOffer[] {
   return [];
 }
+
+/** An offer names its agent's pool, and was cut to the quotas of that pool. */
+function withChangedPool(
+  { snapshot, before }: RescindInput,
+  offers: readonly OutstandingOffer[],
+): readonly OutstandingOffer[] {
+  if (before === undefined) return [];
+  const [former, now] = [poolsByAgent(before), poolsByAgent(snapshot)];
+  return offers.filter(({ agent }) => former.has(agent) && former.get(agent) !== now.get(agent));
+}
+
+const poolsByAgent = ({ agents }: AllocatorSnapshot) =>
+  new Map(agents.map(({ id, pool }) => [id, pool?.name]));
 
 function withChangedUnavailability(
   { unavailable }: RescindInput,
@@ -163,9 +182,22 @@ function blockingRaisedGuarantees(
   offers: readonly OutstandingOffer[],
 ): readonly OutstandingOffer[] {
   const { snapshot, before } = input;
-  if (before === undefined || !raisesGuarantee(before.roles, snapshot.roles)) return [];
-  return blockingGuarantees(input, offers);
+  if (before === undefined) return [];
+  const gone = new Set(
+    poolsWithRaise(before.roles, snapshot.roles).flatMap((pool) => {
+      const part = partIn(pool, snapshot, offers);
+      return blockingGuarantees(part, part.offers);
+    }),
+  );
+  if (!raisesGuarantee(before.roles, snapshot.roles)) return [...gone];
+  const left = offers.filter((offer) => !gone.has(offer));
+  return [...gone, ...blockingGuarantees(input, left)];
 }
+
+const poolsWithRaise = (before: readonly RoleSpec[], now: readonly RoleSpec[]): readonly string[] =>
+  [...poolsWithQuota(now)].filter((pool) =>
+    raisesGuarantee(rolesIn(before, pool), rolesIn(now, pool)),
+  );
 
 function raisesGuarantee(before: readonly RoleSpec[], now: readonly RoleSpec[]): boolean {
   const former = new Map(before.map((role) => [role.path, role.guarantees]));
@@ -174,7 +206,9 @@ function raisesGuarantee(before: readonly RoleSpec[], now: readonly RoleSpec[]):
 
 /** Whether new policies can rescind an offer although no role exceeds its limits. */
 export const mayShiftShares = (before: readonly RoleSpec[], now: readonly RoleSpec[]): boolean =>
-  raisesGuarantee(before, now) || reweighted(before, now).length > 0;
+  raisesGuarantee(before, now) ||
+  poolsWithRaise(before, now).length > 0 ||
+  reweighted(before, now).length > 0;
 
 function allAfterWeightChange(
   input: RescindInput,

@@ -145,7 +145,7 @@ function isUsedUp(
   return !fits(sumOf(plain.map((part) => part.resources)), roomFor(agent, role, tasks).reserved);
 }
 
-/** Finds offers to rescind because a limit was lowered below its role's consumption. */
+/** Finds offers to rescind because a role's limit in the cluster is below its consumption. */
 export function exceedingLimits(
   { snapshot }: RuleInput,
   offers: readonly OutstandingOffer[],
@@ -165,16 +165,18 @@ export function exceedingLimits(
 export function offersToMeetLimits(
   limited: readonly OverLimit[],
   offers: readonly OutstandingOffer[],
+  poolOfOffer?: (offer: OutstandingOffer) => string,
 ): readonly OutstandingOffer[] {
   const gone = new Set<OutstandingOffer>();
-  for (const { path, over: excessOfRole } of limited) {
+  for (const { path, pool, over: excessOfRole } of limited) {
+    const counts = (offer: OutstandingOffer): boolean =>
+      isWithin(offer.role, path) && (pool === undefined || pool === poolOfOffer?.(offer));
     let over: Resources = excessOfRole;
-    for (const offer of gone)
-      if (isWithin(offer.role, path)) over = subtract(over, unreservedPart(offer));
+    for (const offer of gone) if (counts(offer)) over = subtract(over, unreservedPart(offer));
     for (const offer of offers) {
       if (isEmpty(over)) break;
       const counted = unreservedPart(offer);
-      if (gone.has(offer) || !isWithin(offer.role, path) || !touches(counted, over)) continue;
+      if (gone.has(offer) || !counts(offer) || !touches(counted, over)) continue;
       gone.add(offer);
       over = subtract(over, counted);
     }

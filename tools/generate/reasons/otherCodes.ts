@@ -90,6 +90,7 @@ export const OTHER_CODES: readonly ReasonSection[] = [
     where: 'In the label `reason` of `mezzo_offer_rescinds_total`.',
     reasons: {
       AgentClosed: 'The agent takes no new tasks.',
+      PoolChanged: 'The agent is now in another pool.',
       UnavailabilityChanged: "The agent's planned maintenance changed.",
       AgentOverdrawn: 'The agent no longer has the offered resources.',
       ReservationsChanged: "The offer no longer fits the agent's reservations.",

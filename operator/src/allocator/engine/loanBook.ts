@@ -1,9 +1,7 @@
-import { memoize } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { backingOf } from '../backing.ts';
 import { lendsGuarantees } from '../keptGuarantees.ts';
 import { rolesIn } from '../poolRoles.ts';
-import type { AgentFacts, AllocatorAgent, RoleSpec } from '../types.ts';
+import type { AgentFacts, RoleSpec } from '../types.ts';
 import type { Ledger } from './ledger.ts';
 import { Loans } from './loans.ts';
 import type { PoolSums } from './poolTable.ts';
@@ -73,10 +71,5 @@ export class LoanBook {
   }
 }
 
-const factsIn = (pool: string, { agent, allocations }: AgentFacts): AgentFacts =>
-  agent && poolOf(agent).name === pool ? { agent: ignoringTaints(agent), allocations } : NOTHING;
-
-const ignoringTaints = memoize(
-  (agent: AllocatorAgent): AllocatorAgent =>
-    backingOf(agent) === 'tainted' ? { ...agent, backing: 'untainted' } : agent,
-);
+const factsIn = (pool: string, facts: AgentFacts): AgentFacts =>
+  poolOf(facts.agent).name === pool ? facts : NOTHING;

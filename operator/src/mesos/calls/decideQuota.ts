@@ -30,7 +30,7 @@ interface WantedQuota {
 
 /**
  * UPDATE_QUOTA: writes the Quota objects of all the roles, or of none. A role's Quota is deleted if
- * it would have neither guarantees nor limits. Unlike in Mesos, nested roles can have quotas too.
+ * it would have no guarantees, limits or pools. Unlike in Mesos, nested roles can have quotas too.
  * Source: Mesos `src/master/quota_handler.cpp`, `update`.
  */
 export function decideQuota(
@@ -167,7 +167,7 @@ function quotaWrite(
   const known = view.roles.find((viewedRole) => viewedRole.role === role);
   const name = known?.quotaObject;
   const isEmpty = Object.keys(guarantees).length === 0 && Object.keys(limits).length === 0;
-  if (isEmpty) return name === undefined ? [] : [{ verb: 'delete', ref: QUOTAS, name }];
+  if (isEmpty) return known === undefined ? [] : removal(known);
   const spec = {
     ...unlessEmpty('guarantees', guarantees),
     ...unlessEmpty('limits', limits),
@@ -180,11 +180,26 @@ function quotaWrite(
     spec: {
       guarantees: replaced(before.guarantees, guarantees),
       limits: replaced(before.limits, limits),
-      force,
+      // The quotas of pools may need the `force` that the object has.
+      ...((force || known.quotaAsked?.pools === undefined) && { force }),
     },
   };
   return [{ verb: 'patch', ref: QUOTAS, name, patch }];
 }
+
+/** Mesos's API does not know the quotas of pools, so it leaves them alone. */
+function removal({ quotaObject: name, quotaAsked }: ViewedRole): readonly PlannedWrite[] {
+  if (name === undefined) return [];
+  if (quotaAsked?.pools === undefined) return [{ verb: 'delete', ref: QUOTAS, name }];
+  return [
+    { verb: 'patch', ref: QUOTAS, name, patch: { spec: { guarantees: null, limits: null } } },
+  ];
+}
+
+/** False for a role without a Quota, and for a Quota whose guarantees and limits are all in pools. */
+export const hasMesosQuota = ({ quotaObject, quotaAsked: asked }: ViewedRole): boolean =>
+  quotaObject !== undefined &&
+  (asked?.pools === undefined || Object.keys({ ...asked.guarantees, ...asked.limits }).length > 0);
 
 /** The schema forbids an empty map of amounts. */
 const unlessEmpty = (field: string, of: Resources): object =>
@@ -217,11 +232,7 @@ export function decideSetQuota(
   const { role, guarantee, force } = quota_request;
   if (role === undefined)
     return refuseAs('badRequest', "Expecting 'quota_request.role' to be present");
-  if (
-    view.roles.some(
-      (viewedRole) => viewedRole.role === role && viewedRole.quotaObject !== undefined,
-    )
-  )
+  if (view.roles.some((viewedRole) => viewedRole.role === role && hasMesosQuota(viewedRole)))
     return refuseAs('badRequest', `Cannot set quota for role '${role}', which already has quota`);
   const amounts: { [name: string]: { value: number } } = {};
   for (const { name, scalar } of guarantee) {
@@ -246,8 +257,8 @@ export function decideRemoveQuota(
   { role }: OperatorCallOf<'REMOVE_QUOTA'>['body'],
   view: ClusterView,
 ): CallPlan {
-  const name = view.roles.find((viewedRole) => viewedRole.role === role)?.quotaObject;
-  return name === undefined
+  const known = view.roles.find((viewedRole) => viewedRole.role === role);
+  return known === undefined || !hasMesosQuota(known)
     ? refuseAs('badRequest', `Cannot remove quota of role '${printable(role)}': it has none`)
-    : ok([{ verb: 'delete', ref: QUOTAS, name }]);
+    : ok(removal(known));
 }

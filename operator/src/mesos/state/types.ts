@@ -1,6 +1,7 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { MesosTaskState } from '../../../../common/schema/mesos/event.ts';
 import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { QuotaValues } from '../../capacity/roleTable.ts';
 import type { PortRange } from '../frameworks/pod/podConfig.ts';
 
 /** The cluster in Mesos's terms, for the read endpoints and the operator API. Times in ms. */
@@ -193,8 +194,8 @@ export interface ViewedRole {
   readonly roleObject: string | undefined;
   /** Name of the role's Quota object. */
   readonly quotaObject: string | undefined;
-  /** The spec of the Quota object, whether or not it is in effect. A write replaces all of it. */
-  readonly quotaAsked?: { readonly guarantees: Resources; readonly limits: Resources } | undefined;
+  /** The spec of the Quota object, whether or not it is in effect. */
+  readonly quotaAsked?: QuotaValues | undefined;
   readonly guarantees: Resources;
   /** Limits by resource. A missing resource is unlimited; a limit of 0 forbids it. */
   readonly limits: Resources;

@@ -424,6 +424,21 @@ describe('(describe) write calls', () => {
     );
   });
 
+  test('leaves the quotas of pools alone', async () => {
+    const spec = { role: 'ml', force: true, pools: [{ name: 'h100', limits: { gpus: '4' } }] };
+    make(QUOTAS, 'ml', spec);
+    const guarantee = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 2 } }];
+    const set = { type: 'SET_QUOTA', set_quota: { quota_request: { role: 'ml', guarantee } } };
+    const remove = { type: 'REMOVE_QUOTA', remove_quota: { role: 'ml' } };
+    for (const removal of [remove, quota({ role: 'ml' })]) {
+      await send(set);
+      expect(all(QUOTAS)[0]?.spec).toMatchObject({ ...spec, limits: { cpus: '2' } });
+      await send(removal);
+      expect(all(QUOTAS)[0]?.spec).toEqual(spec);
+    }
+    expect((await send(remove)).status).toBe(400);
+  });
+
   test('SET_QUOTA and REMOVE_QUOTA work for legacy clients', async () => {
     const request = {
       role: 'old',
@@ -439,13 +454,9 @@ describe('(describe) write calls', () => {
     const remove = { type: 'REMOVE_QUOTA', remove_quota: { role: 'old' } };
     expect((await send(remove)).status).toBe(200);
     expect((await send(remove)).status).toBe(400);
-    const more = {
-      ...request,
-      guarantee: [{ name: 'cpus', type: 'SCALAR', scalar: { value: 99 } }],
-    };
-    expect((await send({ type: 'SET_QUOTA', set_quota: { quota_request: more } })).status).toBe(
-      409,
-    );
+    const guarantee = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 99 } }];
+    const set_quota = { quota_request: { ...request, guarantee } };
+    expect((await send({ type: 'SET_QUOTA', set_quota })).status).toBe(409);
   });
 
   test("a framework's hostname and web UI URL are shown until the framework stops sending them", async () => {

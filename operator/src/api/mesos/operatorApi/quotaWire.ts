@@ -1,4 +1,5 @@
 import type { Resources } from '../../../../../common/model/resources.ts';
+import { hasMesosQuota } from '../../../mesos/calls/decideQuota.ts';
 import type { ClusterView } from '../../../mesos/state/types.ts';
 import { quantities } from './legacyResources.ts';
 
@@ -13,7 +14,7 @@ const unlessEmpty = (of: Resources, fields: object): object =>
  * contains only guarantees.
  */
 export function wireQuota(view: ClusterView): object {
-  const bound = view.roles.filter((viewedRole) => viewedRole.quotaObject !== undefined);
+  const bound = view.roles.filter(hasMesosQuota);
   if (bound.length === 0) return {};
   return {
     infos: bound.map(({ role, guarantees }) => ({

@@ -1,4 +1,5 @@
 import { type FrameworkId, rolePath } from '../../../../../common/model/ids.ts';
+import { POOL_ATTRIBUTE } from '../../../../../common/model/pools.ts';
 import type { Node } from '../../../../../common/schema/kubeObjects.ts';
 import type {
   WireInverseOffer,
@@ -145,8 +146,9 @@ const KUBERNETES_OWN = /(^|\.)(kubernetes|k8s)\.io\//;
 
 function attributesOf(node: Node | undefined): Pick<WireOffer, 'attributes'> {
   const labels = Object.entries(node?.metadata.labels ?? {}).filter(
-    ([name]) => !KUBERNETES_OWN.test(name),
+    ([name]) => !KUBERNETES_OWN.test(name) && name !== POOL_ATTRIBUTE,
   );
+  if (node?.status?.pool !== undefined) labels.push([POOL_ATTRIBUTE, node.status.pool.name]);
   if (labels.length === 0) return {};
   return {
     attributes: labels
