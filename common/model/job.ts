@@ -78,7 +78,12 @@ export interface TaskGroup {
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */
-  readonly gang?: { readonly minCount: number; readonly topologyKey?: string | undefined };
+  readonly gang?: {
+    readonly minCount: number;
+    readonly topologyKey?: string | undefined;
+    /** True if the members must start in one pool, and have none yet. Unset without Pools. */
+    readonly choosesPool?: true | undefined;
+  };
 }
 
 /** The quota that a successor takes over from its old task. It needs no permission to use it. */

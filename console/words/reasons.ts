@@ -48,6 +48,7 @@ export const CHECK_TEXTS = {
   PoolNotListed: 'Outside the listed pools (%)',
   HeldForGuarantee: 'Kept for the guarantee of %',
   Constraint: 'Constraint on %',
+  PoolNotOpenYet: 'In a later pool, which is not open yet',
   GangDomain: "Outside the gang's domain %",
   Claim: 'Volume of % is elsewhere',
   TaskRefused: 'The node refused it: %',

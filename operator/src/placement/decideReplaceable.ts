@@ -51,6 +51,7 @@ export interface UnplacedSuccessor {
   readonly group: TaskGroup;
   /** The resources of the old task. */
   readonly replaced: Resources;
+  readonly replacedOn: AgentId;
 }
 
 /**
@@ -72,7 +73,11 @@ export function decideReplaceable<Task extends ExistingTask>(
     candidates
       .filter((old) => !agents.has(old))
       .slice(0, count - agents.size)
-      .map((old) => ({ group: groupOf?.(old) ?? group, replaced: old.resources }));
+      .map((old) => ({
+        group: groupOf?.(old) ?? group,
+        replaced: old.resources,
+        replacedOn: old.agent,
+      }));
   if (exceedsAllowedAgents(simulation, group))
     return {
       tasks: [],

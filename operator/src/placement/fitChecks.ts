@@ -10,7 +10,10 @@ import { closedVeto, type Veto, type VetoCode } from './vetoes.ts';
 
 /** The resources that one role may use on an agent. */
 export interface Host {
-  readonly agent: Pick<AllocatorAgent, 'id' | 'schedulable' | 'unschedulableReason' | 'taints'>;
+  readonly agent: Pick<
+    AllocatorAgent,
+    'id' | 'schedulable' | 'unschedulableReason' | 'taints' | 'pool'
+  >;
   readonly role: RolePath;
   readonly resources: Resources;
   /** The part of `resources` that is reserved. */
@@ -158,6 +161,7 @@ function constraintVeto(rule: PlacementConstraint): Veto {
   const { claim, devices, perAgent, operator, attribute } = rule;
   if (rule.ofGang === true)
     return { code: 'GangDomain', detail: `${attribute}=${rule.values?.join()}` };
+  if (rule.isPoolWait === true) return { code: 'PoolNotOpenYet' };
   if (perAgent === true) return { code: 'HasInstance' };
   if (rule.isPoolList === true)
     return { code: 'PoolNotListed', detail: rule.values?.join(', ') ?? '' };

@@ -1,7 +1,9 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { byOrder, poolOf } from '../../../common/model/pools.ts';
 import { amountOf } from '../../../common/model/resources.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
+import { stepRank } from './poolSteps.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -27,6 +29,8 @@ interface Candidate<H> {
   left: number;
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
+  /** The `stepRank` of the agent's pool. */
+  readonly step: number;
   /**
    * `nodePoints` is the score from node affinity and taints. `points` is the total: `nodePoints`
    * plus the score that depends on other Pods.
@@ -67,12 +71,14 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * until one host wins:
  *
  * 1. The agent has not refused a task of the job.
- * 2. The agent has the higher score from the Pod template's preferences.
- * 3. The agent has fewer kinds of scarce devices that the task does not use.
- * 4. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
+ * 2. The agent's pool is in an earlier `PoolStep`.
+ * 3. The agent has the higher score from the Pod template's preferences.
+ * 4. The agent has fewer kinds of scarce devices that the task does not use.
+ * 5. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
  *    fewer.
- * 5. The task's room is held on the agent.
- * 6. The host has less room left after the task is placed (best fit).
+ * 6. The task's room is held on the agent.
+ * 7. The agent's pool comes first within its step (`byOrder`).
+ * 8. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -104,6 +110,7 @@ export class JobPlaces<H extends Host> {
         inZone: counts.inZone,
         left: leftOver(host, group),
         hasRefused: refusals?.has(agent) === true,
+        step: stepRank(poolOf(host.agent), group),
         nodePoints,
         unusedDevices: unusedDevices(scarceDevices, agent, group),
         points: nodePoints + (rules?.podPoints(agent) ?? 0),
@@ -145,11 +152,14 @@ export class JobPlaces<H extends Host> {
 
   #isBetter(candidate: Candidate<H>, other: Candidate<H>, held: AgentId | undefined): boolean {
     if (candidate.hasRefused !== other.hasRefused) return other.hasRefused;
+    if (candidate.step !== other.step) return candidate.step < other.step;
     if (candidate.points !== other.points) return candidate.points > other.points;
     if (candidate.unusedDevices !== other.unusedDevices)
       return candidate.unusedDevices < other.unusedDevices;
     const byHold = Number(other.host.agent.id === held) - Number(candidate.host.agent.id === held);
-    return (bySpread(candidate, other) || byHold || candidate.left - other.left) < 0;
+    const [pool, otherPool] = [poolOf(candidate.host.agent), poolOf(other.host.agent)];
+    const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
+    return (bySpread(candidate, other) || byHold || byPool || candidate.left - other.left) < 0;
   }
 }
 

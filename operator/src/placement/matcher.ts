@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
-import { lazy } from '../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../common/model/memo.ts';
+import { DEFAULT_POOL, POOL_ATTRIBUTE, poolOf } from '../../../common/model/pools.ts';
 import { fits, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { Room, RoomSearch, Rooms } from '../allocator/rooms.ts';
 import type { Allocation } from '../allocator/types.ts';
@@ -10,10 +11,12 @@ import { failedCheck } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
 import { type HeldQuotaInput, isGuarded, quotaOf, requestIn } from './heldQuota.ts';
 import { JobPlaces } from './jobPlaces.ts';
+import { stepRank } from './poolSteps.ts';
 import { quotaVeto, SCHEDULER_CHECKS } from './quotaChecks.ts';
-import { needOf, sampleHosts, sampleSize } from './sampleHosts.ts';
+import { needOf, type Sample, sampleHosts, sampleSize } from './sampleHosts.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import { Simulation, type SimulationInput } from './simulation.ts';
+import { StepSearch } from './stepSearch.ts';
 
 export interface MatchInput extends Omit<SimulationInput<Room>, 'hosts' | 'quota'> {
   readonly rooms: Rooms;
@@ -49,7 +52,15 @@ export interface Miss {
   readonly recheck?: readonly AgentId[] | 'all';
 }
 
+/** The task would start in a pool in which it has no turn now. */
+interface Elsewhere {
+  readonly kind: 'elsewhere';
+  readonly pool: string;
+}
+
 interface Scope {
+  /** The pools in which the task has a turn. If unset, it needs none. */
+  readonly turnIn?: readonly string[] | undefined;
   /** The number of the group's tasks that may be placed in this round. */
   readonly count: number;
   /** The only agents that can have room. Default: all. */
@@ -93,49 +104,69 @@ export class Matcher {
   }
 
   /** Places and charges the task, or says why it has no place. */
-  place(task: PendingTask, scope: Scope): Placement | Miss {
+  place(task: PendingTask, scope: Scope): Placement | Miss | Elsewhere {
     const hold = this.#input.holders.get(task);
     const nominate = (by: 1 | -1) =>
       hold && this.#checks().simulation.nominate(task.group, hold.agent, by);
-    const search = this.#input.rooms.search(needOf(task.group));
+    const search = new StepSearch(this.#input.rooms, task.group);
     nominate(-1);
     const found = this.#choose(task, search, scope);
     if (scope.among === undefined) this.scanned += search.scanned;
-    if (!('kind' in found)) return this.#take(task, found);
+    if (!('kind' in found) && scope.turnIn?.includes(poolOf(found.agent).name) !== false)
+      return this.#take(task, found);
     nominate(1);
-    return search.isOverQuota ? { ...found, allowance: search.allowance } : found;
+    if (!('kind' in found)) return { kind: 'elsewhere', pool: poolOf(found.agent).name };
+    return search.isOverQuota ? { ...found, allowance: search.whole.allowance } : found;
   }
 
-  #choose(task: PendingTask, search: RoomSearch, scope: Scope): Room | Miss {
-    const { group } = task;
+  #choose(task: PendingTask, search: StepSearch, scope: Scope): Room | Miss {
+    const [{ group }, { whole }] = [task, search];
     const hold = this.#input.holders.get(task);
-    const isAllowed = (host: Room): boolean =>
-      !this.#isTooEarly(task, host.agent.id) &&
-      ((host.agent.id === hold?.agent && this.served.has(hold)) ||
-        this.#checks().guarantees?.allows(group, host) !== false);
+    const isAllowed = this.#allowedFor(task, whole);
     const known = hold
       ? undefined
       : this.#rankings
           .get(group)
-          ?.best((host) => this.#isFree(host, search, group) && isAllowed(host));
-    if (known) return this.#quotaMiss(task, search) ?? this.#unlessWasteful(task, known);
-    const rooms = this.#roomsFor(group, search, { ...scope, hold });
-    const first = rooms.next().value;
-    if (first === undefined) return { kind: 'missed' };
-    const miss = this.#quotaMiss(task, search);
-    if (miss !== undefined) return miss;
-    const { simulation } = this.#checks();
-    const size = sampleSize(group, hold ? 1 : scope.count);
-    const { hosts, ...obstacles } = sampleHosts(chain([first], rooms), simulation, {
-      group,
-      size,
-      isAllowed,
-    });
-    hosts.sort((left, right) => (left.agent.id < right.agent.id ? -1 : 1));
-    const ranking = new JobPlaces(simulation, group, hosts);
-    if (hold === undefined) this.#rankings.set(group, ranking);
-    const best = ranking.best(isAllowed, hold?.agent);
-    return best ? this.#unlessWasteful(task, best) : { kind: 'missed', ...obstacles };
+          ?.best((host) => this.#isFree(host, whole, group) && isAllowed(host));
+    if (known) return this.#quotaMiss(task, whole) ?? this.#unlessWasteful(task, known);
+    // The hosts of earlier steps stay in the sample, because a rule may admit the next task there.
+    const sample: Sample = { hosts: [], isRuled: false, recheck: [] };
+    let best: Room | undefined;
+    for (const inStep of search.steps()) {
+      const rooms = this.#roomsFor(group, inStep, { ...scope, hold });
+      const first = rooms.next().value;
+      if (first === undefined) continue;
+      const miss = this.#quotaMiss(task, whole);
+      if (miss !== undefined) return miss;
+      const { simulation } = this.#checks();
+      const size = sampleSize(group, hold ? 1 : scope.count);
+      sampleHosts(chain([first], rooms), simulation, { group, size, isAllowed, sample });
+      sample.hosts.sort((left, right) => (left.agent.id < right.agent.id ? -1 : 1));
+      const ranking = new JobPlaces(simulation, group, sample.hosts);
+      if (hold === undefined) this.#rankings.set(group, ranking);
+      best = ranking.best(isAllowed, hold?.agent);
+      if (best && !simulation.contextOf(group).refusals?.has(best.agent.id)) break;
+    }
+    const { isRuled, recheck } = sample;
+    return best ? this.#unlessWasteful(task, best) : { kind: 'missed', isRuled, recheck };
+  }
+
+  /** Returns a test for the vetoes that end without an event. */
+  #allowedFor(task: PendingTask, search: RoomSearch): (host: Room) => boolean {
+    const hold = this.#input.holders.get(task);
+    const byPool = new Map<string, boolean>();
+    // The caller reports a miss that holds in every pool.
+    const hasQuotaIn = (pool: string): boolean =>
+      entryOf(
+        byPool,
+        pool,
+        () => !this.#quotaMiss(task, search, pool) || this.#quotaMiss(task, search) !== undefined,
+      );
+    return (host) =>
+      !this.#isTooEarly(task, host.agent.id) &&
+      hasQuotaIn(poolOf(host.agent).name) &&
+      ((host.agent.id === hold?.agent && this.served.has(hold)) ||
+        this.#checks().guarantees?.allows(task.group, host) !== false);
   }
 
   /**
@@ -173,15 +204,16 @@ export class Matcher {
     }
   }
 
-  /** Applies the limit of the tier, and the quota that holds and updates keep. */
-  #quotaMiss(task: PendingTask, search: RoomSearch): Miss | undefined {
+  /** Applies the limit of the tier, and the quota that holds and updates keep, also in `pool`. */
+  #quotaMiss(task: PendingTask, search: RoomSearch, pool?: string): Miss | undefined {
     const { group } = task;
     const { simulation, takesAwaited, guards } = this.#checks();
     const hold = this.#input.holders.get(task);
     const served = hold && this.served.has(hold) ? hold : undefined;
+    const request = { ...requestIn(served, group), pool };
     const isKept =
-      quotaVeto(simulation.quota, requestIn(served, group), SCHEDULER_CHECKS) !== undefined ||
-      (served === undefined && takesAwaited(simulation.quota, group)) ||
+      quotaVeto(simulation.quota, request, SCHEDULER_CHECKS) !== undefined ||
+      (served === undefined && takesAwaited(simulation.quota, group, pool)) ||
       (hold === undefined && guards.some((guard) => isGuarded(guard, group)));
     if (!isKept) return undefined;
     return served === undefined && search.isOverTierLimit
@@ -189,18 +221,24 @@ export class Matcher {
       : { kind: 'missed', recheck: 'all' };
   }
 
-  /** Most offers are declined, so scarce devices are not wasted while a better agent is on offer. */
+  /** Most offers are declined, so a task takes no later pool or scarce device while it may do better. */
   #unlessWasteful(task: PendingTask, host: Room): Room | Miss {
     const { group } = task;
     const { simulation } = this.#checks();
     const [context, scarce] = [simulation.contextOf(group), simulation.scarceDevices];
     const unused = unusedDevices(scarce, host.agent.id, group);
-    if (unused === 0 || this.#input.holders.has(task)) return host;
+    const { pools } = this.#input.rooms;
+    if ((unused === 0 && pools.length === 1) || this.#input.holders.has(task)) return host;
+    const stepsBehind = (agent: AgentId): number => {
+      const name = context.attributesOf(agent)[POOL_ATTRIBUTE];
+      const pool = pools.find((each) => each.name === name) ?? DEFAULT_POOL;
+      return stepRank(pool, group) - stepRank(poolOf(host.agent), group);
+    };
     const isBetterOffered = this.#input
       .awaitedOffers(task)
       .some(
         (offer) =>
-          unusedDevices(scarce, offer.agent, group) < unused &&
+          (stepsBehind(offer.agent) || unusedDevices(scarce, offer.agent, group) - unused) < 0 &&
           !failedCheck({ ...offer, agent: { id: offer.agent, schedulable: true } }, context),
       );
     return isBetterOffered ? { kind: 'missed', recheck: 'all' } : host;

@@ -50,21 +50,23 @@ export interface Sample {
   readonly recheck: AgentId[];
 }
 
+interface SampleOptions {
+  readonly group: TaskGroup;
+  readonly size: number;
+  readonly isAllowed: (host: Room) => boolean;
+  readonly sample: Sample;
+}
+
 /**
- * Reads rooms until `size` of them are good. A last choice does not count: an agent with a soft
- * taint or a Pod that the task prefers to avoid, with scarce devices that the task would not use,
- * or that has refused the job before.
+ * Adds rooms to the sample until `size` of them are good. A last choice does not count: an agent
+ * with a soft taint or a Pod that the task prefers to avoid, with scarce devices that the task would
+ * not use, or that has refused the job before.
  */
 export function sampleHosts(
   rooms: Iterable<Room>,
   simulation: Simulation<Room>,
-  {
-    group,
-    size,
-    isAllowed,
-  }: { group: TaskGroup; size: number; isAllowed: (host: Room) => boolean },
-): Sample {
-  const sample: Sample = { hosts: [], isRuled: false, recheck: [] };
+  { group, size, isAllowed, sample }: SampleOptions,
+): void {
   const [context, scarce] = [simulation.contextOf(group), simulation.scarceDevices];
   const isLastChoice = (agent: AgentId): boolean =>
     (context.rules?.nodePoints(agent) ?? 0) < 0 ||
@@ -82,5 +84,4 @@ export function sampleHosts(
       else if (!isLastChoice(host.agent.id) && ++good === size) break;
     }
   }
-  return sample;
 }

@@ -42,6 +42,10 @@ export const SENTENCES = {
   AgentUnschedulable: ['is excluded by %', 'are excluded by %'],
   Constraint: ['breaks the constraint on %', 'break the constraint on %'],
   GangDomain: ["is outside the gang's domain %", "are outside the gang's domain %"],
+  PoolNotOpenYet: [
+    'is in a later pool, which the task may not use yet',
+    'are in a later pool, which the task may not use yet',
+  ],
   HasInstance: ['already has an instance of the job', 'already have an instance of the job'],
   PoolNotListed: [
     'is outside the pools that the job lists (%)',

@@ -25,8 +25,15 @@ const jobOf = (role: string, instances: number, resources: object = {}) => ({
   template: { image: 'busybox', resources: { cpus: '1', mem: '64Mi', ...resources } },
 });
 
+const INSTANCE_TYPE = 'node.kubernetes.io/instance-type';
+
+const kindsOfNodes = async (scaled: ScaledCluster): Promise<readonly string[]> =>
+  (await scaled.nodes()).map(
+    ({ metadata: { labels = {} } }) => `${labels[INSTANCE_TYPE]} in ${labels[ZONE]}`,
+  );
+
 /** Each scene starts without nodes. */
-const SCENES = { burst, shapes, update, guarantee, consolidation, off };
+const SCENES = { burst, shapes, update, guarantee, consolidation, pools, off };
 
 export const karpenter: Drill = {
   judges:
@@ -61,7 +68,7 @@ export const karpenter: Drill = {
         say(name);
         findings.push(...(await scene(scaled, await scaled.ordered())));
         await scaled.kubectl(
-          'delete servicejobs,quotas.mezzo.dev,deployments --all -A --wait=false',
+          'delete servicejobs,quotas.mezzo.dev,pools.mezzo.dev,deployments --all -A --wait=false',
         );
         await scaled.kubectl('delete nodeclaims --all --wait=false');
         await scaled.until('nodes', 0);
@@ -108,10 +115,7 @@ async function shapes(scaled: ScaledCluster, before: number): Promise<readonly F
     constraints,
   });
   await scaled.until('running', 2);
-  const labels = (await scaled.nodes()).map(
-    ({ metadata }) =>
-      `${metadata.labels?.['node.kubernetes.io/instance-type']} in ${metadata.labels?.[ZONE]}`,
-  );
+  const labels = await kindsOfNodes(scaled);
   await scaled.put('ServiceJob', 'train', {
     ...jobOf('batch', 6, { cpus: '5' }),
     gang: { minCount: 6, topologyKey: ZONE },
@@ -188,6 +192,43 @@ async function consolidation(scaled: ScaledCluster, before: number): Promise<rea
     atMost('time from three nodes, each 10 % used, to one', seconds, 240, 's'),
     equal('nodes made for gated Pods and these tasks', (await scaled.ordered()) - before, 3),
     equal('admitted Pods on the last node', admitted.length, 1),
+  ];
+}
+
+/** Karpenter has no spot offering, and by itself would choose the cheaper type `plain`. */
+async function pools(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
+  const spot = { selector: { 'karpenter.sh/capacity-type': 'spot' }, order: -2 };
+  await scaled.put('Pool', 'spot', { ...spot, fallbackSeconds: 30 });
+  await scaled.put('Pool', 'types', {
+    byLabel: INSTANCE_TYPE,
+    selector: { [ZONE]: 'b' },
+    order: -1,
+  });
+  await scaled.put('Quota', 'web', {
+    role: 'web',
+    pools: [{ name: 'types/plain', limits: { cpus: '0' } }],
+  });
+  await scaled.put('ServiceJob', 'patient', jobOf('web', 1, { cpus: '9' }));
+  await scaled.until('placeholders', 1);
+  await sleep(QUIET_MS);
+  const early = (await scaled.ordered()) - before;
+  await scaled.until('running', 1);
+  const [kind] = await kindsOfNodes(scaled);
+  await scaled.put('Pool', 'spot', { ...spot, fallbackSeconds: 0 });
+  await scaled.put('ServiceJob', 'hasty', {
+    ...jobOf('web', 1, { cpus: '9' }),
+    pools: ['spot', 'default'],
+  });
+  return [
+    equal('nodes made while a task waits for a sold-out pool', early, 0),
+    equal('node made after the fallback time, within the limits', kind ?? 'none', 'gpu in b'),
+    atMost(
+      'time past a sold-out pool without a fallback time',
+      await scaled.until('running', 2),
+      60,
+      's',
+    ),
+    equal('nodes made for both tasks', (await scaled.ordered()) - before, 2),
   ];
 }
 

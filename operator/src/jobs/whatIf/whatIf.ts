@@ -25,6 +25,7 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
 import type { PreemptionController } from '../../scheduler/passes/preemptionController.ts';
+import { withPoolWait } from '../../scheduler/queue/poolWaits.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { RunnerSource } from '../../tasks/runnerPod.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../claims/decideClaims.ts';
@@ -50,7 +51,7 @@ export interface WhatIfOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'snapshot' | 'podSlots' | 'cluster'>;
-  readonly preemption: Pick<PreemptionController, 'propose'>;
+  readonly preemption: Pick<PreemptionController, 'propose' | 'poolWaits'>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   readonly clusterPicksUser?: boolean | undefined;
@@ -127,8 +128,9 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   if (fault !== undefined) return { ...counts, starts: [], why: fault };
   if (asked === 0) return { ...counts, starts: [] };
   const nowMs = clock.nowMs();
+  const open = withPoolWait(group, options.preemption.poolWaits.waitOf(group, nowMs));
   const pending = Array.from({ length: asked }, (_, instance) => ({
-    group,
+    group: open,
     instance,
     generation: 0,
     podName: `${job.metadata.name}-${instance}`,
@@ -149,8 +151,8 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   // Instances are placed one by one, and `allOrNone` then applies the rule of a gang.
   const { gang: _gang, ...single } =
     together > 0
-      ? inBestDomain(simulation, group, pending)
-      : withDomain(group, gatherDomain(world, job.spec, tasks, nowMs));
+      ? inBestDomain(simulation, open, pending)
+      : withDomain(open, gatherDomain(world, job.spec, tasks, nowMs));
   const request = {
     world,
     group: single,

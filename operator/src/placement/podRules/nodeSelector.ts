@@ -37,7 +37,8 @@ export function matchesNode(
   });
 }
 
-function holds({ operator, values }: NodeRequirement, value: string | undefined): boolean {
+/** True if a label with this value, or a missing one, meets the requirement. */
+export function holds({ operator, values }: NodeRequirement, value: string | undefined): boolean {
   const given = values ?? [];
   switch (operator) {
     case 'In':

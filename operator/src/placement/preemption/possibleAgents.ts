@@ -5,7 +5,7 @@ import type { FitContext } from '../fitChecks.ts';
 import { groupPlacement } from '../groupPlacement.ts';
 import { fitsWhenEmpty } from '../roomWhenEmpty.ts';
 
-/** Maximum number of cache entries (see `keyOf`). An entry takes up to 9 bytes per agent. */
+/** Maximum number of cache entries (see `fitKeyOf`). An entry takes up to 9 bytes per agent. */
 const MAX_ENTRIES = 256;
 
 interface Entry {
@@ -16,7 +16,7 @@ interface Entry {
 }
 
 /** Returns a cache key made of every field that `fitsWhenEmpty` reads. */
-function keyOf(group: TaskGroup): string {
+export function fitKeyOf(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
   return JSON.stringify([group.resources, group.constraints, rules]);
@@ -40,7 +40,7 @@ export class PossibleAgents {
 
   /** Returns the possible agents among `all`. The field `visits` is the number of cache misses. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
-    const key = keyOf(context.group);
+    const key = fitKeyOf(context.group);
     let entry = this.#entries.get(key);
     let visits = 0;
     if (entry?.all !== all) {

@@ -19,6 +19,8 @@ import { whyNotPreempting } from '../mayPreempt.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
+import { describePoolWait } from '../queue/decidePoolWait.ts';
+import { withPoolWait } from '../queue/poolWaits.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
 import type { Gathering, Preemption } from '../workload.ts';
@@ -42,6 +44,17 @@ const DATED_FROM_MS = 10_000;
  * evaluated.
  */
 export function explainWaiting(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
+  const wait = waiting.preemption?.poolWaits.waitOf(waiting.group, waiting.sinceMs);
+  const report = explainInOpenPools(sources, {
+    ...waiting,
+    group: withPoolWait(waiting.group, wait),
+  });
+  if (wait === undefined || report.fits) return report;
+  const note = `; ${describePoolWait(wait)}`;
+  return { ...report, summary: report.summary.slice(0, MAX_SUMMARY - note.length) + note };
+}
+
+function explainInOpenPools(sources: ClusterSources, waiting: WaitingGroup): PendingReport {
   const { group, preemptions, gathering, preemption } = waiting;
   const notes = { roomBeingMade: roomBeingMade(preemptions) };
   if (preemption === undefined)
@@ -68,7 +81,7 @@ function explainFrom(
   const beingMade = roomBeingMade(preemptions);
   const simulation = simulateQuota(sources, group);
   const why = whyForbidden(sources, waiting);
-  const noPlan = preemption.whyNot(group.jobKey);
+  const noPlan = noPlanFor(group, preemption);
   const report = wordReport(
     figures,
     { simulation, group },
@@ -91,7 +104,7 @@ function explainFrom(
   const isHindered =
     why !== undefined ||
     noPlan?.kind === 'noVictims' ||
-    noPlan?.kind === 'noAgent' ||
+    preemption.whyNot(group.jobKey)?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
     figures.exceedsAllowed;
   const shares = isServed || isHindered ? undefined : preemption.shares();
@@ -108,6 +121,13 @@ function explainFrom(
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
+}
+
+/** That no agent could run the task is not true while the search leaves out later pools. */
+function noPlanFor({ jobKey, constraints }: TaskGroup, preemption: PreemptionAnswers) {
+  const noPlan = preemption.whyNot(jobKey);
+  const hasClosedPools = constraints.some(({ isPoolWait }) => isPoolWait);
+  return noPlan?.kind === 'noAgent' && hasClosedPools ? undefined : noPlan;
 }
 
 /** Names the setting that forbids the group to preempt now, if there is one. */

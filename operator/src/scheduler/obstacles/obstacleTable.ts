@@ -9,13 +9,18 @@
  * | `rule`      | other Pods forbid every agent with room | that; a Pod that a rule counts | all agents |
  * | `guarantee` | the quota checks forbid the rest        | any of these                   | all agents |
  *
+ * The limit of a pool counts as `guarantee`. When a fallback time ends, the task gets another
+ * group (`PoolWaits`), and so another line and shape.
+ *
  * Placement (`Lines`) asks after each update of the ledger whether any obstacle may have ended.
  * Offered room is taken for it. It also wakes when the workload's tasks or holds change, and in each
  * cycle for `Miss.recheck`. Reports and passes (`PASSES`) ask once a second which obstacle is the
  * first, so they must notice new ones too. Offered room is free for them.
  */
+
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { freeBackingOf } from '../../allocator/backing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -89,15 +94,16 @@ const fitsOn = (subject: Subject, here: WithRoom): boolean =>
   hasRoom(subject, here) &&
   !failedCheck(hostOf(here.agent, here.room, subject.group.role), subject.context);
 
-const backingKey = (agent: AllocatorAgent): string => `backing ${freeBackingOf(agent)}`;
+const backingKey = (agent: AllocatorAgent): string =>
+  `${poolOf(agent).name} ${freeBackingOf(agent)}`;
 
 const onePerBacking = memoize((agents: readonly AllocatorAgent[]) =>
-  [...Map.groupBy(agents, freeBackingOf).values()].flatMap((alike) => alike.slice(0, 1)),
+  [...Map.groupBy(agents, backingKey).values()].flatMap((alike) => alike.slice(0, 1)),
 );
 
 /**
- * Returns where the quota checks allow the task. They treat all agents with one backing alike,
- * except for those with reservations, which are listed by their ids.
+ * Returns where the quota checks allow the task. They treat all agents of one pool and backing
+ * alike, except for those with reservations, which are listed by their ids.
  */
 function allowedByQuota({ sources, simulation, group }: Subject): ReadonlySet<string> {
   const { quota, hosts } = simulation;

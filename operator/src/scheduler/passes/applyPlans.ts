@@ -34,7 +34,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly rescind: (offers: readonly OfferId[]) => void;
   readonly scheduler: Pick<
     WorkloadScheduler,
-    'waiting' | 'nudge' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
+    'waiting' | 'nudge' | 'poolWaits' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
   >;
   readonly refusedEvictions: RefusedEvictions;
   readonly obstacles: Obstacles;

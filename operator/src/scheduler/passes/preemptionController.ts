@@ -63,6 +63,7 @@ export interface PreemptionOptions
 /** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
 export interface PreemptionController extends Controller {
   readonly obstacles: Obstacles;
+  readonly poolWaits: PlanTools['scheduler']['poolWaits'];
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
@@ -91,7 +92,14 @@ export interface PreemptionController extends Controller {
 /** The methods of the controller that change nothing in the cluster. */
 export type PreemptionAnswers = Pick<
   PreemptionController,
-  'whyNot' | 'propose' | 'proposeVictims' | 'hasRoomForGang' | 'mayEvict' | 'shares' | 'obstacles'
+  | 'whyNot'
+  | 'propose'
+  | 'proposeVictims'
+  | 'hasRoomForGang'
+  | 'mayEvict'
+  | 'shares'
+  | 'obstacles'
+  | 'poolWaits'
 >;
 
 const CHECK_MS = 1_000;
@@ -123,6 +131,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     name: 'preemption',
     watches: options.watches,
     obstacles: tools.obstacles,
+    poolWaits: scheduler.poolWaits,
     async consider() {
       if (isConsidering) return;
       isConsidering = true;

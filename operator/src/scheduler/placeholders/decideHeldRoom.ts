@@ -1,13 +1,14 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import { fits, max, type Resources, subtract } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { type AgentHost, checksReading, failedCheck } from '../../placement/fitChecks.ts';
+import { HOSTNAME_LABEL, labelFor } from '../../placement/nodeTerms.ts';
 import { GUARANTEE_CHECKS, quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import type { NodeDemand } from './decideNodeDemand.ts';
-import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
 
 /** Maximum number of `NodeDemand`s whose placement is simulated in one pass. */
 const MAX_SIMULATIONS = 32;
@@ -137,4 +138,4 @@ const spreadRulesOf = ({ placement, constraints }: TaskGroup) =>
     ...constraints
       .filter(({ operator }) => operator === 'MaxPerValue')
       .map(({ attribute: key }) => ({ key, code: 'Constraint' })),
-  ].filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL);
+  ].filter(({ key }) => labelFor(key) !== HOSTNAME_LABEL && key !== POOL_ATTRIBUTE);

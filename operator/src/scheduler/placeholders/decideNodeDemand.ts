@@ -1,14 +1,24 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { NodeRequirement } from '../../../../common/model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
 import {
   NO_RESOURCES,
   type Resources,
   shortfall,
   times,
 } from '../../../../common/model/resources.ts';
-import { type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
+import { poolsWithQuota } from '../../allocator/poolRoles.ts';
+import { canUseNewNode } from '../../placement/nodeTerms.ts';
+import {
+  LIMIT_CHECKS,
+  poolVeto,
+  type QuotaUse,
+  quotaVeto,
+  withTask,
+} from '../../placement/quotaChecks.ts';
+import type { PoolChoice, PoolChoices } from '../queue/decidePoolWait.ts';
 import type { QuotaCharge } from '../queue/decideQuotaRoom.ts';
-import { newNodeTerms } from './rules/nodeTerms.ts';
+import { decidePoolAsks } from './decidePoolAsks.ts';
 
 /** A number of tasks that have the same requirements and need new nodes. */
 export interface NodeDemand {
@@ -19,9 +29,15 @@ export interface NodeDemand {
    * by which a successor exceeds its old task counts against the role's limits.
    */
   readonly replaced?: Resources;
+  /** The pool of that old task. */
+  readonly replacedIn?: string;
   /** What each placeholder requests beyond its task, for the `perAgent` jobs of a new node. */
   readonly overhead?: Resources;
   readonly hasLiveTasks?: boolean;
+  /** When the oldest task began to wait. Unset for demand that has no fallback times. */
+  readonly sinceMs?: number | undefined;
+  /** The pools in which a node may come, the preferred one first. If unset, all are equal. */
+  readonly pools?: readonly PoolChoice[];
   /**
    * Node requirements that keep new nodes out of crowded topology domains. A domain is crowded if
    * it has too many tasks of the workload.
@@ -46,8 +62,15 @@ export interface Applicant {
 const sizeOf = (demands: readonly NodeDemand[]): number =>
   demands.reduce((sum, { count }) => sum + count, 0);
 
-const canUseNewNode = ({ group }: NodeDemand): boolean =>
-  group.tier !== 'revocable' && group.devices === undefined && newNodeTerms(group).length > 0;
+interface DemandFacts {
+  readonly quota: QuotaUse;
+  readonly maxPods: number;
+  readonly nowMs: number;
+  readonly choicesOf: (group: TaskGroup) => PoolChoices;
+}
+
+/** A placeholder counts once in the cluster, but in each pool that it names. */
+type Charged = Record<'cluster' | 'pools', QuotaUse>;
 
 /**
  * Returns up to `maxPods` tasks that could start if the cluster had more nodes. Leaves out the
@@ -56,14 +79,14 @@ const canUseNewNode = ({ group }: NodeDemand): boolean =>
  */
 export function decideNodeDemand(
   applicants: readonly Applicant[],
-  quota: QuotaUse,
-  maxPods: number,
+  facts: DemandFacts,
 ): readonly NodeDemand[] {
+  const { quota, maxPods } = facts;
   const eligible: Applicant[] = [];
   const taken = new Map<string, number>();
   // Check only the roles' limits; `anywhere: 'none'` turns off the checks of guarantees. The tasks
   // would run on new nodes, so they take no room that is guaranteed to other roles.
-  let use: QuotaUse = { ...quota, anywhere: 'none' };
+  let use: Charged = { cluster: { ...quota, anywhere: 'none' }, pools: quota };
   for (const applicant of applicants) {
     if (eligible.length >= maxPods) break;
     let charged = use;
@@ -71,12 +94,12 @@ export function decideNodeDemand(
       Math.max(0, Math.floor((free - (taken.get(key) ?? 0)) / needed)),
     );
     const demands = truncate(
-      applicant.demands.filter(canUseNewNode),
+      applicant.demands.filter(({ group }) => canUseNewNode(group)),
       Math.min(applicant.admitted, maxPods, ...allowed),
-    ).map((demand) => {
-      const count = countWithinLimits(charged, demand);
-      if (count > 0) charged = withTask(charged, multiplied(demand, count), 1);
-      return { ...demand, count };
+    ).flatMap((demand) => {
+      const parts = withinLimits(demand, charged, { ...facts, minimum: applicant.minimum });
+      charged = parts.reduce((sum, part) => withDemand(sum, part, facts), charged);
+      return parts;
     });
     if (sizeOf(demands) < applicant.minimum) continue;
     use = charged;
@@ -92,11 +115,57 @@ const multiplied = ({ group, replaced = NO_RESOURCES }: NodeDemand, count: numbe
   resources: times(shortfall(group.resources, replaced), count),
 });
 
-function countWithinLimits(use: QuotaUse, demand: NodeDemand): number {
-  let [allowed, refused] = [0, demand.count + 1];
+/** Returns the part of a demand that the limits allow, divided by the pools that it may ask. */
+function withinLimits(
+  demand: NodeDemand,
+  use: Charged,
+  { choicesOf, nowMs, minimum }: DemandFacts & Pick<Applicant, 'minimum'>,
+): readonly NodeDemand[] {
+  const { group, sinceMs = nowMs } = demand;
+  const count = countWithin(demand, (tasks) => !quotaVeto(use.cluster, tasks));
+  if (count === 0) return [];
+  const allowedIn = ({ name: pool }: PoolChoice): number => {
+    const allowed = countWithin(
+      chargedIn(pool, { ...demand, count }),
+      (tasks) => !poolVeto(use.pools, { ...tasks, pool }, LIMIT_CHECKS),
+    );
+    return group.gang?.choosesPool && allowed < Math.min(minimum, count) ? 0 : allowed;
+  };
+  const choices = choicesOf(group);
+  const hasPreference =
+    choices.length > 1 || group.constraints.some(({ attribute }) => attribute === POOL_ATTRIBUTE);
+  return decidePoolAsks(group, { choices, count, allowedIn, sinceMs, nowMs }).map((ask) => {
+    if (!hasPreference && ask.pools.length === choices[0]?.length)
+      return { ...demand, count: ask.count };
+    // The constraint keeps `decideHeldRoom` out of the other pools.
+    const values = ask.pools.map(({ name }) => name);
+    const rule = { attribute: POOL_ATTRIBUTE, operator: 'In', values } as const;
+    return { ...demand, ...ask, group: { ...group, constraints: [...group.constraints, rule] } };
+  });
+}
+
+/** A successor takes over the quota of its old task only in that task's pool. */
+const chargedIn = (pool: string, demand: NodeDemand): NodeDemand =>
+  demand.replacedIn === pool ? demand : { ...demand, replaced: NO_RESOURCES };
+
+function withDemand(use: Charged, demand: NodeDemand, { choicesOf }: DemandFacts): Charged {
+  const { group, count, pools = choicesOf(group).flat() } = demand;
+  const charge = (sum: QuotaUse, { name: pool }: PoolChoice): QuotaUse =>
+    poolsWithQuota(sum.roles).has(pool)
+      ? withTask(sum, { ...multiplied(chargedIn(pool, demand), count), pool }, 1)
+      : sum;
+  return {
+    cluster: withTask(use.cluster, multiplied(demand, count), 1),
+    pools: pools.reduce(charge, use.pools),
+  };
+}
+
+function countWithin(demand: NodeDemand, isAllowed: (tasks: TaskGroup) => boolean): number {
+  if (isAllowed(multiplied(demand, demand.count))) return demand.count;
+  let [allowed, refused] = [0, demand.count];
   while (refused - allowed > 1) {
     const middle = Math.floor((allowed + refused) / 2);
-    if (quotaVeto(use, multiplied(demand, middle)) === undefined) allowed = middle;
+    if (isAllowed(multiplied(demand, middle))) allowed = middle;
     else refused = middle;
   }
   return allowed;

@@ -10,10 +10,10 @@ import {
 } from '../../../../common/model/resources.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { HOSTNAME_LABEL, labelFor } from '../../placement/nodeTerms.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { SeenNode } from '../../placement/podRules/seen.ts';
 import type { NodeDemand } from './decideNodeDemand.ts';
-import { HOSTNAME_LABEL, labelFor } from './rules/nodeTerms.ts';
 
 /** Agents that have the same room for tasks, and lose the same part of it to `perAgent` jobs. */
 export interface AgentSize {

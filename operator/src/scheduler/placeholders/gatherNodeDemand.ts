@@ -1,5 +1,6 @@
 import { frameworkId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
@@ -12,6 +13,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Holds } from '../holds/holds.ts';
+import { inOneGroup } from '../passes/gangs.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
@@ -26,7 +28,7 @@ export interface DemandSources {
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'member' | 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
-  readonly preemption: Pick<PreemptionAnswers, 'obstacles'>;
+  readonly preemption: Pick<PreemptionAnswers, 'obstacles' | 'poolWaits'>;
   readonly requests: FrameworkRequests;
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
@@ -44,9 +46,15 @@ export function gatherNodeDemand(
   maxPods: number,
 ): readonly NodeDemand[] {
   const { world, clock, allocation, holds } = sources;
-  const held = new Set(holds.requests().filter(isWhole).map(holdKey));
-  const hasRoom = ({ group, instance }: PendingTask) =>
-    held.has(holdKey({ jobKey: group.jobKey, instance }));
+  const held = new Map(
+    holds
+      .requests()
+      .filter(isWhole)
+      .map((hold) => [holdKey(hold), hold.agent]),
+  );
+  const heldOn = ({ group, instance }: PendingTask) =>
+    held.get(holdKey({ jobKey: group.jobKey, instance }));
+  const hasRoom = (task: PendingTask) => heldOn(task) !== undefined;
   const rankOf = ({ demands }: Applicant) => sources.turns.rankOf(demands[0]?.group.jobKey ?? '');
   const applicants = [
     ...workloadApplicants(
@@ -57,7 +65,7 @@ export function gatherNodeDemand(
     ...frameworkApplicants(sources),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
-  const { obstacles } = sources.preemption;
+  const { obstacles, poolWaits } = sources.preemption;
   const gathered = obstacles.refresh().snapshot();
   // Remove the holds from the snapshot. The waiting tasks are counted separately below, so a task
   // with a hold would otherwise count twice against its role's limits.
@@ -68,7 +76,10 @@ export function gatherNodeDemand(
   const kept = rollbackQuotasAt(gathered, world);
   const quota = waiting
     .filter(hasRoom)
-    .reduce((use, { group }) => withTask(use, group, 1), quotaUseOf(snapshot, kept));
+    .reduce(
+      (use, task) => withTask(use, { ...task.group, agent: heldOn(task) }, 1),
+      quotaUseOf(snapshot, kept),
+    );
   const { roomOn } = clusterFigures(snapshot);
   const state = {
     world,
@@ -78,7 +89,12 @@ export function gatherNodeDemand(
     cluster: allocation.cluster(),
     podSlots: allocation.podSlots(),
   };
-  const demands = decideNodeDemand(applicants, quota, maxPods);
+  const demands = decideNodeDemand(applicants, {
+    quota,
+    maxPods,
+    nowMs: state.nowMs,
+    choicesOf: (group) => poolWaits.catalog.choicesOf(group),
+  });
   return decideHeldRoom(sources.perAgentRoom.addTo(demands, state), {
     maxPods,
     agents: snapshot.agents,
@@ -106,8 +122,13 @@ function workloadApplicants(
       const live = placedTasks(world, jobUid).length;
       return {
         demands: Array.from(
-          Map.groupBy(tasks, ({ group }) => group),
-          ([group, { length }]) => ({ group, count: length, hasLiveTasks: live > 0 }),
+          Map.groupBy(gang?.choosesPool ? inOneGroup(tasks) : tasks, ({ group }) => group),
+          ([group, own]) => ({
+            group,
+            count: own.length,
+            hasLiveTasks: live > 0,
+            sinceMs: own[0]?.sinceMs,
+          }),
         ),
         admitted: admitted.of(key) ?? tasks.length,
         charges: admitted.chargesOf(key),
@@ -121,9 +142,14 @@ function workloadApplicants(
  * Returns the successors for which updates find no room. They are not among the pending tasks,
  * because an update does not stop the old task until the successor has room.
  */
-const updateApplicants = ({ scheduler }: DemandSources): readonly Applicant[] =>
+const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applicant[] =>
   Array.from(scheduler.heldUpdates.values(), (successors) => ({
-    demands: successors.map((successor) => ({ ...successor, count: 1, hasLiveTasks: true })),
+    demands: successors.map((successor) => ({
+      ...successor,
+      replacedIn: poolOf(world.nodes.get({ name: successor.replacedOn })?.status).name,
+      count: 1,
+      hasLiveTasks: true,
+    })),
     admitted: successors.length,
     charges: [],
     minimum: 1,

@@ -7,7 +7,7 @@
  * 1. `gatherNodeDemand` collects the waiting tasks that have no whole hold, the successors that
  *    updates cannot place, and the requests of frameworks.
  * 2. `decideNodeDemand` drops the tasks that a new node would not help, such as tasks that would
- *    exceed their role's limit.
+ *    exceed their role's limit. `decidePoolAsks` chooses the pools in which the others ask.
  * 3. `decideHeldRoom` adds extra placeholders. They fill room that the tasks may not use, because
  *    an autoscaler sees that room as free. `PerAgentRoom` enlarges the placeholders of tasks that
  *    `perAgent` jobs would keep off a new node.
@@ -168,7 +168,7 @@ export class PlaceholderController implements Controller {
   }
 
   async #pass(): Promise<void> {
-    const { scheduler, clock, settings } = this.#options;
+    const { scheduler, world, clock, settings } = this.#options;
     this.#outdated.clear();
     this.#endTurns();
     const waiting = scheduler
@@ -185,7 +185,7 @@ export class PlaceholderController implements Controller {
       waiting,
       settings.maxPods,
     );
-    const wanted = placeholderPods(demands, settings);
+    const wanted = placeholderPods(demands, settings, world.pools.list());
     const names = new Set(wanted.map(({ metadata }) => metadata.name));
     const surplus = this.#writer.list().filter(({ metadata }) => !names.has(metadata.name));
     const unchecked = new Set(

@@ -30,6 +30,8 @@ export interface Line {
   searchedIn?: number | undefined;
   /** True if an event has asked for a search of all agents since the line was last tried. */
   isWoken?: boolean;
+  /** The pool in which the line has found room, and waits for its turn. Default: its first. */
+  pool?: string | undefined;
 }
 
 /** The lines that have one `Need`. The ledger is asked once for all of them. */
@@ -53,6 +55,8 @@ export class Lines {
   readonly ruled = new Set<Line>();
   /** The production workloads that were starting tasks when the last round ended. */
   starting: ReadonlySet<string> = new Set();
+  /** The pools that the unfinished sweep has visited; see `PoolQueues`. */
+  readonly visited = new Set<string>();
   readonly #byWorkload = new Map<string, readonly Line[]>();
   readonly #byNeed = new Map<string, Peers>();
   #roles: ReadonlySet<RolePath> | undefined;
@@ -209,6 +213,7 @@ export class Lines {
   #rest(line: Line): void {
     line.hasMissed = false;
     line.isWoken = false;
+    line.pool = undefined;
     line.among = undefined;
     this.awake.delete(line);
     this.ruled.delete(line);

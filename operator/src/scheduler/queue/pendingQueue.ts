@@ -1,14 +1,17 @@
 import type { JobFault, PendingTask } from '../../../../common/model/job.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { type Line, Lines } from './lines.ts';
+import type { PoolWaits } from './poolWaits.ts';
 import { QueuePositions } from './queuePositions.ts';
 import { Rejections } from './rejections.ts';
 
 interface Options {
   readonly clock: Clock;
+  readonly poolWaits: PoolWaits;
   /** Returns true if the task is being launched or already has its Pod. */
   readonly isPlaced: (task: PendingTask) => boolean;
   /** Returns the share of each job. A role with `jobOrder: fair` sorts its jobs by share. */
@@ -57,10 +60,20 @@ export class PendingQueue {
     if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
     else this.#workloads.set(key, workload);
-    this.lines.set(key, pending);
+    this.lines.set(key, this.#options.poolWaits.apply(key, pending));
     this.#rejections.retain(key, pending);
     this.#setTimerFor(pending);
     return true;
+  }
+
+  /** Moves the tasks whose open pools have changed to other lines. */
+  reviewPoolWaits(holds: LedgerNews['holds']): void {
+    const { poolWaits } = this.#options;
+    for (const key of poolWaits.review(holds)) {
+      const workload = this.get(key);
+      this.lines.set(key, poolWaits.apply(key, workload?.pending ?? []));
+      workload?.requestReport();
+    }
   }
 
   /** Returns the ready tasks of the lines that match, in no particular order. */

@@ -5,11 +5,12 @@ import type { TurnOptions } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { Round } from '../../offers/ownScheduler.ts';
 import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.ts';
-import { byTurn, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
+import { type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 import { Matcher, type MatchInput, type Miss, type Placement } from '../../placement/matcher.ts';
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import type { Demand } from '../workload.ts';
 import type { Line, Lines } from './lines.ts';
+import { type Cursor, PoolQueues } from './poolQueues.ts';
 
 /** A round cannot pause, so it ends after placing this many tasks, or reading this many agents. */
 const MAX_PER_ROUND = { tasks: 64, agents: 8_000 } as const;
@@ -36,16 +37,11 @@ interface Placed {
 
 /**
  * Answers the turns of one round. Tasks whose held room is ready need no turn, because their role
- * already pays for it. In each turn, the role's first task that finds a place gets it. A line goes
- * to sleep when all its tasks were tried.
+ * already pays for it. In each turn, the role's first task that finds a place gets it. Each pool has
+ * its own turns, and a line whose best place is in another pool moves there. A line goes to sleep
+ * when all its tasks were tried.
  */
 export const placeTasks = (input: PlaceInput): Placed => new Placing(input).run();
-
-/** A line's progress in a round. `task` is its next task, which is `line.demands[at]`. */
-interface Cursor extends Turn {
-  readonly line: Line;
-  readonly at: number;
-}
 
 class Placing {
   readonly #input: PlaceInput;
@@ -61,8 +57,9 @@ class Placing {
   readonly #added = new Map<string, Resources>();
   /** The production lines that have placed a task in their last turn, and have more. */
   readonly #starting = new Set<Line>();
-  /** The lines of each role. The next one comes last. */
-  readonly #queues = new Map<RolePath, Cursor[]>();
+  readonly #queues: PoolQueues;
+  /** The number of times that a line was taken from its queue. */
+  #tries = 0;
   /** True once the round has done something that the next round need not repeat. */
   #hasProgress = false;
   /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
@@ -72,6 +69,7 @@ class Placing {
     const { lines, toTry, holds, isReady } = input;
     const demandsOf = (key: string) => lines.of(key).flatMap(({ demands }) => demands);
     this.#input = input;
+    this.#queues = new PoolQueues(input.rooms.pools);
     for (const [key, own] of Map.groupBy(holds, ({ jobKey }) => jobKey)) {
       const byInstance = new Map(own.map((hold) => [hold.instance, hold]));
       for (const demand of demandsOf(key)) {
@@ -101,7 +99,7 @@ class Placing {
         const hold = this.#servedHoldOf(demand.task);
         if (hold === undefined) continue;
         if (this.#isFull()) return { placed, unusable, isComplete: false };
-        if (this.#try(line, demand) || this.#matcher.early.has(hold)) continue;
+        if (this.#try(line, demand) === 'placed' || this.#matcher.early.has(hold)) continue;
         // The task of a partial hold also needs other room, which may be held for another task.
         if (fits(line.group.resources, hold.resources)) unusable.push(hold);
       }
@@ -109,47 +107,88 @@ class Placing {
   }
 
   #takeTurns(): boolean {
-    const { lines, toTry, takeTurns } = this.#input;
+    const { lines, toTry } = this.#input;
     const cursors = toTry.flatMap((line) => this.#cursorOf(line, 0));
-    for (const [role, queue] of Map.groupBy(cursors, ({ line }) => line.group.role))
-      this.#queues.set(role, queue.sort(lastFirst));
+    for (const cursor of cursors) this.#queues.add(cursor);
     for (const { line } of cursors)
       if (lines.starting.has(line.group.jobKey) && preemptsByTier(line.group))
         this.#starting.add(line);
-    const roles = [...this.#queues.keys()];
-    const isComplete = takeTurns({ roles, ask: this.#answer, defers: this.#defers });
+    const isComplete = this.#sweep();
     lines.starting = new Set(Array.from(this.#starting, ({ group }) => group.jobKey));
     return isComplete;
   }
 
-  /** Lower tiers wait while production is starting tasks, because its next ones would preempt them. */
-  readonly #defers = (role: RolePath): boolean =>
-    this.#starting.size > 0 && this.#queues.get(role)?.at(-1)?.task.group.tier !== 'production';
+  /** Visits the pools until a whole sweep has tried no line. Returns false if the round is full. */
+  #sweep(): boolean {
+    const { visited } = this.#input.lines;
+    let triesBefore = visited.size === 0 ? 0 : undefined;
+    for (;;) {
+      const pool = this.#queues.nextPool(visited);
+      if (pool === undefined) {
+        visited.clear();
+        if (triesBefore === this.#tries) return true;
+        triesBefore = this.#tries;
+      } else if (this.#isFull()) return false;
+      else {
+        visited.add(pool);
+        this.#visit(pool);
+      }
+    }
+  }
 
-  readonly #answer: TurnOptions['ask'] = (role, claim) => {
-    const queue = this.#queues.get(role) ?? [];
+  #visit(pool: string): void {
+    const before = this.#placed.size;
+    const isOver = (): boolean =>
+      this.#isFull() || this.#placed.size - before >= this.#queues.tasksPerVisit(pool);
+    this.#input.takeTurns({
+      pool,
+      roles: this.#queues.rolesIn(pool),
+      ask: (role, claim) => this.#answer(role, claim, { pool, isOver }),
+      defers: (role) => this.#defers(role, pool),
+    });
+  }
+
+  /** Lower tiers wait while production is starting tasks, because its next ones would preempt them. */
+  #defers(role: RolePath, pool: string): boolean {
+    for (const line of this.#starting)
+      if (this.#queues.mayReach(line, pool))
+        return this.#queues.of(pool, role).at(-1)?.task.group.tier !== 'production';
+    return false;
+  }
+
+  #answer(
+    role: RolePath,
+    claim: Resources | undefined,
+    { pool, isOver }: { readonly pool: string; readonly isOver: () => boolean },
+  ): ReturnType<TurnOptions['ask']> {
     const isOwed = ({ line }: Cursor): boolean =>
       !claim || !isEmpty(min(claim, line.group.resources));
-    while (queue.some(isOwed)) {
-      if (this.#isFull()) return 'stop';
-      const { line, at } = queue.pop() as Cursor;
-      this.#starting.delete(line);
-      if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) continue;
-      const isPlaced = this.#try(line, line.demands[at] as Demand);
-      const next = this.#cursorOf(line, at + 1);
-      queue.push(...next);
-      if (isPlaced && next.length > 0 && preemptsByTier(line.group)) this.#starting.add(line);
-      if (isPlaced && this.#input.jobShares.isFair(role))
-        for (const cursor of queue)
-          if (cursor.task.group.jobUid === line.group.jobUid)
-            Object.assign(cursor, this.#turnOf(cursor.task));
-      if (isPlaced || next.length > 0) queue.sort(lastFirst);
-      if (isPlaced) return 'placed';
+    while (this.#queues.of(pool, role).some(isOwed)) {
+      if (isOver()) return 'stop';
+      if (this.#useTurn(this.#queues.take(pool, role), pool)) return 'placed';
     }
     return 'none';
-  };
+  }
 
-  #try(line: Line, demand: Demand): boolean {
+  /** Tries the line's next task, and queues the line again. Returns true if the task was placed. */
+  #useTurn(cursor: Cursor, pool: string): boolean {
+    const { line, at, hadTurnIn = [] } = cursor;
+    const wasStarting = this.#starting.delete(line);
+    this.#tries += 1;
+    if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
+    const turnIn = [...hadTurnIn, pool];
+    const result = this.#try(line, line.demands[at] as Demand, turnIn);
+    const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
+    if (isPlaced && this.#input.jobShares.isFair(line.group.role))
+      this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
+    const [next] = hasMoved ? [{ ...cursor, hadTurnIn: turnIn }] : this.#cursorOf(line, at + 1);
+    if (next === undefined) return isPlaced;
+    this.#queues.add(next);
+    if (hasMoved ? wasStarting : isPlaced && preemptsByTier(line.group)) this.#starting.add(line);
+    return isPlaced;
+  }
+
+  #try(line: Line, demand: Demand, turnIn?: readonly string[]): 'placed' | 'missed' | 'elsewhere' {
     const { task } = demand;
     const { jobUid, resources, revocable } = task.group;
     const count = Math.min(line.demands.length, MAX_PER_ROUND.tasks);
@@ -157,17 +196,20 @@ class Placing {
     const last = line.group.gang ? undefined : this.#misses.get(line)?.at(-1);
     const among = last && !last.isRuled && !last.recheck?.length ? [] : line.among;
     const { scanned } = this.#matcher;
-    const found = this.#matcher.place(task, { count, among });
+    const found = this.#matcher.place(task, { count, among, turnIn });
     if (found.kind === 'missed') {
       if (this.#isRepeat(line)) this.#rescanned += this.#matcher.scanned - scanned;
       this.#noteMiss(line, found);
       if (!this.#holders.has(task)) this.#blocked.add(line);
-      return false;
+      return found.kind;
     }
     this.#hasProgress = true;
-    this.#placed.set(demand, found);
-    this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
-    return true;
+    if (found.kind === 'elsewhere') line.pool = found.pool;
+    else {
+      this.#placed.set(demand, found);
+      this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
+    }
+    return found.kind;
   }
 
   /** Finds the line's next task to try, starting at `from`. Without one, the line goes to sleep. */
@@ -219,5 +261,3 @@ class Placing {
     );
   }
 }
-
-const lastFirst = (left: Cursor, right: Cursor): number => byTurn(right, left);

@@ -14,8 +14,10 @@
  * Preemption reads that list to make room, and the placeholder controller reads it to ask node
  * autoscalers for nodes.
  */
+
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { withoutPoolWait } from '../../../../common/model/pools.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
@@ -36,6 +38,7 @@ import { Launches, type LaunchOptions } from './launches.ts';
 import type { Line } from './lines.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
+import { PoolWaits } from './poolWaits.ts';
 import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
@@ -50,6 +53,8 @@ export interface WorkloadScheduler {
   sync(key: string): void;
   /** Returns the tasks that may start now but have no agent yet. The list is not sorted. */
   waiting(): readonly PendingTask[];
+  /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
+  readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
   /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
   /** The successors that have planned room but no hold yet. */
@@ -107,6 +112,7 @@ export function createWorkloadScheduler(options: WorkloadSchedulerOptions): Work
 class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
   readonly plannedSuccessors: PlannedSuccessors;
+  readonly poolWaits: PoolWaits;
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
@@ -115,7 +121,13 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
     this.plannedSuccessors = new PlannedSuccessors(options.world.pods, options.clock);
+    this.poolWaits = new PoolWaits({
+      ...options,
+      consumption: () => options.loop.state.lastTotals().consumption,
+      onDue: () => options.loop.trigger(),
+    });
     this.#queue = new PendingQueue({
+      poolWaits: this.poolWaits,
       clock: options.clock,
       isPlaced: (task) => this.#checkPlaced(task),
       jobShares: () => gatherJobShares(options, this.#launches.inFlight),
@@ -177,6 +189,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   }
 
   wake(news: LedgerNews): void {
+    this.#queue.reviewPoolWaits(news.holds);
     this.#queue.lines.wakeOn(news, this.#options.clock.monotonicMs());
   }
 
@@ -216,7 +229,9 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
 
   #launch(round: Round, demand: Demand, placement: Placement): void {
     const { task } = demand;
-    const pod = (this.#queue.get(task.group.jobKey) as Workload).buildPod(demand);
+    const group = withoutPoolWait(task.group);
+    const own = group === task.group ? demand : { ...demand, task: { ...task, group } };
+    const pod = (this.#queue.get(task.group.jobKey) as Workload).buildPod(own);
     round.launch(this.#launches.begin(task, placement.agent, pod), placement, (result) => {
       if (result.kind === 'created') this.#noteStarted(taskKey(task), task.group);
       if (result.kind === 'failed') this.#noteFailure(taskKey(task), result.failure);

@@ -4,11 +4,13 @@ import { parseJobKey } from '../../../../../common/model/keys.ts';
 import { selects } from '../../../../../common/model/labelSelector.ts';
 import { LABEL, PLACEHOLDER_LABEL } from '../../../../../common/model/labels.ts';
 import type { LabelSelector, PodTerm } from '../../../../../common/model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../../../../../common/model/pools.ts';
 import { add } from '../../../../../common/model/resources.ts';
 import { ANY_DEVICE } from '../../../../../common/model/taints.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
-import { POD_SETS } from '../../../../../common/schema/mezzoKinds.ts';
+import { POD_SETS, type PoolObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { groupPlacement } from '../../../placement/groupPlacement.ts';
+import { HOSTNAME_LABEL, labelFor, newNodeTerms } from '../../../placement/nodeTerms.ts';
 import {
   containerResources,
   RESTRICTED_CONTAINER,
@@ -16,7 +18,7 @@ import {
 } from '../../../tasks/buildTaskPod.ts';
 import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
 import type { NodeDemand } from '../decideNodeDemand.ts';
-import { HOSTNAME_LABEL, labelFor, newNodeTerms } from './nodeTerms.ts';
+import { poolTerms } from './poolTerms.ts';
 
 /**
  * The `schedulerName` of placeholders. A *placeholder* is a Pod that asks node autoscalers for
@@ -59,14 +61,17 @@ export const isPlaceholder = ({ spec }: Pod): boolean => spec.schedulerName === 
 export function placeholderPods(
   demands: readonly NodeDemand[],
   settings: PlaceholderSettings,
+  pools: readonly PoolObject[],
 ): readonly Pod[] {
   const counts = new Map<string, number>();
   return demands.flatMap((demand) => {
     const { jobKey } = demand.group;
     const owner = ownerLabel(jobKey);
+    const terms = nodeTermsOf(demand, pools);
+    if (terms.length === 0) return [];
     const spec = withDeviceTolerations({
       ...baseSpec(demand, settings),
-      ...placementSpec(demand, { matchLabels: { [PLACEHOLDER_LABEL]: owner } }),
+      ...placementSpec(demand, terms, { matchLabels: { [PLACEHOLDER_LABEL]: owner } }),
     });
     const lanes = lanesOf(demand.group);
     const prefix = `placeholder-${owner}-${shortHash(JSON.stringify([spec, lanes]), 6)}`;
@@ -87,6 +92,23 @@ export function placeholderPods(
       }),
     );
   });
+}
+
+/** Karpenter tries the terms in their order, so those of the preferred pool come first. */
+function nodeTermsOf({ group, pools, excluded = [] }: NodeDemand, objects: readonly PoolObject[]) {
+  const own = newNodeTerms(group);
+  return (pools ? poolTerms(objects, pools) : [[]]).flatMap((ofPool) =>
+    own.map((term) => ({ matchExpressions: [...term, ...ofPool, ...excluded] })),
+  );
+}
+
+/** Returns the node labels of which all members of a gang need the same value. */
+function gangLabels({ group: { gang }, pools = [] }: NodeDemand): readonly string[] {
+  if (gang === undefined) return [];
+  const ofPool = gang.choosesPool && pools.length === 1 ? pools[0]?.otherValues?.key : undefined;
+  return [gang.topologyKey, ofPool].flatMap((key) =>
+    key === undefined || key === POOL_ATTRIBUTE ? [] : labelFor(key),
+  );
 }
 
 function baseSpec(
@@ -112,7 +134,7 @@ function baseSpec(
 /** Returns the group's limits of the form "at most `limit` tasks per value of this node label". */
 const domainLimits = ({ constraints, placement }: TaskGroup) => [
   ...constraints
-    .filter(({ operator }) => operator === 'MaxPerValue')
+    .filter(({ operator, attribute }) => operator === 'MaxPerValue' && attribute !== POOL_ATTRIBUTE)
     .map(({ attribute, limit = 1 }) => ({ topologyKey: labelFor(attribute), limit })),
   // Express host ports as "one task per node". The placeholder cannot have the ports themselves,
   // because Pod Security may forbid them in Mezzo's namespace.
@@ -139,9 +161,11 @@ const required = <Rule>(rule: Rule) => ({ requiredDuringSchedulingIgnoredDuringE
  * group. The copy of such a rule selects the workload's other placeholders (`peers`).
  */
 function placementSpec(
-  { group, excluded = [], hasLiveTasks }: NodeDemand,
+  demand: NodeDemand,
+  nodeSelectorTerms: ReturnType<typeof nodeTermsOf>,
   peers: LabelSelector,
 ): Partial<Pod['spec']> {
+  const { group, excluded = [], hasLiveTasks } = demand;
   const { labels, tolerations, podAffinity, podAntiAffinity, spread } = groupPlacement(group);
   const selectsOwn = ({ selector }: Pick<PodTerm, 'selector'>): boolean =>
     selects(selector, labels);
@@ -149,10 +173,6 @@ function placementSpec(
     topologyKey,
     labelSelector: peers,
   });
-  const nodeSelectorTerms = newNodeTerms(group).map((term) => ({
-    matchExpressions: [...term, ...excluded],
-  }));
-  const topologyKey = group.gang?.topologyKey;
   return {
     tolerations: tolerations.filter(({ key }) => key !== ANY_DEVICE.key),
     topologySpreadConstraints: spread.filter(selectsOwn).map((rule) => ({
@@ -169,7 +189,7 @@ function placementSpec(
         ...podAffinity.map((term) =>
           selectsOwn(term) && !hasLiveTasks ? amongPeers(term) : copied(term),
         ),
-        ...(topologyKey === undefined ? [] : [amongPeers({ topologyKey: labelFor(topologyKey) })]),
+        ...gangLabels(demand).map((topologyKey) => amongPeers({ topologyKey })),
       ]),
       podAntiAffinity: required([
         ...podAntiAffinity.map(copied),

@@ -1,9 +1,7 @@
-import type { PlacementConstraint, TaskGroup } from '../../../../../common/model/job.ts';
-import type {
-  NodeRequirement,
-  NodeSelectorTerm,
-} from '../../../../../common/model/podPlacement.ts';
-import { groupPlacement } from '../../../placement/groupPlacement.ts';
+import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
+import type { NodeRequirement, NodeSelectorTerm } from '../../../common/model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
+import { groupPlacement } from './groupPlacement.ts';
 
 export const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 /**
@@ -21,6 +19,8 @@ const isOnNodeName = ({ key }: NodeRequirement): boolean =>
 
 function termsOfConstraint(rule: PlacementConstraint): readonly NodeSelectorTerm[] {
   if (rule.perAgent === true) return [];
+  // This attribute is no node label; see `poolTerms`.
+  if (rule.attribute === POOL_ATTRIBUTE) return [{}];
   const { operator, values } = rule;
   const key = labelFor(rule.attribute);
   const requirement: NodeRequirement =
@@ -66,3 +66,6 @@ export function newNodeTerms(group: TaskGroup): readonly (readonly NodeRequireme
   }
   return terms;
 }
+
+export const canUseNewNode = (group: TaskGroup): boolean =>
+  group.tier !== 'revocable' && group.devices === undefined && newNodeTerms(group).length > 0;

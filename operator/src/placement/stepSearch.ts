@@ -1,0 +1,40 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
+import type { RoomSearch, Rooms } from '../allocator/rooms.ts';
+import { poolSteps } from './poolSteps.ts';
+import { needOf } from './sampleHosts.ts';
+
+/** Searches for the room of one task, one `PoolStep` at a time. It is valid until the ledger changes. */
+export class StepSearch {
+  /** The search in all pools. */
+  readonly whole: RoomSearch;
+  readonly #rooms: Rooms;
+  readonly #group: TaskGroup;
+  readonly #begun: RoomSearch[];
+
+  constructor(rooms: Rooms, group: TaskGroup) {
+    this.whole = rooms.search(needOf(group));
+    this.#rooms = rooms;
+    this.#group = group;
+    this.#begun = [this.whole];
+  }
+
+  get scanned(): number {
+    return this.#begun.reduce((sum, { scanned }) => sum + scanned, 0);
+  }
+
+  get isOverQuota(): boolean {
+    return this.#begun.some(({ isOverQuota }) => isOverQuota);
+  }
+
+  *steps(): Generator<RoomSearch, void> {
+    const all = this.#rooms.pools;
+    for (const step of poolSteps(all, this.#group))
+      yield step.length === all.length ? this.whole : this.#begin(step.map(({ name }) => name));
+  }
+
+  #begin(pools: readonly string[]): RoomSearch {
+    const search = this.#rooms.search({ ...needOf(this.#group), pools: new Set(pools) });
+    this.#begun.push(search);
+    return search;
+  }
+}

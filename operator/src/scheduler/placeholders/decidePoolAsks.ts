@@ -1,0 +1,89 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import {
+  fallbackMsOf,
+  type PoolChoice,
+  type PoolChoices,
+  possibleIn,
+} from '../queue/decidePoolWait.ts';
+
+/** A gang asks one pool for this long, and then the next. Most nodes start sooner. */
+const GANG_TRY_MS = 300_000;
+
+/** A number of placeholders that ask for a node in any of these pools, the first if possible. */
+export interface PoolAsk {
+  readonly pools: readonly PoolChoice[];
+  readonly count: number;
+}
+
+interface AskFacts {
+  /** The pools that are open to the tasks. */
+  readonly choices: PoolChoices;
+  readonly count: number;
+  /** Returns how many of the tasks the limits of a pool allow. */
+  readonly allowedIn: (pool: PoolChoice) => number;
+  /** The oldest task began to wait at `sinceMs`. */
+  readonly sinceMs: number;
+  readonly nowMs: number;
+}
+
+/**
+ * Decides in which pools the placeholders of equal tasks ask for nodes. They ask in all open pools,
+ * because any one may be sold out. The pools whose fallback time has passed come last.
+ * Guarantees: no more placeholders name a pool than its limits allow.
+ *
+ * Example: 10 tasks may use `h100`, where the limit leaves 4, and then `t4`. Four placeholders ask
+ * for `h100` or else `t4`, and six for `t4` only.
+ */
+export function decidePoolAsks({ gang }: TaskGroup, facts: AskFacts): readonly PoolAsk[] {
+  const allowed = new Map(facts.choices.flat().map((pool) => [pool, facts.allowedIn(pool)]));
+  const allowedIn = (pool: PoolChoice): number => allowed.get(pool) ?? 0;
+  const open = facts.choices
+    .map((step) => step.filter((pool) => allowedIn(pool) > 0))
+    .filter((step) => step.length > 0);
+  if (open.length === 0) return [];
+  const { steps, fromMs } = afterFallback(open, facts);
+  if (!gang?.choosesPool) return overlapping(steps.flat(), facts.count, allowedIn);
+  const tries = gangTries(steps, facts.sinceMs);
+  const pools = tries[Math.floor(Math.max(0, facts.nowMs - fromMs) / GANG_TRY_MS) % tries.length];
+  return pools ? [{ pools, count: Math.min(...pools.map(allowedIn)) }] : [];
+}
+
+/** Moves the steps that have had their time to the end. `fromMs` is when the order last changed. */
+function afterFallback(steps: PoolChoices, { sinceMs, nowMs }: AskFacts) {
+  let [first, fromMs] = [0, sinceMs];
+  for (const [at, step] of steps.slice(0, -1).entries()) {
+    const untilMs = fromMs + fallbackMsOf(step);
+    if (nowMs < untilMs) break;
+    if (untilMs > fromMs) [first, fromMs] = [at + 1, untilMs];
+  }
+  return { steps: [...steps.slice(first), ...steps.slice(0, first)], fromMs };
+}
+
+/** Deals the placeholders to the pools in a circle, so that each gets a pool before any gets two. */
+function overlapping(
+  pools: readonly PoolChoice[],
+  wanted: number,
+  allowedIn: AskFacts['allowedIn'],
+): readonly PoolAsk[] {
+  if (pools.every((pool) => allowedIn(pool) >= wanted)) return [{ pools, count: wanted }];
+  const lists: PoolChoice[][] = [];
+  let dealt = 0;
+  for (const pool of pools)
+    for (let left = allowedIn(pool); left > 0; left--) (lists[dealt++ % wanted] ??= []).push(pool);
+  const alike = Map.groupBy(lists, (list) => list.map(({ name }) => name).join());
+  return Array.from(alike.values(), (same) => ({ pools: same[0] ?? [], count: same.length }));
+}
+
+/**
+ * Returns the pools that a gang asks, one try after the other. An autoscaler would divide the gang
+ * among several pools, so each try has one. But while no node shows which of the first pools can run
+ * a member, the first try leaves that choice to the autoscaler.
+ */
+function gangTries(steps: PoolChoices, sinceMs: number): PoolChoices {
+  const all = steps.flat();
+  const possible = steps.flatMap((step) =>
+    possibleIn(step, sinceMs).toSorted((left, right) => Number(right.hasFit) - Number(left.hasFit)),
+  );
+  const singles = Array.from(new Set([...possible, ...all]), (pool) => [pool]);
+  return possible[0]?.hasFit ? singles : [all, ...singles];
+}

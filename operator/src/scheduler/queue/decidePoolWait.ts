@@ -1,0 +1,88 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { Pool } from '../../../../common/model/pools.ts';
+import { times } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
+import type { RoleConsumption } from '../../allocator/types.ts';
+import { canUseNewNode } from '../../placement/nodeTerms.ts';
+
+/** A pool that the rules of a task do not exclude. It need not have nodes. */
+export interface PoolChoice extends Pool {
+  /** True if one of its nodes could run the task when empty. */
+  readonly hasFit: boolean;
+  /** When its oldest working node was created, or infinity. */
+  readonly hasNodesSinceMs: number;
+  /** Set if it stands for all further pools of a Pool with `byLabel`. It has that Pool's name. */
+  readonly otherValues?: { readonly key: string; readonly except: readonly string[] };
+}
+
+/** The choices of a task, as `PoolStep`s. */
+export type PoolChoices = readonly (readonly PoolChoice[])[];
+
+export interface PoolWait {
+  readonly awaited: readonly string[];
+  /** The later pools. The first of them opens at `untilMs`. */
+  readonly closed: readonly string[];
+  readonly untilMs: number;
+}
+
+interface WaitFacts {
+  readonly choices: PoolChoices;
+  readonly consumption: RoleConsumption;
+  readonly sinceMs: number;
+  readonly nowMs: number;
+  /** The pools in which room is held for the task. They stay open, and have its quota. */
+  readonly heldIn: readonly string[];
+}
+
+/**
+ * Decides which pools `fallbackSeconds` closes to a task now. Returns undefined if all are open.
+ * Each step adds the longest time of its pools that may take the task, and whose limits allow it.
+ *
+ * Example: the steps are `reserved` (60 s), `spot` (30 s) and `dear`. The task may use `spot` after
+ * 60 s and `dear` after 90 s. While its role is at its limit in `reserved`, these are 0 s and 30 s.
+ */
+export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | undefined {
+  const { choices, consumption, sinceMs, nowMs, heldIn } = facts;
+  if (group.constraints.some(({ perAgent }) => perAgent)) return undefined;
+  const needed = times(group.resources, group.gang?.choosesPool ? group.gang.minCount : 1);
+  const hasQuota = ({ name }: Pool): boolean =>
+    heldIn.includes(name) ||
+    limitExcesses(consumptionIn(consumption, name), group.role, needed).length === 0;
+  const possible = choices.map((step) =>
+    possibleIn(step, sinceMs).filter(({ hasFit }) => hasFit || canUseNewNode(group)),
+  );
+  const last = possible.findLastIndex((step) => step.length > 0);
+  let untilMs = sinceMs;
+  for (const [at, step] of possible.slice(0, Math.max(0, last)).entries()) {
+    const awaited = step.filter((pool) => pool.fallbackMs > 0 && hasQuota(pool));
+    untilMs += fallbackMsOf(awaited);
+    if (awaited.length === 0 || nowMs >= untilMs) continue;
+    const closed = namesOf(choices.slice(at + 1).flat());
+    if (!heldIn.some((name) => closed.includes(name)))
+      return { awaited: namesOf(awaited), closed, untilMs };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the pools of a step that can run the task, or whose Pool has no node to judge by. A node
+ * that came during the wait does not count against its pool: its devices may not be advertised yet.
+ */
+export function possibleIn(step: readonly PoolChoice[], sinceMs: number): readonly PoolChoice[] {
+  const objectOf = ({ name }: Pool) => name.split('/')[0];
+  const known = new Set(step.filter((pool) => pool.hasNodesSinceMs <= sinceMs).map(objectOf));
+  return step.filter((pool) => pool.hasFit || !known.has(objectOf(pool)));
+}
+
+export const fallbackMsOf = (step: readonly Pool[]): number =>
+  Math.max(0, ...step.map(({ fallbackMs }) => fallbackMs));
+
+const namesOf = (pools: readonly Pool[]): readonly string[] => pools.map(({ name }) => name);
+
+const MAX_NAMED = 3;
+
+export function describePoolWait({ awaited, untilMs }: PoolWait): string {
+  const more = awaited.length > MAX_NAMED ? ` or ${awaited.length - MAX_NAMED} more` : '';
+  return `it waits for pool ${awaited.slice(0, MAX_NAMED).join(' or ')}${more} until ${isoTime(untilMs)} (fallbackSeconds) before it may use a later pool`;
+}

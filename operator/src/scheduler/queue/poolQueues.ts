@@ -1,0 +1,129 @@
+import type { RolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
+import { byTurn, type Turn } from '../../placement/jobOrder.ts';
+import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
+import type { Line } from './lines.ts';
+
+/**
+ * The tasks that a pool places in one visit. It places few while it *expects* lines, which wait in
+ * another pool and may come next, so that these still find their share. With none it could starve.
+ */
+const TASKS_PER_VISIT = { usual: 16, expecting: 1 } as const;
+
+/** A line's progress in a round. `task` is its next task, which is `line.demands[at]`. */
+export interface Cursor extends Turn {
+  readonly line: Line;
+  readonly at: number;
+  /** The pools in which this task has had a turn. It waits for no second one there. */
+  readonly hadTurnIn?: readonly string[];
+}
+
+/** The names of the pools, step by step, in which a task is likely to start. */
+const likelySteps = memoize((pools: readonly Pool[]) =>
+  memoize((group: TaskGroup) =>
+    poolSteps(pools, group)
+      .map((step) => step.filter((pool) => maySelect(group, pool)).map(({ name }) => name))
+      .filter((step) => step.length > 0),
+  ),
+);
+
+/**
+ * Holds the lines of one round, each in the pool where it waits for its turn, and says which pool
+ * is visited next. A *sweep* visits each pool once, and may span several rounds.
+ */
+export class PoolQueues {
+  readonly #pools: readonly Pool[];
+  /** The lines of each pool and role. The next one comes last. No entry is empty. */
+  readonly #queues = new Map<string, Map<RolePath, Cursor[]>>();
+  readonly #unsorted = new Set<Cursor[]>();
+  /** The number of lines that each pool expects. */
+  readonly #expected = new Map<string, number>();
+
+  constructor(pools: readonly Pool[]) {
+    this.#pools = pools;
+  }
+
+  /** Queues a line where it last found room, or else in its first pool. */
+  add(cursor: Cursor): void {
+    const { line } = cursor;
+    const roles = entryOf(this.#queues, this.#poolOf(line), () => new Map());
+    const queue = entryOf(roles, line.group.role, () => []);
+    queue.push(cursor);
+    this.#unsorted.add(queue);
+    this.#expect(line, 1);
+  }
+
+  /** Returns the role's lines in the pool. The next one comes last. */
+  of(pool: string, role: RolePath): readonly Cursor[] {
+    return this.#sorted(pool, role);
+  }
+
+  /** Removes the role's next line in the pool. Assumes: there is one. */
+  take(pool: string, role: RolePath): Cursor {
+    const [roles, queue] = [this.#queues.get(pool), this.#sorted(pool, role)];
+    const cursor = queue.pop() as Cursor;
+    if (queue.length === 0) roles?.delete(role);
+    if (roles?.size === 0) this.#queues.delete(pool);
+    this.#expect(cursor.line, -1);
+    return cursor;
+  }
+
+  /** Ranks the lines of a job again, in all pools. */
+  rerank({ role, jobUid }: TaskGroup, turnOf: (cursor: Cursor) => Turn): void {
+    for (const roles of this.#queues.values()) {
+      const queue = roles.get(role) ?? [];
+      for (const cursor of queue.filter(({ task }) => task.group.jobUid === jobUid)) {
+        Object.assign(cursor, turnOf(cursor));
+        this.#unsorted.add(queue);
+      }
+    }
+  }
+
+  rolesIn(pool: string): readonly RolePath[] {
+    return [...(this.#queues.get(pool)?.keys() ?? [])];
+  }
+
+  /** Returns the next pool of a sweep that has visited these pools, or undefined at its end. */
+  nextPool(visited: ReadonlySet<string>): string | undefined {
+    const due = this.#pools.filter(({ name }) => this.#queues.has(name) && !visited.has(name));
+    return (due.find(({ name }) => !this.#expected.get(name)) ?? due[0])?.name;
+  }
+
+  /** Returns how many tasks the pool may place before the other pools are visited. */
+  tasksPerVisit(pool: string): number {
+    if (this.#queues.size === 1) return Number.POSITIVE_INFINITY;
+    return TASKS_PER_VISIT[this.#expected.get(pool) ? 'expecting' : 'usual'];
+  }
+
+  /** True if the line waits in the pool, or the pool expects it. */
+  mayReach(line: Line, pool: string): boolean {
+    return this.#poolOf(line) === pool || this.#aheadOf(line).includes(pool);
+  }
+
+  #sorted(pool: string, role: RolePath): Cursor[] {
+    const queue = this.#queues.get(pool)?.get(role) ?? [];
+    return this.#unsorted.delete(queue) ? queue.sort((left, right) => byTurn(right, left)) : queue;
+  }
+
+  #poolOf({ pool, group }: Line): string {
+    const [first = DEFAULT_POOL, second] = this.#pools;
+    if (second === undefined) return first.name;
+    const known = this.#pools.find(({ name }) => name === pool);
+    return known?.name ?? likelySteps(this.#pools)(group)[0]?.[0] ?? first.name;
+  }
+
+  /** Returns the other pools of the line's present step, and the pools of its later steps. */
+  #aheadOf(line: Line): readonly string[] {
+    if (this.#pools.length === 1) return [];
+    const [own, steps] = [this.#poolOf(line), likelySteps(this.#pools)(line.group)];
+    const at = steps.findIndex((step) => step.includes(own));
+    return steps.slice(Math.max(0, at)).flatMap((step) => step.filter((name) => name !== own));
+  }
+
+  #expect(line: Line, by: 1 | -1): void {
+    for (const name of this.#aheadOf(line))
+      this.#expected.set(name, (this.#expected.get(name) ?? 0) + by);
+  }
+}

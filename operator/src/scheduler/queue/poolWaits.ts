@@ -1,0 +1,179 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { POOL_ATTRIBUTE, poolOf } from '../../../../common/model/pools.ts';
+import { max } from '../../../../common/model/resources.ts';
+import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import type { RoleConsumption } from '../../allocator/types.ts';
+import { type Hold, PURPOSES } from '../../capacity/hold.ts';
+import type { LedgerNews } from '../../offers/ownScheduler.ts';
+import { isSpecChange } from '../../runtime/controller.ts';
+import type { World } from '../../runtime/world.ts';
+import type { Demand } from '../workload.ts';
+import { decidePoolWait, fallbackMsOf, type PoolWait } from './decidePoolWait.ts';
+import { PoolCatalog } from './poolCatalog.ts';
+
+interface Options {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly consumption: () => RoleConsumption;
+  /** Asks for a call of `review`. */
+  readonly onDue: () => void;
+}
+
+/**
+ * Applies `fallbackSeconds`. While later pools are closed to a task, the queue has it with one more
+ * constraint, so that placement, passes and placeholders obey the wait without knowing of it.
+ * Guarantees: a wait follows from `PendingTask.sinceMs`, so a new leader continues it.
+ */
+export class PoolWaits {
+  readonly catalog: PoolCatalog;
+  readonly #options: Options;
+  /** The pending tasks of each workload, and the waits that `apply` gave them, as text. */
+  readonly #applied = new Map<string, { pending: readonly Demand[]; waits: string }>();
+  /** The workloads with a task that is young enough to wait. */
+  readonly #young = new Set<string>();
+  #holds: LedgerNews['holds'] = new Map();
+  #timer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.catalog = new PoolCatalog(options.world);
+    options.world.pools.subscribeToChanges((event) => {
+      if (!isSpecChange(event) || this.#applied.size === 0) return;
+      for (const key of this.#applied.keys()) this.#young.add(key);
+      options.onDue();
+    });
+  }
+
+  /** Returns the pending tasks of a workload, with the pools that are closed to them now. */
+  apply(key: string, pending: readonly Demand[]): readonly Demand[] {
+    const waits = this.#decide(key, pending);
+    if (pending.length === 0) this.#applied.delete(key);
+    else this.#applied.set(key, { pending, waits: textOf(waits) });
+    if (waits.size === 0) return pending;
+    const waitOf = new Map([...waits].flatMap(([own, wait]) => own.map((each) => [each, wait])));
+    return pending.map((demand) => ({
+      ...demand,
+      task: { ...demand.task, group: withPoolWait(demand.task.group, waitOf.get(demand)) },
+    }));
+  }
+
+  /** Returns the workloads whose waits have changed since `apply`. */
+  review(holds: LedgerNews['holds']): readonly string[] {
+    this.#holds = holds;
+    return [...this.#young].filter((key) => {
+      const { pending = [], waits } = this.#applied.get(key) ?? {};
+      return textOf(this.#decide(key, pending)) !== waits;
+    });
+  }
+
+  /** Returns the wait for a report. Holds count only if no task of the workload is without one. */
+  waitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
+    if (!this.#hasFallback()) return undefined;
+    const { pending = [] } = this.#applied.get(group.jobKey) ?? {};
+    const holds = byWorkload(this.#holds).get(group.jobKey) ?? [];
+    return group.gang
+      ? this.#waitOf(group, Math.min(sinceMs, oldestOf(pending)), holds)
+      : this.#waitOf(group, sinceMs, holds.length < pending.length ? [] : holds);
+  }
+
+  #decide(key: string, pending: readonly Demand[]): Waits {
+    const waits = new Map<readonly Demand[], PoolWait>();
+    this.#young.delete(key);
+    if (!this.#hasFallback()) return waits;
+    const holds = byWorkload(this.#holds).get(key) ?? [];
+    for (const { group, sinceMs, demands } of cohortsOf(pending)) {
+      const longestMs = this.catalog
+        .choicesOf(group)
+        .reduce((sum, step) => sum + fallbackMsOf(step), 0);
+      if (this.#options.clock.nowMs() >= sinceMs + longestMs) continue;
+      this.#young.add(key);
+      for (const [own, alike] of byHolds(demands, holds)) {
+        const wait = this.#waitOf(group, sinceMs, own);
+        if (wait !== undefined) waits.set(alike, wait);
+      }
+    }
+    for (const { untilMs } of waits.values()) this.#reviewAt(untilMs);
+    return waits;
+  }
+
+  #waitOf(group: TaskGroup, sinceMs: number, holds: readonly Hold[]): PoolWait | undefined {
+    const { world, clock, consumption } = this.#options;
+    // The instance of a successor is down, and its update has planned with all pools.
+    if (holds.some(({ purpose }) => purpose.source === PURPOSES.successor.source)) return undefined;
+    return decidePoolWait(group, {
+      choices: this.catalog.choicesOf(group),
+      consumption: consumption(),
+      sinceMs,
+      nowMs: clock.nowMs(),
+      heldIn: holds.map(({ agent }) => poolOf(world.nodes.get({ name: agent })?.status).name),
+    });
+  }
+
+  #hasFallback(): boolean {
+    return this.#options.world.pools.list().some(({ spec }) => (spec.fallbackSeconds ?? 0) > 0);
+  }
+
+  #reviewAt(atMs: number): void {
+    const { clock, onDue } = this.#options;
+    if (this.#timer !== undefined && this.#timer.atMs <= atMs) return;
+    this.#timer?.cancel();
+    const cancel = clock.setTimer(atMs - clock.nowMs(), () => {
+      this.#timer = undefined;
+      onDue();
+    });
+    this.#timer = { atMs, cancel };
+  }
+}
+
+type Waits = ReadonlyMap<readonly Demand[], PoolWait>;
+
+const textOf = (waits: Waits): string =>
+  JSON.stringify(Array.from(waits, ([own, wait]) => [own[0]?.task.podName, own.length, wait]));
+
+const byWorkload = memoize((holds: LedgerNews['holds']) =>
+  Map.groupBy([...holds.values()].flat(), ({ jobKey }) => jobKey),
+);
+
+const oldestOf = (demands: readonly Demand[]): number =>
+  demands.reduce((oldest, { task }) => Math.min(oldest, task.sinceMs), Number.POSITIVE_INFINITY);
+
+/** Divides tasks into those that wait alike. All members of a gang do. */
+const cohortsOf = memoize((pending: readonly Demand[]) =>
+  [...Map.groupBy(pending, ({ task: { group } }) => (group.gang ? 'gang' : group)).values()]
+    .flatMap((alike) => [
+      ...Map.groupBy(alike, ({ task }) => (task.group.gang ? 0 : task.sinceMs)).values(),
+    ])
+    .map((demands) => ({
+      group: largestOf([...new Set(demands.map(({ task }) => task.group))]),
+      sinceMs: oldestOf(demands),
+      demands,
+    })),
+);
+
+/** The members of a gang are planned with the size of the largest. */
+const largestOf = (groups: readonly TaskGroup[]): TaskGroup =>
+  groups.reduce((first, { resources }) => ({
+    ...first,
+    resources: max(first.resources, resources),
+  }));
+
+const NO_HOLDS: readonly Hold[] = [];
+
+function byHolds(demands: readonly Demand[], holds: readonly Hold[]) {
+  if (holds.length === 0 || demands[0]?.task.group.gang) return new Map([[holds, demands]]);
+  const byInstance = Map.groupBy(holds, ({ instance }) => instance);
+  return Map.groupBy(demands, ({ task }) => byInstance.get(task.instance) ?? NO_HOLDS);
+}
+
+const narrowed = memoize((_group: TaskGroup) => new Map<string, TaskGroup>());
+
+/** Adds the constraint of a wait. Tasks with the same closed pools share a group, and so a line. */
+export function withPoolWait(group: TaskGroup, wait: PoolWait | undefined): TaskGroup {
+  if (wait === undefined) return group;
+  const rule = { attribute: POOL_ATTRIBUTE, operator: 'NotIn', isPoolWait: true } as const;
+  return entryOf(narrowed(group), wait.closed.join(), () => ({
+    ...group,
+    constraints: [...group.constraints, { ...rule, values: wait.closed }],
+  }));
+}
