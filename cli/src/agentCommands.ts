@@ -1,4 +1,5 @@
 import { LABEL } from '../../common/model/labels.ts';
+import { DEFAULT_POOL } from '../../common/model/pools.ts';
 import { API_VERSION } from '../../common/schema/apiGroup.ts';
 import { MESSAGE_OPTION, madeWithCause, withCause } from './cause.ts';
 import type { Cluster } from './cluster.ts';
@@ -27,9 +28,18 @@ const isManual = ({ metadata, spec }: WindowObject): boolean =>
   (metadata.labels?.[LABEL.agentDrain] === 'true' ||
     (spec.mode === 'Freeze' && /^freeze-.+-\d{10}$/.test(metadata.name)));
 
-const columns = (windows: readonly WindowObject[]): readonly Column<AgentObject>[] => [
+const POOL_COLUMN: Column<AgentObject> = [
+  'POOL',
+  ({ status }) => status?.pool ?? DEFAULT_POOL.name,
+];
+
+const columns = (
+  agents: readonly AgentObject[],
+  windows: readonly WindowObject[],
+): readonly Column<AgentObject>[] => [
   ['AGENT', ({ metadata }) => metadata.name],
   ['STATE', (agent) => stateOf(agent, windows)],
+  ...(agents.some(({ status }) => status?.pool) ? [POOL_COLUMN] : []),
   ['TASKS', ({ status }) => status?.tasks ?? 0],
   ['CPU', ({ status }) => status?.allocated?.['cpus'] ?? 0],
   ['CPU CAPACITY', ({ status }) => status?.capacity?.['cpus']],
@@ -114,7 +124,7 @@ export const AGENT_COMMANDS: readonly CommandEntry[] = [
     ...listing([], async ({ cluster, options }) => {
       const objects = await cluster.list<AgentObject>(AGENTS, ...inScope(options));
       const windows = await cluster.list<WindowObject>(WINDOWS);
-      return { objects, columns: () => columns(windows), none: 'no agents' };
+      return { objects, columns: () => columns(objects, windows), none: 'no agents' };
     }),
   },
   {

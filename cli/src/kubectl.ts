@@ -35,7 +35,7 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
     'the operator needs the token of a service account: use --service-account to name an account that you may use, or set MEZZO_TOKEN to a token',
   ],
   [
-    /cannot \w+ resource "(roles|quotas|reservations|agents|maintenancewindows)" in API group "mezzo\.dev"/,
+    /cannot \w+ resource "(roles|quotas|pools|reservations|agents|maintenancewindows)" in API group "mezzo\.dev"/,
     'the platform team can bind you to the ClusterRole mezzo-system-mezzo-platform-viewer, and for changes to mezzo-system-mezzo-platform-editor',
   ],
   [

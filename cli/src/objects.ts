@@ -131,7 +131,23 @@ export interface RoleObject extends KubeObject {
     readonly unmeasured?: Amounts;
     readonly limit?: Amounts;
     readonly tasks?: number;
+    readonly pools?: readonly RoleInPool[];
   };
+}
+
+interface RoleInPool {
+  readonly name: string;
+  readonly dominantShare: string;
+  readonly allocated: Amounts;
+  readonly entitlement?: Amounts;
+  readonly borrowed?: Amounts;
+  readonly guaranteed: Amounts;
+  readonly limit: Amounts;
+}
+
+interface QuotaAmounts {
+  readonly guarantees?: Amounts;
+  readonly limits?: Amounts;
 }
 
 export interface QuotaObject extends KubeObject {
@@ -143,7 +159,10 @@ export interface QuotaObject extends KubeObject {
   readonly status?: {
     readonly conditions?: readonly Condition[];
     readonly consumed?: Amounts;
-    readonly inEffect?: { readonly guarantees?: Amounts; readonly limits?: Amounts };
+    readonly inEffect?: QuotaAmounts & {
+      readonly pools?: readonly (QuotaAmounts & { readonly name: string })[];
+    };
+    readonly pools?: readonly { readonly name: string; readonly consumed: Amounts }[];
   };
 }
 
@@ -151,6 +170,7 @@ export interface AgentObject extends KubeObject {
   readonly spec?: { readonly freeze?: boolean };
   readonly status?: {
     readonly conditions?: readonly Condition[];
+    readonly pool?: string;
     readonly capacity?: Amounts;
     readonly allocated?: Amounts;
     readonly offered?: Amounts;

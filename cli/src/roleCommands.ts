@@ -1,10 +1,11 @@
+import { mainResources } from '../../common/model/poolShare.ts';
 import { roleBounds } from '../../common/model/roleBounds.ts';
 import { parseResources } from '../../common/schema/quantity.ts';
 import type { CommandEntry } from './command.ts';
 import { type Listing, listing } from './listing.ts';
 import type { QuotaObject, RoleObject } from './objects.ts';
 import { inScope } from './scope.ts';
-import type { Column } from './table.ts';
+import { type Column, formatTable, type TableStyle } from './table.ts';
 
 const byPath = (left: string, right: string): number => {
   const [a, b] = [left.split('/'), right.split('/')];
@@ -61,6 +62,46 @@ const roleColumns = (roles: RolesByPath): readonly Column<RoleObject>[] => [
   ['MEM REVOCABLE', ({ status }) => status?.revocable?.['mem']],
 ];
 
+/** Returns the roles as if the pool were the cluster. */
+const inPool = (roles: readonly RoleObject[], pool: string) =>
+  roles.flatMap((role) =>
+    (role.status?.pools ?? [])
+      .filter(({ name }) => name === pool)
+      .map((status) => ({ ...role, status })),
+  );
+
+/** Returns a table of the roles in each pool, or nothing without Pools. */
+function rolePoolTable(
+  roles: readonly RoleObject[],
+  all: readonly RoleObject[],
+  style?: TableStyle,
+): readonly string[] {
+  const pools = new Set(roles.flatMap(({ status }) => status?.pools ?? []).map(({ name }) => name));
+  const rows = [...pools].sort().flatMap((pool) => {
+    const limits = withFigures(inPool(all, pool));
+    return inPool(roles, pool).flatMap((role) =>
+      mainResources(role.status).map((resource) => ({
+        ...role.status,
+        path: role.spec.path,
+        resource,
+        limit: limitText(role, resource, limits),
+      })),
+    );
+  });
+  const columns: readonly Column<(typeof rows)[number]>[] = [
+    ['POOL', ({ name }) => name],
+    ['ROLE', ({ path }) => path],
+    ['SHARE', ({ dominantShare }) => dominantShare, 'minor'],
+    ['RESOURCE', ({ resource }) => resource],
+    ['ALLOCATED', ({ allocated, resource }) => allocated[resource] ?? 0],
+    ['ENTITLED', ({ entitlement, resource }) => entitlement && (entitlement[resource] ?? 0)],
+    ['BORROWED', ({ borrowed, resource }) => borrowed && (borrowed[resource] ?? 0), 'minor'],
+    ['GUARANTEE', ({ guaranteed, resource }) => guaranteed[resource]],
+    ['LIMIT', ({ limit }) => limit],
+  ];
+  return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
+}
+
 const faultOf = ({ status }: QuotaObject) =>
   status?.conditions?.find((it) => it.type === 'Ready' && it.status === 'False');
 
@@ -73,7 +114,35 @@ function amountsOf(quota: QuotaObject) {
 
 function faultNote(quota: QuotaObject): readonly string[] {
   const fault = faultOf(quota);
-  return fault ? [`Quota ${quota.metadata.name} does not apply as written: ${fault.message}`] : [];
+  if (fault) return [`Quota ${quota.metadata.name} does not apply as written: ${fault.message}`];
+  const empty = quota.status?.conditions?.find(({ reason }) => reason === 'PoolEmpty');
+  return empty ? [`Quota ${quota.metadata.name}: ${empty.message}`] : [];
+}
+
+/** Returns a table of the quotas that are in effect in pools, or nothing if there is none. */
+function quotaPoolTable(quotas: readonly QuotaObject[], style?: TableStyle): readonly string[] {
+  const rows = quotas.filter(amountsOf).flatMap(({ spec: { role }, status }) =>
+    (status?.pools ?? []).flatMap((pool) => {
+      const { guarantees, limits } =
+        status?.inEffect?.pools?.find(({ name }) => name === pool.name) ?? {};
+      return Object.keys({ ...guarantees, ...limits }).map((resource) => ({
+        ...pool,
+        role,
+        resource,
+        guarantees,
+        limits,
+      }));
+    }),
+  );
+  const columns: readonly Column<(typeof rows)[number]>[] = [
+    ['ROLE', ({ role }) => role],
+    ['POOL', ({ name }) => name],
+    ['RESOURCE', ({ resource }) => resource],
+    ['CONSUMED', ({ consumed, resource }) => consumed[resource]],
+    ['LIMIT', ({ limits, resource }) => limits?.[resource]],
+    ['GUARANTEE', ({ guarantees, resource }) => guarantees?.[resource]],
+  ];
+  return rows.length === 0 ? [] : [formatTable(columns, rows, style)];
 }
 
 const QUOTA_COLUMNS: readonly Column<QuotaObject>[] = [
@@ -103,28 +172,29 @@ export const roleTree = (
 export const ROLE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'role tree',
-    does: 'roles with their allocation, usage, limits and entitlement',
+    does: 'roles with their allocation, usage, limits and entitlement, also in each pool',
     isDefault: true,
-    ...listing([], async ({ cluster, options }) => {
+    ...listing([], async ({ cluster, options, style }) => {
       const roles = await cluster.list<RoleObject>('roles.mezzo.dev', ...inScope(options));
       const isSelected = options['selector'] !== undefined;
       // A selector may leave out the ancestors, whose limits still apply.
       const all = isSelected ? await cluster.list<RoleObject>('roles.mezzo.dev') : roles;
-      return roleTree(roles, isSelected || options['watch'] === true, all);
+      const tree = roleTree(roles, isSelected || options['watch'] === true, all);
+      return { ...tree, details: () => rolePoolTable(tree.objects, all, style) };
     }),
   },
   {
     usage: 'quota list',
     does: 'limits and guarantees of roles, and their current consumption',
     isDefault: true,
-    ...listing([], async ({ cluster, options }) => {
+    ...listing([], async ({ cluster, options, style }) => {
       const quotas = await cluster.list<QuotaObject>('quotas.mezzo.dev', ...inScope(options));
       const sorted = quotas.toSorted((a, b) => byPath(a.spec.role, b.spec.role));
       return {
         objects: sorted,
         columns: () => QUOTA_COLUMNS,
         none: 'no quotas',
-        details: () => sorted.flatMap(faultNote),
+        details: () => [...quotaPoolTable(sorted, style), ...sorted.flatMap(faultNote)],
       };
     }),
   },

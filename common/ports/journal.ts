@@ -1,6 +1,6 @@
 /**
  * Kinds of journal entries. `framework` includes the calls of frameworks, `cluster` is a role,
- * quota or reservation, `use` is a role's hourly allocation, and `gap` is a period whose entries
+ * quota, pool or reservation, `use` is a role's hourly allocation, and `gap` is a period whose entries
  * were lost.
  */
 export const JOURNAL_KINDS = [

@@ -49,6 +49,7 @@ interface About {
 const OBJECTS: { readonly [object: string]: (entry: ActivityEntry) => string } = {
   Role: () => 'roles',
   Quota: () => 'roles',
+  Pool: () => 'pools',
   Agent: ({ subject }) => `agents/${subject}`,
   Framework: ({ namespace, subject }) => `frameworks/${namespace}/${subject}`,
   MaintenanceWindow: () => 'maintenance',

@@ -5,7 +5,7 @@ release: {name: mezzo, namespace: mezzo-system}
 tests:
   - it: installs all CRDs and keeps them
     asserts:
-      - hasDocuments: {count: 11}
+      - hasDocuments: {count: 12}
       - isKind: {of: CustomResourceDefinition}
       - equal: {path: 'metadata.annotations["helm.sh/resource-policy"]', value: keep}
       - equal: {path: 'metadata.labels["app.kubernetes.io/managed-by"]', value: Helm}

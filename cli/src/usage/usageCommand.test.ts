@@ -55,3 +55,19 @@ test('no CSV cell is a formula', () => {
     `'=1+1,' @a,"a;'-1","a,""b""",a-b,2`,
   );
 });
+
+test('splits the allocation by pool on request; an hour without pools is in the default pool', async () => {
+  const old = hour('web', '2026-02-10T00:00Z');
+  const pools = { 'heldCpuHours@default': 1, 'heldCpuHours@gpu/T4': 3, 'heldGpuHours@gpu/T4': 2 };
+  const ask = answering({
+    entries: [old, { ...old, details: { ...old.details, heldGpuHours: 2, ...pools } }],
+  });
+  expect((await usageReport(ask, { ...FEBRUARY, isByPool: true }, 'csv')).text.split('\n')).toEqual(
+    [
+      'role,pool,from,to,allocatedCpuHours,allocatedMemoryGibHours,allocatedGpuHours',
+      'web,default,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,5,0,0',
+      'web,gpu/T4,2026-02-10T00:00:00Z,2026-02-10T01:00:00Z,3,0,2',
+    ],
+  );
+  expect((await usageReport(ask, FEBRUARY, 'csv')).text).toMatch(/Z,8,2,0,0,0,0,2$/);
+});

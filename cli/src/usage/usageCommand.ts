@@ -3,7 +3,15 @@ import { type Ask, OPERATOR_OPTIONS, withOperator } from '../operator/askOperato
 import { type Column, formatTable, type TableStyle } from '../table.ts';
 import { wrap } from '../terminal.ts';
 import { formatCsv } from './formatCsv.ts';
-import { FIGURES, type Period, type RoleUsage, sumUsage, type UseEntry } from './sumUsage.ts';
+import {
+  FIGURES,
+  type Period,
+  POOL_FIGURES,
+  type RoleUsage,
+  splitByPool,
+  sumUsage,
+  type UseEntry,
+} from './sumUsage.ts';
 
 interface UsePage {
   readonly entries: readonly UseEntry[];
@@ -17,10 +25,16 @@ const TIME = /^([12]\d{3}-\d\d-\d\d)(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)
 const NO_JOURNAL =
   'the operator has no journal, so usage is not recorded; start it with --journal, or set the chart value journal.store.enabled';
 
-const COLUMNS: readonly Column<RoleUsage>[] = [
-  ['ROLE', ({ role }) => role],
-  ...FIGURES.map(
-    ({ name, title }): Column<RoleUsage> => [title, (usage) => usage[name].toFixed(3)],
+const BY_ROLE = { keys: ['role'], figures: FIGURES } as const;
+const BY_POOL = { keys: ['role', 'pool'], figures: POOL_FIGURES } as const;
+
+const columnsOf = ({
+  keys,
+  figures,
+}: typeof BY_ROLE | typeof BY_POOL): readonly Column<RoleUsage>[] => [
+  ...keys.map((key): Column<RoleUsage> => [key.toUpperCase(), (usage) => usage[key]]),
+  ...figures.map(
+    ({ name, title }): Column<RoleUsage> => [title, (usage) => usage[name]?.toFixed(3)],
   ),
 ];
 
@@ -71,16 +85,25 @@ async function* entriesIn(ask: Ask, { fromMs, toMs }: Period): AsyncGenerator<Us
 /** `from` and `to` of the report are the times that the journal covers within the period. */
 export async function usageReport(
   ask: Ask,
-  period: Period,
+  period: Period & { readonly isByPool?: boolean },
   style: TableStyle | 'csv',
 ): Promise<Answer> {
-  const { roles, recorded = period } = await sumUsage(entriesIn(ask, period), period);
+  const [entries, layout] = [entriesIn(ask, period), period.isByPool ? BY_POOL : BY_ROLE];
+  const { roles, recorded = period } = await sumUsage(
+    period.isByPool ? splitByPool(entries) : entries,
+    period,
+  );
   const [from, to] = [iso(recorded.fromMs), iso(recorded.toMs)];
   const data = { from, to, roles };
   if (style === 'csv') {
-    const names = FIGURES.map(({ name }) => name);
-    const rows = roles.map((usage) => [usage.role, from, to, ...names.map((name) => usage[name])]);
-    return { data, text: formatCsv([['role', 'from', 'to', ...names], ...rows]) };
+    const names = [
+      ...layout.keys,
+      'from',
+      'to',
+      ...layout.figures.map(({ name }) => name),
+    ] as const;
+    const rows = roles.map((usage) => names.map((name) => ({ ...usage, from, to })[name] ?? ''));
+    return { data, text: formatCsv([names, ...rows]) };
   }
   if (roles.length === 0)
     return {
@@ -91,7 +114,7 @@ export async function usageReport(
     `CPU, GiB and GPU hours, recorded from ${from} to ${to}`,
     style.width ?? Infinity,
   );
-  return { data, text: [formatTable(COLUMNS, roles, style), '', ...units].join('\n') };
+  return { data, text: [formatTable(columnsOf(layout), roles, style), '', ...units].join('\n') };
 }
 
 export const USAGE_COMMAND: CommandEntry = {
@@ -100,11 +123,12 @@ export const USAGE_COMMAND: CommandEntry = {
   options: [
     ['--from <time>', 'a day (UTC) or a time with its zone; default the start of the month'],
     ['--to <time>', 'end of the period, exclusive; default now'],
+    ['--by-pool', 'the allocated hours of each role in each pool'],
     ...OPERATOR_OPTIONS,
   ],
   formats: ['csv'],
   run: async (call) => {
-    const period = periodOf(call);
+    const period = { ...periodOf(call), isByPool: call.options['byPool'] === true };
     const style = call.options['output'] === 'csv' ? 'csv' : (call.style ?? {});
     return await withOperator(call, {
       work: (ask) => usageReport(ask, period, style),

@@ -1,4 +1,4 @@
-/** The reasons of Roles, Quotas, Reservations, MaintenanceWindows, Stages and Frameworks. */
+/** The reasons of Roles, Quotas, Pools, Reservations, MaintenanceWindows, Stages and Frameworks. */
 export const PLATFORM_REASONS = [
   {
     title: 'Role and Quota',
@@ -32,6 +32,19 @@ export const PLATFORM_REASONS = [
         'In `GuaranteeOccupied`, production tasks, which are never reclaimed, hold the room. Make them preemptible, or add nodes.',
       AboveWeightedShare:
         "In `UnlimitedProduction`, production tasks exceed the role's share while others wait. Make them preemptible, and set `spec.tierLimits`.",
+    },
+  },
+  {
+    title: 'Pool',
+    where: 'In the condition `Ready`.',
+    reasons: {
+      InEffect:
+        'The Pool has nodes. The message names other Pools that take some of those it selects.',
+      NoNodesYet: 'No node has the labels. The Pool is ready, since it may be scaled to zero.',
+      NodesTaken:
+        'Other Pools take every node that it selects. Narrow their selectors, or delete one.',
+      TooManyPools:
+        'More than 64 pools select nodes. The nodes of the others stay in the pool `default`.',
     },
   },
   {

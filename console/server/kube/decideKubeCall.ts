@@ -8,6 +8,7 @@ import {
   GROUP,
   MAINTENANCE_WINDOWS,
   POD_SETS,
+  POOLS,
   QUOTAS,
   RESERVATIONS,
   ROLES,
@@ -29,6 +30,7 @@ interface Rule {
 const PLURALS = [
   ROLES,
   QUOTAS,
+  POOLS,
   RESERVATIONS,
   SERVICE_JOBS,
   CRON_JOBS,

@@ -5,7 +5,7 @@ import type {
   QuotaObject,
   ReservationObject,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { CacheEvent } from '../runtime/cache.ts';
+import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { REVOCABLE_MAX_AGE_MS } from './agents.ts';
@@ -25,6 +25,12 @@ const observedMs = ({ status }: AgentObject): number => timeOf(status?.revocable
 /** False for a kubelet's periodic status update, which only renews the times of its heartbeats. */
 export const isNodeChange = (event: CacheEvent<Node>): boolean =>
   event.kind !== 'modified' || isFieldChange(event, withoutHeartbeats);
+
+/** True if a node joined or left a pool other than the default pool. */
+export function isPoolChange(event: CacheEvent<Node>): boolean {
+  const [before, after] = versionsIn(event);
+  return before?.status?.pool?.name !== after?.status?.pool?.name;
+}
 
 const withoutHeartbeats = ({ metadata, spec, status }: Node): object => ({
   metadata: { ...metadata, resourceVersion: '', managedFields: undefined },

@@ -54,7 +54,7 @@ export class OperatorJournal {
     const record = (entry: JournalEntry): void => sink.record(entry);
     const here = { clock, scheduler: config.identity, record };
     this.source = new JournalSource({ ...here, log, causes, ownDeletions: this.#ownDeletions });
-    this.#roleUse = new RoleUseMeter({ ...here, usage, pods: world.pods });
+    this.#roleUse = new RoleUseMeter({ ...here, usage, pods: world.pods, nodes: world.nodes });
     this.#recordMissedEnds = (signal) => {
       const caches = [world.pods, ...mezzoCaches(world)];
       if (history !== undefined) void recordMissedEnds({ ...here, history, caches, log, signal });

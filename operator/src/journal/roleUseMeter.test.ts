@@ -2,8 +2,9 @@ import { expect, test } from '@jest/globals';
 import { keyOf } from '../../../common/model/keys.ts';
 import { type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { POOLS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { ended, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { UsageBoard } from '../capacity/usage.ts';
@@ -20,6 +21,7 @@ function startMeter(clock: Clock, ...running: Pod[]) {
     scheduler: 'operator-1',
     record: ({ role, details }) => hours.push({ role, ...details }),
     pods: all.world.pods,
+    nodes: all.world.nodes,
   });
   meter.start();
   return { meter, hours, all, usage };
@@ -79,4 +81,21 @@ test('does not record the time during which the process was paused, so that the 
   clock.resume();
   meter.stop();
   expect(hours).toMatchObject([{ heldCpuHours: 2 }]);
+});
+
+test("splits a task's hours when its node changes its pool, and names no pool without Pools", async () => {
+  const clock = new FakeClock();
+  const { meter, hours, all } = startMeter(clock, taskPod({}));
+  all.node('node-1', { cpu: '8' });
+  all.make(POOLS, 'gpu', { byLabel: 'model' });
+  await clock.advance(4_500_000);
+  all.api.patch(NODES, { name: 'node-1' }, 'merge', { metadata: { labels: { model: 'T4' } } });
+  await clock.advance(1_800_000);
+  meter.stop();
+  expect(JSON.stringify(hours[0])).not.toContain('@');
+  expect(hours[1]).toMatchObject({
+    heldCpuHours: 0.75,
+    'heldCpuHours@default': 0.25,
+    'heldCpuHours@gpu/T4': 0.5,
+  });
 });

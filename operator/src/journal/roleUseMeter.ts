@@ -1,8 +1,12 @@
+import { poolDetail } from '../../../common/model/poolHours.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { type CancelTimer, type Clock, repeat } from '../../../common/ports/clock.ts';
 import type { JournalEntry } from '../../../common/ports/journal.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { isPoolChange } from '../capacity/changes.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
+import { poolSumsOf } from '../capacity/poolSums.ts';
 import { taskChanges } from '../capacity/taskChanges.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { CacheReader } from '../runtime/cache.ts';
@@ -12,6 +16,7 @@ export interface RoleUseOptions {
   readonly scheduler: string;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly pods: CacheReader<Pod>;
+  readonly nodes: CacheReader<Node>;
   readonly record: (entry: JournalEntry) => void;
 }
 
@@ -23,6 +28,7 @@ interface Hours {
 
 interface RoleHours {
   held: Hours;
+  readonly heldByPool: Map<string, Hours>;
   /** Held according to the samples, which miss short tasks. */
   sampled: Hours;
   used: Hours;
@@ -32,7 +38,7 @@ interface RoleHours {
 
 /** The resources of a role's live tasks, and the metered time up to which they are charged. */
 interface Holding {
-  readonly resources: Resources;
+  readonly byPool: ReadonlyMap<string, Resources>;
   readonly chargedMs: number;
 }
 
@@ -66,18 +72,25 @@ export class RoleUseMeter {
   }
 
   start(): void {
-    const { clock, pods, usage } = this.#options;
+    const { clock, pods, nodes, usage } = this.#options;
     this.#sinceMs = clock.nowMs();
     this.#sampledMs = clock.monotonicMs();
     for (const role of usage.sums().roles.keys()) this.#charge(role);
-    const unsubscribe = taskChanges(pods, 'charge').subscribeToChanges(({ before, after }) => {
-      for (const task of [before && liveTaskOf(before), after && liveTaskOf(after)])
+    const chargeRolesOf = (changed: readonly (Pod | undefined)[]): void => {
+      for (const task of changed.map((pod) => pod && liveTaskOf(pod)))
         if (task !== undefined) this.#charge(task.role);
-    });
-    const cancel = repeat(clock, SAMPLE_MS, () => this.#update());
+    };
+    const stops = [
+      taskChanges(pods, 'charge').subscribeToChanges(({ before, after }) =>
+        chargeRolesOf([before, after]),
+      ),
+      nodes.subscribeToChanges((event) => {
+        if (isPoolChange(event)) chargeRolesOf(pods.byIndex('node', event.object.metadata.name));
+      }),
+      repeat(clock, SAMPLE_MS, () => this.#update()),
+    ];
     this.#cancel = () => {
-      unsubscribe();
-      cancel();
+      for (const stop of stops) stop();
     };
   }
 
@@ -93,17 +106,21 @@ export class RoleUseMeter {
 
   /** Charges what a role has held since its last change, and notes what it holds now. */
   #charge(role: string, untilMs = this.#meteredMs + this.#sinceSampleMs()): void {
-    const { resources = {}, chargedMs = untilMs } = this.#holdings.get(role) ?? {};
-    const sum = this.#sumOf(role);
-    sum.held = plus(sum.held, resources, (untilMs - chargedMs) / HOUR_MS);
-    const { tasks, allocated } = this.#options.usage.sums().roles.of(role);
-    if (tasks === 0) this.#holdings.delete(role);
-    else this.#holdings.set(role, { resources: allocated, chargedMs: untilMs });
+    const { byPool: former = [], chargedMs = untilMs } = this.#holdings.get(role) ?? {};
+    const [sum, hours] = [this.#sumOf(role), (untilMs - chargedMs) / HOUR_MS];
+    for (const [pool, resources] of former) {
+      sum.held = plus(sum.held, resources, hours);
+      sum.heldByPool.set(pool, plus(sum.heldByPool.get(pool) ?? NO_HOURS, resources, hours));
+    }
+    const byPool = poolSumsOf(this.#options).ofRole(role);
+    if (byPool.size === 0) this.#holdings.delete(role);
+    else this.#holdings.set(role, { byPool, chargedMs: untilMs });
   }
 
   #sumOf(role: string): RoleHours {
     const sum = this.#sums.get(role) ?? {
       held: NO_HOURS,
+      heldByPool: new Map<string, Hours>(),
       sampled: NO_HOURS,
       used: NO_HOURS,
       unmeasured: NO_HOURS,
@@ -160,9 +177,8 @@ export class RoleUseMeter {
         details: {
           sinceMs: this.#sinceMs,
           untilMs,
-          heldCpuHours: round(held.cpu),
-          heldMemoryGibHours: round(held.memoryGib),
-          ...(held.gpu === 0 ? {} : { heldGpuHours: round(held.gpu) }),
+          ...heldDetails(held),
+          ...poolDetails(sum),
           usedCpuHours: round(used.cpu),
           usedMemoryGibHours: round(used.memoryGib),
           ...(isWhole
@@ -177,6 +193,21 @@ export class RoleUseMeter {
     this.#sums.clear();
     this.#sinceMs = untilMs;
   }
+}
+
+const heldDetails = (held: Hours): Record<string, number> => ({
+  heldCpuHours: round(held.cpu),
+  heldMemoryGibHours: round(held.memoryGib),
+  ...(held.gpu === 0 ? {} : { heldGpuHours: round(held.gpu) }),
+});
+
+function poolDetails({ heldByPool }: RoleHours): Record<string, number> {
+  if (heldByPool.size === 1 && heldByPool.has(DEFAULT_POOL.name)) return {};
+  return Object.fromEntries(
+    [...heldByPool].flatMap(([pool, held]) =>
+      Object.entries(heldDetails(held)).map(([figure, hours]) => [poolDetail(figure, pool), hours]),
+    ),
+  );
 }
 
 /**

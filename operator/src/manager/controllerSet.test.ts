@@ -273,6 +273,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'maintenance',
     'notice',
     'podSet',
+    'pool',
     'preemption',
     'quota',
     'reservation',

@@ -31,8 +31,6 @@ import { createAgentController } from '../platform/agent/agentController.ts';
 import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
-import { createQuotaController } from '../platform/role/quotaController.ts';
-import { createRoleController } from '../platform/role/roleController.ts';
 import { createStageController } from '../platform/stage/stageController.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
@@ -62,9 +60,10 @@ import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
 import { Feed } from '../views/feed/feed.ts';
-import { roleViews, shownRoles, type ViewInput } from '../views/gatherViews.ts';
+import type { ViewInput } from '../views/gatherViews.ts';
 import { guestControllers } from './guestControllers.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
+import { roleControllers } from './roleControllers.ts';
 import { shownShares } from './shownShares.ts';
 
 export interface ControllerSetOptions {
@@ -381,25 +380,7 @@ function platformControllers(
       labelNodes: config.labelNodes,
       usage: config.expectsReports ? usage : undefined,
     }),
-    createRoleController({
-      world,
-      kube,
-      clock,
-      roleViews(root) {
-        const input = viewInput();
-        return roleViews(input, shownRoles(input, root));
-      },
-      shares,
-    }),
-    createQuotaController({
-      world,
-      kube,
-      clock,
-      shares,
-      totals: (withoutHolds) =>
-        (withoutHolds && allocation.snapshot().snapshot.sums?.withoutHolds().sums?.totals()) ||
-        allocation.totals(),
-    }),
+    ...roleControllers({ world, kube, clock, shares }, allocation, viewInput),
     createReservationController({
       world,
       kube,

@@ -26,6 +26,6 @@ describe.each(stored)('stored by $release', ({ release, objects }) => {
   test('all kinds of that release are among them', () => {
     const kinds = new Set(objects.map(({ kind }) => kind));
     const newer = KIND_TABLE.map(({ ref }) => ref.kind).filter((kind) => !kinds.has(kind));
-    expect(newer).toEqual(isSince(release, '8c42a8d9') ? [] : ['PodSet', 'Stage']);
+    expect(newer).toEqual(isSince(release, '8c42a8d9') ? ['Pool'] : ['Pool', 'PodSet', 'Stage']);
   });
 });

@@ -65,7 +65,7 @@ export function uninstallSuite(shared: () => ChartCluster): void {
           const left = await leftovers(RELEASE);
           return left.length === 0 || left.join(', ');
         });
-        expect(await crds()).toHaveLength(11);
+        expect(await crds()).toHaveLength(12);
         expect(await names('leases', '-n', NAMESPACE)).toEqual([]);
         expect(await jobs.runs()).toEqual(before);
         for (const { metadata } of await jobs.pods()) expect(metadata.finalizers ?? []).toEqual([]);

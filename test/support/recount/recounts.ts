@@ -4,6 +4,7 @@ import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
 import { recountObstacles } from './recountObstacles.ts';
 import { recountOpenSlots } from './recountOpenSlots.ts';
+import { recountPoolSums } from './recountPoolSums.ts';
 import { recountTaskSums } from './recountTaskSums.ts';
 import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
@@ -12,6 +13,7 @@ import { recountUpdates } from './recountUpdates.ts';
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
   recountTaskSums,
+  recountPoolSums,
   recountTotals,
   recountTopologies,
   recountUpdates,

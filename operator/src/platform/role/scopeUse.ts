@@ -19,7 +19,9 @@ export interface ClusterUse extends ScopeUse {
 }
 
 type ScopeTotals = Pick<ClusterTotals, 'consumption' | 'liveCapacity'>;
-export type QuotaTotals = ScopeTotals & { readonly pools?: ReadonlyMap<string, ScopeTotals> };
+export type QuotaTotals = ScopeTotals & {
+  readonly pools?: ReadonlyMap<string, ScopeTotals> | undefined;
+};
 
 export function clusterUse(totals: QuotaTotals): ClusterUse {
   const pools = totals.pools ?? new Map([[DEFAULT_POOL.name, totals]]);

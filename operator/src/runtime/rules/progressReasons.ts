@@ -93,6 +93,7 @@ export const OUTLOOKS = {
     TierLimitBelowConsumption: NEEDS_TIME,
     GuaranteesAboveCapacity: NEEDS_TIME,
   },
+  Pool: { NodesTaken: NEEDS_TIME, TooManyPools: NEEDS_OBJECT },
   Reservation: {
     RoleNotFound: NEEDS_OBJECT,
     ParentMissing: NEEDS_OBJECT,
