@@ -185,6 +185,10 @@ export const specsByPath = memoize(
     new Map(specs.map((spec) => [spec.path, spec])),
 );
 
-/** Whether a role has a limit, a tier limit or a guarantee. */
-export const hasQuota = ({ limits, guarantees, tierLimits, pools }: RoleSpec): boolean =>
-  Object.keys(limits).length > 0 || !isEmpty(guarantees) || (tierLimits ?? pools) !== undefined;
+/** Whether a role has a limit, a tier limit or a guarantee for the whole cluster. */
+export const hasClusterQuota = ({ limits, guarantees, tierLimits }: RoleSpec): boolean =>
+  Object.keys(limits).length > 0 || !isEmpty(guarantees) || tierLimits !== undefined;
+
+/** Whether a role has a quota for the whole cluster or for a pool. */
+export const hasQuota = (role: RoleSpec): boolean =>
+  hasClusterQuota(role) || role.pools !== undefined;

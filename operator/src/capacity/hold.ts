@@ -40,8 +40,11 @@ export interface HoldTarget {
   /**
    * Set if the instance needs the rest of the quota of `role`. Until the instance is placed, no task
    * that it could preempt starts within that role, because such a task could take the quota.
+   * With `pool`, this applies only in that pool.
    */
-  readonly guard?: { readonly role: string; readonly priority: number } | undefined;
+  readonly guard?:
+    | { readonly role: string; readonly priority: number; readonly pool?: string }
+    | undefined;
 }
 
 /**

@@ -38,10 +38,15 @@ export const requestIn = (hold: Hold | undefined, group: TaskGroup): TaskGroup =
 /**
  * True if the hold forbids a task of `group` to start. A hold with a `guard` keeps the remaining
  * quota of `guard.role` for its own instance. It blocks a task in that role or a sub-role if the
- * instance could preempt the task.
+ * instance could preempt the task. Without `pool`, only guards that apply in every pool count.
  */
-export const isGuarded = ({ role, tier = 'preemptible', guard }: Hold, group: Rank): boolean =>
+export const isGuarded = (
+  { role, tier = 'preemptible', guard }: Hold,
+  group: Rank,
+  pool: string | undefined,
+): boolean =>
   guard !== undefined &&
+  (guard.pool === undefined || guard.pool === pool) &&
   isWithin(group.role, guard.role) &&
   ruleFor({ role, tier, priority: guard.priority }, group) !== undefined;
 

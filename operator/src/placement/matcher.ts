@@ -214,7 +214,7 @@ export class Matcher {
     const isKept =
       quotaVeto(simulation.quota, request, SCHEDULER_CHECKS) !== undefined ||
       (served === undefined && takesAwaited(simulation.quota, group, pool)) ||
-      (hold === undefined && guards.some((guard) => isGuarded(guard, group)));
+      (hold === undefined && guards.some((guard) => isGuarded(guard, group, pool)));
     if (!isKept) return undefined;
     return served === undefined && search.isOverTierLimit
       ? { kind: 'missed', allowance: search.allowance }

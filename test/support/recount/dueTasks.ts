@@ -81,15 +81,19 @@ function fitsFreeRoom(claims: Claims, group: TaskGroup): boolean {
   const { agents } = sources.snapshot().snapshot;
   const isForming = group.gang !== undefined && !hasBegun(sources, group);
   if (!isForming && !isPinned(group)) return false;
-  if (requests.some((hold) => isGuarded({ ...hold, state: 'waiting', podSlots: 0 }, group)))
-    return false;
+  const open = agents.filter(
+    (agent) =>
+      !requests.some((hold) =>
+        isGuarded({ ...hold, state: 'waiting', podSlots: 0 }, group, poolOf(agent).name),
+      ),
+  );
   const fitsAmong = (ids: readonly AgentId[]): boolean => {
     const room = new UnclaimedRoom(claims, group, isForming ? 'pass' : 'turn');
     const length = quorumOf(sources, group);
     return Array.from({ length }).every(() => ids.some((id) => room.take(id)));
   };
   const key = group.gang?.topologyKey;
-  const pools = Map.groupBy(agents, (agent) => (isForming ? poolOf(agent).name : 'all'));
+  const pools = Map.groupBy(open, (agent) => (isForming ? poolOf(agent).name : 'all'));
   return [...pools.values()]
     .flatMap((inPool) => [
       ...Map.groupBy(inPool, ({ attributes }) => (key ? attributes[key] : 'all')),

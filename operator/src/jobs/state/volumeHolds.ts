@@ -3,6 +3,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { jobKeyOf, TIER_RANK } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, min, NO_RESOURCES, type Resources } from '../../../../common/model/resources.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
@@ -101,7 +102,7 @@ export class VolumeHolds implements HoldSource {
       ...tasks.filter(({ key }) => key !== victims[0]?.key).map(taskAllocation),
       ...holds.filter((hold) => hold.agent === agent.id).map(holdAllocation),
     ];
-    const mayStart = !holds.some((hold) => isGuarded(hold, workload));
+    const mayStart = !holds.some((hold) => isGuarded(hold, workload, poolOf(agent).name));
     const resources = mayStart ? min(needs, roomFor(agent, role, taken).resources) : NO_RESOURCES;
     return { ...target, resources, needs, victims };
   }

@@ -4,6 +4,7 @@ import { PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { isOpen, liveVictims, ranOn } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload, Workloads } from '../workload.ts';
+import { guardOf } from './guardOf.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 
 interface Options {
@@ -25,7 +26,7 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
 });
 
 function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
-  const { key, role, tier, priority, framework } = workload;
+  const { key, role, tier, framework } = workload;
   return {
     purpose: record.phase === 'Intended' ? PURPOSES.plannedPreemption : PURPOSES.preemption,
     agent: agentId(record.agent),
@@ -35,7 +36,7 @@ function requestOf(world: World, workload: Workload, record: Preemption): HoldRe
     ...(framework && { framework }),
     instance: record.instance,
     resources: parseResources(record.resources),
-    guard: record.quotaRole === undefined ? undefined : { role: record.quotaRole, priority },
+    guard: guardOf(world, workload, record),
     victims: liveVictims(world, record),
   };
 }

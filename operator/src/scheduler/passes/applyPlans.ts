@@ -13,6 +13,7 @@ import { type PreemptionState } from '../../placement/preemption/state.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
+import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Obstacles } from '../obstacles/obstacles.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
@@ -73,13 +74,13 @@ export async function applyPlans(
   const isUnchecked = evicts && forecast.quota !== undefined;
   holds.expect(
     agreed.map((entry) => ({
-      target: requestFor(entry),
+      target: requestFor(tools, entry),
       state: isUnchecked || entry.plan.awaitsQuota ? 'waiting' : 'usable',
     })),
   );
   if (evicting.length > 0) await record(tools, workload, { planned: evicting }, forecast);
   for (const entry of agreed)
-    if (entry.plan.victims.length === 0) holds.comingRoom.add(requestFor(entry));
+    if (entry.plan.victims.length === 0) holds.comingRoom.add(requestFor(tools, entry));
   tools.rescind(agreed.flatMap(({ plan }) => plan.rescind));
   tools.scheduler.nudge(workload.role);
   return refusal;
@@ -107,10 +108,10 @@ export async function applyWhole(
   if (evicting.length > free)
     return `by its size: the gang needs more than ${free} records of ${MAX_VICTIMS} victims`;
   const { holds, clock } = tools;
-  holds.expect(evicting.map((entry) => ({ target: requestFor(entry), state: 'waiting' })));
+  holds.expect(evicting.map((entry) => ({ target: requestFor(tools, entry), state: 'waiting' })));
   const gathering: Gathering = {
     phase: 'Starting',
-    places: encodePlaces(planned.map(requestFor)),
+    places: encodePlaces(planned.map((each) => requestFor(tools, each))),
     resources: formatResources(resources),
     since: isoTime(clock.nowMs()),
     until: isoTime(clock.nowMs() + PROGRESS_MS),
@@ -166,9 +167,12 @@ async function askServer(
   return { agreed: admitted.slice(0, count), refusal };
 }
 
-function requestFor({ task: { group, instance }, plan }: PlannedTask): HoldRequest {
-  const { role, tier, priority, jobKey, resources } = group;
-  const guard = plan.quotaRole === undefined ? undefined : { role: plan.quotaRole, priority };
+function requestFor(
+  { world }: PlanTools,
+  { task: { group, instance }, plan }: PlannedTask,
+): HoldRequest {
+  const { role, tier, jobKey, resources } = group;
+  const guard = guardOf(world, group, { agent: plan.agent.id, quotaRole: plan.quotaRole });
   const victims = plan.victims;
   const purpose = victims.length > 0 ? PURPOSES.plannedPreemption : PURPOSES.comingRoom;
   return { purpose, agent: plan.agent.id, role, tier, jobKey, instance, resources, guard, victims };
