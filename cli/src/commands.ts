@@ -29,7 +29,7 @@ export const GROUPS: { readonly [word: string]: string } = {
   agent: 'nodes managed by Mezzo',
   framework: 'programs that are offered resources',
   journal: 'what happened to tasks and jobs',
-  import: 'converts jobs from other schedulers',
+  import: 'converts jobs and queues from other schedulers',
 };
 
 /** Every command. The program, its help and its reference page are generated from this table. */

@@ -7,6 +7,7 @@ import { importChronos } from './chronos.ts';
 import { type Format, readAs } from './fileFormat.ts';
 import { BASH_HINT, hintsOf, SANDBOX_HINT } from './hints.ts';
 import { importKubernetes } from './kubernetes.ts';
+import { KUEUE_COMMAND } from './kueue/kueueCommand.ts';
 import { importMarathon } from './marathon.ts';
 import { parseJson, parseYaml } from './readFile.ts';
 import { inNamespace, report } from './report.ts';
@@ -80,7 +81,7 @@ const ROLE = ['--role <path>', 'role for jobs that specify none (default: *)'] a
 const IMAGE = ['--image <image>', 'image for jobs that specify none'] as const;
 
 /**
- * The import commands. They print jobs for `kubectl apply -f -`, and report unsupported fields on
+ * The import commands. They print objects for `kubectl apply -f -`, and report unsupported fields on
  * standard error.
  */
 export const IMPORT_COMMANDS: readonly CommandEntry[] = [
@@ -140,4 +141,5 @@ export const IMPORT_COMMANDS: readonly CommandEntry[] = [
       importChronos(readJson('chronos', files), choices, now),
     ),
   },
+  KUEUE_COMMAND,
 ];

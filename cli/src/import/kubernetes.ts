@@ -61,7 +61,8 @@ export function importKubernetes(
   );
 }
 
-function objectsOf(document: unknown): readonly Fields[] {
+/** Returns the object of a document, or the objects of a list. */
+export function objectsOf(document: unknown): readonly Fields[] {
   if (!isObject(document)) return [];
   const object = new Fields(document);
   const isList = object.text('kind')?.endsWith('List') === true;

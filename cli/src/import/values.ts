@@ -159,6 +159,9 @@ const LABEL_KEY =
   /^([a-z0-9]([-a-z0-9.]*[a-z0-9])?\/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const LABEL_VALUE = /^(([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9])?$/;
 
+export const isLabel = (name: string, value: string): boolean =>
+  LABEL_KEY.test(name) && LABEL_VALUE.test(value);
+
 /** Returns the labels that are valid in Kubernetes. The rest are dropped with a note. */
 export function labelsOf(
   labels: { readonly [name: string]: string | undefined },
@@ -168,7 +171,7 @@ export function labelsOf(
   for (const [name, value = ''] of Object.entries(labels)) {
     if (/^(HAPROXY_|VIP_|traefik)/i.test(name))
       findings.note(`label ${name} has no effect: use spec.discovery and an Ingress`);
-    else if (LABEL_KEY.test(name) && LABEL_VALUE.test(value)) kept[name] = value;
+    else if (isLabel(name, value)) kept[name] = value;
     else findings.note(`label ${name} is left out: it is not a valid Kubernetes label`);
   }
   return kept;

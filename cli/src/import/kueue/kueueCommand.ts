@@ -1,0 +1,53 @@
+import { QUEUE_LABEL } from '../../../../common/model/queues.ts';
+import type { Cluster } from '../../cluster.ts';
+import { type CommandEntry, listOf } from '../../command.ts';
+import { yamlOf } from '../../print.ts';
+import { escapeControls } from '../../terminal.ts';
+import { readAs } from '../fileFormat.ts';
+import { parseYaml } from '../readFile.ts';
+import { importKueue } from './importKueue.ts';
+import { KUEUE_GROUP } from './input.ts';
+
+export const KUEUE_COMMAND: CommandEntry = {
+  usage: 'import kueue [file...]',
+  does: "converts Kueue's flavors, cohorts and queues to Pools, Roles and Quotas; without files it reads the cluster, and changes nothing there",
+  async run({ cluster, args, options }) {
+    const documents =
+      args.length === 0
+        ? await gatherObjects(cluster)
+        : args.flatMap((file) => parseYaml(readAs('deployment', file), file));
+    const { objects, report, failed } = importKueue(
+      documents,
+      options['namespace'] as string | undefined,
+    );
+    process.stderr.write(escapeControls(`${report.join('\n')}\n`));
+    return { text: objects.map(yamlOf).join('---\n'), data: listOf(objects), failed };
+  },
+};
+
+const OTHER_KINDS = [
+  ...['resourceflavors', 'cohorts', 'localqueues', 'workloadpriorityclasses'].map(
+    (plural) => `${plural}.${KUEUE_GROUP}`,
+  ),
+  ...['pools', 'roles', 'quotas'].map((plural) => `${plural}.mezzo.dev`),
+  'namespaces,nodes',
+];
+
+/** An older Kueue lacks some kinds, and Mezzo may not be installed yet. */
+async function gatherObjects(cluster: Cluster): Promise<readonly unknown[]> {
+  const list = (kind: string, ...flags: readonly string[]) =>
+    cluster.list(kind, '--all-namespaces', ...flags).catch((error: unknown) => {
+      if (!String(error).includes("doesn't have a resource type")) throw error;
+      return [];
+    });
+  const queues = await list(`clusterqueues.${KUEUE_GROUP}`);
+  if (queues.length === 0)
+    throw new Error(
+      'this cluster has no ClusterQueue of Kueue; use --context to select another cluster, or name files',
+    );
+  const others = await Promise.all([
+    ...OTHER_KINDS.map((kind) => list(kind)),
+    list('jobs.batch', `--selector=${QUEUE_LABEL}`),
+  ]);
+  return [queues, ...others].flat();
+}
