@@ -9,6 +9,7 @@ import { imports } from './imports.ts';
 import { ipv6 } from './ipv6/ipv6.ts';
 import { karpenter } from './karpenter/karpenter.ts';
 import { kill } from './kill.ts';
+import { kueue } from './kueue/kueue.ts';
 import { move } from './move.ts';
 import { installed } from './package.ts';
 import { platforms } from './platforms.ts';
@@ -40,6 +41,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   kafka: storeDrill(KAFKA),
   karpenter,
   kill,
+  kueue,
   move,
   package: installed,
   platforms,
