@@ -28,7 +28,7 @@ export interface PlacementConstraint {
   readonly devices?: string;
   /** True for the rule that `spec.perAgent` implies. */
   readonly perAgent?: true;
-  /** True for the rule that keeps a gang in its topology domain. */
+  /** True for the rule that keeps a gang in its topology domain, or in its pool. */
   readonly ofGang?: true;
   /** True for the rule that `spec.pools` implies. Its values are in the order of preference. */
   readonly isPoolList?: true;
@@ -115,6 +115,8 @@ export interface PendingTask {
   readonly gatedUid?: string;
   /** True for a member of a gang that another program has yet to create. It is never placed. */
   readonly isExpected?: boolean;
+  /** The needs of a gang's member that is placed by the rules of another member. */
+  readonly ownGroup?: TaskGroup;
 }
 
 export const jobKeyOf = (kind: JobKind, namespace: string, name: string): string =>

@@ -41,6 +41,10 @@ export const inPools = (names: readonly string[]): PlacementConstraint => ({
   isPoolList: true,
 });
 
+/** Returns the names in a job's or guest's own list of pools, if it has one. */
+export const listedPools = ({ constraints }: Pick<TaskGroup, 'constraints'>) =>
+  constraints.find(({ isPoolList }) => isPoolList)?.values;
+
 /**
  * Returns the pools in the order in which a task tries them, without those that its list leaves out.
  * Does not: apply its other placement rules.
@@ -49,7 +53,7 @@ export function poolsToTry(
   pools: readonly Pool[],
   constraints: readonly PlacementConstraint[],
 ): readonly Pool[] {
-  const names = constraints.find(({ isPoolList }) => isPoolList)?.values;
+  const names = listedPools({ constraints });
   if (names === undefined) return pools.toSorted(byOrder);
   return names.flatMap((name) => pools.find((pool) => pool.name === name) ?? []);
 }

@@ -132,7 +132,7 @@ export const JOB_REASONS = [
         'The Pod cannot be created for now, for example because a webhook is down. Mezzo tries again.',
       GangAboveInstances: '`spec.gang.minCount` exceeds `spec.instances`. Change one of them.',
       GangTooLarge:
-        'The matching agents could not hold the gang even when empty. Make it smaller, or add nodes.',
+        'The matching agents of one pool could not hold the gang even when empty. Make it smaller, or add nodes.',
       TopologyKeyNotFound: 'No agent has `spec.gang.topologyKey`. Correct it, or label the nodes.',
       GangStopping:
         'The gang lost members to preemption, or stayed incomplete too long. Its tasks are stopped, and it waits again.',

@@ -1,6 +1,4 @@
-import { equalJson } from '../../../common/model/hash.ts';
 import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
-import { fits, max } from '../../../common/model/resources.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -13,6 +11,7 @@ import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
+import { type GangPools, memberWithoutQuota, withSameRules } from './rules/sameRules.ts';
 import { readSettings } from './rules/settings.ts';
 
 /** A gated Pod that may be placed. For an expected member, `pod` is the head of the gang. */
@@ -27,6 +26,8 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
   readonly policy: JobPolicy;
+  /** Set for a gang in a cluster with Pools. */
+  readonly pools?: GangPools | undefined;
   readonly nowMs: number;
 }
 
@@ -56,23 +57,24 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
   if (message !== undefined) return blockAll({ reason: PENDING, message });
   const all = [...pending, ...expectedMembers(facts, gang, pending[0])];
   if (!gang.isForming) return { pending: all, blocked };
-  const members = withSameRules(all);
+  const members = withSameRules(all, facts);
   const excess = guestGangExcess(
     gang.head,
     members.map(({ task }) => task),
     policy,
   );
-  const fault = excess ?? missingMembers(gang);
+  const fault = excess ?? missingMembers(gang) ?? memberWithoutQuota(members, facts);
   return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 
-function ofSinglePods({ tickets, gang, claims, policy }: DemandFacts): PodSetDemand {
+function ofSinglePods({ tickets, gang, claims, policy, pools }: DemandFacts): PodSetDemand {
   const blocked = new Map<GuestPod, JobFault>();
   const pending: GuestDemand[] = [];
   for (const [shape, alike] of Map.groupBy(tickets.values(), ({ pod }) => needsOf(pod).shape)) {
     const verdict = claims.get(shape);
     const own = withClaims(needsOf((alike[0] as Ticket).pod).group, verdict);
-    const group = gang?.gang ? { ...own, gang: gang.gang } : own;
+    const member = gang?.gang ? { ...own, gang: gang.gang } : own;
+    const group = pools && !gang?.isForming ? pools.confine(member) : member;
     const excess = podExcess(group, policy) ?? uncheckedLimit(group, verdict, policy);
     // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
     const starts = (group.gang ? undefined : startsOf(verdict).starts) ?? alike.length;
@@ -141,30 +143,6 @@ function whyGangWaits(gang: GuestGangPlan, { pending, blocked }: PodSetDemand): 
   return `its gang waits for member ${first[0].metadata.name}: ${first[1].message}`;
 }
 
-/**
- * Gives all members the placement rules of the largest, because the places of a gang are planned as
- * one group. kube-scheduler moves a member whose own rules or volumes need another node.
- */
-function withSameRules(members: readonly GuestDemand[]): readonly GuestDemand[] {
-  const groups = [...new Set(members.map(({ task }) => task.group))];
-  if (groups.length < 2) return members;
-  const most = groups.map(({ resources }) => resources).reduce(max);
-  const largest = (groups.find(({ resources }) => fits(most, resources)) ?? groups[0]) as TaskGroup;
-  const isShared = members.every(
-    ({ task }) => task.isExpected || equalJson(task.group.constraints, largest.constraints),
-  );
-  const { placement } = largest;
-  const rules = {
-    constraints: isShared ? largest.constraints : [],
-    ...(placement && { placement }),
-  };
-  const same = new Map(groups.map((group) => [group, { ...group, ...rules }]));
-  return members.map((member) => ({
-    ...member,
-    task: { ...member.task, group: same.get(member.task.group) as TaskGroup },
-  }));
-}
-
 const AWAITS_CLAIMS: JobFault = {
   reason: PENDING,
   message: 'earlier Pods of its owner get their volumes and devices first',
@@ -201,14 +179,17 @@ function demandOf(
 
 /** Returns tasks for the members that do not exist yet. Room is held for them, and none is placed. */
 function expectedMembers(
-  { unused, promised, nowMs }: DemandFacts,
+  { unused, promised, pools, nowMs }: DemandFacts,
   { head, gang, isForming, expected, holdUntilMs }: GuestGangPlan,
   first: GuestDemand | undefined,
 ): readonly GuestDemand[] {
   if (nowMs >= holdUntilMs) return [];
   const { group: like } = needsOf(head);
   const resources = head.guest.gang?.childResources ?? like.resources;
-  const group = { ...like, resources, ...(gang && { gang }) };
+  const listed = { ...like, resources, ...(gang && { gang }) };
+  // Children that cannot run in the pools of their parent will have a list of their own, or none.
+  const isElsewhere = head.guest.gang?.childResources && pools?.possibleFor(listed).length === 0;
+  const group = isElsewhere ? { ...listed, constraints: [] } : listed;
   // They come after the first member that exists.
   const sinceMs = (first?.task.sinceMs ?? head.guest.releasedAtMs ?? nowMs) + 1;
   return Array.from({ length: expected }, () => unused.next().value)

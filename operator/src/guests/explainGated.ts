@@ -13,6 +13,7 @@ import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import { inOneGroup } from '../scheduler/passes/gangs.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
@@ -111,10 +112,21 @@ function explainShape(
   const ofRollout = () =>
     queue.rollout ? (sources.whyRolloutWaits(queue.rollout) ?? []) : rolloutNote(world, pod);
   const message = [summary, ...notesOn(queue, sources.nowMs)]
-    .concat(fits ? [] : ofRollout())
+    .concat(fits ? [] : [ofRollout(), pinNote(pod)].flat())
     .join('; ')
     .slice(0, MAX_SUMMARY);
   return { reason: PENDING, message, fits, heldBack };
+}
+
+/** Kubernetes lets nobody change the affinity of a Pod without a gate. */
+function pinNote(pod: GuestPod): readonly string[] {
+  const rules = admittedAsOf(pod)?.pin?.map(({ key, operator, values }) =>
+    [key, operator, values?.join() ?? []].flat().join(' '),
+  );
+  if (rules === undefined) return [];
+  return [
+    `its first release pinned it to the pools with ${rules.join(' and ')}; delete or replace the Pod to let it use others`,
+  ];
 }
 
 function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<string> {

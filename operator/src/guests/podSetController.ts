@@ -5,10 +5,11 @@ import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { poolOfNode } from '../placement/gather/possibleNodes.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
-import { type Controller, type Watch, watch } from '../runtime/controller.ts';
+import { type Controller, isSpecChange, type Watch, watch } from '../runtime/controller.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
@@ -85,6 +86,12 @@ export class PodSetController implements Controller {
     this.watches = [
       watch(world.pods, (event) => this.#see(event)),
       watch(world.podSets, ({ object }) => (isRefusal(object) ? [] : [keyOfPodSet(object)])),
+      watch(world.nodes, (event) => this.#gangsMovedBy(event)),
+      watch(world.pools, (event) =>
+        isSpecChange(event)
+          ? world.pods.byIndex('unboundGuest', 'gated').flatMap(podSetKeysOf)
+          : [],
+      ),
       watch(workloads.changes, (key) => [key]),
     ];
   }
@@ -119,6 +126,14 @@ export class PodSetController implements Controller {
     return Number.isFinite(delayMs)
       ? { kind: 'requeueAfter', delayMs, restMs }
       : { kind: 'awaitChange', restMs };
+  }
+
+  /** Returns the gangs that have a member on a node whose pool has changed. */
+  #gangsMovedBy(event: CacheEvent<Node>): readonly string[] {
+    const { object: node } = event;
+    if (event.kind !== 'modified' || poolOfNode(event.previous) === poolOfNode(node)) return [];
+    const pods = this.#options.world.pods.byIndex('node', node.metadata.name);
+    return pods.filter(({ guest }) => guest?.gang).flatMap(podSetKeysOf);
   }
 
   #see(event: CacheEvent<Pod>): readonly string[] {

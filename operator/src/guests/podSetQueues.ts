@@ -1,11 +1,15 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
+import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import { fitsPoolLimits } from '../placement/gather/pinToPools.ts';
+import { possiblePools } from '../placement/gather/possibleNodes.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
@@ -14,14 +18,17 @@ import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
+import type { Consumption } from './decideOverruns.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
+import type { GangPools } from './rules/sameRules.ts';
 import { applySuccession, gatherOwner, type SuccessionOptions } from './successions.ts';
 
 export interface QueueOptions extends SuccessionOptions {
@@ -31,6 +38,7 @@ export interface QueueOptions extends SuccessionOptions {
   readonly preempting: Workloads['preempting'];
   /** Returns the Pods that are being created or released. */
   readonly coming: () => readonly Pod[];
+  readonly consumption: () => Consumption;
   readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
 }
 
@@ -113,12 +121,30 @@ export class PodSetQueues {
       succession,
       claims,
       policy,
+      pools: gang && this.#poolsOf(key, members, status),
       nowMs,
     });
     const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
     workloads.set(key, this.#viewOf(queue));
     scheduler.sync(key);
     return queue;
+  }
+
+  #poolsOf(
+    key: string,
+    { staying, leaving }: Members,
+    { gathering }: PodSetStatus,
+  ): GangPools | undefined {
+    const { world } = this.#options;
+    if (world.pools.size === 0) return undefined;
+    const tasks = [...leaving, ...staying].map(taskViewOf);
+    const pools = gatherGangPools(world, { jobKey: key, jobUid: key, tasks, gathering });
+    const consumption = lazy(this.#options.consumption);
+    return {
+      confine: (group) => withGangPools(world, group, pools),
+      possibleFor: (group) => [...possiblePools(world, group).keys()],
+      hasQuota: (group, pool) => fitsPoolLimits(consumption(), group, pool),
+    };
   }
 
   #gangOf(

@@ -2,21 +2,20 @@ import { isEmpty } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { RoleConsumption } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { type Charge, decideDebts, type Growth } from './decideOverruns.ts';
+import { type Charge, type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods'>;
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly recorder: Recorder;
-  readonly consumption: () => RoleConsumption;
+  readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
   /** The holds in which no task may start yet. `consumption` counts them in the limits of roles. */
@@ -73,7 +72,7 @@ export class Repayment {
     const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
     const held = this.#options
       .waitingHolds()
-      .map(({ role, resources }) => ({ role, resources, revocable: {} }));
+      .map(({ role, agent, resources }) => ({ role, agent, resources, revocable: {} }));
     const leaving: Charge[] = [...tasks.filter(isLeaving), ...launches, ...held];
     const candidates = tasks.filter(
       (task) => task.role === after.role && canRepay(task) && !isLeaving(task),

@@ -7,7 +7,6 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
-import type { RoleConsumption } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
@@ -22,16 +21,18 @@ import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { decideOverruns, fitsLimits, isLimited } from './decideOverruns.ts';
+import { type Consumption, decideOverruns, fitsLimits, isLimited } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
+import { isIrreplaceable } from './rules/nominations.ts';
 import { awaitsOwner } from './rules/queues.ts';
 import {
   avoidsGate,
   hasGrown,
   hasStarted,
+  ignoredAgentOf,
   isBoundWhileWaiting,
   isHeldToLimits,
   isRelabelled,
@@ -44,7 +45,7 @@ interface Options {
   readonly log: Logger;
   readonly recorder: Recorder;
   readonly ownNamespace: string;
-  readonly consumption: () => RoleConsumption;
+  readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
   /** The holds in which no task may start yet. `consumption` counts them in the limits of roles. */
@@ -68,6 +69,7 @@ interface Suspect {
 /** Limits span namespaces, so one reconcile judges all suspects. */
 const KEY = 'all';
 const BOUND_LATE = 'was bound while it waited for quota';
+const BOUND_ELSEWHERE = 'was bound to a node that Mezzo had not chosen';
 const RESIZED = 'was resized';
 const CHECK_MS = 5_000;
 const REST_MS = 50;
@@ -83,8 +85,8 @@ const REFUSAL_MS = 600_000;
 const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
 /**
- * Stops the Pods that pass a limit by avoiding the gate, or by growing in place. For a protected Pod
- * it stops others of the same role.
+ * Stops the Pods that pass a limit by avoiding the gate, by being bound in another pool, or by
+ * growing in place. For a protected Pod it stops others of the same role.
  */
 export class TakeBackController implements Controller {
   readonly name = 'takeBack';
@@ -151,6 +153,9 @@ export class TakeBackController implements Controller {
       return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
+    const agent = this.#options.world.pools.size > 0 ? ignoredAgentOf(previous, pod) : undefined;
+    if (agent !== undefined)
+      return this.#suspect({ pod, before: { ...before, agent }, cause: BOUND_ELSEWHERE });
     if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: RESIZED });
     return isRelabelled(previous, pod)
       ? this.#suspect({ pod, before, cause: 'was relabelled' })
@@ -190,6 +195,7 @@ export class TakeBackController implements Controller {
   /** A resize also spares a database that is never preempted anyway, such as one without a controller. */
   #isSpared({ pod, tier }: TaskView, { cause }: Suspect): boolean {
     if (pod.guest === undefined || tier === 'revocable') return false;
+    if (cause === BOUND_ELSEWHERE && isIrreplaceable(pod as GuestPod)) return true;
     if (cause !== RESIZED) return pod.guest.isProtected === true;
     return isProtectedStateful(pod, isInProtectingNamespace(this.#options.world, pod));
   }
@@ -203,7 +209,8 @@ export class TakeBackController implements Controller {
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);
     // The author of this Pod has done nothing wrong, so its Job must not count a failure.
-    if (suspect.cause === BOUND_LATE) await untrack(kube, pod, clock.nowMs());
+    if (pod.guest && [BOUND_LATE, BOUND_ELSEWHERE].includes(suspect.cause))
+      await untrack(kube, pod, clock.nowMs());
     if (isGuestPod(pod)) return this.#evict(suspect, pod, { why, graceSeconds });
     if (task.deleting) return;
     const order = { why: `its Pod ${why}`, nowMs: clock.nowMs(), graceSeconds };

@@ -2,12 +2,13 @@ import { NO_AGENT } from '../../../common/model/guest.ts';
 import { taskId } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { amountOf, sumOf } from '../../../common/model/resources.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
+import { add, amountOf, sumOf } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { RoleConsumption } from '../allocator/types.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
+import { fitsPoolLimits, pinUnplaced } from '../placement/gather/pinToPools.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
@@ -15,11 +16,12 @@ import type { Recorder } from '../runtime/recorder.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
+import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { AWAITS_QUOTA } from './decideDemand.ts';
-import { fitsLimits, isLimited } from './decideOverruns.ts';
+import { type Consumption, fitsLimits, isLimited } from './decideOverruns.ts';
 import { decideUnbound, type NodeFacts, type UnboundStep } from './decideUnbound.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
@@ -31,8 +33,8 @@ export interface UnboundOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly launcher: Pick<Launcher, 'launch' | 'assumed'>;
-  readonly allocation: Pick<AllocationState, 'agent'>;
-  readonly consumption: () => RoleConsumption;
+  readonly allocation: Pick<AllocationState, 'agent' | 'roles' | 'cluster' | 'lastTotals'>;
+  readonly consumption: () => Consumption;
 }
 
 /** Looks after the guests that kube-scheduler does not bind where Mezzo has made room for them. */
@@ -78,20 +80,34 @@ export class UnboundGuests {
   };
 
   /** Releases the Pods of other schedulers without an agent, as far as their role's limits allow. */
-  readonly passOn = ({ blocked, tickets }: PodSetQueue): Promise<void> => {
+  readonly passOn = ({ blocked, tickets, members }: PodSetQueue): Promise<void> => {
     const { launcher, clock, consumption } = this.#options;
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
-    const releasing = new Set(due.length === 0 ? [] : launcher.assumed().map(uidOf));
-    const before = due.length === 0 ? undefined : consumption();
+    if (due.length === 0) return Promise.resolve();
+    const releasing = new Set(launcher.assumed().map(uidOf));
+    const before = consumption();
+    const unbound = sumOf(
+      [...members.staying.filter(isUnbound), ...due.filter((pod) => releasing.has(uidOf(pod)))].map(
+        (pod) => taskViewOf(pod).resources,
+      ),
+    );
     const released: GuestPod[] = [];
     for (const pod of due.filter((candidate) => !releasing.has(uidOf(candidate)))) {
       const tasks = [...released, pod].map(taskViewOf);
       const resources = sumOf(tasks.map((task) => task.resources));
       const revocable = sumOf(tasks.map((task) => task.revocable));
-      if (!before || !fitsLimits(before, { ...taskViewOf(pod), resources, revocable })) break;
-      released.push(pod);
+      if (!fitsLimits(before, { ...taskViewOf(pod), resources, revocable })) break;
       const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};
-      const placed = releasedPod(pod, { instance, group: needsOf(pod).group }, clock.nowMs());
+      const { group } = needsOf(pod);
+      // Pods without a node are charged in the default pool, but may be bound in any other.
+      const hasQuota = (pool: string): boolean => {
+        const more = pool === DEFAULT_POOL.name ? resources : add(resources, unbound);
+        return fitsPoolLimits(before, { role: group.role, resources: more }, pool);
+      };
+      const recorded = releasedPod(pod, { instance, group }, clock.nowMs());
+      const placed = pinUnplaced(this.#options, recorded, group, hasQuota);
+      if (placed === undefined) continue;
+      released.push(pod);
       const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
       const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
       // A failed release leaves the Pod gated, so the next reconcile tries again.

@@ -7,6 +7,7 @@ import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
+import { poolOfAgent } from '../placement/gather/possibleNodes.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
@@ -37,7 +38,10 @@ export function guestControllers(
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] {
-  const consumption = () => consumptionWithoutOffers(allocation.snapshot().snapshot);
+  const consumption = () => ({
+    ...consumptionWithoutOffers(allocation.snapshot().snapshot),
+    poolOfAgent: (agent: string) => poolOfAgent(options.world, agent),
+  });
   return [
     new PodSetController({
       ...options,

@@ -1,4 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
+import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import { type Hold, isUsable } from '../capacity/hold.ts';
 
 export interface GangInput {
@@ -40,8 +41,17 @@ export function withoutWaitingGangs({
 }
 
 /**
- * True if the gang is already constrained to one topology domain, or needs no such constraint. The
- * job controller adds the constraint only after it has seen where the gang's first members run.
+ * True if the gang is already constrained to its pool and domain, or needs no such constraint. Its
+ * controller adds the constraint only after it has seen where the gang's first members run.
  */
 export const isPinned = ({ gang, constraints }: TaskGroup): boolean =>
-  gang?.topologyKey === undefined || constraints.some(({ ofGang }) => ofGang);
+  !gang?.choosesPool &&
+  (gang?.topologyKey === undefined ||
+    constraints.some(({ ofGang, attribute }) => ofGang && attribute === gang.topologyKey));
+
+/** Returns a key that is equal for the agents on which the members of a gang may start together. */
+export const gangDomainOf = (
+  gang: Omit<NonNullable<TaskGroup['gang']>, 'minCount'> | undefined,
+  attributes: Readonly<Record<string, string>> = {},
+): string =>
+  `${gang?.choosesPool && attributes[POOL_ATTRIBUTE]} ${gang?.topologyKey && attributes[gang.topologyKey]}`;

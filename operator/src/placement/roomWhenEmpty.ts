@@ -5,6 +5,7 @@ import { amountOf, fits, type Resources } from '../../../common/model/resources.
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { brokenConstraint } from './constraints.ts';
 import { checksReading, type FitContext, failedCheck } from './fitChecks.ts';
+import { gangDomainOf } from './gangStarts.ts';
 import { groupPlacement } from './groupPlacement.ts';
 import { termMatchesPod } from './podRules/podCounter.ts';
 import type { SeenCluster } from './podRules/seen.ts';
@@ -80,8 +81,8 @@ const NO_NAMESPACES = { labelsOfNamespace: () => ({}) };
  *    the group has a host port.
  * 2. `MaxPerValue` constraints, anti-affinity between the tasks, and topology spread each limit the
  *    number of tasks in a domain.
- * 3. If a gang's `topologyKey` or an affinity between the tasks keeps them in one domain, only the
- *    best domain counts.
+ * 3. If a gang's pool, its `topologyKey` or an affinity between the tasks keeps them in one domain,
+ *    only the best domain counts.
  *
  * Assumes: the caller passes only agents that the group may use, for example by `fitsWhenEmpty`.
  * Guarantees: the result is never too low. It can be too high if the domains of two limits overlap
@@ -144,7 +145,7 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
     .filter(({ selector }) => selects(selector, placement.labels))
     .map((rule) => ({ rule, domains: domainsOf(rule, placement, cluster) }));
   const affinity = placement.podAffinity.every(selectsItself) ? placement.podAffinity : [];
-  const gangKey = group.gang?.topologyKey;
+  const isConfined = group.gang?.topologyKey !== undefined || group.gang?.choosesPool;
 
   const countInDomain = (rooms: readonly AgentRoom[], isAlone: boolean): number => {
     const ofSpread = spreads.map((spread) => spreadLimit(spread, { rooms, fixed, isAlone }));
@@ -152,10 +153,10 @@ function counterFor(group: TaskGroup, cluster: SeenCluster | undefined) {
   };
   return (rooms: readonly AgentRoom[], isAlone: boolean): number => {
     const shared = isAlone ? affinity : [];
-    if (gangKey === undefined && shared.length === 0) return countInDomain(rooms, isAlone);
+    if (!isConfined && shared.length === 0) return countInDomain(rooms, isAlone);
     const domains = Map.groupBy(rooms, ({ attributes, labels }) =>
       JSON.stringify([
-        gangKey && attributes[gangKey],
+        gangDomainOf(group.gang, attributes),
         shared.map(({ topologyKey }) => labels[topologyKey]),
       ]),
     );

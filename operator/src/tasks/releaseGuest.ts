@@ -1,5 +1,6 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
 import { ADMISSION_GATE, NO_AGENT } from '../../../common/model/guest.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { RELEASE_RECORD } from '../../../common/model/releaseRecord.ts';
 import { equal } from '../../../common/model/resources.ts';
@@ -14,6 +15,7 @@ import { hasAdmissionGate } from './admittedAs.ts';
 import { agentOfPod } from './agentOfPod.ts';
 import { nominate, versionOf } from './handOver.ts';
 import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
+import { pinPatch } from './pin.ts';
 
 interface ReleaseOptions {
   readonly kube: Pick<KubeApi, 'bind' | 'get' | 'patch'>;
@@ -43,7 +45,7 @@ const CHANGED: LaunchFailure = {
 };
 
 /**
- * Nominates the agent of a placed guest, then removes its gate and records its terms in one patch.
+ * Nominates the agent of a placed guest, then removes its gate, pins it and records its terms in one patch.
  * A guest without a gate is recorded first, and then nominated or bound.
  * Guarantees: every patch names the Pod's version, so a repeated or late request releases nothing
  * twice. The call ends only when the outcome is known, so the ledger counts the Pod until then.
@@ -61,6 +63,7 @@ export async function releaseGuest(
     const pod = cached(placed);
     if (pod === undefined || pod.metadata.uid !== placed.metadata.uid) return CHANGED;
     if (pod.guest?.isWaiting !== true) return 'released';
+    if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
     // A Pod without a gate would count twice if it got its node before it is recorded.
     if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));
@@ -132,10 +135,12 @@ export const isAsPlaced = (pod: Pod | undefined, placed: Pod): boolean =>
   pod.metadata.deletionTimestamp === undefined &&
   pod.guest?.fault === undefined &&
   pod.guest?.set === placed.guest?.set &&
+  equalJson(pod.guest?.pools, placed.guest?.pools) &&
   equal(podRequests(pod), podRequests(placed));
 
 /** Keys of the record that `placed` lacks are removed, because the Pod's author may have set them. */
-function releasePatch(current: Pod, { metadata }: Pod): object {
+function releasePatch(current: Pod, placed: Pod): object {
+  const { metadata } = placed;
   const recorded = (part: keyof typeof RELEASE_RECORD) =>
     Object.fromEntries(RELEASE_RECORD[part].map((key) => [key, metadata[part]?.[key] ?? null]));
   const { schedulingGates = [] } = current.spec;
@@ -145,6 +150,9 @@ function releasePatch(current: Pod, { metadata }: Pod): object {
       labels: recorded('labels'),
       annotations: recorded('annotations'),
     },
-    spec: { schedulingGates: schedulingGates.filter(({ name }) => name !== ADMISSION_GATE) },
+    spec: {
+      schedulingGates: schedulingGates.filter(({ name }) => name !== ADMISSION_GATE),
+      ...pinPatch(current, placed),
+    },
   };
 }

@@ -126,6 +126,22 @@ type State = keyof typeof PODS_BY_STATE;
 
 const UNGATE = { spec: { schedulingGates: [THEIRS] } };
 const RELEASE = { ...UNGATE, metadata: RECORD };
+const ON_T4 = { matchExpressions: [{ key: 'model', operator: 'In', values: ['t4'] }] };
+const PIN = {
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [ON_T4] },
+    },
+  },
+};
+const PREFER = {
+  affinity: {
+    nodeAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: ON_T4 }],
+    },
+  },
+};
+const releaseWith = (spec: object) => ({ ...RELEASE, spec: { ...RELEASE.spec, ...spec } });
 const NOMINATE = { status: { nominatedNodeName: 'node-1' } };
 const label = (key: string, value: string | null) => ({ metadata: { labels: { [key]: value } } });
 const annotate = (key: string) => ({ metadata: { annotations: { [key]: 'forged' } } });
@@ -202,6 +218,9 @@ describe('the admission policies', () => {
     ['nominates', 'gated', ALLOWED, NOMINATE],
     ['nominates', 'released', ALLOWED, NOMINATE],
     ['releases', 'gated', ALLOWED, RELEASE],
+    ['releases and pins', 'gated', ALLOWED, releaseWith(PIN)],
+    ['pins but does not release', 'gated', 'only remove the gate', { spec: PIN }],
+    ['releases and adds a preference to', 'gated', 'only remove the gate', releaseWith(PREFER)],
     ['marks as admitted', 'pending', 'only record', { metadata: RECORD }],
     ['nominates', 'standIn', ALLOWED, NOMINATE],
     ['ungates', 'standIn', 'only task Pods', { spec: { schedulingGates: null } }],

@@ -9,7 +9,7 @@ import {
   test,
 } from '@jest/globals';
 import { keyOf } from '../../../common/model/keys.ts';
-import { API_VERSION, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
+import { API_VERSION, POOLS, QUOTAS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { startScheduler } from '../../../local-cluster/controlPlane.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import { admitNamespace } from '../../../local-cluster/up/gate.ts';
@@ -84,6 +84,39 @@ describe('guests', () => {
       schedulingGates: undefined,
       nodeName: nominatedNode(pod),
     });
+  });
+
+  test('a release pins a Pod to its pool by narrowing each term of its node affinity', async () => {
+    const node = await all.cluster.kubectl([
+      'get',
+      'nodes',
+      '-o=jsonpath={.items[1].metadata.name}',
+    ]);
+    const key = 'kubernetes.io/hostname';
+    const withTerms = (...nodeSelectorTerms: object[]) => ({
+      nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } },
+    });
+    const byLabel = { key, operator: 'Exists' };
+    const matchFields = [{ key: 'metadata.name', operator: 'NotIn', values: ['other'] }];
+    const affinity = withTerms({ matchExpressions: [byLabel] }, { matchFields }, {});
+    const asked = barePod('pinned', '100m', { affinity });
+    const annotations = { ...asked.metadata.annotations, 'mezzo.dev/pools': `host/${node}` };
+    await all.make(POOLS, 'host', { byLabel: key });
+    try {
+      await stage.create({ ...asked, metadata: { ...asked.metadata, annotations } });
+      const [pod] = await stage.pods('pinned', { Running: 1 });
+      const pin = { key, operator: 'In', values: [node] };
+      expect(pod?.spec.nodeName).toBe(node);
+      expect(pod?.spec.affinity).toEqual(
+        withTerms(
+          { matchExpressions: [byLabel, pin] },
+          { matchFields, matchExpressions: [pin] },
+          {},
+        ),
+      );
+    } finally {
+      await all.cluster.kubectl(['delete', 'pools.mezzo.dev', 'host']);
+    }
   });
 
   test('a Deployment above its limit explains its waiting Pods, and recovers when the limit is raised', async () => {

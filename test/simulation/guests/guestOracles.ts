@@ -1,6 +1,7 @@
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
+import { withoutNarrowing } from '../../support/fakeApi/gatedSpec.ts';
 import { equalJson } from '../../support/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
@@ -56,6 +57,12 @@ const authorsPart = (pod: Pod) => [
   pod.metadata.ownerReferences ?? [],
   { ...pod.spec, schedulingGates: [], nodeName: '' },
 ];
+
+/** A release may narrow the node affinity, if its record says so. */
+const withoutPin = ({ before, after, releases }: Write): Pod =>
+  releases && after.metadata.annotations?.[TERMS]?.includes('"pin":')
+    ? { ...after, spec: withoutNarrowing(after.spec, before.spec) }
+    : after;
 
 function passesLimit(books: Books, pod: Pod): boolean {
   const record = books.facts.recordOf(pod);
@@ -130,7 +137,7 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   [
     'untouched',
     "a field of the Pod's author is changed",
-    ({ before, after }) => !equalJson(authorsPart(before), authorsPart(after)),
+    (write) => !equalJson(authorsPart(write.before), authorsPart(withoutPin(write))),
   ],
   [
     'untouched',

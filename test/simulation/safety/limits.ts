@@ -1,4 +1,9 @@
-import { isInAdmittedNamespace, isProtectedDatabase, isReleased } from '../guests/guestFacts.ts';
+import {
+  hasOtherScheduler,
+  isInAdmittedNamespace,
+  isProtectedDatabase,
+  isReleased,
+} from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
@@ -150,7 +155,10 @@ export function isOverLimit(
     ownerReferences.some(({ kind }) => kind === 'DaemonSet' || kind === 'Node');
   if (isAllowed || !(isReleased(pod) || isInAdmittedNamespace(facts.api, pod))) return false;
   const unchecked = namesIn(amounts).filter(
-    (name) => !isReleased(pod) || (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
+    (name) =>
+      !isReleased(pod) ||
+      hasOtherScheduler(pod) ||
+      (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
   );
   const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;
   const passes = (quota: Quota, name: Resource, pool: string | undefined): boolean => {

@@ -1,19 +1,26 @@
-import { isGated } from '../guests/guestFacts.ts';
+import { hasOtherScheduler, isGated } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
+import { isWithin, namesIn } from './facts/amounts.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { listedPools } from './facts/nodePools.ts';
-import { isActive, type PodRecord } from './facts/podRecord.ts';
+import { instanceOf, isActive, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
+import { type Quota, quotasIn } from './facts/quotaRules.ts';
+
+interface Release {
+  readonly record: PodRecord;
+  readonly quotas: Books['quotas']['certain'];
+}
 
 /**
  * A task starts in a pool of its list, and in the pool of its gang. A guest is bound in the pool for
- * which it was released, whichever node kube-scheduler chooses.
+ * which it was released, or in another listed pool whose quotas do not concern it.
  * Source: docs/concepts/pools.md.
  */
-export function pools({ facts }: Books): Check {
+export function pools({ facts, quotas }: Books): Check {
   /** The guests that have lost their gate and are not bound yet, by uid. */
-  const released = new Map<string | undefined, PodRecord>();
+  const released = new Map<string | undefined, Release>();
   return {
     *onPod(change) {
       const { before, after } = change;
@@ -23,17 +30,38 @@ export function pools({ facts }: Books): Check {
         message: `${kind}: ${podKey(after.pod)} on ${after.node}, in pool ${facts.poolsOf(after.node).join(' or ')}`,
       });
       if (isLaunch(change)) {
-        if (before && isGated(before.pod)) released.set(metadata.uid, after);
-        if (!isListed(facts, after)) yield fault('a task starts outside its list of pools');
+        if (before && isGated(before.pod))
+          released.set(metadata.uid, { record: after, quotas: quotas.certain });
+        if (!isListed(facts, after) && !hasOwnRules(facts, after))
+          yield fault('a task starts outside its list of pools');
         if (leavesItsGang(facts, after)) yield fault('a gang spans several pools');
       }
       const release = spec.nodeName ? released.get(metadata.uid) : undefined;
       if (release === undefined) return;
       released.delete(metadata.uid);
-      if (!mayShareAPool(facts, release, after))
+      if (!mayShareAPool(facts, release.record, after) && !mayMoveTo(facts, release, after))
         yield fault('a guest is bound outside the pool of its release');
     },
   };
+}
+
+/** Mezzo chooses no pool for a Pod of another scheduler, or for a member with rules of its own. */
+function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean {
+  if (!isListed(facts, bound)) return false;
+  if (hasOtherScheduler(bound.pod) || hasOwnRules(facts, bound)) return true;
+  const concerns = ({ role, limits, guarantees }: Quota): boolean =>
+    namesIn(bound.amounts).some(
+      (name) => (isWithin(bound.role, role) ? limits : guarantees)[name] !== undefined,
+    );
+  const isOpen = (pool: string) => !quotas.some((specs) => quotasIn(specs, pool).every(concerns));
+  return !leavesItsGang(facts, bound) && facts.poolsOf(bound.node).some(isOpen);
+}
+
+/** Whether a guest's gang has members with other node rules. kube-scheduler moves such members. */
+function hasOwnRules(facts: Facts, record: PodRecord): boolean {
+  if (record.kind !== 'guest' || settingOf(record.pod, 'gang-size') === undefined) return false;
+  const rulesOf = ({ pod }: PodRecord) => JSON.stringify([pod.spec.nodeSelector, listedPools(pod)]);
+  return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));
 }
 
 function isListed(facts: Facts, { pod, kind, node, owner = '' }: PodRecord): boolean {
@@ -52,12 +80,23 @@ function mayShareAPool(facts: Facts, earlier: PodRecord, later: PodRecord): bool
   return facts.poolsOf(later.node, sinceMs).some((pool) => former.includes(pool));
 }
 
-/** A relabelled node may have split the gang, so a new member may join any other member. */
+/**
+ * A relabelled node may have split the gang, so a new member may join any other member, and a
+ * successor may stay in its pool. The member's own rules and list win.
+ */
 function leavesItsGang(facts: Facts, launched: PodRecord): boolean {
+  const spreads = launched.pod.spec.topologySpreadConstraints ?? [];
+  const mustSpread = spreads.some(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule');
+  if (mustSpread || hasOwnRules(facts, launched)) return false;
+  const old = facts
+    .podsOf(launched.owner ?? '')
+    .findLast((other) => other !== launched && instanceOf(other) === instanceOf(launched));
+  if (old && stopIntent(old) === 'restart' && mayShareAPool(facts, old, launched)) return false;
   const others = (readGang(facts, launched)?.members ?? []).filter(
     (member) =>
       member !== launched &&
       isActive(member) &&
+      isListed(facts, { ...launched, node: member.node }) &&
       facts.knownTo(launched.placed?.by ?? '').includes(member),
   );
   return others.length > 0 && !others.some((member) => mayShareAPool(facts, member, launched));

@@ -26,6 +26,7 @@ import {
   VOLUME_ATTACHMENTS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { withoutNarrowing } from './gatedSpec.ts';
 import { equalJson, valueAt } from './json.ts';
 import type { FieldReader } from './selectors.ts';
 
@@ -88,8 +89,8 @@ function newPod(object: KubeObject): KubeObject {
 }
 
 /**
- * Validates a Pod update. In the spec, an update may only change images, shorten the deadline and
- * add tolerations.
+ * Validates a Pod update. In the spec, an update may only change images, shorten the deadline,
+ * add tolerations and narrow the node affinity of a gated Pod.
  */
 function checkPod(object: KubeObject, old: KubeObject | undefined): string | undefined {
   const { spec } = object as Pod;
@@ -106,7 +107,8 @@ function checkPod(object: KubeObject, old: KubeObject | undefined): string | und
   const known = new Set(before.schedulingGates?.map(({ name }) => name));
   if (gates.some(({ name }) => !known.has(name)))
     return 'spec.schedulingGates: Forbidden: only deletion is allowed';
-  if (spec === before || equalJson(frozenPart(spec), frozenPart(before))) return undefined;
+  if (spec === before || equalJson(frozenPart(withoutNarrowing(spec, before)), frozenPart(before)))
+    return undefined;
   return 'spec: Forbidden: pod updates may not change fields other than image, activeDeadlineSeconds, tolerations';
 }
 

@@ -83,6 +83,17 @@ function reachesVolume({ api, pod, node }: Attempt, name: string): boolean {
   );
 }
 
+function hasAffinityTo({ spec }: Pod, { metadata }: Node): boolean {
+  const fields: Labels = { ...metadata.labels, 'metadata.name': metadata.name };
+  const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
+  return (required?.nodeSelectorTerms ?? [{}]).some(({ matchExpressions = [], matchFields = [] }) =>
+    [...matchExpressions, ...matchFields].every(({ key, operator, values }) => {
+      const isFound = values?.some((value) => value === fields[key]) ?? key in fields;
+      return isFound === (operator === 'In' || operator === 'Exists');
+    }),
+  );
+}
+
 /** Each filter returns kube-scheduler's reason against the node, or false. */
 const FILTERS: readonly ((attempt: Attempt, avoiders: readonly Pod[]) => string | false)[] = [
   ({ node }) => node.spec?.unschedulable === true && 'node(s) were unschedulable',
@@ -96,7 +107,7 @@ const FILTERS: readonly ((attempt: Attempt, avoiders: readonly Pod[]) => string 
         ),
     ) && 'node(s) had untolerated taint(s)',
   ({ node, pod }) =>
-    !matches(pod.spec.nodeSelector, node.metadata.labels) &&
+    !(matches(pod.spec.nodeSelector, node.metadata.labels) && hasAffinityTo(pod, node)) &&
     "node(s) didn't match Pod's node affinity/selector",
   ({ node, pod, podsOn }) =>
     hostPorts(pod).some((port) => podsOn(node).flatMap(hostPorts).includes(port)) &&
@@ -134,7 +145,7 @@ const FILTERS: readonly ((attempt: Attempt, avoiders: readonly Pod[]) => string 
 /**
  * Returns the first reason why the Pod may not run on the node. `avoiders` are the Pods that have
  * anti-affinity.
- * Does not: know node affinity of Pods, topology spread, selector expressions or init containers.
+ * Does not: know the operators Gt and Lt, topology spread, selector expressions or init containers.
  */
 export function reasonAgainst(attempt: Attempt, avoiders: readonly Pod[]): string | undefined {
   for (const filter of FILTERS) {

@@ -18,7 +18,10 @@
 {{- $ownMetadata := "['labels', 'annotations', 'generation', 'managedFields']" -}}
 {{- $onlyNominates := include "mezzo.equalExcept" (list "object.status" "oldObject.status" "['nominatedNodeName']") -}}
 {{- $keepsOtherGates := "oldObject.spec.?schedulingGates.orValue([]).all(g, g.name == 'mezzo.dev/admission' || g in object.spec.?schedulingGates.orValue([]))" -}}
-{{- $onlyUngates := printf "%s && %s" (include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates']")) $keepsOtherGates -}}
+{{- /* Of the affinity, the API server lets only the node affinity of a gated Pod change, and its required terms only become narrower. */ -}}
+{{- $preferred := "spec.?affinity.?nodeAffinity.?preferredDuringSchedulingIgnoredDuringExecution.orValue([])" -}}
+{{- $onlyPins := printf "(object.spec.?affinity == oldObject.spec.?affinity || %s && %s && !%s && object.%s == oldObject.%s)" $isOperator (include "mezzo.guests.isGated" "oldObject") (include "mezzo.guests.isGated" "object") $preferred $preferred -}}
+{{- $onlyUngates := printf "%s && %s && %s" (include "mezzo.equalExcept" (list "object.spec" "oldObject.spec" "['schedulingGates', 'affinity']")) $keepsOtherGates $onlyPins -}}
 # Restricts what operator and watchdog write to the Pods of other controllers: the nomination, the release, and the finalizer by
 # which a Job would count an eviction as a failure. The policy task-pods checks all other writes of the operator.
 apiVersion: admissionregistration.k8s.io/v1
@@ -97,7 +100,7 @@ spec:
     - expression: >-
         variables.isStatus || {{ $onlyUngates }}
       reason: Forbidden
-      message: in the spec of another controller's Pod, Mezzo may only remove the gate mezzo.dev/admission
+      message: in the spec of another controller's Pod, Mezzo may only remove the gate mezzo.dev/admission, and narrow the required node affinity as it does so
     - expression: >-
         {{- include "mezzo.guests.keepsMetadata" (list "variables.ownMetadata" "variables.ownLabels" "variables.ownAnnotations") | nindent 8 }}
       reason: Forbidden

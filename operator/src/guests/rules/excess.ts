@@ -11,10 +11,10 @@ import type { GuestPod } from './members.ts';
 export function podExcess(group: TaskGroup, policy: JobPolicy): JobFault | undefined {
   const excess = limitBelowOneTask(group, policy);
   if (excess === undefined) return undefined;
-  const { path, name, needed, limit } = excess;
+  const { path, name, needed, limit, where } = excess;
   return {
     reason: 'QuotaExceeded',
-    message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}; lower its requests or raise the Quota`,
+    message: `the Pod alone needs ${name} ${formatQuantity(name, needed)}, the limit of role \`${path}\` is ${formatQuantity(name, limit)}${where}; lower its requests or raise the Quota`,
   };
 }
 

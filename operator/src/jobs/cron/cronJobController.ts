@@ -30,6 +30,7 @@ import { gatherNeighbours } from '../dependencies/gatherNeighbours.ts';
 import { planFollower } from '../dependencies/planFollower.ts';
 import { decideGate } from '../dependencies/rules/gate.ts';
 import { isStillNeeded } from '../dependencies/rules/retention.ts';
+import { withGangPools } from '../gang/gangPools.ts';
 import { watchGangRoom } from '../gang/watchGangRoom.ts';
 import { withAllowance } from '../shared/decideClosure.ts';
 import { mayDropFields, withDropped } from '../shared/decideDropped.ts';
@@ -180,7 +181,8 @@ function templateFault(
   const parents = (cron.spec.after ?? []).map(
     ({ job }) => world.cronJobs.get({ namespace, name: job })?.spec,
   );
-  return decideJobFault(run, groupOf('AdhocJob', run), roles) ?? parameterFault(cron.spec, parents);
+  const group = withGangPools(world, groupOf('AdhocJob', run));
+  return decideJobFault(run, group, roles) ?? parameterFault(cron.spec, parents);
 }
 
 async function runCron(

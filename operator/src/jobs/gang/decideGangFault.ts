@@ -1,14 +1,19 @@
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
+import { listedPools } from '../../../../common/model/pools.ts';
 import { amountOf, times } from '../../../../common/model/resources.ts';
-import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { tierExcesses } from '../../allocator/tierCheck.ts';
-import type { AgentReservation, RoleSpec } from '../../allocator/types.ts';
-import { isMadeUpBy, usableBy } from '../shared/rules/limitExcess.ts';
+import type { AgentReservation } from '../../allocator/types.ts';
+import {
+  excessEverywhere,
+  isMadeUpBy,
+  limitsBelow,
+  type PoolPolicy,
+  usableBy,
+} from '../shared/rules/limitExcess.ts';
 
-export interface GangPolicy {
-  readonly specs: readonly RoleSpec[];
+export interface GangPolicy extends PoolPolicy {
   readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** The result of `gatherGangRoom`. It is called only for a gang. */
   readonly gangRoom: (group: TaskGroup) => number | undefined;
@@ -48,22 +53,21 @@ export const gangExcess = (
 function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
   const count = group.gang?.minCount ?? 1;
   const resources = times(group.resources, count);
-  const fault = (name: string, limit: number, owner: string): JobFault => {
+  const fault = (name: string, limit: number, owner: string, where = ''): JobFault => {
     const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '0';
     return {
       reason: 'QuotaExceeded',
-      message: `${words.field}: ${count} ${words.members} need ${name} ${text(amountOf(resources, name))} together, the limit of ${owner} is ${text(limit)}; lower ${words.count} or the requests, or raise the Quota`,
+      message: `${words.field}: ${count} ${words.members} need ${name} ${text(amountOf(resources, name))} together, the limit of ${owner} is ${text(limit)}${where}; lower ${words.count} or the requests, or raise the Quota`,
     };
   };
-  for (const { path, limits } of policy.specs.filter((spec) => isWithin(group.role, spec.path)))
-    for (const [name, limit] of Object.entries(limits)) {
-      const needed = amountOf(resources, name);
-      if (needed <= limit) continue;
-      // A gang spans agents, so the reservations of all agents may make up for the limit.
-      const usable = usableBy(group, [...policy.reserved().values()].flat());
-      if (!isMadeUpBy(usable, { path, name, needed, limit }))
-        return fault(name, limit, `role \`${path}\``);
-    }
+  // A gang spans agents, so the reservations of all agents may make up for the limit.
+  const usable = () => usableBy(group, [...policy.reserved().values()].flat());
+  // The limit of one pool does not bound a gang that may span pools.
+  const listed = group.gang?.choosesPool ? group : { ...group, constraints: [] };
+  const ofRole = excessEverywhere(listed, policy, (specs) =>
+    limitsBelow(specs, { ...group, resources }).find((limit) => !isMadeUpBy(usable(), limit)),
+  );
+  if (ofRole) return fault(ofRole.name, ofRole.limit, `role \`${ofRole.path}\``, ofRole.where);
   const [excess] = tierExcesses(policy.specs, new Map(), { ...group, resources });
   return (
     excess && fault(excess.resource, excess.limit, `tier ${excess.tier} in role \`${excess.role}\``)
@@ -71,6 +75,8 @@ function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFa
 }
 
 function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
+  // The pending report names the pools that do not exist.
+  if (listedPools(group)?.some(policy.hasPool) === false) return undefined;
   const room = policy.gangRoom(group);
   const { minCount = 0, topologyKey } = group.gang ?? {};
   if (room === undefined)
@@ -80,6 +86,14 @@ function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): Job
     };
   if (room >= minCount) return undefined;
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;
+  const across =
+    group.gang?.choosesPool && policy.gangRoom({ ...group, gang: { minCount, topologyKey } });
+  if ((across ?? 0) >= minCount)
+    return {
+      reason: 'GangTooLarge',
+      message: `${words.field}: ${minCount} ${words.members} fit only across pools, but a gang stays in one pool, and none could hold more than ${room}${where} even when empty; lower ${words.count}, add nodes to one pool, or let one Pool select all these nodes`,
+    };
+  const inPool = (across ?? 0) > room ? ' in one pool' : '';
   const rules = limitingRules(group);
   const given = rules.length === 0 ? '' : `, given its ${rules.join(' and ')}`;
   const change =
@@ -89,7 +103,7 @@ function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): Job
   const lower = `lower ${words.count}${doRequestsMatter ? ' or the requests' : ''}`;
   return {
     reason: 'GangTooLarge',
-    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${where} even when empty${given}; ${change}${lower}, or add nodes`,
+    message: `${words.field}: ${minCount} ${words.members} must run together, but the agents that match the job could hold at most ${room}${inPool}${where} even when empty${given}; ${change}${lower}, or add nodes`,
   };
 }
 

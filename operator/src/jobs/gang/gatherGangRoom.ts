@@ -21,7 +21,7 @@ export function gatherGangRoom(
 ): number | undefined {
   const { minCount = 0, topologyKey = 'hostname' } = group.gang ?? {};
   const placement = groupPlacement(group);
-  const constraints = group.constraints.filter(isWritten);
+  const constraints = group.constraints.filter((rule) => isWritten(rule) && !rule.ofGang);
   let isKeyFound = group.gang?.topologyKey === undefined;
   function* allowedAgents(): Generator<EmptyAgent> {
     for (const node of world.nodes.list()) {

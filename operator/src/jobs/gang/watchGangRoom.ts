@@ -25,6 +25,7 @@ export function watchGangRoom<Job extends KubeObject>(
     watchFields(nodes, ({ metadata, status }) => [
       metadata.labels ?? {},
       status?.allocatable ?? {},
+      status?.pool?.name ?? '',
     ]),
     watchFields(agents, ({ spec, status }) => [spec ?? {}, hardwareLabels(status?.hardware)]),
   ];

@@ -10,6 +10,8 @@ export interface MatchingAgent {
   readonly attributes: Readonly<Record<string, string>>;
   /** False if no new task may start there, for example because the agent is cordoned. */
   readonly isOpen: boolean;
+  /** True if `spec.pools` excludes the agent. Its task stays until it ends, or until an update. */
+  readonly isUnlisted?: boolean;
 }
 
 /** The agents that a template selects, by name. */
@@ -108,10 +110,17 @@ function mayFinish({ update, templateHash }: PerAgentInput, { staying, agents }:
 }
 
 /** Takes the agents of the live tasks, then the open agents, as far as MaxPerValue allows. */
-function chooseAgents({ tasks, target }: PerAgentInput, live: readonly TaskView[]): Choice {
+function chooseAgents(
+  { tasks, target, templateHash }: PerAgentInput,
+  live: readonly TaskView[],
+): Choice {
   const limits = limitsOf(target);
   const { agents, take } = agentTaker(target.matches, limits);
-  const staying = live.filter(({ agent }) => take(agent, limits));
+  const staying = live
+    .filter(
+      (task) => task.templateHash === templateHash || !target.matches.get(task.agent)?.isUnlisted,
+    )
+    .filter(({ agent }) => take(agent, limits));
   for (const name of openAgents(target, tasks)) take(name, limits);
   return { staying, agents };
 }

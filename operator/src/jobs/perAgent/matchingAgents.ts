@@ -1,6 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
+import { listedPools } from '../../../../common/model/pools.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { AgentObject, MaintenanceWindowObject } from '../../../../common/schema/mezzoKinds.ts';
 import { attributesOf, isNodeReady, nodeFault } from '../../capacity/agents.ts';
@@ -8,6 +9,7 @@ import { hardwareLabels } from '../../capacity/hardwareLabels.ts';
 import { perAgentJobs } from '../../capacity/perAgentJobs.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
+import { poolOfNode } from '../../placement/gather/possibleNodes.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
@@ -19,7 +21,8 @@ import type { AgentMatches, MatchingAgent } from './decidePerAgent.ts';
 /** Finds the agents that match a group's constraints and node selection. Reads every node. */
 export function matchAgents(world: World, group: TaskGroup): AgentMatches {
   const placement = groupPlacement(group);
-  const constraints = group.constraints.filter(isWritten);
+  const constraints = group.constraints.filter((rule) => isWritten(rule) && !rule.isPoolList);
+  const pools = listedPools(group);
   const inMaintenance = new Set(world.maintenanceWindows.list().flatMap(closedBy));
   const matches = new Map<string, MatchingAgent>();
   for (const node of world.nodes.list()) {
@@ -31,9 +34,10 @@ export function matchAgents(world: World, group: TaskGroup): AgentMatches {
     if (!isUnknown && brokenConstraint(constraints, attributes, () => 0) !== undefined) continue;
     // Taints only close an agent. For NoExecute, Kubernetes evicts the Pod when that is due.
     if (nodeFaultFor(placement, { name, labels, taints: [] }) !== undefined) continue;
-    const isClosed = isUnknown || inMaintenance.has(name);
+    const isUnlisted = pools?.includes(poolOfNode(node)) === false;
+    const isClosed = isUnknown || isUnlisted || inMaintenance.has(name);
     const isOpen = !isClosed && nodeFault(node, agent, placement.tolerations) === undefined;
-    matches.set(name, { attributes, isOpen });
+    matches.set(name, { attributes, isOpen, ...(isUnlisted && { isUnlisted }) });
   }
   return matches;
 }
@@ -45,6 +49,7 @@ const nodeFields = (node: Node): unknown => [
   node.metadata.labels ?? {},
   node.metadata.deletionTimestamp !== undefined,
   taintsOf(node),
+  poolOfNode(node),
   isNodeReady(node),
 ];
 

@@ -11,7 +11,7 @@ import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUp
 import type { ClusterSources } from '../../scheduler/obstacles/simulate.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
-import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
+import { besideMembers } from '../gang/gangDomain.ts';
 import { drainingAgentsOf } from '../shared/drainingAgentsOf.ts';
 import type { Prepared } from '../shared/gatherJob.ts';
 import { groupOf } from '../shared/groupOf.ts';
@@ -71,9 +71,10 @@ export function gatherServiceJob(
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
       const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
-      const successor = withDomain(
+      const successor = besideMembers(
+        world,
         withFreedClaims(withBudget(world, unclaimed), claims),
-        gatherDomain(world, spec, facts.tasks, nowMs),
+        facts,
       );
       const { startedAt, finishedAt } = facts.status.update ?? {};
       const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;

@@ -1,22 +1,20 @@
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
-import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
-import { specsByPath } from '../../allocator/quotaCheck.ts';
 import type { AgentReservation } from '../../allocator/types.ts';
 import { namespaceFault, shortList, tierFault } from '../../capacity/rolePermissions.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../../capacity/roleTable.ts';
 import { runnerResources } from '../../tasks/runnerPod.ts';
 import { decideGangFault, type GangPolicy } from '../gang/decideGangFault.ts';
 import { closureFault, type JobClosure } from './decideClosure.ts';
-import { isMadeUpBy, usableBy } from './rules/limitExcess.ts';
+import { excessEverywhere, isMadeUpBy, limitsBelow, usableBy } from './rules/limitExcess.ts';
 import { templateFault } from './templateFault.ts';
 
 /** What roles allow their jobs. */
-export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom'> {
+export interface JobPolicy extends RoleTable, Pick<GangPolicy, 'gangRoom' | 'hasPool'> {
   /** Returns the reservations by agent. It is called only for a job above a limit. */
   readonly reserved: () => ReadonlyMap<string, readonly AgentReservation[]>;
 }
@@ -116,27 +114,16 @@ export function perAgentConflict({ spec }: Pick<JobObject, 'spec'>): JobFault | 
  * A single instance that exceeds a limit of its role or of an ancestor role can never run, unless
  * the reservations of one agent make up for all such limits.
  */
-export function limitBelowOneTask(group: TaskGroup, policy: JobPolicy) {
-  const excesses = pathAndAncestors(group.role)
-    .toReversed()
-    .flatMap((path) => specsByPath(policy.specs).get(path) ?? [])
-    .flatMap(({ path, limits }) =>
-      Object.entries(limits).map(([name, limit]) => ({
-        path,
-        name,
-        limit,
-        needed: amountOf(group.resources, name),
-      })),
-    )
-    .filter(({ needed, limit }) => needed > limit);
-  const [first] = excesses;
-  if (first === undefined) return undefined;
-  for (const onAgent of policy.reserved().values()) {
-    const usable = usableBy(group, onAgent);
-    if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
-  }
-  return first;
-}
+export const limitBelowOneTask = (group: TaskGroup, policy: JobPolicy) =>
+  excessEverywhere(group, policy, (specs) => {
+    const excesses = limitsBelow(specs, group);
+    if (excesses.length === 0) return undefined;
+    for (const onAgent of policy.reserved().values()) {
+      const usable = usableBy(group, onAgent);
+      if (excesses.every((excess) => isMadeUpBy(usable, excess))) return undefined;
+    }
+    return excesses[0];
+  });
 
 function instanceExceedsLimit(
   { spec }: JobObject,
@@ -145,7 +132,7 @@ function instanceExceedsLimit(
 ): JobFault | undefined {
   const excess = limitBelowOneTask(group, policy);
   if (excess === undefined) return undefined;
-  const { path, name, needed, limit } = excess;
+  const { path, name, needed, limit, where } = excess;
   const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '';
   const field =
     spec.template === undefined
@@ -159,6 +146,6 @@ function instanceExceedsLimit(
     .join('');
   return {
     reason: 'QuotaExceeded',
-    message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}; lower it or raise the Quota`,
+    message: `${field}: one instance needs ${text(needed)}${added}, the limit of role \`${path}\` is ${text(limit)}${where}; lower it or raise the Quota`,
   };
 }

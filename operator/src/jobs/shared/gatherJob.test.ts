@@ -56,6 +56,7 @@ const faultOf = (
   decideJobFault(object, groupOf('ServiceJob', object), {
     ...roleTableOf(roles, quotas),
     gangRoom: () => 0,
+    hasPool: () => true,
     reserved: () => new Map(reserved.map((onAgent, at) => [`node-${at}`, onAgent])),
   });
 

@@ -23,7 +23,7 @@ import {
 } from '../claims/decideClaims.ts';
 import { decideGang } from '../gang/decideGang.ts';
 import { withRecheck } from '../gang/decideGangFault.ts';
-import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
+import { besideMembers } from '../gang/gangDomain.ts';
 import { decideStartsAllowed } from './decideClosure.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { gatherClosure } from './gatherClosure.ts';
@@ -118,19 +118,19 @@ export function gatherJob<T extends JobObject>(
   const status = withStoppedInstances(object, tasks) as NonNullable<T['status']>;
   const late = comingOf(options.lateCreates, anywhere.jobUid);
   const placed = withComing(tasks, late.coming);
-  const domain = gatherDomain(options.world, object.spec, placed, nowMs);
-  const group = withDomain(anywhere, domain);
+  const members = { spec: object.spec, status, tasks: placed, nowMs };
+  const group = besideMembers(world, anywhere, members);
   const closure = gatherClosure(world, { kind, job: stored }, nowMs);
   const allowed = decideStartsAllowed(stored, closure, placed);
   const hold = whyClaimsHold(claims, own) ?? allowed.why;
   const former = formerAnywhere && {
     ...atMost(formerAnywhere, allowed.starts),
-    group: withDomain(formerAnywhere.group, domain),
+    group: besideMembers(world, formerAnywhere.group, members),
   };
   const { generation = 0 } = object.metadata;
   const gang = decideGang({ spec: object.spec, status, generation, tasks: placed, nowMs });
   const roles = { ...gatherJobPolicy(world), closure };
-  const ownFault = withRecheck(decideJobFault(object, anywhere, roles), nowMs) ?? refusalBy(trial);
+  const ownFault = withRecheck(decideJobFault(object, group, roles), nowMs) ?? refusalBy(trial);
   // If neither template can start, the user has to correct the requested template.
   const fault = ownFault ? { ...ownFault, ...refusal } : gang.fault;
   const storedSince = options.isWaitOver === true ? undefined : status.pending?.since;

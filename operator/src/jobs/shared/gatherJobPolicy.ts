@@ -1,3 +1,4 @@
+import { poolNamed } from '../../../../common/schema/poolTable.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { reservedIn } from '../../reservations/reservedByAgent.ts';
 import type { World } from '../../runtime/world.ts';
@@ -8,5 +9,6 @@ import type { JobPolicy } from './decideJobFault.ts';
 export const gatherJobPolicy = (world: World): JobPolicy => ({
   ...roleTableOf(world.roles.list(), world.quotas.list()),
   gangRoom: (group) => (world.canGrow ? Number.POSITIVE_INFINITY : gatherGangRoom(world, group)),
+  hasPool: (name) => poolNamed(world.pools.list(), name) !== undefined,
   reserved: () => reservedIn(world.reservations.list()),
 });

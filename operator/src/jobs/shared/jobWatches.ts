@@ -36,17 +36,19 @@ export const watchRecordsAndLimits = (world: World, jobs: CacheReader<JobObject>
  * When a role or a quota changes, enqueues the jobs of the same top-level role, and all jobs that may
  * be waiting for something. When a reservation changes, enqueues the jobs that have a limit and the
  * same top-level role: a refinement also takes from its parent. When a namespace gains or loses a
- * role, enqueues the jobs in `*`.
+ * role, enqueues the jobs in `*`. When a Pool changes, enqueues gangs and the jobs that list pools.
  */
 export function watchRoles<Job extends JobObject | CronJobObject>(
-  { roles, quotas, reservations, namespaces }: World,
+  { roles, quotas, reservations, namespaces, pools }: World,
   jobs: CacheReader<Job>,
   roleOf: (job: Job) => string,
 ): Watch[] {
   const limitedJobsNear = (role: string): readonly string[] => {
     const [top = role] = role.split('/');
     const limited = roleTableOf(roles.list(), quotas.list()).specs.filter(
-      ({ path, limits }) => isWithin(path, top) && Object.keys(limits).length > 0,
+      (spec) =>
+        isWithin(spec.path, top) &&
+        [spec, ...(spec.pools ?? [])].some(({ limits }) => Object.keys(limits).length > 0),
     );
     if (limited.length === 0) return [];
     return jobs
@@ -72,10 +74,23 @@ export function watchRoles<Job extends JobObject | CronJobObject>(
     watch(changesOf(quotas), (event) =>
       isQuotaChange(event) ? jobsNear(event.object.spec.role) : [],
     ),
+    watch(changesOf(pools), (event) =>
+      isSpecChange(event)
+        ? jobs
+            .list()
+            .filter(readsPools)
+            .map((job) => cacheKey(job.metadata))
+        : [],
+    ),
     watch(changesOf(reservations), (event) =>
       isReservationChange(event) ? limitedJobsNear(event.object.spec.role) : [],
     ),
   ];
+}
+
+function readsPools({ spec }: JobObject | CronJobObject): boolean {
+  const { pools, gang } = 'jobTemplate' in spec ? spec.jobTemplate.spec : spec;
+  return (pools ?? gang) !== undefined;
 }
 
 /** A Namespace may name a Role before that exists, so every new or deleted Role counts. */

@@ -1,11 +1,13 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import {
+  NODES,
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
 } from '../../../../common/schema/kubeKinds.ts';
 import type { PersistentVolumeClaim } from '../../../../common/schema/kubeObjects.ts';
 import {
   API_VERSION,
+  POOLS,
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
@@ -214,6 +216,21 @@ describe('a gang', () => {
   });
   beforeEach(() => {
     all.node('node-2', { cpu: '4', memory: '8Gi', pods: '20' });
+  });
+
+  test('starts in the first listed pool that has room for all instances', async () => {
+    all.make(POOLS, 'host', { byLabel: 'host' });
+    for (const name of ['node-1', 'node-2'])
+      all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { host: name } } });
+    all.pod(taskPod({ status: RUNNING }));
+    const pools = ['host/node-1', 'host/node-2'];
+    expect((await ask('1', { ...gang(3), pools })).starts).toEqual([
+      { agent: 'node-1', instances: 3 },
+    ]);
+    expect((await ask('1', { ...gang(4), pools })).starts).toEqual([
+      { agent: 'node-2', instances: 4 },
+    ]);
+    expect((await ask('1', gang(5))).why).toContain('fit only across pools');
   });
 
   test('starts all instances or none, within one domain', async () => {

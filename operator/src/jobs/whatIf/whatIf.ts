@@ -32,7 +32,7 @@ import { type ClaimsVerdict, startsOf, withClaims } from '../claims/decideClaims
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
 import { decideGangBlocked } from '../gang/decideGangBlocked.ts';
-import { gatherDomain, withDomain } from '../gang/gangDomain.ts';
+import { besideMembers } from '../gang/gangDomain.ts';
 import { countPerAgent } from '../perAgent/gatherPerAgent.ts';
 import { decideStartsAllowed } from '../shared/decideClosure.ts';
 import { decideJobFault } from '../shared/decideJobFault.ts';
@@ -43,7 +43,7 @@ import { groupOf } from '../shared/groupOf.ts';
 import { hostnameOf } from '../shared/hostnameOf.ts';
 import { refusalText, tryImagined } from './tryImagined.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
-import { allOrNone, inBestDomain } from './whatIfGang.ts';
+import { allOrNone, inBestPlace } from './whatIfGang.ts';
 
 export interface WhatIfOptions {
   readonly world: World;
@@ -87,9 +87,11 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     ? await gatherClaims(options, namespace, withoutClaimedVolumes(job.spec, job))
     : undefined;
   const trial = await tryImagined(options, imagined);
-  const group = withClaims(withBudget(world, groupOf(kind, job, { trial })), claims);
+  const anywhere = withClaims(withBudget(world, groupOf(kind, job, { trial })), claims);
   // The caller chooses the uid, but was authorized only for this namespace.
   const tasks = tasksOf(world, uid ?? '').filter(({ pod }) => pod.metadata.namespace === namespace);
+  const members = { spec: job.spec, tasks, nowMs: clock.nowMs(), isImagined: true };
+  const group = besideMembers(world, anywhere, members);
   const live = tasks.filter((task) => !task.terminal);
   const desired = isPerAgent(job)
     ? countPerAgent(world, group, tasks)
@@ -149,10 +151,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     podSlots: allocation.podSlots(),
   });
   // Instances are placed one by one, and `allOrNone` then applies the rule of a gang.
-  const { gang: _gang, ...single } =
-    together > 0
-      ? inBestDomain(simulation, open, pending)
-      : withDomain(open, gatherDomain(world, job.spec, tasks, nowMs));
+  const { gang: _gang, ...single } = together > 0 ? inBestPlace(simulation, open, pending) : open;
   const request = {
     world,
     group: single,

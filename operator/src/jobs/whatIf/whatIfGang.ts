@@ -1,16 +1,39 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf, poolsToTry } from '../../../../common/model/pools.ts';
+import { poolsAmong } from '../../allocator/poolRoles.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
-import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import { copiesIn, fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { Simulation } from '../../placement/simulation.ts';
 import { largestDomains, withDomain } from '../gang/gangDomain.ts';
+import { inGangPools } from '../gang/gangPools.ts';
 import type { WhatIf } from './types.ts';
 
 /** Each trial reads every agent, so only the domains with the most free resources are tried. */
 const MAX_TRIED_DOMAINS = 8;
 
+/** Confines a gang to the first pool with room for all of `pending`, or else with the most room. */
+export function inBestPlace(
+  simulation: Simulation,
+  group: TaskGroup,
+  pending: readonly PendingTask[],
+): TaskGroup {
+  if (!group.gang?.choosesPool) return inBestDomain(simulation, group, pending);
+  const context = simulation.contextOf(group);
+  const agents = simulation.hosts
+    .map(({ agent }) => agent)
+    .filter((agent) => fitsWhenEmpty(agent, context));
+  // The place of a single task shows which of the pools of equal order the ranking prefers.
+  const [first] = tryStarts(simulation, group, pending.slice(0, 1));
+  const preferred = agents.filter(({ id }) => id === first).map(poolOf);
+  const groups = [...preferred, ...poolsToTry(poolsAmong(agents), group.constraints)].map(
+    ({ name }) => inBestDomain(simulation, withDomain(group, inGangPools([name])), pending),
+  );
+  return withMostStarts(simulation, groups, pending) ?? group;
+}
+
 /** Confines a group to the topology domain in which most of `pending` would start. */
-export function inBestDomain(
+function inBestDomain(
   simulation: Simulation,
   group: TaskGroup,
   pending: readonly PendingTask[],
@@ -26,18 +49,32 @@ export function inBestDomain(
     )
       room.set(value, (room.get(value) ?? 0) + copiesIn(resources, group.resources));
   }
-  let best = { group, starts: -1 };
-  for (const domain of largestDomains(attribute, room).slice(0, MAX_TRIED_DOMAINS)) {
-    const tried = withDomain(group, domain);
-    const starts = decideStarts(
-      simulation,
-      pending.map((task) => ({ ...task, group: tried })),
-    ).length;
-    for (let step = 0; step < starts; step++) simulation.undo();
-    if (starts > best.starts) best = { group: tried, starts };
+  const domains = largestDomains(attribute, room).slice(0, MAX_TRIED_DOMAINS);
+  const groups = domains.map((domain) => withDomain(group, domain));
+  return withMostStarts(simulation, groups, pending) ?? group;
+}
+
+function withMostStarts(
+  simulation: Simulation,
+  groups: readonly TaskGroup[],
+  pending: readonly PendingTask[],
+): TaskGroup | undefined {
+  let best = { group: groups[0], starts: 0 };
+  for (const group of groups) {
+    const starts = tryStarts(simulation, group, pending).length;
+    if (starts > best.starts) best = { group, starts };
     if (starts === pending.length) break;
   }
   return best.group;
+}
+
+function tryStarts(simulation: Simulation, group: TaskGroup, pending: readonly PendingTask[]) {
+  const agents = decideStarts(
+    simulation,
+    pending.map((task) => ({ ...task, group })),
+  );
+  for (const _agent of agents) simulation.undo();
+  return agents;
 }
 
 /** Corrects the answer for a gang without tasks: it starts and preempts for all, or for none. */

@@ -1,8 +1,11 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { byOrder, poolOf } from '../../../../common/model/pools.ts';
 import { times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { leftOver } from '../jobPlaces.ts';
+import { stepRank } from '../poolSteps.ts';
 import { quotaVeto } from '../quotaChecks.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../roomWhenEmpty.ts';
 import { countedSentence } from '../vetoes.ts';
@@ -19,30 +22,60 @@ import { compareDamage } from './victimOrder.ts';
 /** The search stops once it has found this many topology domains that fit the whole gang. */
 const MAX_DOMAINS_COMPARED = 4;
 
+type Domain = readonly AllocatorAgent[];
+
 /**
- * Groups the agents by the gang's topology domain. If a member of the gang already has an agent,
- * returns only the domain of that agent.
+ * Groups the agents by the gang's pool and topology domain. If a member of the gang already has an
+ * agent, returns only the domain of that agent.
  */
 export function domainsOf(
   forecast: Forecast,
-  agents: readonly AllocatorAgent[],
-  { topologyKey, members: [member] }: Whole,
-): readonly (readonly AllocatorAgent[])[] {
-  if (topologyKey === undefined) return [agents];
-  const fixed = member && forecast.agents.get(member)?.attributes[topologyKey];
-  return [...Map.groupBy(agents, ({ attributes }) => attributes[topologyKey])]
-    .filter(([value]) => value !== undefined && value === (fixed ?? value))
-    .sort(([left = ''], [right = '']) => comparePaths(left, right))
-    .map(([, inDomain]) => inDomain);
+  agents: Domain,
+  { topologyKey, choosesPool, members: [id] }: Whole,
+): readonly Domain[] {
+  const member = id && forecast.agents.get(id);
+  const divide = (some: Domain, valueOf: (agent: AllocatorAgent) => string | undefined) => {
+    const fixed = member && valueOf(member);
+    return [...Map.groupBy(some, valueOf)]
+      .filter(([value]) => value !== undefined && value === (fixed ?? value))
+      .sort(([left = ''], [right = '']) => comparePaths(left, right))
+      .map(([, inDomain]) => inDomain);
+  };
+  const pools = choosesPool ? divide(agents, (agent) => poolOf(agent).name) : [agents];
+  if (topologyKey === undefined) return pools;
+  return pools.flatMap((inPool) => divide(inPool, ({ attributes }) => attributes[topologyKey]));
+}
+
+const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): number =>
+  stepRank(poolOf(agent), group);
+
+const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) => [
+  stepOf(group, agent),
+  -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
+  forecast.unusedDevicesOn(agent.id, group),
+];
+
+/** Sorts domains by the order of their pools. Among equals, the best agent of each decides. */
+function inPoolOrder(forecast: Forecast, group: TaskGroup, domains: readonly Domain[]): Domain[] {
+  const rankOf = (agents: Domain) =>
+    agents
+      .map((agent) => preferenceFor(forecast, group, agent))
+      .reduce((best, rank) => (compareDamage(rank, best) < 0 ? rank : best));
+  return domains
+    .map((agents) => ({ agents, rank: rankOf(agents), pool: poolOf(agents[0]) }))
+    .sort((left, right) => compareDamage(left.rank, right.rank) || byOrder(left.pool, right.pool))
+    .map(({ agents }) => agents);
 }
 
 /**
  * Finds room for `wanted.tasks` members of a gang in one topology domain. Either all of these
  * members get room, or none does.
  *
- * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances.
+ * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances. Then
+ *    the order of the pools decides.
  * 2. Take the first domain that has enough room without victims.
- * 3. Otherwise allow victims. Take the domain where the evictions do the least harm (`damageOf`).
+ * 3. Otherwise allow victims. In the first pools where they help, take the domain where the
+ *    evictions do the least harm (`damageOf`).
  */
 export function draftGang(
   state: PreemptionState,
@@ -54,12 +87,13 @@ export function draftGang(
   // topology domain, which may be too small. So try each list in `allowed` in two ways: undivided,
   // and divided by the topology key of the affinity.
   const near = { topologyKey: group.placement?.podAffinity[0]?.topologyKey, members: [] };
-  const domains = allowed.flatMap((agents) =>
+  const { waiting = wanted.tasks, choosesPool } = wanted.whole ?? {};
+  const ordered = choosesPool ? inPoolOrder(state.forecast, group, allowed) : allowed;
+  const domains = ordered.flatMap((agents) =>
     near.topologyKey === undefined
       ? [agents]
       : [agents, ...domainsOf(state.forecast, agents, near)],
   );
-  const { waiting = wanted.tasks } = wanted.whole ?? {};
   const counting = { cluster: state.forecast.cluster, enough: waiting };
   const tooSmall = new Set(
     domains.filter((agents) => roomWhenEmpty(agents, group, counting) < waiting),
@@ -89,6 +123,7 @@ export function draftGang(
     }
   const damageOf = ({ rules, agents }: (typeof tried)[number]) => [
     Number(tooSmall.has(agents)),
+    choosesPool ? stepOf(group, agents[0]) : 0,
     ...state.order.damageOf([...rules.keys()]),
   ];
   const [best] = whole().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
@@ -98,15 +133,30 @@ export function draftGang(
     nothing.changesAtMs,
   );
   const all = { ...group, resources: times(group.resources, wanted.tasks) };
-  const veto = quotaVeto(state.forecast.quota, all);
-  const ofQuota =
-    veto?.limitOf &&
-    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource} now`;
+  const ofQuota = describeLimits(state.forecast, all, ordered);
   const noPlan = {
     ...whyNoGang(wanted, tried, ofQuota ?? describeLack(state.forecast, group, nearest)),
     briefly: whyNoGang(wanted, tried, ofQuota ?? '').why,
   };
   return { ...nothing, drafts: [], noPlan, changesAtMs };
+}
+
+/** Names the limit of the cluster, or else of the first pool, that is too low for `all` members. */
+function describeLimits(
+  { quota }: Forecast,
+  all: TaskGroup,
+  domains: readonly Domain[],
+): string | undefined {
+  const pools = domains.map(poolsAmong).flatMap((among) => (among.length === 1 ? among : []));
+  const requests = [
+    all,
+    ...Array.from(new Set(pools.map(({ name }) => name)), (pool) => ({ ...all, pool })),
+  ];
+  const veto = requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
+  const where = veto?.pool === undefined ? '' : ` in pool ${veto.pool}`;
+  return (
+    veto && `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${where} now`
+  );
 }
 
 /**
@@ -134,7 +184,8 @@ function describeLack(forecast: Forecast, group: TaskGroup, { obstacles }: FreeR
 function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: string): NoPlan {
   const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
-  const where = whole?.topologyKey === undefined ? '' : ` within one ${whole.topologyKey}`;
+  const bounds = [whole?.choosesPool ? 'pool' : [], whole?.topologyKey ?? []].flat();
+  const where = bounds.length === 0 ? '' : ` within one ${bounds.join(' and one ')}`;
   const why = `the gang waits until there is room and quota for ${instances}${where}${lack}`;
   return blocked === undefined
     ? { kind: 'waiting', why }
@@ -157,10 +208,8 @@ function draftFreeRoom(
   count: number,
   agents: readonly AllocatorAgent[],
 ): FreeRoom {
-  const { rules } = forecast.contextOf(group);
   const rankOf = (agent: AllocatorAgent): readonly number[] => [
-    -(rules?.nodePoints(agent.id) ?? 0),
-    forecast.unusedDevicesOn(agent.id, group),
+    ...preferenceFor(forecast, group, agent),
     Number(forecast.leavingFrom(agent.id).length > 0),
     leftOver(forecast.hostFor(agent, group), group),
   ];

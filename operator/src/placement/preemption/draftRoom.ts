@@ -23,6 +23,8 @@ export interface Wanted extends Terms {
 export interface Whole {
   /** If set, all members must run on agents that have the same value of this attribute. */
   readonly topologyKey?: string | undefined;
+  /** True if all members must run in one pool. */
+  readonly choosesPool?: true | undefined;
   /**
    * The agents on which other members of the gang already run or have a hold. New members must be
    * placed in the same topology domain as these agents.

@@ -14,11 +14,11 @@ interface Question {
 
 /** Whether a pass would find room for `minCount` members of a gang without stopping any task. */
 export function hasRoomForGang(tools: PlanTools, group: TaskGroup): boolean {
-  const { minCount: tasks = 1, topologyKey } = group.gang ?? {};
+  const { minCount: tasks = 1 } = group.gang ?? {};
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), { group, tasks });
   releaseOwnParts(state, group, tasks);
   const { kept } = splitGatherers(tools, state, group);
-  const wanted = { tasks, whole: { topologyKey, members: [] }, stopsNothing: true };
+  const wanted = { tasks, whole: { ...group.gang, members: [] }, stopsNothing: true };
   return state.gathered.beside(kept, () => decidePreemption(state, group, wanted)).plans.length > 0;
 }
 

@@ -152,7 +152,10 @@ export class Launches {
     // Pin the task to the chosen agent if the user wrote constraints in the workload.
     // kube-scheduler may be the one to bind the Pod, and it does not enforce those constraints.
     // Constraints from volume and device claims need no pinning: kube-scheduler enforces them.
-    const isOnlyHere = constraints.some(isWritten);
+    // `pinPlaced` has turned the derived rules about pools into node affinity.
+    const isOnlyHere = constraints.some(
+      (rule) => isWritten(rule) && !(rule.isPoolList ?? rule.isPoolWait ?? rule.ofGang),
+    );
     const more = isEmpty(added) ? {} : { added };
     return { task: taskId(taskKey(task)), resources, revocable, pod, isOnlyHere, ...more };
   }

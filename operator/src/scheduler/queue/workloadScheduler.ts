@@ -23,6 +23,7 @@ import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
 import type { LedgerNews, OwnScheduler, Round } from '../../offers/ownScheduler.ts';
 import type { UnplacedSuccessor } from '../../placement/decideReplaceable.ts';
+import { pinPlaced } from '../../placement/gather/pinToPools.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import type { Placement } from '../../placement/matcher.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
@@ -229,9 +230,11 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
 
   #launch(round: Round, demand: Demand, placement: Placement): void {
     const { task } = demand;
+    const { world, loop } = this.#options;
     const group = withoutPoolWait(task.group);
     const own = group === task.group ? demand : { ...demand, task: { ...task, group } };
-    const pod = (this.#queue.get(task.group.jobKey) as Workload).buildPod(own);
+    const built = (this.#queue.get(task.group.jobKey) as Workload).buildPod(own);
+    const pod = pinPlaced({ world, allocation: loop.state }, built, placement);
     round.launch(this.#launches.begin(task, placement.agent, pod), placement, (result) => {
       if (result.kind === 'created') this.#noteStarted(taskKey(task), task.group);
       if (result.kind === 'failed') this.#noteFailure(taskKey(task), result.failure);

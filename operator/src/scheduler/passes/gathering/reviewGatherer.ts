@@ -1,4 +1,5 @@
 import { fits } from '../../../../../common/model/resources.ts';
+import { gangDomainOf } from '../../../placement/gangStarts.ts';
 import { checkPlaces, type PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { placesOf } from '../../records/gatheringRecords.ts';
@@ -40,9 +41,8 @@ export function reviewGatherer(
     .map(({ hold }) => hold);
   const members = membersOf(state, group);
   const isForming = forecast.stayingOf(group.jobUid).length === 0;
-  const key = group.gang?.topologyKey;
   const domains = new Set(
-    places.map(({ agent }) => key && forecast.agents.get(agent)?.attributes[key]),
+    places.map(({ agent }) => gangDomainOf(group.gang, forecast.agents.get(agent)?.attributes)),
   );
   if (domains.size > 1) return { kind: 'end' };
   const superseded = record.phase === 'Starting' ? gatherer.superseded : [];

@@ -1,0 +1,148 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { DEFAULT_POOL, POOL_ATTRIBUTE, poolsToTry } from '../../../../common/model/pools.ts';
+import { amountOf, type Resources } from '../../../../common/model/resources.ts';
+import { isWithin } from '../../../../common/model/rolePaths.ts';
+import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
+import { poolForLabels, poolNamed } from '../../../../common/schema/poolTable.ts';
+import { poolsWithQuota, rolesIn } from '../../allocator/poolRoles.ts';
+import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
+import type { RoleConsumption, RoleSpec } from '../../allocator/types.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { isGated } from '../../tasks/agentOfPod.ts';
+import { type Pin, pinnedAffinity, withPin } from '../../tasks/pin.ts';
+import { brokenConstraint } from '../constraints.ts';
+import { decidePin, type PinInput } from '../decidePin.ts';
+import type { Placement } from '../matcher.ts';
+import { readPlacement } from '../podRules/placementOf.ts';
+import type { SeenCluster } from '../podRules/seen.ts';
+import { Spreading } from '../podRules/spreading.ts';
+import { isPossibleNode, poolOfNode, possiblePools } from './possibleNodes.ts';
+import { seenNodeOf } from './seenCluster.ts';
+
+// A nomination is only a hint. So a Pod that kube-scheduler binds is pinned: its node affinity
+// excludes the pools that its rules forbid, and those whose quotas nobody has checked for it.
+
+interface PinSources {
+  readonly world: Pick<World, 'nodes' | 'agents' | 'pools'>;
+  readonly allocation: {
+    roles(): readonly RoleSpec[];
+    cluster(): SeenCluster;
+    lastTotals(): { readonly consumption: RoleConsumption };
+  };
+}
+
+const poolRulesOf = ({ constraints }: TaskGroup) =>
+  constraints.filter(({ attribute, isPoolWait }) => attribute === POOL_ATTRIBUTE && !isPoolWait);
+
+const allowsPool = (group: TaskGroup, pool: string): boolean =>
+  !brokenConstraint(poolRulesOf(group), { [POOL_ATTRIBUTE]: pool }, () => 0);
+
+const concerns = (quota: Resources, { resources }: TaskGroup): boolean =>
+  Object.keys(quota).some((name) => amountOf(resources, name) > 0);
+
+/** True if a limit of the task's role, or a guarantee of another, could forbid it in the pool. */
+const needsCheck = (roles: readonly RoleSpec[], group: TaskGroup, pool: string): boolean =>
+  poolsWithQuota(roles).has(pool) &&
+  rolesIn(roles, pool).some(({ path, limits, guarantees }) =>
+    concerns(isWithin(group.role, path) ? limits : guarantees, group),
+  );
+
+/** Returns the Pod of a placed task with the pin that it needs, if any. */
+export function pinPlaced(
+  sources: PinSources,
+  pod: Pod,
+  { task, agent }: Pick<Placement, 'task' | 'agent'>,
+): Pod {
+  const { world, allocation } = sources;
+  const node = world.nodes.get({ name: agent });
+  if (world.pools.size === 0 || node === undefined) return pod;
+  const { group, ownGroup } = task;
+  const chosen = poolOfNode(node);
+  const isMoved = ownGroup !== undefined && !isPossibleNode(world, ownGroup, node);
+  const target = isMoved ? possiblePools(world, ownGroup).get(chosen) : node;
+  if (target === undefined) {
+    const own = ownGroup ?? group;
+    const use = allocation.lastTotals().consumption;
+    const fitsIn = (pool: string) => fitsPoolLimits(use, own, pool);
+    return (
+      pinUnplaced(sources, pod, own, fitsIn) ?? pinUnplaced(sources, pod, own, () => true) ?? pod
+    );
+  }
+  const isOpen = (pool: string): boolean =>
+    !group.gang?.choosesPool &&
+    allowsPool(ownGroup ?? group, pool) &&
+    !needsCheck(allocation.roles(), group, pool);
+  const pin = pinFor(sources, pod, {
+    group: ownGroup ?? group,
+    labels: target.metadata.labels ?? {},
+    isSafe: (pool) => pool === chosen || isOpen(pool),
+  });
+  return pin.length === 0 || breaksSpread(sources, pod, pin, target) ? pod : withPin(pod, pin);
+}
+
+export const fitsPoolLimits = (
+  use: RoleConsumption,
+  { role, resources }: Pick<TaskGroup, 'role' | 'resources'>,
+  pool: string,
+): boolean => limitExcesses(consumptionIn(use, pool), role, resources).length === 0;
+
+/**
+ * Pins a Pod whose node its scheduler chooses to the pools that have quota for it. Returns undefined
+ * if none of its pools has. If no node suits the Pod, pools without nodes count too.
+ */
+export function pinUnplaced(
+  sources: PinSources,
+  pod: Pod,
+  group: TaskGroup,
+  hasQuota: (pool: string) => boolean,
+): Pod | undefined {
+  const { world } = sources;
+  const isSafe = (pool: string): boolean => allowsPool(group, pool) && hasQuota(pool);
+  if (world.pools.size === 0) return isSafe(DEFAULT_POOL.name) ? pod : undefined;
+  const nodes = possiblePools(world, group);
+  const objects = world.pools.list();
+  const names =
+    nodes.size > 0
+      ? [...nodes.keys()]
+      : (pod.guest?.pools ?? [DEFAULT_POOL.name, ...objects.map(({ metadata }) => metadata.name)]);
+  const pools = names.filter(isSafe).flatMap((name) => poolNamed(objects, name) ?? []);
+  const [first] = poolsToTry(pools, group.constraints);
+  if (first === undefined) return undefined;
+  const labels = nodes.get(first.name)?.metadata.labels ?? first.selector;
+  const pin = pinFor(sources, pod, { group, labels, isSafe });
+  return pin.length === 0 ? pod : withPin(pod, pin);
+}
+
+function pinFor(
+  { world, allocation }: PinSources,
+  pod: Pod,
+  { group, labels, isSafe }: Pick<PinInput, 'labels' | 'isSafe'> & { readonly group: TaskGroup },
+): Pin {
+  if (!isGated(pod) && !hasAdmissionGate(pod)) return [];
+  const objects = world.pools.list();
+  const named = [
+    ...poolsWithQuota(allocation.roles()),
+    ...poolRulesOf(group).flatMap(({ values = [] }) => values),
+  ];
+  // Beyond `MAX_POOLS`, the labels of a node name another pool than the one that it is in.
+  const { name: own } = poolForLabels(objects, labels) ?? DEFAULT_POOL;
+  const pin = decidePin({ objects, labels, named, isSafe: (pool) => pool === own || isSafe(pool) });
+  return pin.filter(
+    ({ key }) => labels[key] === undefined || pod.spec.nodeSelector?.[key] !== labels[key],
+  );
+}
+
+/**
+ * Topology spread counts only the nodes that a Pod's affinity allows. If kube-scheduler would refuse
+ * the chosen node because of the pin, the Pod gets none, and `TakeBackController` guards the limits.
+ */
+function breaksSpread({ allocation }: PinSources, pod: Pod, pin: Pin, node: Node): boolean {
+  if (pod.spec.topologySpreadConstraints === undefined) return false;
+  const spec = { ...pod.spec, affinity: { nodeAffinity: pinnedAffinity(pod, pin) } };
+  const pinned = readPlacement({ ...pod, spec }, pod.metadata.namespace ?? '');
+  return (
+    new Spreading(pinned, pinned.spread, allocation.cluster()).faultOn(seenNodeOf(node)) !==
+    undefined
+  );
+}

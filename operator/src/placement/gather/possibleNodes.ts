@@ -1,0 +1,47 @@
+import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import type { Node } from '../../../../common/schema/kubeObjects.ts';
+import { attributesOf, nodeCapacity } from '../../capacity/agents.ts';
+import type { World } from '../../runtime/world.ts';
+import { brokenConstraint } from '../constraints.ts';
+import { groupPlacement } from '../groupPlacement.ts';
+import { nodeFaultFor } from '../podRules/placementRules.ts';
+import { seenNodeOf } from './seenCluster.ts';
+
+type Sources = Pick<World, 'nodes' | 'agents'>;
+
+export const poolOfNode = (node: Node): string => poolOf(node.status).name;
+
+/** Returns the present pool of an agent; undefined if there is no such node. */
+export function poolOfAgent({ nodes }: Pick<World, 'nodes'>, name: string): string | undefined {
+  const node = nodes.get({ name });
+  return node && poolOfNode(node);
+}
+
+/**
+ * Whether a task of the group could run on the node if that were empty and healthy. Rules that
+ * depend on other Pods do not count.
+ */
+export function isPossibleNode({ agents }: Sources, group: TaskGroup, node: Node): boolean {
+  const seen = seenNodeOf(node);
+  const taints = seen.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
+  if (!fits(group.resources, nodeCapacity(node))) return false;
+  if (nodeFaultFor(groupPlacement(group), { ...seen, taints }) !== undefined) return false;
+  const lasting = group.constraints.filter(
+    (rule) => isWritten(rule) || (rule.claim !== undefined && rule.operator === 'In'),
+  );
+  return (
+    lasting.length === 0 ||
+    !brokenConstraint(lasting, attributesOf(node, agents.get(node.metadata)), () => 0)
+  );
+}
+
+/** Returns the pools in which a task of the group could run, each with one such node. */
+export function possiblePools(world: Sources, group: TaskGroup): ReadonlyMap<string, Node> {
+  const pools = new Map<string, Node>();
+  for (const node of world.nodes.list())
+    if (!pools.has(poolOfNode(node)) && isPossibleNode(world, group, node))
+      pools.set(poolOfNode(node), node);
+  return pools;
+}
