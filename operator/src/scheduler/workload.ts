@@ -41,6 +41,8 @@ export interface Workload<Task extends Demand = Demand> {
   /** Preemption tries to leave the workload at least this many ready tasks. */
   readonly minAvailable?: number | undefined;
   readonly gang?: TaskGroup['gang'];
+  /** The placement rules that the workload's Pods do not show. */
+  readonly rules?: Pick<TaskGroup, 'constraints' | 'needsLinux'>;
   /** True while an update or a rollback replaces the workload's tasks. */
   readonly isUpdating?: boolean;
   /**
@@ -94,8 +96,8 @@ export interface Workloads {
    */
   gathering(): readonly Workload[];
   /**
-   * A counter that changes whenever the tier, priority, gang or `minAvailable` of any workload may
-   * have changed.
+   * A counter that changes whenever the tier, priority, gang, rules or `minAvailable` of any workload
+   * may have changed.
    */
   readonly version: number;
 }

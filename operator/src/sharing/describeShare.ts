@@ -16,7 +16,7 @@ export function describeShare(
   book: ShareBook,
   waiting: TaskClass,
   canHelp: (role: string) => boolean,
-  { isBlocked = false } = {},
+  { isBlocked = false, pool }: { isBlocked?: boolean; pool?: string | undefined } = {},
 ): string | undefined {
   if (waiting.tier !== 'preemptible') return undefined;
   const taker = new Taker(book, waiting);
@@ -37,7 +37,8 @@ export function describeShare(
   );
   const borrowers = `${nameRoles(roles)} ${roles.length === 1 ? 'borrows' : 'borrow'}`;
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
-  const fact = `role ${waiting.role} is below its ${owed} while ${borrowers} capacity`;
+  const where = pool === undefined ? '' : ` in pool ${pool}`;
+  const fact = `role ${waiting.role} is below its ${owed}${where} while ${borrowers} capacity`;
   if (taker.ruleFor(first) === undefined) return `${fact}, ${howToTurnOn(level)}`;
   return isBlocked ? fact : `${fact}, ${whenItComes(level)}`;
 }

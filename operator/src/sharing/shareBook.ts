@@ -1,3 +1,4 @@
+import { entryOf } from '../../../common/model/memo.ts';
 import {
   add,
   max,
@@ -14,10 +15,31 @@ import { type CountedClass, counted, type Filling, fill, type TaskClass } from '
 /** Whether a class is beyond each bound, for the takers whose paths part from its own at `parent`. */
 type Excesses = { readonly parent: string | undefined } & { [cover in Cover]?: boolean };
 
+/** What the book of one pool knows beyond its entitlements. */
+interface PoolScope {
+  /** See `PoolShare.belonging`. */
+  readonly belonging: ReadonlyMap<string, number>;
+  /** The roles with the pool's own guarantees, without any part of the cluster's. */
+  readonly written: readonly RoleSpec[];
+  readonly cluster: {
+    readonly roles: readonly RoleSpec[];
+    readonly pools: ReadonlyMap<string, ShareBook>;
+    in(pool: string): ShareBook;
+    heldBy(path: string): Resources;
+  };
+}
+
 /** Compares the tasks of each role with its entitlement, while tasks are removed and placed. */
 export class ShareBook {
   readonly roles: readonly RoleSpec[];
   readonly entitlements: Entitlements;
+  /** Unset in a cluster without Pools. */
+  readonly scope: PoolScope | undefined;
+  /** The sums of the misplaced tasks, by their list of pools. */
+  readonly #misplaced = new Map<
+    string,
+    { pools: readonly string[]; held: Map<string, Resources> }
+  >();
   readonly #unread: Map<string, readonly CountedClass[]>;
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
@@ -31,7 +53,9 @@ export class ShareBook {
     roles: readonly RoleSpec[],
     entitlements: Entitlements,
     running: readonly CountedClass[],
+    scope?: PoolScope,
   ) {
+    this.scope = scope;
     this.roles = roles;
     this.entitlements = entitlements;
     this.#unread = Map.groupBy(running, ({ role }) => topOf(role));
@@ -47,8 +71,9 @@ export class ShareBook {
 
   /** Adds tasks of a class, or removes them if `by` is negative. */
   change(taskClass: TaskClass, by: number): void {
-    const { role, key } = taskClass;
+    const { role, key, pools } = taskClass;
     this.#read(role);
+    const misplaced = this.misplacedOf(taskClass);
     const classes = this.#classes.get(role) ?? new Map<string, CountedClass>();
     const size = max(taskClass.resources, classes.get(key)?.resources ?? {});
     classes.set(key, counted(taskClass, (classes.get(key)?.count ?? 0) + by, size));
@@ -56,9 +81,24 @@ export class ShareBook {
     this.#fillings.delete(role);
     for (const judged of this.#judgedUnder.get(topOf(role))?.splice(0) ?? [])
       this.#excesses.delete(judged);
-    const amounts = times(taskClass.resources, Math.abs(by));
-    for (const path of pathAndAncestors(ownPath(role)))
-      this.#held.set(path, (by > 0 ? add : subtract)(this.#held.get(path) ?? {}, amounts));
+    charge(this.#held, taskClass, by);
+    if (pools === undefined || this.misplacedOf(taskClass) === misplaced) return;
+    const { held } = entryOf(this.#misplaced, pools.join(), () => ({ pools, held: new Map() }));
+    charge(held, taskClass, this.misplacedOf(taskClass) - misplaced);
+  }
+
+  /** Returns how many tasks of a class run here although they are entitled in another pool. */
+  misplacedOf(taskClass: TaskClass): number {
+    const belonging = this.scope?.belonging.get(taskClass.key);
+    return belonging === undefined ? 0 : Math.max(0, this.countOf(taskClass) - belonging);
+  }
+
+  /** Like `heldBy`, but without the misplaced tasks that can use a pool outside of `within`. */
+  keptBy(path: string, within: readonly string[] = []): Resources {
+    let kept = this.heldBy(path);
+    for (const { pools, held } of this.#misplaced.values())
+      if (leadsOutOf(pools, within)) kept = subtract(kept, held.get(path) ?? {});
+    return kept;
   }
 
   /** Returns the cache that all takers share, until a task under the same top-level role changes. */
@@ -115,7 +155,9 @@ export class ShareBook {
     const inner = COVERS[COVERS.indexOf(cover) - 1];
     return (fillings[cover] ??= fill(
       this.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
-      this.#classes.get(role)?.values() ?? [],
+      Array.from(this.#classes.get(role)?.values() ?? [], (all) =>
+        all.pools ? counted(all, all.count - this.misplacedOf(all)) : all,
+      ),
       inner && this.covered(role, inner),
     ));
   }
@@ -127,4 +169,15 @@ export class ShareBook {
     this.change(taskClass, -1);
     return isCovered;
   }
+}
+
+export const leadsOutOf = (
+  pools: readonly string[] = [],
+  within: readonly string[] = [],
+): boolean => pools.some((pool) => !within.includes(pool));
+
+function charge(sums: Map<string, Resources>, taskClass: TaskClass, by: number): void {
+  const amounts = times(taskClass.resources, Math.abs(by));
+  for (const path of pathAndAncestors(ownPath(taskClass.role)))
+    sums.set(path, (by > 0 ? add : subtract)(sums.get(path) ?? {}, amounts));
 }

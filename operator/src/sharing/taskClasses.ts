@@ -7,6 +7,10 @@ export interface TaskClass extends Pick<TaskGroup, 'role' | 'tier' | 'priority' 
   readonly key: string;
   /** The number of tasks that count only together: 1, or the minimum of a gang. */
   readonly minCount: number;
+  /** The pools of a *flexible* class, which can run in several, in the order of preference. */
+  readonly pools?: readonly string[] | undefined;
+  /** The pool in which the tasks run, where that matters. */
+  readonly pool?: string | undefined;
 }
 
 export interface CountedClass extends TaskClass {
@@ -21,14 +25,23 @@ export function classOf(
   return { key, role, tier, priority, resources, minCount: gang?.minCount ?? 1 };
 }
 
+export const flexible = <Class extends TaskClass>(
+  taskClass: Class,
+  pools: readonly string[],
+): Class => ({
+  ...taskClass,
+  key: `${taskClass.key} in ${pools.join()}`,
+  pools,
+});
+
 export const sizeKey = (size: Resources): string => Object.entries(size).map(String).sort().join();
 
 /** Returns a copy of a class with this count, and without any further fields. */
 export const counted = (
-  { key, role, tier, priority, resources, minCount }: TaskClass,
+  { key, role, tier, priority, resources, minCount, pools }: TaskClass,
   count: number,
   size = resources,
-): CountedClass => ({ key, role, tier, priority, resources: size, minCount, count });
+): CountedClass => ({ key, role, tier, priority, resources: size, minCount, pools, count });
 
 /** Adds up the counts of equal classes. In an update, a gang has the size of its larger template. */
 export function mergeClasses(classes: readonly CountedClass[]): CountedClass[] {
@@ -56,11 +69,12 @@ export const areSameClasses = (left: readonly CountedClass[], right: readonly Co
 export const usesDevices = ({ resources }: TaskClass): boolean =>
   Object.keys(resources).some(isDevice);
 
-/** The order in which classes fill an entitlement: by tier, priority, devices, then size. */
+/** The order in which classes fill an entitlement: by tier, priority, devices, fewer pools, size. */
 export const byPrecedence = (left: TaskClass, right: TaskClass): number =>
   TIER_RANK[right.tier] - TIER_RANK[left.tier] ||
   right.priority - left.priority ||
   Number(usesDevices(right)) - Number(usesDevices(left)) ||
+  (left.pools?.length ?? 1) - (right.pools?.length ?? 1) ||
   amountOf(right.resources, 'cpus') * right.minCount -
     amountOf(left.resources, 'cpus') * left.minCount ||
   amountOf(right.resources, 'mem') - amountOf(left.resources, 'mem') ||

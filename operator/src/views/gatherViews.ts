@@ -18,7 +18,7 @@ import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { Offer } from '../offers/types.ts';
 import { atOnce, inSlices, mapInSteps } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
-import type { ShareBook } from '../sharing/shareBook.ts';
+import type { ShareBooks } from '../sharing/shareBooks.ts';
 import { ownerKeyOfPod, shownJobOf } from '../tasks/shownJob.ts';
 import { gatedGuests, whyGated } from './gatedGuests.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
@@ -32,7 +32,7 @@ export interface ViewInput {
   /** If omitted, the usage of jobs is not measured. */
   readonly sizing?: Pick<SizingBook, 'of' | 'savesOf' | 'guests'>;
   /** Returns undefined while this process does not know the waiting tasks. */
-  readonly shares?: () => ShareBook | undefined;
+  readonly shares?: () => ShareBooks | undefined;
 }
 
 const SLICE_MS = 4;

@@ -63,8 +63,12 @@ export const victims = (books: Books): Check => ({
     if (makesWayForRollout(facts, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);
+    const hasPools = facts.pools.since(sinceMs).some(({ length }) => length > 0);
     const mayTake = (taker: Rank): boolean =>
-      ranks.some((rank) => outranks(taker, rank) || mayReclaim(taker, rank));
+      ranks.some(
+        (rank) =>
+          outranks(taker, rank) || mayReclaim(taker, rank) || (hasPools && mayMove(taker, rank)),
+      );
     if (frameworkRanks(facts).some(mayTake)) return;
     const waiters = waitersSince(facts, sinceMs).filter((waiter) => !isTooLarge(facts, waiter));
     const takers = waiters.filter(
@@ -98,6 +102,10 @@ const hasOwnBudget = ({ jobs }: Facts, { owner = '' }: PodRecord): boolean =>
 
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
+
+/** A task may move a misplaced task of its own role. The reference of `sharing/` knows which these are. */
+const mayMove = (taker: Rank, rank: Rank): boolean =>
+  taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
 
 /** The API server does not know what a framework waits for, so it may always want to reclaim. */
 const frameworkRanks = ({ api }: Facts): readonly Rank[] =>

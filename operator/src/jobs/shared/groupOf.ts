@@ -54,8 +54,7 @@ export function groupOf(
     tier,
     priority: spec.priority ?? 0,
     ...amountsOf(spec, admitted),
-    constraints: constraintsOf(spec),
-    ...(spec.podTemplate === undefined ? { needsLinux: true } : {}),
+    ...rulesOf(spec),
     ...(gang === undefined ? {} : { gang }),
     ...(kind === 'ServiceJob' && !('spread' in spec && spec.spread === false)
       ? { spread: true }
@@ -65,6 +64,12 @@ export function groupOf(
   const placement = placementOf({ ...pod, spec: admitted ?? pod.spec }, namespace);
   return placement === undefined ? group : { ...group, placement };
 }
+
+/** Returns the placement rules that the job's Pods do not show. */
+export const rulesOf = (spec: JobSpec): Pick<TaskGroup, 'constraints' | 'needsLinux'> => ({
+  constraints: constraintsOf(spec),
+  ...(spec.podTemplate === undefined ? { needsLinux: true } : {}),
+});
 
 /** The constraints of the spec, and those that `pools`, `perAgent` and `gang` imply. */
 function constraintsOf(spec: JobSpec): readonly PlacementConstraint[] {

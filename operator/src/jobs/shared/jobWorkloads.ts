@@ -24,6 +24,7 @@ import { withScaleDownHints } from '../../tasks/scaleDownHints.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
 import { deadlineOf } from './decideRunTime.ts';
+import { rulesOf } from './groupOf.ts';
 import type { JobMemory } from './jobMemory.ts';
 
 /** A pending instance of a job. */
@@ -147,6 +148,7 @@ export class JobWorkloads implements WorkloadSource {
       priority: spec.priority ?? 0,
       minAvailable: minAvailableOf(job),
       gang: gangOf(job),
+      rules: rulesOf(spec),
       isUpdating: isUpdating(job),
       deadlineMs: kind === 'AdhocJob' ? (nowMs) => deadlineIn(world, job, nowMs) : undefined,
       isPendingKnown: this.#reconciled.has(key),
@@ -203,4 +205,4 @@ const minAvailableOf = ({ spec }: JobObject): number | undefined =>
   'sla' in spec ? spec.sla?.minAvailable : undefined;
 
 const standingOf = (job: JobObject): string =>
-  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${gangOf(job)?.minCount}`;
+  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${gangOf(job)?.minCount} ${JSON.stringify(rulesOf(job.spec))}`;

@@ -238,7 +238,8 @@ export class Candidates {
     // Only a production group uses this result, but every group needs the call's side effect: it
     // updates `Rights.changesAtMs`, the time at which more tasks become possible victims.
     const hasKinds = this.#rights.hasKinds();
-    const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, this.group);
+    const request = { ...this.group, pool: this.#rights.pool };
+    const veto = this.#agents.length === 0 ? undefined : quotaVeto(this.forecast.quota, request);
     this.forecast.visits += this.#agents.length;
     const screening = screenAgents(this.#state, this.group, this.#agents, {
       rights: this.#rights,

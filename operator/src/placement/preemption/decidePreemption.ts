@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths, isWithin } from '../../../../common/model/rolePaths.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -111,11 +112,13 @@ function planOf(
 function contestedQuota(
   { quota }: Forecast,
   group: TaskGroup,
-  plans: readonly Delay[],
+  plans: readonly Pick<PreemptionPlan, 'agent' | 'awaitsQuota'>[],
 ): string | undefined {
   if (plans.length === 0) return undefined;
+  const pools = new Set(plans.map(({ agent }) => poolOf(agent).name));
   const isTight =
-    plans.some(({ awaitsQuota }) => awaitsQuota) || quotaVeto(quota, group)?.limitOf !== undefined;
+    plans.some(({ awaitsQuota }) => awaitsQuota) ||
+    [...pools].some((pool) => quotaVeto(quota, { ...group, pool })?.limitOf !== undefined);
   const roles = isTight
     ? quota?.roles.filter((role) => isWithin(group.role, role.path) && hasQuota(role))
     : [];

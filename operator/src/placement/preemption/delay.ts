@@ -1,5 +1,6 @@
 import type { OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import {
   amountOf,
   fits,
@@ -57,8 +58,15 @@ export function offersUnderQuota(
 ): readonly OfferId[] {
   if (forecast.quota === undefined || !forecast.hasOffers) return [];
   const offers = forecast.offers().filter(({ id }) => !rescinded.includes(id));
-  const use = [...Map.groupBy(offers, ({ role }) => role)].reduce(
-    (sum, [role, ofRole]) => withTask(sum, chargeOf(role, sumOf(ofRole.map(unreservedOf))), 1),
+  const poolOfOffer = (offer: RescindableOffer) => poolOf(forecast.agents.get(offer.agent)).name;
+  const charged = (offer: RescindableOffer, resources: Resources): ChargedTask => ({
+    ...chargeOf(offer.role, resources),
+    pool: poolOfOffer(offer),
+  });
+  const alike = Map.groupBy(offers, (offer) => `${offer.role} ${poolOfOffer(offer)}`);
+  const use = [...alike.values()].reduce(
+    (sum, same) =>
+      withTask(sum, charged(same[0] as RescindableOffer, sumOf(same.map(unreservedOf))), 1),
     forecast.quota,
   );
   const veto = quotaVeto(use, requestOn(forecast.hostFor(agent, group), group));
@@ -68,7 +76,7 @@ export function offersUnderQuota(
   for (const offer of offers) {
     const resources = unreservedOf(offer);
     if (amountOf(lacks, veto.resource) === 0) break;
-    if (!veto.isEasedBy(chargeOf(offer.role, resources))) continue;
+    if (!veto.isEasedBy(charged(offer, resources))) continue;
     rescind.push(offer.id);
     lacks = shortfall(lacks, resources);
   }

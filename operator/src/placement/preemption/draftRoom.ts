@@ -5,9 +5,11 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { Candidates } from './candidates.ts';
 import { Rights, type Terms } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
-import { explain, type NoPlan, searchAgents } from './searchAgents.ts';
+import { explain, type FailedSearch, type NoPlan, searchAgents } from './searchAgents.ts';
+import { type SearchStep, searchSteps } from './searchSteps.ts';
 import type { Draft, VictimRules } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
+import { followsPods } from './twins.ts';
 
 /** The number of tasks that need room, and the bounds of the search. */
 export interface Wanted extends Terms {
@@ -102,39 +104,51 @@ function draftOneByOne(
   const { maxVictims = Number.POSITIVE_INFINITY, maxVisits = Number.POSITIVE_INFINITY } = wanted;
   const drafts: Draft[] = [];
   const rules = new Map<TaskView, PreemptionRule | undefined>();
-  let terms: Terms = wanted;
-  let rights = new Rights(state, group, terms);
-  const scope = { agents, tasksLeft: () => wanted.tasks - drafts.length };
-  let candidates = new Candidates(state, group, { ...scope, rights });
-  const isOwed = rights.isOwed;
-  let changesAtMs = Number.POSITIVE_INFINITY;
-  let lastResortFrom = Number.POSITIVE_INFINITY;
-  while (drafts.length < wanted.tasks && rules.size < maxVictims) {
-    const found = searchAgents(candidates);
-    changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
-    const hasLastResort = rights.hasLastResort(changesAtMs);
-    if (found instanceof Map && (terms.isLastResort !== undefined || !hasLastResort))
-      return { drafts, rules, noPlan: explain(candidates, found), changesAtMs, lastResortFrom };
-    if (found instanceof Map) {
-      terms = { ...terms, isLastResort: true };
-      lastResortFrom = drafts.length;
-    } else {
-      for (const task of found.victims) rules.set(task, rights.ruleFor(task));
-      for (const task of found.victims) expectEnd(state, task);
-      drafts.push({ placed: forecast.place(group, found.agent), victims: found.victims });
-      if (forecast.visits >= maxVisits) break;
-      const paced = found.victims.filter((task) => rules.get(task) === 'ReclaimFairShare');
-      if (wanted.whole === undefined && terms.fairShareVictims !== undefined)
-        terms = { ...terms, fairShareVictims: terms.fairShareVictims - paced.length };
+  const steps = searchSteps(state, group, wanted, agents);
+  const failed = new Map<SearchStep['agents'], FailedSearch>();
+  const tasksLeft = () => wanted.tasks - drafts.length;
+  const isOwed = () => wanted.whole === undefined && new Rights(state, group, wanted).isOwed;
+  const wasOwed = isOwed();
+  let { fairShareVictims = Number.POSITIVE_INFINITY } = wanted;
+  let [changesAtMs, lastResortFrom] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+  const result = (noPlan?: NoPlan) => ({ drafts, rules, noPlan, changesAtMs, lastResortFrom });
+
+  function draftIn({ agents: scope, terms }: SearchStep): 'done' | 'next' | 'again' {
+    const rightsNow = () => new Rights(state, group, { ...wanted, ...terms, fairShareVictims });
+    let rights = rightsNow();
+    if (terms.isLastResort && !rights.hasLastResort(changesAtMs)) return 'next';
+    if (terms.isLastResort) lastResortFrom = Math.min(lastResortFrom, drafts.length);
+    const candidates = new Candidates(state, group, { agents: scope, tasksLeft, rights });
+    while (tasksLeft() > 0 && rules.size < maxVictims) {
+      const found = searchAgents(candidates);
+      changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
+      if (found instanceof Map) {
+        if (!terms.stopsNothing) failed.set(scope, { candidates, failures: found });
+        return 'next';
+      }
+      const { agent, victims } = found;
+      for (const task of victims) rules.set(task, rights.ruleFor(task));
+      for (const task of victims) expectEnd(state, task);
+      drafts.push({ placed: forecast.place(group, agent), victims });
+      if (wanted.whole === undefined)
+        fairShareVictims -= victims.filter((task) => rules.get(task) === 'ReclaimFairShare').length;
+      rights = rightsNow();
+      // Stop once the role has reached its guarantee or fair share. Its remaining tasks get no hold,
+      // even if the victims free enough room for them.
+      if (forecast.visits >= maxVisits || (wasOwed && !rights.isOwed && !isOwed())) break;
+      // A task in this pool can open an earlier pool, for example under a spread rule.
+      if (scope.length < agents.length && followsPods(group)) return 'again';
+      candidates.refresh([agent.id, ...victims.map((task) => task.agent)], rights);
     }
-    rights = new Rights(state, group, terms);
-    // Stop once the role has reached its guarantee or fair share. Its remaining tasks get no hold,
-    // even if the victims free enough room for them.
-    if (isOwed && !rights.isOwed && wanted.whole === undefined) break;
-    if (found instanceof Map) candidates = new Candidates(state, group, { ...scope, rights });
-    else candidates.refresh([found.agent.id, ...found.victims.map(({ agent }) => agent)], rights);
+    return 'done';
   }
-  return { drafts, rules, noPlan: undefined, changesAtMs, lastResortFrom };
+
+  for (let at = 0; at < steps.length; ) {
+    const outcome = draftIn(steps[at] as SearchStep);
+    if (outcome === 'done') return result();
+    at = outcome === 'next' ? at + 1 : 0;
+  }
+  return result(explain([...failed.values()]));
 }
 
 /**

@@ -1,6 +1,7 @@
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import { type Pool, poolOf } from '../../../../common/model/pools.ts';
 import {
   isEmpty,
   min,
@@ -10,11 +11,11 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
+import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
-import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsById } from '../clusterFigures.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
@@ -24,7 +25,7 @@ import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
 import { PossibleAgents } from './possibleAgents.ts';
-import type { TaskIndex } from './taskIndex.ts';
+import type { RunningClass, TaskIndex } from './taskIndex.ts';
 
 export interface ForecastInput
   extends Pick<SimulationInput<AgentHost>, 'cluster' | 'podSlots' | 'refusedBy' | 'quota'> {
@@ -38,11 +39,11 @@ export interface ForecastInput
   readonly offers: readonly RescindableOffer[];
   readonly possibleAgents?: PossibleAgents;
   /**
-   * Returns the `ShareBook`, which has each role's entitlement and usage. Set only while reclaim is
+   * Returns the `ShareBooks`, which have each role's entitlement and usage. Set only while reclaim is
    * enabled. The forecast calls this function when it first needs the book, and then updates the
    * book as tasks are removed and placed.
    */
-  readonly shares?: (() => ShareBook) | undefined;
+  readonly shares?: (() => ShareBooks) | undefined;
 }
 
 /**
@@ -98,11 +99,11 @@ export class Forecast {
    * run.
    */
   #quotaNow: QuotaUse | undefined;
-  #shares: ShareBook | undefined;
+  #shares: ShareBooks | undefined;
   /**
    * Queues changes to the roles' usage until `#shares` exists. The getter `shares` applies them.
    */
-  readonly #unbooked: (readonly [TaskClass, 1 | -1])[] = [];
+  readonly #unbooked: (readonly [RunningClass | Placed, 1 | -1])[] = [];
 
   constructor(input: ForecastInput) {
     this.agents = agentsById(withoutPodLimits(input.agents));
@@ -123,6 +124,10 @@ export class Forecast {
     });
   }
 
+  get pools(): readonly Pool[] {
+    return poolsAmong(this.#input.agents);
+  }
+
   get quota(): QuotaUse | undefined {
     return this.#simulation.quota;
   }
@@ -131,17 +136,21 @@ export class Forecast {
     return this.#quotaNow;
   }
 
-  get shares(): ShareBook | undefined {
+  get shares(): ShareBooks | undefined {
     this.#shares ??= this.#input.shares?.();
-    for (const change of this.#unbooked.splice(0)) this.#shares?.change(...change);
+    for (const change of this.#unbooked.splice(0)) if (this.#shares) this.#book(...change);
     return this.#shares;
   }
 
-  #book(taskClass: TaskClass, by: 1 | -1): void {
-    const [lastClass, lastBy] = this.#unbooked.at(-1) ?? [];
-    if (this.#shares !== undefined) this.#shares.change(taskClass, by);
-    else if (lastClass === taskClass && lastBy === -by) this.#unbooked.pop();
-    else this.#unbooked.push([taskClass, by]);
+  #book(task: RunningClass | Placed, by: 1 | -1): void {
+    const books = this.#shares;
+    if (books === undefined) {
+      const [last, lastBy] = this.#unbooked.at(-1) ?? [];
+      if (last === task && lastBy === -by) this.#unbooked.pop();
+      else this.#unbooked.push([task, by]);
+    } else if ('group' in task)
+      books.in(poolOf(task.agent).name).change(books.classOfWaiting(task.group), by);
+    else books.in(task.pool).change(books.classOfRunning(task), by);
   }
 
   /** Returns the agents that could run a task of the group if they had no other tasks. */
@@ -307,7 +316,7 @@ export class Forecast {
       agent: allocation.agent,
       reserved: allocation.reserved ?? NO_RESOURCES,
     };
-    if (placed.isWhole) this.#book(classOf(group, group), by);
+    if (placed.isWhole) this.#book(placed, by);
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
     this.anchors?.change(placed, by);
     this.#simulation.nominate(group, task.agent, by, task);

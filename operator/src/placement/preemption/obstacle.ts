@@ -113,8 +113,9 @@ export function obstacleOn(
   };
 }
 
-function atLimit({ code, limitOf, resource }: QuotaVeto, { tier }: TaskGroup): Sentence {
-  const limit = `the ${resource} limit of role ${limitOf}${code === 'TierLimit' ? ` for tier ${tier}` : ''}`;
+function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGroup): Sentence {
+  const where = pool === undefined ? '' : ` in pool ${pool}`;
+  const limit = `the ${resource} limit of role ${limitOf}${code === 'TierLimit' ? ` for tier ${tier}` : where}`;
   return [`has room only beyond ${limit}`, `have room only beyond ${limit}`];
 }
 

@@ -16,10 +16,14 @@ interface Entry {
 }
 
 /** Returns a cache key made of every field that `fitsWhenEmpty` reads. */
-export function fitKeyOf(group: TaskGroup): string {
+export const fitKeyOf = (group: TaskGroup): string =>
+  JSON.stringify(group.resources) + nodeRulesKey(group);
+
+/** Returns a key made of every field that `isAllowedWhenEmpty` reads. */
+export function nodeRulesKey(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
-  return JSON.stringify([group.resources, group.constraints, rules]);
+  return JSON.stringify([group.constraints, rules]);
 }
 
 /**

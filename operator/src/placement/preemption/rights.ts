@@ -3,15 +3,17 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
-import { classOf, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
-import type { TaskKind } from './taskIndex.ts';
+import type { RunningClass, TaskKind } from './taskIndex.ts';
 
 /** The circumstances that limit which tasks a waiting instance may preempt. */
 export interface Terms {
+  /** The pool in which the instance would start. Default: its first pool that owes it room. */
+  readonly pool?: string | undefined;
   /** True if the instance's role may not preempt now. */
   readonly stopsNothing?: boolean;
   /**
@@ -38,12 +40,37 @@ const KINDS_PER_STEP = 50;
 /**
  * Checks whether the task group may have a victim now, and returns the answer in the field `now`.
  * The check is cheap, because it examines no individual tasks. `Rights` explains the other fields.
+ * Without `terms.pool`, it checks each pool of the group.
  */
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
-  const rights = new Rights(state, group, { ...terms, isLastResort: true });
-  const now = rights.hasKinds();
-  const { changesAtMs, isPaced, sparesLowerPriority } = rights;
-  return { now, changesAtMs, isPaced, sparesLowerPriority };
+  const pools = terms.pool === undefined ? booksFor(state, group)?.poolsOf(group) : undefined;
+  const all = (pools?.length ? pools : [terms.pool]).map(
+    (pool) => new Rights(state, group, { ...terms, pool, isLastResort: true }),
+  );
+  return {
+    now: all.filter((rights) => rights.hasKinds()).length > 0,
+    changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
+    isPaced: all.some(({ isPaced }) => isPaced),
+    sparesLowerPriority: all.some(({ sparesLowerPriority }) => sparesLowerPriority),
+  };
+}
+
+/** Returns the books if shares decide what the group may preempt. */
+export const booksFor = (
+  { forecast }: PreemptionState,
+  group: TaskGroup,
+): ShareBooks | undefined =>
+  group.tier === 'preemptible' || group.onlyReclaims ? forecast.shares : undefined;
+
+function takerIn(books: ShareBooks, group: TaskGroup, pool: string | undefined): Taker {
+  const taskClass = books.classOfWaiting(group);
+  let first: Taker | undefined;
+  for (const name of pool === undefined ? books.poolsOf(group) : [pool]) {
+    const taker = new Taker(books.in(name), taskClass);
+    if (taker.levels.some(isOwedAt)) return taker;
+    first ??= taker;
+  }
+  return first ?? new Taker(books.in(), taskClass);
 }
 
 /**
@@ -67,18 +94,22 @@ export class Rights {
    */
   readonly taker: Taker | undefined;
   readonly #state: PreemptionState;
+  readonly #books: ShareBooks | undefined;
   readonly #group: TaskGroup;
   readonly #terms: Terms;
   #kindSet: ReadonlySet<TaskKind> | undefined;
   #kinds: readonly TaskKind[] | undefined;
 
   constructor(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
-    const shares =
-      group.tier === 'preemptible' || group.onlyReclaims ? state.forecast.shares : undefined;
+    this.#books = booksFor(state, group);
     this.#state = state;
     this.#group = group;
     this.#terms = terms;
-    this.taker = shares && new Taker(shares, classOf(group, group));
+    this.taker = this.#books && takerIn(this.#books, group, terms.pool);
+  }
+
+  get pool(): string | undefined {
+    return this.#terms.pool;
   }
 
   /** Whether the instance may reclaim for the guarantee of its role or of a parent role. */
@@ -211,7 +242,7 @@ export class Rights {
     const rule = this.#ruleForClass(forecast.index.classOf(task));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
-    const { minRunMs } = this.taker.levelTo(task.role).sharing;
+    const { minRunMs } = this.taker.sharingWith(task.role);
     // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;
     return minRunMs === 0 || this.#hasCome(sinceMs + minRunMs) ? rule : undefined;
@@ -227,23 +258,25 @@ export class Rights {
     const taskClass = forecast.index.classOf(task);
     if (taskClass.minCount === 1) return false;
     const members = forecast.stayingOf(task.jobUid).length;
-    return members === taskClass.minCount && (forecast.shares?.countOf(taskClass) ?? 0) > members;
+    const booked = this.#books?.in(taskClass.pool).countOf(this.#books.classOfRunning(taskClass));
+    return members === taskClass.minCount && (booked ?? 0) > members;
   }
 
-  #ruleForClass(victim: TaskClass): PreemptionRule | undefined {
+  #ruleForClass(running: RunningClass): PreemptionRule | undefined {
+    const victim = (this.#books as ShareBooks).classOfRunning(running);
     const taker = this.taker as Taker;
     const { times, fairShareVictims = 1, isLastResort = false } = this.#terms;
-    if (victim.role === this.#group.role) {
+    const isOwn = victim.role === this.#group.role;
+    if (isOwn) {
       const rule = ruleFor(this.#group, victim);
-      if (rule === undefined || taker.outranks(victim)) return rule;
-      this.sparesLowerPriority = true;
-      return undefined;
+      if (rule !== undefined && taker.outranks(victim)) return rule;
+      this.sparesLowerPriority ||= rule !== undefined;
     }
-    const dueMs = times && times.sinceMs + taker.levelTo(victim.role).sharing.afterMs;
+    const dueMs = times && times.sinceMs + taker.sharingWith(victim.role).afterMs;
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
     // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
-    const rule = taker.ruleFor(victim);
+    const rule = isOwn ? taker.ruleInOwnRole(victim) : taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
     if (rule === 'ReclaimGuarantee' || fairShareVictims > 0) return rule;

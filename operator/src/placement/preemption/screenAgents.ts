@@ -100,7 +100,7 @@ function* inOrder(
   const placeOn = ({ id }: AllocatorAgent): number => {
     let place = Number.POSITIVE_INFINITY;
     for (const role of forecast.index.stockOn(id).roles)
-      place = Math.min(place, order.placeOf(role));
+      place = Math.min(place, order.placeOf(role, id));
     return place;
   };
   const withMinimums: (readonly AllocatorAgent[])[] = [];

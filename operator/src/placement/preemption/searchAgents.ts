@@ -1,3 +1,4 @@
+import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -118,13 +119,18 @@ class Walls {
   /**
    * Returns the key under which failures are counted. Agents share a key if the obstacle affects
    * them alike. For an anti-affinity or spread rule, the agents of one topology domain share a key.
-   * For a quota, agents share a key if they have equal taints and no reservations.
+   * For a quota, agents share a key if they have the same pool and taints, and no reservations.
    */
   #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
       return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
-    return `${id} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;
+    return `${id} ${poolOf(agent).name} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;
   }
+}
+
+export interface FailedSearch {
+  readonly candidates: Candidates;
+  readonly failures: Failures;
 }
 
 /**
@@ -132,10 +138,18 @@ class Walls {
  * eviction, this function repeats the search without those restrictions. If the second search finds
  * room, the restrictions are the cause.
  */
-export function explain(candidates: Candidates, failures: Failures): NoPlan {
-  const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
-  if (found instanceof Map) return whyNoHelp(found);
-  const { victims } = found;
+export function explain(searches: readonly FailedSearch[]): NoPlan {
+  const all: Failures = new Map();
+  for (const { candidates, failures } of searches) {
+    const found = candidates.hasMetLimit ? searchAgents(candidates.withoutBudgets()) : failures;
+    if (!(found instanceof Map)) return whyBlocked(candidates, found);
+    for (const [key, { failure, agents }] of found)
+      all.set(key, { failure, agents: agents + (all.get(key)?.agents ?? 0) });
+  }
+  return whyNoHelp(all);
+}
+
+function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
   const limits = { limitOf: (task: TaskView) => candidates.limitOf(task) };
   const causes = victims
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))

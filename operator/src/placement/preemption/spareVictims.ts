@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -101,9 +102,12 @@ function rulesWithout(
     .filter((task) => rules.get(task)?.startsWith('Reclaim') && depthOf(task) > depthOf(spared));
   const last = drafts.at(-1);
   if (reclaimed.length === 0 || last === undefined) return rules;
+  const pool = poolOf(last.placed.agent).name;
+  // The last task speaks only for the tasks in its own pool.
+  if (drafts.some(({ placed }) => poolOf(placed.agent).name !== pool)) return undefined;
   state.forecast.unplace(last.placed);
   for (const task of [spared, ...reclaimed]) expectEnd(state, task, -1);
-  const rights = new Rights(state, group, { ...terms, isLastResort: true });
+  const rights = new Rights(state, group, { ...terms, pool, isLastResort: true });
   const found = reclaimed.map((task) => {
     const rule = rights.ruleFor(task);
     expectEnd(state, task);
@@ -153,7 +157,8 @@ function hasQuota({ forecast: { quota } }: PreemptionState, placed: Placed): boo
 
 /**
  * Tries to keep one victim (`task`) running, and returns true on success. Each waiting task in
- * `affected` must still fit, either on its planned agent or on an agent in `roomy`.
+ * `affected` must still fit, either on its planned agent or on an agent in `roomy`. It stays in
+ * its pool, because its rights hold only there.
  */
 function trySparing(
   state: PreemptionState,
@@ -167,7 +172,9 @@ function trySparing(
   const moved: Placed[] = [];
   for (const { placed } of affected) {
     const agent = [placed.agent, ...roomy].find(
-      (candidate) => obstacleAfterGangs(state, group, candidate) === undefined,
+      (candidate) =>
+        candidate.pool?.name === placed.agent.pool?.name &&
+        obstacleAfterGangs(state, group, candidate) === undefined,
     );
     if (agent === undefined) break;
     moved.push(forecast.place(group, agent));

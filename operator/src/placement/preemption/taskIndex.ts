@@ -1,6 +1,8 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId, JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import {
   add,
   fits,
@@ -14,9 +16,11 @@ import type { Toleration } from '../../../../common/model/taints.ts';
 import { backingOf } from '../../allocator/backing.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
+import type { RunningTasks } from '../../sharing/shareBooks.ts';
 import { type CountedClass, classOf, sizeKey } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Rank } from './rules.ts';
+import { type JobRules, twinKey, twinOf } from './twins.ts';
 
 /**
  * The current role, tier, priority and gang of a task, read from its job. The task's Pod shows only
@@ -27,10 +31,11 @@ export interface Standing extends Rank, Pick<TaskGroup, 'gang'> {
   readonly spare: number;
   /** The task can own other Pods, which are deleted with it. Counts the live ones. Default: 0. */
   readonly dependants?: number;
+  readonly rules?: JobRules | undefined;
 }
 
-/** Counts the running tasks that have the same `TaskClass` and tolerate the same taints. */
-export interface RunningClass extends CountedClass {
+/** Counts the running tasks that have the same `TaskClass`, tolerations, pool and twin. */
+export interface RunningClass extends CountedClass, RunningTasks {
   /** The key of this class in `TaskKind.classes`. */
   readonly id: string;
   readonly tolerations: readonly Toleration[];
@@ -103,6 +108,7 @@ export class TaskIndex {
    */
   readonly #emptied: Entry[] = [];
   #standingsVersion: number | undefined;
+  #pools: ReadonlyMap<AgentId, string> | undefined;
   /** The number of tasks. */
   size = 0;
   /** Increases whenever a call of `update` changes the index. */
@@ -125,6 +131,25 @@ export class TaskIndex {
       if (kind.tasks.size === 0 && this.#kinds.delete(kindKey(kind.rank, kind.chargedTier)))
         this.#kindList = undefined;
     }
+  }
+
+  /**
+   * Sets the pool of each agent, or undefined in a cluster without Pools. Returns the agents whose
+   * tasks have changed their pool; pass these to `update`.
+   */
+  setPools(pools: ReadonlyMap<AgentId, string> | undefined): readonly AgentId[] {
+    if (pools === this.#pools) return [];
+    this.#pools = pools;
+    return [...this.#stocks.keys()].filter((agent) => this.#hasMoved(agent));
+  }
+
+  #poolOf(agent: AgentId): string | undefined {
+    return this.#pools && (this.#pools.get(agent) ?? DEFAULT_POOL.name);
+  }
+
+  #hasMoved(agent: AgentId): boolean {
+    const [entry] = this.stockOn(agent).entries;
+    return entry !== undefined && entry.running.pool !== this.#poolOf(agent);
   }
 
   stockOn(agent: AgentId): Stock {
@@ -191,8 +216,8 @@ export class TaskIndex {
    * each agent's free resources.
    *
    * Each agent gets one allocation without a role. Each `TaskKind` gets one allocation without an
-   * agent. A task keeps its own allocation only if its agent has reservations, has taints or is
-   * unschedulable.
+   * agent. A task keeps its own allocation only if its agent has reservations, has taints, is
+   * unschedulable or is in a Pool.
    */
   condensed(agents: readonly AllocatorAgent[]): readonly Allocation[] {
     const base = { framework: JOBS_FRAMEWORK, revocable: NO_RESOURCES, kind: 'task' } as const;
@@ -201,7 +226,7 @@ export class TaskIndex {
     for (const agent of agents) {
       const { id, reservations } = agent;
       const { entries, used } = this.stockOn(id);
-      if (reservations.length === 0 && backingOf(agent) === 'untainted')
+      if (reservations.length === 0 && backingOf(agent) === 'untainted' && !agent.pool)
         allocations.push({ ...base, agent: id, role: NOBODY, resources: used });
       else
         for (const { task, kind } of entries) {
@@ -238,6 +263,7 @@ export class TaskIndex {
   }
 
   #setTasks(agent: AgentId, tasks: readonly TaskView[], standingOf: (task: TaskView) => Standing) {
+    if (tasks.length > 0 && this.#hasMoved(agent)) this.#setTasks(agent, [], standingOf);
     const former = this.stockOn(agent);
     if (tasks === former.tasks || tasks.length + former.tasks.length === 0) return;
     for (const [at, task] of former.tasks.entries())
@@ -255,13 +281,18 @@ export class TaskIndex {
     const kind = this.#kindOf(standing, task.tier);
     const taskClass = classOf(standing, task);
     const { tolerations = [] } = task.pod.spec;
-    const id = `${taskClass.key} ${taskClass.minCount} ${standing.gang && sizeKey(task.resources)} ${tolerations.map(({ key }) => key).join()}`;
+    const pool = this.#poolOf(task.agent);
+    const twin = pool === undefined ? undefined : twinOf(task, standing);
+    const place = pool === undefined ? '' : `${pool} ${twin && twinKey(twin)} `;
+    const id = `${place}${taskClass.key} ${taskClass.minCount} ${standing.gang && sizeKey(task.resources)} ${tolerations.map(({ key }) => key).join()}`;
     const running = kind.classes.get(id) ?? {
       id,
       tolerations,
       count: 0,
       staying: 0,
       newestMs: 0,
+      pool,
+      twin,
       ...taskClass,
     };
     running.newestMs = Math.max(running.newestMs, task.createdAtMs);
@@ -312,6 +343,7 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   left.tier === right.tier &&
   left.priority === right.priority &&
   left.gang?.minCount === right.gang?.minCount &&
+  equalJson(left.rules, right.rules) &&
   Number.isFinite(left.spare) === Number.isFinite(right.spare);
 
 function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {

@@ -1,22 +1,16 @@
-import { dominantShare } from '../../../../common/model/dominantShare.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
 import { TIER_RANK } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
-import {
-  add,
-  amountOf,
-  isEmpty,
-  type Resources,
-  subtract,
-  sumOf,
-} from '../../../../common/model/resources.ts';
-import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { ownPath } from '../../sharing/decideEntitlements.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { compareDamage, type Damage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
-import type { Standing, TaskKind } from './taskIndex.ts';
+import { RoleShares } from './roleShares.ts';
+import type { Standing } from './taskIndex.ts';
 
 /**
  * A task that may take longer than this to stop counts as slow. Preemption avoids waiting for slow
@@ -24,31 +18,12 @@ import type { Standing, TaskKind } from './taskIndex.ts';
  */
 export const MAX_WAIT_MS = 120_000;
 
-/**
- * The cost of a preemption, as a list of criteria that `VictimOrder.damageOf` describes. Two lists
- * are compared at the first number that differs, and less is better.
- */
-export type Damage = readonly number[];
-
-export function compareDamage(left: Damage, right: Damage): number {
-  for (let at = 0; at < Math.max(left.length, right.length); at++) {
-    const difference = (left[at] ?? 0) - (right[at] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
-}
-
-/**
- * Limits how often the roles are sorted by share. With up to this many roles, they are sorted after
- * every victim. With twice as many, they are sorted after every second victim, and so on. The cost
- * of sorting per victim thus stays about the same.
- */
-const ROLES_PER_LOSS = 20;
+export { compareDamage, type Damage };
 
 /** Ranks possible victims by the damage that their eviction causes. */
 export class VictimOrder {
   readonly #forecast: Forecast;
-  readonly #roles: ReadonlyMap<string, RoleSpec>;
+  readonly #roles: readonly RoleSpec[];
   readonly #wasRefused: (uid: string) => boolean;
   readonly standingOf: (task: TaskView) => Standing;
   /** The number of ready tasks that each job loses in the forecast, by job uid. */
@@ -58,12 +33,8 @@ export class VictimOrder {
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   /** The number of ready Pods in each PodSet of a Deployment or StatefulSet, by job uid. */
   readonly #replicas = new Map<string | undefined, number>();
-  readonly #shares = new Map<string, readonly number[]>();
-  readonly #held = new Map<string, Resources>();
-  /** The calls of `noteLoss` that are not yet applied to the sums in `#held`. */
-  #unsummed: (readonly [TaskView, 1 | -1])[] = [];
-  #unsortedLosses = 0;
-  #places: ReadonlyMap<string, number> | undefined;
+  /** The shares in each pool. The key of the whole cluster is undefined. */
+  readonly #shares = new Map<string | undefined, RoleShares>();
 
   constructor(
     forecast: Forecast,
@@ -73,7 +44,7 @@ export class VictimOrder {
   ) {
     this.#wasRefused = wasRefused;
     this.#forecast = forecast;
-    this.#roles = specsByPath(roles);
+    this.#roles = roles;
     this.standingOf = standingOf;
   }
 
@@ -110,12 +81,9 @@ export class VictimOrder {
    */
   noteLoss(task: TaskView, by: 1 | -1): void {
     if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
-    this.#unsummed.push([task, by]);
-    this.#unsortedLosses += 1;
-    if (this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0)) {
-      [this.#places, this.#unsortedLosses] = [undefined, 0];
-      this.#shares.clear();
-    }
+    this.#sharesIn(undefined).noteLoss(task, by);
+    const pool = this.#poolAt(task.agent);
+    if (pool !== undefined) this.#sharesIn(pool).noteLoss(task, by);
     if (!task.deleting && this.standingOf(task).gang !== undefined)
       this.#lostMembers.set(task.jobUid, (this.#lostMembers.get(task.jobUid) ?? 0) + by);
   }
@@ -146,7 +114,7 @@ export class VictimOrder {
       if (this.#wasRefused(task.pod.metadata.uid ?? '')) refused += 1;
       if ((task.pod.spec.terminationGracePeriodSeconds ?? 0) * 1000 > MAX_WAIT_MS) slow = 1;
       tier = Math.max(tier, TIER_RANK[standing.tier]);
-      roles += this.placeOf(task.role);
+      roles += this.placeOf(task.role, task.agent);
       priorities += standing.priority;
       oldestMs = Math.min(oldestMs, task.startedAtMs ?? task.createdAtMs);
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
@@ -210,91 +178,32 @@ export class VictimOrder {
     return ready - 1;
   }
 
-  /**
-   * Returns a role's position when the roles are sorted by share, highest first. Victims are
-   * preferably taken from the role at position 0.
-   */
-  placeOf(role: string): number {
-    this.#places ??= this.#orderRoles();
-    return this.#places.get(role) ?? 0;
+  /** See `RoleShares.placeOf`. The shares are those in the agent's pool. */
+  placeOf(role: string, agent: AgentId): number {
+    return this.#sharesIn(this.#poolAt(agent)).placeOf(role);
   }
 
-  /**
-   * Compares the weighted shares of two roles, as the allocator does. The result is positive if
-   * `left` has the higher share. The comparison descends the role tree from the root. At each
-   * level, a role within its guarantee ranks below a role that is not.
-   */
-  compareShares(left: string, right: string): number {
-    return compareDamage(this.#sharesOf(left), this.#sharesOf(right));
-  }
-
-  #sharesOf(role: string): readonly number[] {
-    const shares = this.#shares.get(role) ?? this.#pathsOf(role).map((path) => this.#shareOf(path));
-    this.#shares.set(role, shares);
-    return shares;
-  }
-
-  #pathsOf(role: string): readonly string[] {
-    return pathsByRole(this.#forecast.index.kinds()).get(role) ?? pathsDownTo(role);
-  }
-
-  #shareOf(path: string): number {
-    const { weightMilli = 1000, guarantees = {} } = this.#roles.get(path) ?? {};
-    const held = this.#heldNow().get(path) ?? {};
-    let isGuaranteed = false;
-    for (const name in guarantees)
-      isGuaranteed ||=
-        (name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name);
-    return (
-      dominantShare(held, totalOf(this.#forecast.agents)).share / weightMilli -
-      (isGuaranteed ? 1 : 0)
+  /** See `RoleShares.compareShares`. Without a pool, the shares are those in the whole cluster. */
+  compareShares(left: string, right: string, pool?: string): number {
+    return this.#sharesIn(this.#forecast.pools.length > 1 ? pool : undefined).compareShares(
+      left,
+      right,
     );
   }
 
-  #orderRoles(): ReadonlyMap<string, number> {
-    const roles = Array.from(pathsByRole(this.#forecast.index.kinds()).keys(), (role) => ({
-      role,
-      shares: this.#sharesOf(role),
-    })).sort(
-      (left, right) =>
-        compareDamage(right.shares, left.shares) || comparePaths(left.role, right.role),
-    );
-    return new Map(roles.map(({ role }, place) => [role, place]));
+  #poolAt(agent: AgentId): string | undefined {
+    return this.#forecast.pools.length > 1
+      ? poolOf(this.#forecast.agents.get(agent)).name
+      : undefined;
   }
 
-  /**
-   * Returns the resources that each role uses once the victims have ended. The entry for a role
-   * includes its sub-roles, and the entry for `ownPath(role)` does not.
-   */
-  #heldNow(): ReadonlyMap<string, Resources> {
-    if (this.#held.size === 0)
-      for (const { rank, resources } of this.#forecast.index.kinds())
-        this.#charge(rank.role, resources, add);
-    for (const [{ role, resources }, by] of this.#unsummed)
-      this.#charge(role, resources, by === 1 ? subtract : add);
-    this.#unsummed = [];
-    return this.#held;
-  }
-
-  #charge(role: string, resources: Resources, adjust: typeof add): void {
-    for (const path of this.#pathsOf(role))
-      this.#held.set(path, adjust(this.#held.get(path) ?? {}, resources));
+  #sharesIn(pool: string | undefined): RoleShares {
+    return entryOf(this.#shares, pool, () => {
+      const part = pool === undefined ? undefined : { pool, cluster: this.#sharesIn(undefined) };
+      return new RoleShares(this.#forecast, this.#roles, part);
+    });
   }
 }
-
-const pathsDownTo = (role: string) => pathAndAncestors(ownPath(role)).toReversed();
-const pathsByRole = memoize(
-  (kinds: readonly TaskKind[]) =>
-    new Map<string, readonly string[]>(
-      kinds.map(({ rank: { role } }) => [role, pathsDownTo(role)]),
-    ),
-);
-const specsByPath = memoize(
-  (roles: readonly RoleSpec[]) => new Map(roles.map((role) => [role.path, role])),
-);
-const totalOf = memoize((agents: Forecast['agents']) =>
-  sumOf(Array.from(agents.values(), ({ total }) => total)),
-);
 
 /**
  * Returns when a task started, by the API server's clock. A node's clock may be wrong. So this

@@ -27,6 +27,7 @@ import {
 } from '../../sharing/decideEntitlements.ts';
 import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';
 import { rowsWithin } from './rowsWithin.ts';
 
@@ -46,25 +47,44 @@ export function withShareWarning<
   return { ...status, conditions };
 }
 
+/** One pool, or the whole cluster. `where` names it in a message. */
+interface Scope {
+  readonly book: ShareBook;
+  readonly waiting: readonly CountedClass[];
+  readonly where: string;
+}
+
+/** Returns the warning of the first pool that has one. */
+function inFirstPool(books: ShareBooks, decide: (scope: Scope) => ConditionValue | undefined) {
+  for (const [pool, book] of books.pools) {
+    const where = books.hasPools ? ` in pool ${pool}` : '';
+    const warning = decide({ book, where, waiting: books.waitingIn(pool) });
+    if (warning !== undefined) return warning;
+  }
+  return undefined;
+}
+
 /** Warns if production tasks without a limit hold more than the role's share while others wait. */
-export function decideUnlimitedProduction(
-  book: ShareBook,
+export const decideUnlimitedProduction = (books: ShareBooks, path: string) =>
+  inFirstPool(books, (scope) => unlimitedProductionIn(scope, path));
+
+function unlimitedProductionIn(
+  { book, waiting, where }: Scope,
   path: string,
 ): ConditionValue | undefined {
-  const { demand } = book.entitlements.input;
   for (const name of Object.keys(excessProduction(book, path)).sort()) {
     // A limit protects only the roles outside the limited one.
     const limited = specsFrom(book, path).find(
       ({ tierLimits }) => name in (tierLimits?.production ?? {}),
     );
-    const deprived = rolesOutside(path, waitingAmong(book, demand)).filter(
+    const deprived = rolesOutside(path, waiting).filter(
       (role) =>
         (limited === undefined || isWithin(role, limited.path)) &&
         isDeprived(book, ownPath(role), name),
     );
     if (deprived.length === 0) continue;
     const message =
-      `production tasks of role ${path} hold more ${name} than its weighted share while instances of ${nameRoles(deprived)} wait, and production is never reclaimed; ` +
+      `production tasks of role ${path} hold more ${name} than its weighted share${where} while instances of ${nameRoles(deprived)} wait, and production is never reclaimed; ` +
       `move jobs to tier preemptible, and limit ${name} of tier production in spec.tierLimits of a Quota for ${path}`;
     return { type: UNLIMITED_PRODUCTION, status: 'True', reason: 'AboveWeightedShare', message };
   }
@@ -72,8 +92,21 @@ export function decideUnlimitedProduction(
 }
 
 /** Warns if waiting instances fit the role's guarantee, and tasks of other roles hold that room. */
-export function decideGuaranteeOccupied(book: ShareBook, path: string): ConditionValue | undefined {
-  const waiting = waitingAmong(book, rowsWithin(book.entitlements.input.demand, path));
+export function decideGuaranteeOccupied(
+  books: ShareBooks,
+  path: string,
+): ConditionValue | undefined {
+  const inPool = inFirstPool(books, (scope) => guaranteeOccupiedIn(scope, path));
+  if (inPool !== undefined || !books.hasPools) return inPool;
+  // No pool gets the part of a cluster guarantee whose room production tasks hold.
+  const cluster = { book: books.asOneCluster(), waiting: books.waitingIn(), where: '' };
+  const warning = guaranteeOccupiedIn(cluster, path);
+  return warning?.reason === 'HeldByProduction' ? warning : undefined;
+}
+
+function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undefined {
+  const { book, where } = scope;
+  const waiting = rowsWithin(scope.waiting, path);
   if (waiting.length === 0) return undefined;
   const guarantees = book.roles.find((spec) => spec.path === path)?.guarantees ?? {};
   const unused = boundAfter(guarantees, book.heldBy(path));
@@ -112,7 +145,7 @@ export function decideGuaranteeOccupied(book: ShareBook, path: string): Conditio
   const causes = [...productionCauses(producers), ...borrowerCauses(book, path, borrowers)];
   if (causes[0] === undefined) return undefined;
   const message = [
-    `instances of role ${path} wait for its guarantee of ${names.join(' and ')}`,
+    `instances of role ${path} wait for its guarantee of ${names.join(' and ')}${where}`,
     ...causes.map((cause) => cause.message),
   ].join('; ');
   return { type: GUARANTEE_OCCUPIED, status: 'True', reason: causes[0].reason, message };
@@ -183,11 +216,6 @@ const freeFor = (book: ShareBook, path: string): Resources =>
     (free, spec) => capTo(free, boundAfter(spec.limits, min(spec.limits, book.heldBy(spec.path)))),
     subtract(book.entitlements.input.capacity, amountsOf([...book.classes()])),
   );
-
-const waitingAmong = (book: ShareBook, demand: readonly CountedClass[]): readonly CountedClass[] =>
-  demand
-    .filter((taskClass) => taskClass.count > book.countOf(taskClass))
-    .map((taskClass) => ({ ...taskClass, count: taskClass.count - book.countOf(taskClass) }));
 
 /** Returns the specs of a role and its ancestors, from the lowest up. */
 const specsFrom = ({ roles }: ShareBook, path: string) =>

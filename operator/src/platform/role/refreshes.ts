@@ -5,14 +5,14 @@ import type { CacheReader } from '../../runtime/cache.ts';
 import { type Controller, isSpecChange, ownKey, watch } from '../../runtime/controller.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 
 export interface RefreshOptions {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
   /** Returns undefined while the waiting tasks are unknown. Statuses then keep their warnings. */
-  readonly shares: () => ShareBook | undefined;
+  readonly shares: () => ShareBooks | undefined;
 }
 
 /**

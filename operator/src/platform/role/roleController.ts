@@ -6,7 +6,7 @@ import type { RoleView } from '../../capacity/roleView.ts';
 import type { Controller } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { decideUnlimitedProduction, withShareWarning } from './decideShareWarnings.ts';
 import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
 import { roleStatus } from './roleStatus.ts';
@@ -36,7 +36,7 @@ export function createRoleController(options: RoleControllerOptions): Controller
 }
 
 /** A book is reused for some seconds, so its entitlements may not follow an edit yet. */
-function predatesWeight(world: World, book: ShareBook | undefined, path: string): boolean {
+function predatesWeight(world: World, book: ShareBooks | undefined, path: string): boolean {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   if (book === undefined || book.roles === specs) return false;
   return policyOf(book.roles, path)?.weightMilli !== policyOf(specs, path)?.weightMilli;
@@ -48,7 +48,7 @@ const policyOf = (specs: readonly RoleSpec[], path: string) =>
 async function writeRole(
   options: RefreshOptions,
   role: RoleObject,
-  { views, book }: { readonly views: readonly RoleView[]; readonly book: ShareBook | undefined },
+  { views, book }: { readonly views: readonly RoleView[]; readonly book: ShareBooks | undefined },
 ): Promise<void> {
   const { shadowed } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
   const figures = {

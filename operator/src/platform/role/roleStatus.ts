@@ -14,7 +14,7 @@ import type { RoleView } from '../../capacity/roleView.ts';
 import { withSubRoles } from '../../capacity/sums.ts';
 import { type ConditionValue } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 
 type RoleStatus = NonNullable<RoleObject['status']>;
 
@@ -27,7 +27,7 @@ export function roleStatus(
   figures: {
     /** The views of the role and its sub-roles. */
     readonly views: readonly RoleView[];
-    readonly book: ShareBook | undefined;
+    readonly book: ShareBooks | undefined;
     readonly winner: string | undefined;
   },
   nowIso: string,
@@ -71,7 +71,7 @@ export function roleStatus(
 }
 
 /** A new leader keeps the stored figures until it knows the waiting tasks. */
-function shareFigures({ spec, status: stored }: RoleObject, book: ShareBook | undefined) {
+function shareFigures({ spec, status: stored }: RoleObject, book: ShareBooks | undefined) {
   if (book === undefined)
     return stored?.entitlement && { entitlement: stored.entitlement, borrowed: stored.borrowed };
   return {

@@ -1,6 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { liveTaskOf } from '../../capacity/ledger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import {
   decidePendingReport,
@@ -9,12 +8,8 @@ import {
   UNCOUNTED,
   wordReport,
 } from '../../placement/decidePendingReport.ts';
-import { failedCheck } from '../../placement/fitChecks.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
-import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
-import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
-import { describeShare } from '../../sharing/describeShare.ts';
-import { classOf } from '../../sharing/taskClasses.ts';
+import { quotaVeto } from '../../placement/quotaChecks.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from '../obstacles/simulate.ts';
@@ -24,6 +19,7 @@ import { withPoolWait } from '../queue/poolWaits.ts';
 import { describeGathering } from '../records/gatheringRecords.ts';
 import { roomBeingMade } from '../records/roomBeingMade.ts';
 import type { Gathering, Preemption } from '../workload.ts';
+import { explainShare } from './explainShare.ts';
 
 /** Pending tasks of one workload that have the same requirements. */
 export interface WaitingGroup {
@@ -103,20 +99,13 @@ function explainFrom(
   // the task start. Each condition below means that reclaiming would not help.
   const isHindered =
     why !== undefined ||
-    noPlan?.kind === 'noVictims' ||
     preemption.whyNot(group.jobKey)?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
     figures.exceedsAllowed;
-  const shares = isServed || isHindered ? undefined : preemption.shares();
-  const canHelp = (role: string): boolean => {
-    const roles = (figures.helpfulRoles ??= helpfulRoles(sources, group));
-    return roles === 'all' || roles.has(role);
-  };
   const owed =
-    shares &&
-    describeShare(shares, classOf(group, group), canHelp, {
-      isBlocked: noPlan?.kind === 'blocked',
-    });
+    isServed || isHindered
+      ? undefined
+      : explainShare(sources, group, { figures, noPlan, shares: () => preemption.shares() });
   const first = report.fits ? undefined : report.summary;
   const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
@@ -144,22 +133,3 @@ function whyForbidden({ world, nowMs }: ClusterSources, { group, sinceMs }: Wait
  */
 const sentenceOf = (noPlan: NoPlan | undefined, report: Pick<PendingReport, 'fits'>) =>
   report.fits ? noPlan?.why : (noPlan?.briefly ?? noPlan?.why);
-
-/**
- * Returns the roles whose preemptible tasks could make room for the group. If the group lacks quota,
- * these tasks may be on any agent. If it lacks room, they must be on agents that it may use.
- */
-function helpfulRoles(sources: ClusterSources, group: TaskGroup): ReadonlySet<string> | 'all' {
-  const simulation = simulateAll(sources, group);
-  const { hosts, quota } = simulation;
-  const context = simulation.contextOf(group);
-  const usable = hosts.filter(({ agent }) => fitsWhenEmpty(agent, context));
-  const lacksQuota = usable.some(
-    (host) => !failedCheck(host, context) && quotaVeto(quota, requestOn(host, group)),
-  );
-  if (lacksQuota || usable.length === hosts.length) return 'all';
-  const pods = usable.flatMap(({ agent }) => sources.world.pods.byIndex('node', agent.id));
-  return new Set(
-    pods.map(liveTaskOf).flatMap((task) => (task?.tier === 'preemptible' ? task.role : [])),
-  );
-}

@@ -41,9 +41,11 @@ export interface Figures extends AgentCount {
   readonly atMs: number;
   readonly versions: { readonly agents: number; readonly rooms: number };
   readonly roles: readonly RoleSpec[];
-  /** `explainWaiting` sets these two fields when it first needs them. */
+  /** `explainWaiting` sets these fields when it first needs them. */
   hasVictims?: boolean;
-  helpfulRoles?: ReadonlySet<string> | 'all';
+  canHelp?: (role: string, pool: string) => boolean;
+  /** Empty if no Pool would help. */
+  helpfulLabel?: string;
 }
 
 /** The ways in which a pass makes room. */

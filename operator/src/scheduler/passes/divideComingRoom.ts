@@ -1,10 +1,12 @@
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { add, sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import type { GatheredState } from './gatherPreemption.ts';
@@ -38,7 +40,7 @@ export function productionRivals(
 }
 
 /**
- * Divides the room of terminating tasks among production roles by their weighted shares. The
+ * Divides the room of terminating tasks among production roles by their shares in its pool. The
  * allocator cannot do this, because production tasks get holds on the room before it is free.
  * Output: the plans, which are already entered in the forecast. The caller must create a hold for
  * each plan that waits for tasks to end.
@@ -46,28 +48,63 @@ export function productionRivals(
 export function divideComingRoom(
   state: GatheredState,
   rivals: readonly Contender[],
-  shares: ShareTree,
+  sharesIn: (pool: string) => ShareTree,
+): readonly PlannedTask[] {
+  const { forecast } = state;
+  const byPool = Map.groupBy(
+    forecast.leaving(),
+    ({ agent }) => poolOf(forecast.agents.get(agent)).name,
+  );
+  const waiting = rivals.map(({ tasks }) => tasks.toReversed());
+  const maxVisits = forecast.visits + MAX_VISITS;
+  return forecast.pools.flatMap(({ name: pool }) => {
+    const leaving = byPool.get(pool);
+    return leaving
+      ? divideIn(state, waiting, { pool, leaving, shares: sharesIn(pool), maxVisits })
+      : [];
+  });
+}
+
+interface ComingRoom {
+  readonly pool: string;
+  readonly leaving: readonly TaskView[];
+  readonly shares: ShareTree;
+  readonly maxVisits: number;
+}
+
+/** Divides the room of one pool, and removes the tasks that get a plan from `waiting`. */
+function divideIn(
+  state: GatheredState,
+  waiting: readonly PendingTask[][],
+  { pool, leaving, shares, maxVisits }: ComingRoom,
 ): readonly PlannedTask[] {
   const { forecast, gathered } = state;
-  const leaving = forecast.leaving();
-  if (leaving.length === 0) return [];
+  const inPool = () =>
+    [...forecast.agents.values()]
+      .filter((agent) => poolOf(agent).name === pool)
+      .map(({ id }) => id);
+  const wanted = {
+    tasks: 1,
+    stopsNothing: true,
+    ...(forecast.pools.length > 1 && { agents: new Set(inPool()) }),
+  };
   const order = new RoleOrder(shares, sumOf(leaving.map(({ resources }) => resources)));
   for (const { role, resources, revocable } of leaving)
     order.credit(role, add(resources, revocable));
-  const queues = new Set(rivals.map(({ tasks }) => tasks.toReversed()));
+  const queues = new Set(waiting.filter(({ length }) => length > 0));
   const nextOf = (queue: readonly PendingTask[]) => queue.at(-1) as PendingTask;
   const inOrder = (left: PendingTask, right: PendingTask): number =>
     order.compare(left.group.role, right.group.role) || byUrgency(left, right);
   const planned: PlannedTask[] = [];
-  const maxVisits = forecast.visits + MAX_VISITS;
   gathered.beside(gathered.gatherers, () => {
     while (queues.size > 0 && forecast.visits < maxVisits) {
       const queue = [...queues].reduce((first, other) =>
         inOrder(nextOf(other), nextOf(first)) < 0 ? other : first,
       );
       forecast.visits += queues.size;
-      const task = queue.pop() as PendingTask;
-      const [plan] = decidePreemption(state, task.group, { tasks: 1, stopsNothing: true }).plans;
+      const task = nextOf(queue);
+      const [plan] = decidePreemption(state, task.group, wanted).plans;
+      if (plan !== undefined) queue.pop();
       if (plan === undefined || queue.length === 0) queues.delete(queue);
       if (plan !== undefined) order.charge(task.group.role, task.group.resources);
       if (plan !== undefined) planned.push({ task, plan });

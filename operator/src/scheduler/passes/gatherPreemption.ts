@@ -14,7 +14,7 @@ import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -94,7 +94,7 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
 function forecastOf(
   { world, allocation, clock, index, possibleAgents }: PreemptionSources,
   roles: readonly RoleSpec[],
-  shares: (() => ShareBook) | undefined,
+  shares: (() => ShareBooks) | undefined,
 ): Forecast {
   const gathered = allocation.snapshot();
   const { snapshot } = gathered;

@@ -15,7 +15,7 @@ import type { Controller, Watch } from '../../runtime/controller.ts';
 import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { evictionRefusal, killTask } from '../../tasks/taskWrites.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
@@ -69,7 +69,7 @@ export interface PreemptionController extends Controller {
   /** Returns why the last pass found no preemption for a workload, if it found none. */
   whyNot(key: string): NoPlan | undefined;
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
-  shares(): ShareBook;
+  shares(): ShareBooks;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
   previewSupposed(tasks: SupposedTasks): Promise<ReclaimPreview>;
   /**
@@ -108,13 +108,15 @@ const CONCURRENT_DRY_RUNS = 8;
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
   const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
   const index = new TaskIndex();
+  const possibleAgents = possibleAgentsIn(options.world);
   const tools = {
     ...options,
     index,
-    possibleAgents: possibleAgentsIn(options.world),
+    possibleAgents,
     shares: new Shares({
       ...options,
       index,
+      possibleAgents,
       fairnessExclude,
       waiting: () => scheduler.waiting(),
       ofFrameworks: () => options.frameworks?.wants.demand() ?? [],

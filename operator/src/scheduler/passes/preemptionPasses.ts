@@ -213,7 +213,7 @@ export class PreemptionPasses {
     if (rivals.length === 0) return;
     pass.refresh();
     const state = pass.state();
-    const promises = divideComingRoom(state, rivals, allocation.shareTree());
+    const promises = divideComingRoom(state, rivals, (pool) => allocation.shareTree(pool));
     if (promises.length > 0) pass.dropState();
     const planned = promises.filter(({ plan }) => plan.awaitsTasks);
     for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())

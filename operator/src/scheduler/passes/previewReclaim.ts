@@ -1,5 +1,5 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { commonAncestor } from '../../../../common/model/rolePaths.ts';
+import { commonAncestor, isWithin } from '../../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
 import type {
   ImaginedPolicy,
@@ -40,10 +40,14 @@ export function* previewReclaim(
 ): Generator<void, ReclaimPreview> {
   const roles = withPolicy(tools.allocation.snapshot().snapshot.roles, policy);
   const state = gatherPreemption(tools, tools.refusedEvictions.current(), undefined, roles);
+  // A misplaced task of the same role is reclaimed under the policy of any level above it.
+  const decidesFor = (role: string): boolean => isWithin(role, policy.role ?? role);
   const isByPolicy: PlanFilter = ({ rule, victims }, group) =>
     (rule === 'ReclaimGuarantee' || rule === 'ReclaimFairShare') &&
-    victims.some(
-      ({ role }) => role !== group.role && commonAncestor(role, group.role) === policy.role,
+    victims.some(({ role, priority }) =>
+      role === group.role
+        ? priority === group.priority && decidesFor(role)
+        : commonAncestor(role, group.role) === policy.role,
     );
   return (yield* searchVictims(tools, state, isByPolicy)) ?? atOnce(previewReclaim(tools, policy));
 }

@@ -133,7 +133,7 @@ function expectVacancy(state: GatheredState, task: TaskView, by: 1 | -1): void {
   const { role, reserved: resources } = task;
   if (isEmpty(resources)) return;
   const idle = classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined });
-  state.forecast.shares?.change(idle, by);
+  state.forecast.shares?.in(state.forecast.index.classOf(task).pool).change(idle, by);
 }
 
 /**

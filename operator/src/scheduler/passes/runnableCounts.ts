@@ -37,10 +37,12 @@ export class RunnableCounts {
     this.#allocation = allocation;
   }
 
-  setAgents(agents: readonly AllocatorAgent[]): void {
+  /** Returns the same list as before if no agent has changed. */
+  setAgents(agents: readonly AllocatorAgent[]): readonly AllocatorAgent[] {
     const known = this.#agents;
     if (known.length !== agents.length || agents.some((agent, at) => agent !== known[at]))
       this.#agents = agents;
+    return this.#agents;
   }
 
   /** Returns how many tasks of the group the empty cluster could run, up to `wanted`. */

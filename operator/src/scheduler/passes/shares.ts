@@ -1,35 +1,30 @@
-import { equalJson, stableJson } from '../../../../common/model/hash.ts';
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
-import {
-  add,
-  equal,
-  min,
-  type Resources,
-  sumOf,
-  times,
-} from '../../../../common/model/resources.ts';
-import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
-import { RoleSums } from '../../allocator/roleSums.ts';
+import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
+import { DEFAULT_POOL, poolOf, withoutPoolWait } from '../../../../common/model/pools.ts';
+import { equal } from '../../../../common/model/resources.ts';
+import { poolsAmong, poolsWithQuota } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import { idleReservations } from '../../capacity/idleReservations.ts';
-import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { RunningClass, TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import { decideEntitlements } from '../../sharing/decideEntitlements.ts';
+import type { PoolSupply } from '../../sharing/pools/allotment.ts';
 import {
-  decideEntitlements,
-  type EntitlementInput,
-  type Entitlements,
-} from '../../sharing/decideEntitlements.ts';
-import { ShareBook } from '../../sharing/shareBook.ts';
+  decidePoolEntitlements,
+  type PoolEntitlements,
+} from '../../sharing/pools/decidePoolEntitlements.ts';
+import { ShareBooks } from '../../sharing/shareBooks.ts';
 import {
   areSameClasses,
   type CountedClass,
   classOf,
-  counted,
   mergeClasses,
 } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
+import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gatherSupply.ts';
+import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
 import { RunnableCounts } from './runnableCounts.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
 
@@ -48,11 +43,15 @@ interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
   /** Returns an estimate of the further tasks that external frameworks want to start. */
   readonly ofFrameworks?: () => readonly ClassDemand[];
+  readonly possibleAgents: PossibleAgents;
   readonly fairnessExclude: readonly string[];
 }
 
-export interface ClassDemand extends CountedClass {
-  readonly tolerations: readonly Toleration[];
+/** All that the entitlements depend on, in a form that can be compared. */
+interface Input {
+  readonly roles: AllocatorSnapshot['roles'];
+  readonly demand: readonly CountedClass[];
+  readonly rest: unknown;
 }
 
 /**
@@ -64,15 +63,17 @@ const AGENTS_PER_STEP = 25;
 
 /**
  * Computes the entitlement of each role from the running and the waiting tasks. The result is a
- * `ShareBook`, which also tells what each role holds and which tasks are borrowed.
+ * `ShareBook` per pool, which also tells what each role holds and which tasks are borrowed.
  */
 export class Shares {
   readonly #options: Options;
   readonly #counts: RunnableCounts;
   /** The agents that have changed since their tasks were last copied into the task index. */
   readonly #outdated = new Set<AgentId>();
-  #decided: { readonly input: EntitlementInput; readonly result: Entitlements } | undefined;
-  #recent: { readonly book: ShareBook; readonly atMs: number } | undefined;
+  #decided: { readonly input: Input; readonly result: PoolEntitlements } | undefined;
+  /** Unset in a cluster without Pools. */
+  #routes: PoolRoutes | undefined;
+  #recent: { readonly book: ShareBooks; readonly atMs: number } | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -86,10 +87,10 @@ export class Shares {
   }
 
   /**
-   * Returns a `ShareBook` that may be a few seconds old. All callers share the same object, so they
+   * Returns books that may be a few seconds old. All callers share the same object, so they
    * must not change it.
    */
-  now(): ShareBook {
+  now(): ShareBooks {
     const atMs = this.#options.clock.monotonicMs();
     const costMs = MAX_AGE.perClassMs * (this.#decided?.input.demand.length ?? 0);
     const maxAgeMs = Math.min(Math.max(costMs, MAX_AGE.shortestMs), MAX_AGE.longestMs);
@@ -99,54 +100,102 @@ export class Shares {
   }
 
   /**
-   * Builds a new `ShareBook` from the running tasks that the last `refresh` has indexed.
+   * Builds new books from the running tasks that the last `refresh` has indexed.
    * Input: the argument `imagined` adds hypothetical waiting tasks. The argument `roles` overrides
    * `snapshot.roles`, but may change only the reclaim policies.
    * Guarantees: consecutive results share one `entitlements` object for as long as the input of
    * `decideEntitlements` stays the same.
    */
-  read(
-    snapshot: AllocatorSnapshot,
-    imagined?: Imagined,
-    roles?: AllocatorSnapshot['roles'],
-  ): ShareBook {
-    const { index, waiting } = this.#options;
+  read(snapshot: AllocatorSnapshot, imagined?: Imagined, roles = snapshot.roles): ShareBooks {
+    const { index, ofFrameworks } = this.#options;
     const running: RunningClass[] = [];
     for (const { classes } of index.kinds())
       for (const taskClass of classes.values()) running.push(taskClass);
-    const groups = Map.groupBy(waiting(), ({ group }) => group);
+    const routes = this.#routes;
+    const idle = routes
+      ? [...agentsByPool(snapshot.agents)].flatMap(([pool, agents]) =>
+          idleClasses(agents, index, pool),
+        )
+      : idleClasses(snapshot.agents, index);
+    const waiting = [...this.#waiting(imagined), ...(ofFrameworks?.() ?? [])];
+    const demand = [...without(imagined?.replaces, running, index), ...idle, ...waiting];
+    const staying = running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
+    const contents = { roles, running: [...staying, ...idle] };
+    if (routes === undefined) {
+      const entitlements = this.#divideCluster(snapshot, { demand, staying });
+      return new ShareBooks({ ...contents, entitlements, waitingIn: lazy(() => merged(waiting)) });
+    }
+    const routeOf = routes.among(demand.flatMap(({ twin }) => twin ?? []));
+    const byPool = new Map<string | undefined, readonly CountedClass[]>();
+    return new ShareBooks({
+      ...contents,
+      routeOf,
+      entitlements: this.#dividePools(routes, { demand: locate(demand, routeOf), staying }),
+      waitingIn: (pool) =>
+        entryOf(byPool, pool, () =>
+          merged(
+            pool === undefined
+              ? waiting
+              : locate(waiting, routeOf).filter((tasks) => isIn(pool, tasks)),
+          ),
+        ),
+    });
+  }
+
+  #waiting(imagined: Imagined | undefined): readonly ClassDemand[] {
+    const groups = Map.groupBy(this.#options.waiting(), ({ group }) => group);
     const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
     const isWaiting = wanted.some(({ group }) => group.jobKey === imagined?.group.jobKey);
     if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
-    const demand = wanted.map(({ group, tasks }) => ({
+    return wanted.map(({ group, tasks }) => ({
       ...classOf(group, group),
       count: group === imagined?.group ? tasks : this.runnable(group, tasks),
       tolerations: group.placement?.tolerations ?? [],
+      twin: group,
     }));
-    const staying = running.map((taskClass) => counted(taskClass, taskClass.staying));
-    // The unused part of a reservation cannot be reclaimed. So count it as a production task of the
-    // reservation's role.
-    const idle = idleReservations(
-      splitAgents(snapshot.agents).reserving,
-      (id) => index.stockOn(id).tasks,
-    ).map(({ role, resources }) => ({
-      ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
-      count: 1,
-      tolerations: [],
-    }));
-    const input = this.#inputOf(
-      snapshot,
-      [
-        ...without(imagined?.replaces, running, index),
-        ...idle,
-        ...demand,
-        ...(this.#options.ofFrameworks?.() ?? []),
-      ],
-      staying,
+  }
+
+  #divideCluster({ agents, roles }: AllocatorSnapshot, tasks: Tasks): PoolEntitlements {
+    const { index, fairnessExclude } = this.#options;
+    const supply = gatherSupply(agents, index, tasks);
+    const demand = merged(tasks.demand);
+    return this.#decide({ roles, demand, rest: plain(supply) }, () => {
+      const entitlements = decideEntitlements(
+        { ...supply, roles, demand, fairnessExclude },
+        this.#decided?.result.get(DEFAULT_POOL.name)?.entitlements,
+      );
+      return new Map([[DEFAULT_POOL.name, { entitlements, belonging: new Map() }]]);
+    });
+  }
+
+  #dividePools(routes: PoolRoutes, tasks: Tasks): PoolEntitlements {
+    const { index, fairnessExclude } = this.#options;
+    const { agents, roles } = routes.snapshot;
+    const supplyOf = (name: string) =>
+      gatherSupply(agentsByPool(agents).get(name) ?? [], index, {
+        demand: tasks.demand.filter((taskClass) => isIn(name, taskClass)),
+        staying: tasks.staying.filter(({ pool }) => pool === name),
+      });
+    const pools = new Map(poolsAmong(agents).map(({ name }) => [name, supplyOf(name)]));
+    const located = tasks.demand.filter(({ pool }) => pool === undefined || pools.has(pool));
+    const demand = gatherPoolDemand(located, routes, index);
+    const rest = [
+      Array.from(pools, ([name, supply]) => [name, plain(supply)]),
+      demand.map(({ room, fixed }) => [fixed, ...room]),
+    ];
+    return this.#decide({ roles, demand, rest }, () =>
+      decidePoolEntitlements({ roles, pools, demand, fairnessExclude }),
     );
-    if (this.#decided === undefined || !isSameInput(this.#decided.input, input))
-      this.#decided = { input, result: decideEntitlements(input, this.#decided?.result) };
-    return new ShareBook(roles ?? snapshot.roles, this.#decided.result, [...staying, ...idle]);
+  }
+
+  #decide(input: Input, decide: () => PoolEntitlements): PoolEntitlements {
+    const known = this.#decided;
+    const isSame =
+      known?.input.roles === input.roles &&
+      areSameClasses(known.input.demand, input.demand) &&
+      equalJson(known.input.rest, input.rest);
+    this.#decided = isSame ? known : { input, result: decide() };
+    return this.#decided.result;
   }
 
   /**
@@ -155,9 +204,23 @@ export class Shares {
    */
   refresh(): AllocatorSnapshot {
     const { snapshot } = this.#options.allocation.snapshot();
+    this.#readAgents(snapshot);
     this.#index([...this.#outdated]);
-    this.#counts.setAgents(snapshot.agents);
     return snapshot;
+  }
+
+  #readAgents({ agents: latest, roles }: AllocatorSnapshot): void {
+    const { allocation, index, possibleAgents } = this.#options;
+    const agents = this.#counts.setAgents(latest);
+    const known = this.#routes?.snapshot;
+    if (known?.agents === agents && known.roles === roles) return;
+    const hasPools =
+      poolsWithQuota(roles).has(DEFAULT_POOL.name) || agents.some(({ pool }) => pool);
+    this.#routes = hasPools
+      ? new PoolRoutes({ agents, roles }, () => allocation.cluster(), possibleAgents)
+      : undefined;
+    for (const agent of index.setPools(this.#routes && poolsByAgent(agents)))
+      this.#outdated.add(agent);
   }
 
   /**
@@ -165,6 +228,10 @@ export class Shares {
    * do.
    */
   *catchUp(): Generator<void, void> {
+    const { world, allocation } = this.#options;
+    // A change of Pools can move every task, which is too much for one `refresh`.
+    if (this.#routes !== undefined || world.pools.list().length > 0)
+      this.#readAgents(allocation.snapshot().snapshot);
     const agents = [...this.#outdated];
     for (let at = 0; at < agents.length; at += AGENTS_PER_STEP) {
       this.#index(agents.slice(at, at + AGENTS_PER_STEP));
@@ -188,54 +255,9 @@ export class Shares {
     const live = this.#options.index
       .tasksOfJob(group.jobUid)
       .filter(({ resources }) => group.gang || equal(resources, group.resources)).length;
-    const all = group.tier === 'revocable' ? 0 : this.#counts.of(group, live + waiting);
+    const all =
+      group.tier === 'revocable' ? 0 : this.#counts.of(withoutPoolWait(group), live + waiting);
     return all < (group.gang?.minCount ?? 1) ? 0 : Math.max(0, all - live);
-  }
-
-  #inputOf(
-    { agents, roles }: AllocatorSnapshot,
-    demand: readonly ClassDemand[],
-    staying: readonly CountedClass[],
-  ): EntitlementInput {
-    const production = new Map<string, Resources>();
-    for (const taskClass of staying.filter(({ tier }) => tier === 'production'))
-      production.set(
-        taskClass.role,
-        add(production.get(taskClass.role) ?? {}, amountsOf(taskClass)),
-      );
-    const reserved = new RoleSums();
-    for (const { reservations } of splitAgents(agents).reserving)
-      for (const { role, resources } of reservations) reserved.add(role, resources);
-    return {
-      roles,
-      capacity: this.#capacity(agents, demand),
-      demand: mergeClasses(demand).filter(({ count }) => count > 0),
-      production,
-      reserved: reserved.withSubRoles(),
-      fairnessExclude: this.#options.fairnessExclude,
-    };
-  }
-
-  /**
-   * Returns the capacity that is divided among the roles:
-   * - A schedulable agent contributes all its resources.
-   * - An unschedulable agent contributes only what its running tasks use.
-   * - A tainted agent contributes what its running tasks use, plus the demand of other tasks that
-   *   tolerate its taints. It never contributes more than its size.
-   */
-  #capacity(agents: readonly AllocatorAgent[], demand: readonly ClassDemand[]): Resources {
-    const { index } = this.#options;
-    const { closed, openTotal } = splitAgents(agents);
-    const parts = Array.from(closed.values(), (sameTaints) => {
-      const taints = sameTaints[0]?.taints;
-      const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
-      const stranded = sameTaints
-        .flatMap(({ id }) => index.stockOn(id).tasks)
-        .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
-      const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
-      return min(totalOf(sameTaints), sumOf(wanted));
-    });
-    return sumOf([openTotal, ...parts]);
   }
 }
 
@@ -256,31 +278,16 @@ function without(
   });
 }
 
-const amountsOf = ({ resources, count }: CountedClass): Resources => times(resources, count);
+const poolsByAgent = memoize(
+  (agents: readonly AllocatorAgent[]) =>
+    new Map(agents.map((agent) => [agent.id, poolOf(agent).name])),
+);
 
-const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
-  schedulable || unschedulableReason === POD_LIMIT;
+const merged = (classes: readonly CountedClass[]) =>
+  mergeClasses(classes).filter(({ count }) => count > 0);
 
-const totalOf = (agents: readonly AllocatorAgent[]) => sumOf(agents.map(({ total }) => total));
-
-const splitAgents = memoize((agents: readonly AllocatorAgent[]) => ({
-  openTotal: totalOf(agents.filter(isOpen)),
-  reserving: agents.filter((agent) => isOpen(agent) && agent.reservations.length > 0),
-  closed: Map.groupBy(
-    agents.filter((agent) => !isOpen(agent)),
-    ({ taints }) => stableJson(taints ?? null),
-  ),
-}));
-
-function isSameInput(left: EntitlementInput, right: EntitlementInput): boolean {
-  const plain = ({ capacity, production, reserved }: EntitlementInput) => [
-    capacity,
-    [...production],
-    [...reserved],
-  ];
-  return (
-    left.roles === right.roles &&
-    areSameClasses(left.demand, right.demand) &&
-    equalJson(plain(left), plain(right))
-  );
-}
+const plain = ({ capacity, production, reserved }: PoolSupply) => [
+  capacity,
+  [...production],
+  [...reserved],
+];

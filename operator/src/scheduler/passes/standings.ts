@@ -38,10 +38,10 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     if (workload?.uid !== jobUid) return undefined;
     // A new leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
     if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
-    const { role, tier, priority, gang, minAvailable = 0 } = workload;
+    const { role, tier, priority, gang, rules, minAvailable = 0 } = workload;
     const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
     const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;
-    return { role, tier, priority, spare, ...(gang && { gang }) };
+    return { role, tier, priority, spare, rules, ...(gang && { gang }) };
   };
   return ({ pod, key, jobKey, jobUid, role, tier, priority }) => {
     let job = jobUid === undefined ? undefined : byJob.get(jobUid);

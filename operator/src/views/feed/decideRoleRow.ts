@@ -5,7 +5,7 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { MAX_MESSAGE_LENGTH, receiverFaultCell } from './decideRows.ts';
 
 /** The figures by which the scheduler checks quotas and reclaims. */
@@ -13,7 +13,7 @@ export interface SchedulerFigures {
   /** The resources that all agents may offer. */
   readonly total: Resources;
   readonly consumed: ReadonlyMap<string, Resources>;
-  readonly book: ShareBook | undefined;
+  readonly book: ShareBooks | undefined;
 }
 
 interface RoleFacts extends SchedulerFigures {

@@ -6,7 +6,7 @@ import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { inEveryTurn } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
 import { FeedTables } from './feedTables.ts';
@@ -22,7 +22,7 @@ export interface FeedOptions {
     'followAgents' | 'lastFigures' | 'totals' | 'offers' | 'offersOf'
   >;
   /** Returns undefined while this process does not know the waiting tasks. */
-  readonly shares: () => ShareBook | undefined;
+  readonly shares: () => ShareBooks | undefined;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly sizing: Pick<SizingBook, 'guests'>;
   readonly clock: Clock;

@@ -13,7 +13,7 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { decideRoleRow, type SchedulerFigures } from './decideRoleRow.ts';
 import { roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
@@ -22,7 +22,7 @@ import { readMarked } from './readMarked.ts';
 interface RoleRowsOptions {
   readonly world: Pick<World, 'roles' | 'quotas' | 'pods'>;
   readonly allocation: Pick<AllocationState, 'totals' | 'offers'>;
-  readonly shares: () => ShareBook | undefined;
+  readonly shares: () => ShareBooks | undefined;
   readonly clock: Clock;
   readonly tables: FeedTables;
   readonly usage: Pick<UsageBoard, 'sums'>;
@@ -36,7 +36,7 @@ export class RoleRows {
   readonly #options: RoleRowsOptions;
   readonly #marked = new Set<string>([DEFAULT_ROLE]);
   readonly #shown = new Set<string>();
-  readonly #book: () => ShareBook | undefined;
+  readonly #book: () => ShareBooks | undefined;
   /** The offers of the last refresh, by role and including sub-roles. */
   #offers = new Map<string, Offer[]>();
 

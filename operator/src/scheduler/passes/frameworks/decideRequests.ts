@@ -1,27 +1,38 @@
 import { JOBS_FRAMEWORK } from '../../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
+import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, sumOf } from '../../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
+import { rolesIn } from '../../../allocator/poolRoles.ts';
 import { sharingAt } from '../../../allocator/sharingAt.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
-import { guaranteedRoles } from '../../../allocator/unmetGuarantees.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
-import type { ShareBook } from '../../../sharing/shareBook.ts';
+import { guaranteesOf } from '../../../sharing/levels.ts';
+import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 
-const guaranteesOf = ({ roles }: ShareBook, path: string) =>
-  guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
+/** Returns the guarantee of a role and its use: in the cluster, and in a pool. */
+const accountsOf = (books: ShareBooks, path: string, pool: string) => [
+  { guarantees: guaranteesOf(books.roles, path), held: books.heldBy(path) },
+  { guarantees: guaranteesOf(rolesIn(books.roles, pool), path), held: books.in(pool).heldBy(path) },
+];
 
 /**
  * Checks the task group's role and the ancestors of that role. Returns those with enough unused
- * guarantee for one more task of the group.
+ * guarantee for one more task of the group in the pool.
  */
-export const guarantorsOf = (book: ShareBook, { role, resources }: TaskGroup): readonly string[] =>
-  pathAndAncestors(role).filter(
-    (path) => countCovered(resources, boundAfter(guaranteesOf(book, path), book.heldBy(path))) > 0,
+export const guarantorsOf = (
+  books: ShareBooks,
+  { role, resources }: TaskGroup,
+  pool: string,
+): readonly string[] =>
+  pathAndAncestors(role).filter((path) =>
+    accountsOf(books, path, pool).some(
+      ({ guarantees, held }) => countCovered(resources, boundAfter(guarantees, held)) > 0,
+    ),
   );
 
 /** Maximum number of agents that are examined for one waiting task. */
@@ -38,15 +49,27 @@ const MAX_AGENTS = 64;
  */
 export function decideRequests(
   forecast: Forecast,
-  { group, sinceMs }: PendingTask,
+  task: PendingTask,
   nowMs: number,
 ): readonly InverseRequest[] {
-  const { shares: book } = forecast;
-  if (book === undefined) return [];
-  const guarantors = guarantorsOf(book, group);
+  const { shares: books } = forecast;
+  if (books === undefined) return [];
+  for (const pool of books.poolsOf(task.group)) {
+    const requests = requestsIn(forecast, task, { books, pool, nowMs });
+    if (requests.length > 0) return requests;
+  }
+  return [];
+}
+
+function requestsIn(
+  forecast: Forecast,
+  { group, sinceMs }: PendingTask,
+  { books, pool, nowMs }: { books: ShareBooks; pool: string; nowMs: number },
+): readonly InverseRequest[] {
+  const guarantors = guarantorsOf(books, group, pool);
   const askedFromMs = ({ role }: Pick<TaskView, 'role'>): number => {
     const parent = pathAndAncestors(role).find((path) => isWithin(group.role, path));
-    const { reclaim, afterMs, minRunMs } = sharingAt(book.roles, parent);
+    const { reclaim, afterMs, minRunMs } = sharingAt(books.roles, parent);
     const isOwed = reclaim !== 'Never' && guarantors.some((path) => !isWithin(role, path));
     return isOwed ? sinceMs + afterMs + minRunMs : Number.POSITIVE_INFINITY;
   };
@@ -54,7 +77,9 @@ export function decideRequests(
     task.framework !== JOBS_FRAMEWORK && task.tier === 'production' && askedFromMs(task) <= nowMs;
   const keepsGuarantees = ({ role }: TaskView): boolean =>
     pathAndAncestors(role).every(
-      (path) => isWithin(group.role, path) || fits(guaranteesOf(book, path), book.heldBy(path)),
+      (path) =>
+        isWithin(group.role, path) ||
+        accountsOf(books, path, pool).every(({ guarantees, held }) => fits(guarantees, held)),
     );
   const { index, agents } = forecast;
   const kinds = index
@@ -63,6 +88,7 @@ export function decideRequests(
   const hasKind = index.agentsWith(kinds, agents.size);
   let examined = 0;
   for (const agent of forecast.agentsFor(group)) {
+    if (poolOf(agent).name !== pool) continue;
     if (!hasKind(agent.id) || !forecast.tasksOn(agent.id).some(isAsked)) continue;
     if (++examined > MAX_AGENTS) break;
     const tasks = blockingTasks(forecast, group, agent, { isAsked, keepsGuarantees });

@@ -78,6 +78,8 @@ interface Owed {
   triedAtMs: number;
 }
 
+const keyOf = ({ id, role, pool }: Want): string => `${id} ${role} ${pool}`;
+
 /** Makes room for external frameworks. Each framework has at most one preemption in progress. */
 export class FrameworkPasses {
   readonly #tools: PlanTools;
@@ -144,7 +146,7 @@ export class FrameworkPasses {
     const owed = new Map<string, Owed>();
     for (const want of this.#parts.wants.refresh(!holds.gathered.isEmpty)) {
       if (sizesOwed(want, shares.now()).length === 0) continue;
-      const key = `${want.id} ${want.role}`;
+      const key = keyOf(want);
       owed.set(key, { sinceMs: clock.nowMs(), triedAtMs: 0, ...this.#owed.get(key), want });
     }
     this.#owed = owed;
@@ -196,7 +198,7 @@ export class FrameworkPasses {
         pass.refresh();
         want = this.#parts.wants
           .refresh(!tools.holds.gathered.isEmpty)
-          .find(({ id, role }) => id === owed.want.id && role === owed.want.role);
+          .find((latest) => keyOf(latest) === keyOf(owed.want));
         planned = want && plan(want, at);
       }
       if (want === undefined) return true;
@@ -222,6 +224,7 @@ export class FrameworkPasses {
     const fromMs = preemptsFromMs(roleOf.get(want.role), sinceMs, delayMs);
     const nowMs = clock.nowMs();
     return {
+      pool: want.pool,
       stopsNothing: fromMs === undefined || nowMs < fromMs,
       times: { sinceMs, nowMs },
       fairShareVictims: pace.left(index.size),

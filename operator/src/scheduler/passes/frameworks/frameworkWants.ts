@@ -4,26 +4,29 @@ import { pathAndAncestors } from '../../../../../common/model/rolePaths.ts';
 import type { Toleration } from '../../../../../common/model/taints.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { poolsAmong, rolesIn } from '../../../allocator/poolRoles.ts';
 import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../../allocator/types.ts';
-import { guaranteedRoles } from '../../../allocator/unmetGuarantees.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
 import type { AllocationState } from '../../../offers/allocationState.ts';
 import type { World } from '../../../runtime/world.ts';
+import { guaranteesOf } from '../../../sharing/levels.ts';
 import { classOf, mapBound } from '../../../sharing/taskClasses.ts';
-import type { ClassDemand } from '../shares.ts';
+import type { ClassDemand } from '../gatherSupply.ts';
+import { agentsByPool } from '../poolRoutes.ts';
 import { backOffEndMs } from './decideBackOff.ts';
 import { decideReach, type Reach, type ReachRules } from './decideReach.ts';
 import { openRecordOf, tierOf } from './frameworkWorkloads.ts';
 
 /**
- * A framework that seems to need more room in one role. Frameworks do not declare their demand, so
- * Mezzo assumes that a framework needs more unless it suppresses or ignores its offers.
+ * A framework that seems to need more room in one role and pool. Frameworks do not declare their
+ * demand, so Mezzo assumes that one needs more unless it suppresses or ignores its offers.
  */
 export interface Want {
   readonly id: FrameworkId;
   readonly object: FrameworkObject;
   readonly role: RolePath;
+  readonly pool: string;
   readonly reach: Reach;
   readonly tolerations: readonly Toleration[];
   /**
@@ -74,7 +77,7 @@ export class FrameworkWants {
       const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
       return member.roles
         .filter((role) => roleOf.get(role)?.spec.tiers?.includes(tierOf(object)) ?? true)
-        .flatMap((role) => this.#wantOf(object, member, role) ?? []);
+        .flatMap((role) => this.#wantsOf(object, member, role));
     });
     return this.#wants;
   }
@@ -85,57 +88,62 @@ export class FrameworkWants {
    * be offered.
    */
   demand(): readonly ClassDemand[] {
-    return this.#wants.map(({ object, role, reach, tolerations }) => {
+    return this.#wants.map(({ object, role, pool, reach, tolerations }) => {
       const slices = reach.agents.size * SLICES;
       const size = resources(mapBound(reach.total, (amount) => Math.ceil(amount / slices)));
       const rank = { role, tier: tierOf(object), priority: 0 };
       return {
         ...classOf(rank, { resources: size, jobUid: undefined }),
+        pool,
         count: slices,
         tolerations,
       };
     });
   }
 
-  #wantOf(object: FrameworkObject, member: AllocatorFramework, role: RolePath): Want | undefined {
+  #wantsOf(object: FrameworkObject, member: AllocatorFramework, role: RolePath): readonly Want[] {
     const { allocation, clock } = this.#options;
     const { id } = member;
-    if (member.suppressedRoles.includes(role)) return undefined;
+    if (member.suppressedRoles.includes(role)) return [];
     const { unused, revivedAtMs } = allocation.answers.of(id, role);
     const backOff = object.status?.reclaim?.backOffs.find((entry) => entry.role === role);
-    if (clock.nowMs() < backOffEndMs(backOff, revivedAtMs)) return undefined;
-    const rules = this.#rulesOf(member, role);
-    if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return undefined;
-    const reach = this.#reachOf(rules);
+    if (clock.nowMs() < backOffEndMs(backOff, revivedAtMs)) return [];
     // Count unanswered offers as unused: a framework that ignores an offer probably has enough
     // room. Do not count them while Mezzo preempts for the framework. An unanswered offer may then
     // contain the room that the preemption has just freed.
     for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
       if (offer.role === role) unused.push(offer.resources);
-    if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return undefined;
     const minimums = member.minAllocatableByRole?.[role] ?? [];
-    return { id, object, role, reach, tolerations: rules.tolerations, unused, minimums };
+    return poolsAmong(allocation.snapshot().snapshot.agents).flatMap(({ name: pool }) => {
+      const rules = this.#rulesOf(member, role, pool);
+      if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return [];
+      const reach = this.#reachOf(rules, pool);
+      if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return [];
+      return { id, object, role, pool, reach, tolerations: rules.tolerations, unused, minimums };
+    });
   }
 
-  #rulesOf(member: AllocatorFramework, role: RolePath): ReachRules {
-    const { specs } = guaranteedRoles(this.#options.allocation.roles());
+  #rulesOf(member: AllocatorFramework, role: RolePath, pool: string): ReachRules {
+    const roles = this.#options.allocation.roles();
     return {
       seesGpus: member.capabilities.gpu,
       tolerations: member.tolerations ?? [],
       constraints: member.constraints?.[role],
       guaranteed: pathAndAncestors(role).flatMap((path) =>
-        Object.keys(specs.get(path)?.guarantees ?? {}),
+        Object.keys({ ...guaranteesOf(roles, path), ...guaranteesOf(rolesIn(roles, pool), path) }),
       ),
     };
   }
 
-  #reachOf(rules: ReachRules): Reach {
+  #reachOf(rules: ReachRules, pool: string): Reach {
     const { allocation, clock } = this.#options;
     const atMs = clock.monotonicMs();
     if (atMs - this.#reaches.atMs >= REACH_MS) this.#reaches = { atMs, byRules: new Map() };
     const { byRules } = this.#reaches;
-    const key = JSON.stringify(rules);
-    const reach = byRules.get(key) ?? decideReach(allocation.snapshot().snapshot.agents, rules);
+    const key = JSON.stringify([rules, pool]);
+    const reach =
+      byRules.get(key) ??
+      decideReach(agentsByPool(allocation.snapshot().snapshot.agents).get(pool) ?? [], rules);
     byRules.set(key, reach);
     return reach;
   }

@@ -1,6 +1,7 @@
-import type { PendingTask } from '../../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
 import type { InverseRequest } from '../../../allocator/inverseOfferBook.ts';
-import { lendsGuarantees } from '../../../allocator/keptGuarantees.ts';
+import { hasGuarantees } from '../../../allocator/poolRoles.ts';
+import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import { gatherPreemption } from '../gatherPreemption.ts';
 import { decideRequests, guarantorsOf } from './decideRequests.ts';
@@ -16,13 +17,17 @@ export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, scheduler, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
   const waiting = scheduler.waiting();
-  if (waiting.length === 0 || !lendsGuarantees(allocation.snapshot().snapshot.roles)) return [];
+  if (waiting.length === 0) return [];
+  const { roles } = allocation.snapshot().snapshot;
+  if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];
   const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
+  const isGuaranteed = (group: TaskGroup): boolean => {
+    const books = shares.now();
+    return books.poolsOf(group).some((pool) => guarantorsOf(books, group, pool).length > 0);
+  };
   const owed = [...Map.groupBy(waiting, ({ group }) => group)]
     .filter(([group]) => !served.has(group.jobKey) && !group.gang && group.tier !== 'revocable')
-    .filter(
-      ([group]) => guarantorsOf(shares.now(), group).length > 0 && shares.runnable(group, 1) > 0,
-    )
+    .filter(([group]) => isGuaranteed(group) && shares.runnable(group, 1) > 0)
     .map(([, tasks]) => tasks[0] as PendingTask)
     .sort((left, right) => left.sinceMs - right.sinceMs);
   if (owed.length === 0) return [];

@@ -5,8 +5,9 @@ import { sharingAt } from '../../../allocator/sharingAt.ts';
 import { decidePreemption } from '../../../placement/preemption/decidePreemption.ts';
 import { hasVictims, type Terms } from '../../../placement/preemption/rights.ts';
 import type { QuotaUse } from '../../../placement/quotaChecks.ts';
+import { useIn } from '../../../placement/quotaUse.ts';
 import { type Cover, ownPath } from '../../../sharing/decideEntitlements.ts';
-import type { ShareBook } from '../../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../../sharing/shareBooks.ts';
 import { boundAfter } from '../../../sharing/taskClasses.ts';
 import type { PlannedTask, PlanTools } from '../applyPlans.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
@@ -16,7 +17,7 @@ import type { Want } from './frameworkWants.ts';
 import { standInOf, tierOf } from './frameworkWorkloads.ts';
 
 /** Returns the sharing settings of the role, of each of its ancestors, and of the cluster. */
-export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing[] =>
+export const sharingsOf = ({ roles }: ShareBooks, role: string): readonly Sharing[] =>
   [...pathAndAncestors(role), undefined].map((path) => sharingAt(roles, path));
 
 /**
@@ -25,26 +26,28 @@ export const sharingsOf = ({ roles }: ShareBook, role: string): readonly Sharing
  */
 export function sizesOwed(
   want: Want,
-  book: ShareBook,
+  books: ShareBooks,
   {
     quota,
     taskCpuMillis = 0,
   }: { readonly quota?: QuotaUse | undefined; readonly taskCpuMillis?: number } = {},
 ): readonly Resources[] {
   const { role, object, reach, unused, minimums } = want;
+  const book = books.in(want.pool);
   const tier = tierOf(object);
   const unusedPart = (cover: Cover) =>
     boundAfter(
       book.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
-      book.heldBy(ownPath(role)),
+      book.keptBy(ownPath(role)),
     );
-  const isFair = sharingsOf(book, role).some(({ reclaim }) => reclaim === 'FairShare');
-  const limits = quota?.roles
-    .filter(({ path }) => isWithin(role, path))
-    .flatMap((spec) => [
-      boundAfter(spec.limits, quota.consumed.get(spec.path) ?? {}),
-      boundAfter(spec.tierLimits?.[tier] ?? {}, quota.tierUse?.get(spec.path)?.[tier] ?? {}),
-    ]);
+  const isFair = sharingsOf(books, role).some(({ reclaim }) => reclaim === 'FairShare');
+  const limitsIn = (use: QuotaUse) =>
+    use.roles
+      .filter(({ path }) => isWithin(role, path))
+      .flatMap((spec) => [
+        boundAfter(spec.limits, use.consumed.get(spec.path) ?? {}),
+        boundAfter(spec.tierLimits?.[tier] ?? {}, use.tierUse?.get(spec.path)?.[tier] ?? {}),
+      ]);
   // Ignore the entitlement if its unused CPU is too little for one task of the framework. The offer
   // includes all freed room, so the framework could still start that task. But the task would count
   // as borrowed, and the victims' role would reclaim the room.
@@ -54,7 +57,7 @@ export function sizesOwed(
     unit: reach.unit,
     guarantee: unusedPart('guaranteed'),
     entitlement: isFair && coversTask ? entitlement : {},
-    limits: limits ?? [],
+    limits: [quota, quota && useIn(quota, want.pool)].flatMap((use) => (use ? limitsIn(use) : [])),
     unused,
     minimums,
   });

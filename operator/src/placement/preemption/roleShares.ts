@@ -1,0 +1,163 @@
+import { dominantShare } from '../../../../common/model/dominantShare.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+  times,
+} from '../../../../common/model/resources.ts';
+import { comparePaths, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { rolesIn } from '../../allocator/poolRoles.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import { ownPath } from '../../sharing/decideEntitlements.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { compareDamage } from './damage.ts';
+import type { Forecast } from './forecast.ts';
+import type { TaskKind } from './taskIndex.ts';
+
+/**
+ * Limits how often the roles are sorted by share. With up to this many roles, they are sorted after
+ * every victim. With twice as many, they are sorted after every second victim, and so on. The cost
+ * of sorting per victim thus stays about the same.
+ */
+const ROLES_PER_LOSS = 20;
+
+/** The weighted shares of the roles once the victims have ended, in one pool or in the cluster. */
+export class RoleShares {
+  readonly #forecast: Forecast;
+  readonly #roles: ReadonlyMap<string, RoleSpec>;
+  readonly #cluster: RoleShares | undefined;
+  readonly #pool: string | undefined;
+  readonly #shares = new Map<string, readonly number[]>();
+  readonly #held = new Map<string, Resources>();
+  /** The calls of `noteLoss` that are not yet applied to the sums in `#held`. */
+  #unsummed: (readonly [TaskView, 1 | -1])[] = [];
+  #unsortedLosses = 0;
+  #places: ReadonlyMap<string, number> | undefined;
+
+  constructor(
+    forecast: Forecast,
+    roles: readonly RoleSpec[],
+    part?: { readonly pool: string; readonly cluster: RoleShares },
+  ) {
+    this.#forecast = forecast;
+    this.#roles = specsByPath(part ? rolesIn(roles, part.pool) : roles);
+    this.#pool = part?.pool;
+    this.#cluster = part?.cluster;
+  }
+
+  noteLoss(task: TaskView, by: 1 | -1): void {
+    this.#unsummed.push([task, by]);
+    this.#unsortedLosses += 1;
+    if (this.#unsortedLosses * ROLES_PER_LOSS >= (this.#places?.size ?? 0)) {
+      [this.#places, this.#unsortedLosses] = [undefined, 0];
+      this.#shares.clear();
+    }
+  }
+
+  /**
+   * Returns a role's position when the roles are sorted by share, highest first. Victims are
+   * preferably taken from the role at position 0.
+   */
+  placeOf(role: string): number {
+    this.#places ??= this.#orderRoles();
+    return this.#places.get(role) ?? 0;
+  }
+
+  /**
+   * Compares the weighted shares of two roles, as the allocator does. The result is positive if
+   * `left` has the higher share. The comparison descends the role tree from the root. At each
+   * level, a role within its guarantee ranks below a role that is not.
+   */
+  compareShares(left: string, right: string): number {
+    return compareDamage(this.#sharesOf(left), this.#sharesOf(right));
+  }
+
+  #sharesOf(role: string): readonly number[] {
+    const shares = this.#shares.get(role) ?? this.#pathsOf(role).map((path) => this.#shareOf(path));
+    this.#shares.set(role, shares);
+    return shares;
+  }
+
+  #pathsOf(role: string): readonly string[] {
+    return pathsByRole(this.#forecast.index.kinds()).get(role) ?? pathsDownTo(role);
+  }
+
+  #shareOf(path: string): number {
+    const { weightMilli = 1000 } = this.#roles.get(path) ?? {};
+    const { agents } = this.#forecast;
+    const total = this.#pool === undefined ? totalOf(agents) : totalsByPool(agents).get(this.#pool);
+    const { share } = dominantShare(this.#heldNow().get(path) ?? {}, total ?? {});
+    return share / weightMilli - (this.#isGuaranteed(path) ? 1 : 0);
+  }
+
+  #isGuaranteed(path: string): boolean {
+    const { guarantees = {} } = this.#roles.get(path) ?? {};
+    const held = this.#heldNow().get(path) ?? {};
+    for (const name in guarantees)
+      if ((name in held || isEmpty(held)) && amountOf(held, name) <= amountOf(guarantees, name))
+        return true;
+    return this.#cluster !== undefined && this.#cluster.#isGuaranteed(path);
+  }
+
+  #orderRoles(): ReadonlyMap<string, number> {
+    const roles = Array.from(pathsByRole(this.#forecast.index.kinds()).keys(), (role) => ({
+      role,
+      shares: this.#sharesOf(role),
+    })).sort(
+      (left, right) =>
+        compareDamage(right.shares, left.shares) || comparePaths(left.role, right.role),
+    );
+    return new Map(roles.map(({ role }, place) => [role, place]));
+  }
+
+  /**
+   * Returns the resources that each role uses once the victims have ended. The entry for a role
+   * includes its sub-roles, and the entry for `ownPath(role)` does not.
+   */
+  #heldNow(): ReadonlyMap<string, Resources> {
+    if (this.#held.size === 0)
+      for (const kind of this.#forecast.index.kinds())
+        this.#charge(kind.rank.role, amountsIn(kind, this.#pool), add);
+    for (const [{ role, resources }, by] of this.#unsummed)
+      this.#charge(role, resources, by === 1 ? subtract : add);
+    this.#unsummed = [];
+    return this.#held;
+  }
+
+  #charge(role: string, resources: Resources, adjust: typeof add): void {
+    for (const path of this.#pathsOf(role))
+      this.#held.set(path, adjust(this.#held.get(path) ?? {}, resources));
+  }
+}
+
+const pathsDownTo = (role: string) => pathAndAncestors(ownPath(role)).toReversed();
+const pathsByRole = memoize(
+  (kinds: readonly TaskKind[]) =>
+    new Map<string, readonly string[]>(
+      kinds.map(({ rank: { role } }) => [role, pathsDownTo(role)]),
+    ),
+);
+const specsByPath = memoize(
+  (roles: readonly RoleSpec[]) => new Map(roles.map((role) => [role.path, role])),
+);
+const totalOf = memoize((agents: Forecast['agents']) =>
+  sumOf(Array.from(agents.values(), ({ total }) => total)),
+);
+
+const totalsByPool = memoize((agents: Forecast['agents']) => {
+  const totals = new Map<string, Resources>();
+  for (const agent of agents.values())
+    totals.set(poolOf(agent).name, add(totals.get(poolOf(agent).name) ?? {}, agent.total));
+  return totals;
+});
+
+function amountsIn(kind: TaskKind, pool: string | undefined): Resources {
+  if (pool === undefined) return kind.resources;
+  const here = [...kind.classes.values()].filter((running) => running.pool === pool);
+  return sumOf(here.map(({ resources, count }) => times(resources, count)));
+}

@@ -1,0 +1,49 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { type Pool, poolOf } from '../../../../common/model/pools.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { poolSteps } from '../poolSteps.ts';
+import { booksFor, type Terms } from './rights.ts';
+import type { PreemptionState } from './state.ts';
+
+/** Agents that are searched together, and the terms that are special to this search. */
+export interface SearchStep {
+  readonly agents: readonly AllocatorAgent[];
+  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort'>;
+}
+
+/**
+ * Returns the order of a search for room: free room in all pools, then victims pool by pool, then
+ * the last resort pool by pool. Pools of equal order are searched together, unless shares decide
+ * about victims, because these differ by pool.
+ */
+export function searchSteps(
+  state: PreemptionState,
+  group: TaskGroup,
+  { isLastResort, stopsNothing }: Terms,
+  agents: readonly AllocatorAgent[],
+): readonly SearchStep[] {
+  const withLastResort = (steps: readonly SearchStep[]): readonly SearchStep[] =>
+    isLastResort === undefined
+      ? [...steps, ...steps.map((step) => withTerms(step, { isLastResort: true }))]
+      : steps;
+  const { pools } = state.forecast;
+  if (pools.length < 2 || agents.length === 0) return withLastResort([{ agents, terms: {} }]);
+  const byPool = Map.groupBy(agents, (agent) => poolOf(agent).name);
+  const stepIn = (together: readonly Pool[]): SearchStep => ({
+    agents: together.flatMap(({ name }) => byPool.get(name) ?? []),
+    terms: { pool: together.length === 1 ? together[0]?.name : undefined },
+  });
+  const ranks = poolSteps(
+    pools.filter(({ name }) => byPool.has(name)),
+    group,
+  );
+  if (stopsNothing) return ranks.map(stepIn);
+  const steps = (booksFor(state, group) ? ranks.flat().map((pool) => [pool]) : ranks).map(stepIn);
+  const free = steps.length > 1 ? ranks.map(stepIn) : [];
+  return [...free.map((step) => withTerms(step, { stopsNothing: true })), ...withLastResort(steps)];
+}
+
+const withTerms = ({ agents, terms }: SearchStep, more: SearchStep['terms']): SearchStep => ({
+  agents,
+  terms: { ...terms, ...more },
+});

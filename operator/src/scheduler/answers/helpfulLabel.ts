@@ -1,0 +1,90 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { MAX_POOLS } from '../../../../common/model/pools.ts';
+import { add, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { decideEntitlements } from '../../sharing/decideEntitlements.ts';
+import { describeShare } from '../../sharing/describeShare.ts';
+import { ShareBook } from '../../sharing/shareBook.ts';
+import type { ShareBooks } from '../../sharing/shareBooks.ts';
+import { classOf, counted, mergeClasses } from '../../sharing/taskClasses.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { type ClusterSources, simulateQuota } from '../obstacles/simulate.ts';
+
+/** A label that differs on more nodes than this, and is never repeated, names single nodes. */
+const MAX_UNIQUE_KINDS = 3;
+
+/**
+ * Returns a node label for which a Pool with `byLabel` would help a waiting group. The group's rules
+ * bind it to nodes with that label, and other roles hold more than their fair share of these nodes.
+ */
+export function helpfulLabel(
+  sources: ClusterSources,
+  group: TaskGroup,
+  books: ShareBooks,
+): string | undefined {
+  const labels = group.tier === 'preemptible' ? labelsIn(group) : [];
+  if (labels.length === 0) return undefined;
+  const { nodes, pods } = sources.world;
+  // A new Pool with `byLabel` gets only the nodes that no other Pool has.
+  const agents = sources.snapshot().snapshot.agents.filter(({ pool }) => pool === undefined);
+  const context = simulateQuota(sources, group).contextOf(group);
+  const usable = new Set<string>(
+    agents.filter((agent) => fitsWhenEmpty(agent, context)).map(({ id }) => id),
+  );
+  const isUsable = ({ id }: AllocatorAgent): boolean => usable.has(id);
+  const wouldBeOwed = (pool: readonly AllocatorAgent[]): boolean => {
+    const tasks = pool
+      .flatMap(({ id }) => pods.byIndex('node', id))
+      .flatMap((pod) => liveTaskOf(pod) ?? []);
+    const helpful = new Set<string>(
+      tasks.filter(({ agent }) => usable.has(agent)).map(({ role }) => role),
+    );
+    const book = bookOf(books, group, { capacity: sumOf(pool.map(({ total }) => total)), tasks });
+    return describeShare(book, classOf(group, group), (role) => helpful.has(role)) !== undefined;
+  };
+  return labels.find((label) => {
+    const kinds = Map.groupBy(
+      agents,
+      ({ id }) => nodes.get({ name: id })?.metadata.labels?.[label],
+    );
+    const own = [...kinds.values()].filter((pool) => pool.some(isUsable));
+    return own.length < kinds.size && !namesNodes(kinds) && own.some(wouldBeOwed);
+  });
+}
+
+function labelsIn({ placement, constraints }: TaskGroup): readonly string[] {
+  const terms = placement?.nodeAffinity ?? [];
+  const labels = new Set([
+    ...Object.keys(placement?.nodeSelector ?? {}),
+    ...terms.flatMap(({ matchExpressions = [] }) => matchExpressions.map(({ key }) => key)),
+    ...constraints.map(({ attribute }) => attribute),
+  ]);
+  return [...labels].filter((label) => !/(host|node)[-_.]?(name|id)$/i.test(label)).sort();
+}
+
+function namesNodes(kinds: ReadonlyMap<string | undefined, readonly AllocatorAgent[]>): boolean {
+  const sizes = [...kinds].flatMap(([value, { length }]) => (value === undefined ? [] : length));
+  return sizes.length > (sizes.every((size) => size === 1) ? MAX_UNIQUE_KINDS : MAX_POOLS);
+}
+
+/** Returns the book of a supposed pool, in which one instance of the group waits. */
+function bookOf(
+  books: ShareBooks,
+  group: TaskGroup,
+  { capacity, tasks }: { readonly capacity: Resources; readonly tasks: readonly TaskView[] },
+): ShareBook {
+  const { roles } = books;
+  const running = mergeClasses(tasks.map((task) => counted(classOf(task, task), 1)));
+  const production = new Map<string, Resources>();
+  for (const { role, tier, resources, count } of running)
+    if (tier === 'production')
+      production.set(role, add(production.get(role) ?? {}, times(resources, count)));
+  const demand = [...running, counted(classOf(group, group), group.gang?.minCount ?? 1)];
+  const { fairnessExclude } = books.in().entitlements.input;
+  // The cluster's guarantees promise no kind of node.
+  const weighted = roles.map((role) => ({ ...role, guarantees: {} }));
+  const input = { capacity, demand, production, fairnessExclude, reserved: new Map() };
+  return new ShareBook(weighted, decideEntitlements({ ...input, roles: weighted }), running);
+}

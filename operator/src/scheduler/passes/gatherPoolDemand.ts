@@ -1,0 +1,61 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import { limitsItself } from '../../placement/preemption/twins.ts';
+import type { PoolDemand } from '../../sharing/pools/allotment.ts';
+import { type RouteOf, runningClassOf } from '../../sharing/shareBooks.ts';
+import { type CountedClass, flexible, mergeClasses } from '../../sharing/taskClasses.ts';
+import type { ClassDemand } from './gatherSupply.ts';
+import type { PoolRoutes } from './poolRoutes.ts';
+
+/**
+ * Gives each entry its `pools` if it is flexible, and otherwise its `pool`. Waiting tasks that are
+ * not flexible count in each pool that they can use.
+ */
+export const locate = (all: readonly ClassDemand[], routeOf: RouteOf): readonly ClassDemand[] =>
+  all.flatMap((demand) => {
+    if (demand.count === 0) return [];
+    if (demand.pool !== undefined || demand.twin === undefined)
+      return { ...demand, ...runningClassOf(demand, routeOf) };
+    const { pools, isFlexible } = routeOf(demand.twin);
+    return isFlexible ? flexible(demand, pools) : pools.map((pool) => ({ ...demand, pool }));
+  });
+
+export const isIn = (name: string, { pool, pools }: ClassDemand): boolean =>
+  pools?.includes(name) ?? pool === name;
+
+/** Merges the running and the waiting tasks of each class. Input: the result of `locate`. */
+export function gatherPoolDemand(
+  located: readonly ClassDemand[],
+  routes: PoolRoutes,
+  index: TaskIndex,
+): readonly PoolDemand[] {
+  function roomIn(pool: string, parts: readonly ClassDemand[]): number {
+    // The rules of a Pod and of its template differ in form, so compare the agents that they allow.
+    const alike = Map.groupBy(parts, ({ twin }) => {
+      if (twin === undefined || twin.gang) return '';
+      const agents = routes.agentsFor(twin, pool);
+      return `${agents.length} ${agents[0]?.id} ${limitsItself(twin) && twin.jobUid}`;
+    });
+    return sumBy([...alike.values()], (same) => {
+      const enough = sumBy(same, ({ count }) => count);
+      return routes.roomIn(same[0]?.twin as TaskGroup, pool, { enough, index });
+    });
+  }
+  const classes = Map.groupBy(located, ({ key, pool, pools }) => (pools ? key : `${key} ${pool}`));
+  return Array.from(classes.values(), (parts): PoolDemand => {
+    const merged = mergeClasses(parts)[0] as CountedClass;
+    const { pools, tier, minCount } = merged;
+    // A bound covers a gang only as a whole, even if some members run in another pool.
+    const count = Math.max(merged.count, tier === 'preemptible' && !pools ? minCount : 0);
+    const room = pools?.map((pool) => {
+      const tasks = roomIn(pool, parts);
+      return [pool, tasks < Math.min(count, minCount) ? 0 : tasks] as const;
+    });
+    const running = sumBy(parts, (part) => Math.min(part.count, part.staying ?? 0));
+    const fixed = tier === 'production' ? running : 0;
+    return { ...merged, count, fixed, room: new Map(room ?? [[parts[0]?.pool ?? '', count]]) };
+  });
+}
+
+const sumBy = <Item>(items: readonly Item[], countOf: (item: Item) => number): number =>
+  items.reduce((sum, item) => sum + countOf(item), 0);

@@ -1,0 +1,100 @@
+import { stableJson } from '../../../../common/model/hash.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { add, min, type Resources, sumOf, times } from '../../../../common/model/resources.ts';
+import { type Toleration, tolerates } from '../../../../common/model/taints.ts';
+import { RoleSums } from '../../allocator/roleSums.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { idleReservations } from '../../capacity/idleReservations.ts';
+import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import type { PoolSupply } from '../../sharing/pools/allotment.ts';
+import type { RunningTasks } from '../../sharing/shareBooks.ts';
+import { type CountedClass, classOf } from '../../sharing/taskClasses.ts';
+
+/** Running or waiting tasks. Waiting tasks have their own group as `twin`, and no `pool`. */
+export interface ClassDemand extends CountedClass, RunningTasks {
+  readonly tolerations: readonly Toleration[];
+  /** The number of tasks that run and are not being stopped. */
+  readonly staying?: number;
+}
+
+export interface Tasks {
+  readonly demand: readonly ClassDemand[];
+  readonly staying: readonly CountedClass[];
+}
+
+/** The unused part of a reservation cannot be reclaimed, so it counts as a production task. */
+export const idleClasses = (
+  agents: readonly AllocatorAgent[],
+  index: TaskIndex,
+  pool?: string,
+): readonly ClassDemand[] =>
+  idleReservations(splitAgents(agents).reserving, (id) => index.stockOn(id).tasks).map(
+    ({ role, resources }) => ({
+      ...classOf({ role, tier: 'production', priority: 0 }, { resources, jobUid: undefined }),
+      pool,
+      count: 1,
+      staying: 1,
+      tolerations: [],
+    }),
+  );
+
+/** Returns the capacity of the agents, and the parts of it that are never reclaimed. */
+export function gatherSupply(
+  agents: readonly AllocatorAgent[],
+  index: TaskIndex,
+  { demand, staying }: Tasks,
+): PoolSupply {
+  const production = new Map<string, Resources>();
+  for (const taskClass of staying.filter(({ tier }) => tier === 'production'))
+    production.set(taskClass.role, add(production.get(taskClass.role) ?? {}, amountsOf(taskClass)));
+  const reserved = new RoleSums();
+  for (const { reservations } of splitAgents(agents).reserving)
+    for (const { role, resources } of reservations) reserved.add(role, resources);
+  return {
+    capacity: capacityOf(agents, index, demand),
+    production,
+    reserved: reserved.withSubRoles(),
+  };
+}
+
+/**
+ * Returns the capacity that is divided among the roles:
+ * - A schedulable agent contributes all its resources.
+ * - An unschedulable agent contributes only what its running tasks use.
+ * - A tainted agent contributes what its running tasks use, plus the demand of other tasks that
+ *   tolerate its taints. It never contributes more than its size.
+ */
+function capacityOf(
+  agents: readonly AllocatorAgent[],
+  index: TaskIndex,
+  demand: readonly ClassDemand[],
+): Resources {
+  const { closed, openTotal } = splitAgents(agents);
+  const parts = Array.from(closed.values(), (sameTaints) => {
+    const taints = sameTaints[0]?.taints;
+    const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
+    const stranded = sameTaints
+      .flatMap(({ id }) => index.stockOn(id).tasks)
+      .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));
+    const wanted = [...tolerant.map(amountsOf), ...stranded.map(({ resources }) => resources)];
+    return min(totalOf(sameTaints), sumOf(wanted));
+  });
+  return sumOf([openTotal, ...parts]);
+}
+
+const amountsOf = ({ resources, count }: CountedClass): Resources => times(resources, count);
+
+const isOpen = ({ schedulable, unschedulableReason }: AllocatorAgent): boolean =>
+  schedulable || unschedulableReason === POD_LIMIT;
+
+const totalOf = (agents: readonly AllocatorAgent[]) => sumOf(agents.map(({ total }) => total));
+
+const splitAgents = memoize((agents: readonly AllocatorAgent[]) => ({
+  openTotal: totalOf(agents.filter(isOpen)),
+  reserving: agents.filter((agent) => isOpen(agent) && agent.reservations.length > 0),
+  closed: Map.groupBy(
+    agents.filter((agent) => !isOpen(agent)),
+    ({ taints }) => stableJson(taints ?? null),
+  ),
+}));

@@ -1,0 +1,121 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { poolOf, poolsToTry, withoutPoolWait } from '../../../../common/model/pools.ts';
+import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
+import { poolsAmong, rolesIn } from '../../allocator/poolRoles.ts';
+import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import type { SeenCluster } from '../../placement/podRules/seen.ts';
+import { nodeRulesKey, type PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
+import type { Stock, TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import { followsPods } from '../../placement/preemption/twins.ts';
+import { roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
+import { Simulation } from '../../placement/simulation.ts';
+import { countAllowed, limitAccounts } from '../../sharing/pools/accounts.ts';
+import type { Route, RouteOf } from '../../sharing/shareBooks.ts';
+
+const MAX_RULE_SETS = 4_096;
+
+export const agentsByPool = memoize((agents: readonly AllocatorAgent[]) =>
+  Map.groupBy(agents, (agent) => poolOf(agent).name),
+);
+
+/** Removes the rules that follow from how long a group has waited, or from where its gang runs. */
+const lasting = memoize((group: TaskGroup): TaskGroup => {
+  const constraints = withoutPoolWait(group).constraints.filter(({ ofGang }) => !ofGang);
+  return { ...group, constraints };
+});
+
+const productionIn = memoize(({ entries }: Stock) =>
+  sumOf(
+    entries.flatMap(({ kind, task }) => (kind.rank.tier === 'production' ? [task.resources] : [])),
+  ),
+);
+
+/** Finds the pools in which tasks could run. An instance is valid for one list of agents and roles. */
+export class PoolRoutes {
+  readonly snapshot: Pick<AllocatorSnapshot, 'agents' | 'roles'>;
+  readonly #cluster: () => SeenCluster | undefined;
+  readonly #possible: PossibleAgents;
+  readonly #allowed = new BoundedMap<string, Map<string, AllocatorAgent[]>>(MAX_RULE_SETS);
+  readonly #limits = new Map<string, ReturnType<typeof limitAccounts>>();
+
+  constructor(
+    snapshot: PoolRoutes['snapshot'],
+    cluster: () => SeenCluster | undefined,
+    possible: PossibleAgents,
+  ) {
+    this.#possible = possible;
+    this.snapshot = snapshot;
+    this.#cluster = cluster;
+  }
+
+  /** Returns the routes. The members of a gang among `groups` get the pools that all can use. */
+  among(groups: readonly TaskGroup[]): RouteOf {
+    const gangs = Map.groupBy(
+      groups.filter(({ gang }) => gang),
+      ({ jobUid }) => jobUid,
+    );
+    return (group) => {
+      const own = this.#routeOf(group);
+      const all = group.gang && gangs.get(group.jobUid)?.map(this.#routeOf);
+      if (all?.[0] === undefined) return own;
+      const pools = all[0].pools.filter((pool) => all.every((route) => route.pools.includes(pool)));
+      const isFlexible = pools.length > 1 && all.every((route) => route.isFlexible);
+      return { pools: pools.length > 0 ? pools : own.pools, isFlexible };
+    };
+  }
+
+  /** Returns the agents of a pool that the group's rules allow, whatever their size. */
+  agentsFor(group: TaskGroup, pool: string): readonly AllocatorAgent[] {
+    return this.#allowedFor(lasting(group)).get(pool) ?? [];
+  }
+
+  /** Returns how many tasks, up to `enough`, fit in a pool beside the production tasks of `index`. */
+  roomIn(group: TaskGroup, pool: string, { enough, index }: { enough: number; index?: TaskIndex }) {
+    const agents = this.agentsFor(group, pool);
+    function* rooms() {
+      for (const { id, attributes, total: all } of agents) {
+        const total = index ? subtract(all, productionIn(index.stockOn(id))) : all;
+        if (fits(group.resources, total)) yield { id, attributes, total };
+      }
+    }
+    return roomWhenEmpty(rooms(), lasting(group), { cluster: this.#cluster(), enough });
+  }
+
+  readonly #routeOf = memoize((group: TaskGroup): Route => {
+    const { agents, roles } = this.snapshot;
+    const allowedIn = (pool: string): number => {
+      const accountsOf = entryOf(this.#limits, pool, () => limitAccounts(rolesIn(roles, pool)));
+      return countAllowed(accountsOf(group), group);
+    };
+    const forOne = poolsToTry(poolsAmong(agents), group.constraints)
+      .map(({ name }) => name)
+      .filter((pool) => allowedIn(pool) > 0)
+      .filter((pool) =>
+        this.agentsFor(group, pool).some(({ total }) => fits(group.resources, total)),
+      );
+    const enough = group.gang?.minCount ?? 1;
+    const pools = forOne.filter(
+      (pool) =>
+        enough === 1 || Math.min(allowedIn(pool), this.roomIn(group, pool, { enough })) >= enough,
+    );
+    const isOffer = group.jobKey.startsWith(`${FRAMEWORKS.kind}/`);
+    if (pools.length === 0 || isOffer || followsPods(group))
+      return { pools: forOne, isFlexible: false };
+    return { pools, isFlexible: pools.length > 1 };
+  });
+
+  readonly #allowedFor = memoize((group: TaskGroup) => {
+    const key = nodeRulesKey(group);
+    const known = this.#allowed.get(key);
+    if (known !== undefined) return known;
+    const empty = { hosts: [], attributesOf: () => ({}), agentsOfJob: () => [] };
+    const simulation = new Simulation({ ...empty, cluster: this.#cluster() });
+    const context = simulation.contextOf({ ...group, resources: {} });
+    const allowed = agentsByPool(this.#possible.of(this.snapshot.agents, context).agents);
+    this.#allowed.set(key, allowed);
+    return allowed;
+  });
+}

@@ -1,0 +1,122 @@
+import { devicesIn, isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
+import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { Sharing } from '../../../common/model/sharing.ts';
+import { sharingAt } from '../allocator/sharingAt.ts';
+import type { RoleSpec } from '../allocator/types.ts';
+import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
+import { COVERS, ownPath } from './decideEntitlements.ts';
+import type { ShareBook } from './shareBook.ts';
+import {
+  type Bound,
+  boundAfter,
+  countCovered,
+  countWithin,
+  type TaskClass,
+  usesDevices,
+} from './taskClasses.ts';
+
+export type ReclaimRule = 'ReclaimGuarantee' | 'ReclaimFairShare';
+
+/** What a waiting instance is owed by the roles that branch off its own at one level. */
+export interface Level {
+  /** The lowest role above both sides, which decides. Undefined for the top level. */
+  readonly parent: string | undefined;
+  /** The child of `parent` that contains the instance. */
+  readonly branch: string;
+  readonly sharing: Sharing;
+  /** True if the instance stays within a guarantee of a role below `parent`. */
+  readonly isGuaranteed: boolean;
+  /** True if its role and `branch` stay within their entitlements. */
+  readonly isEntitled: boolean;
+  /** True if they stay within their base shares too. */
+  readonly isBase: boolean;
+  /**
+   * True if the instance is within its role's base share only as that was before the cut for a
+   * higher priority (`Entitlements.hasCutBase`).
+   */
+  readonly isBeyondCut: boolean;
+  /** The rule by which this level lets the instance reclaim misplaced tasks of its own role. */
+  readonly inOwnRole: ReclaimRule | undefined;
+}
+
+export const guaranteesOf = (roles: readonly RoleSpec[], path: string): Resources =>
+  guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
+
+/** Returns the levels of a waiting instance in the pool of `book`, from its role up to the top. */
+export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Level[] {
+  const { role, pools } = taskClass;
+  const own = ownPath(role);
+  const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
+  const { staysWithin, fitsSum, fitsGuarantee } = testsFor(book, taskClass);
+  const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
+    (cover) =>
+      staysWithin(own, ofTasks[cover].get(own)) &&
+      (!(pools || usesDevices(taskClass)) || book.wouldCover(taskClass, cover)),
+  );
+  const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
+  const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
+  const mayMove = fitsClusterLimits(book, taskClass);
+  let [hasGuarantee, hasOnceMoved] = [false, false];
+  return pathAndAncestors(own).map((branch) => {
+    const parent = parentPath(branch);
+    const sharing = sharingAt(book.roles, parent);
+    hasGuarantee ||= isGuaranteed && fitsGuarantee(branch, book.heldBy(branch));
+    hasOnceMoved ||= mayMove && isGuaranteed && fitsGuarantee(branch, book.keptBy(branch, pools));
+    const isEntitled =
+      isRoleEntitled &&
+      staysWithin(branch, ofBranch.entitled.get(branch)) &&
+      fitsSum(branch, 'ofBranch');
+    const forShare =
+      mayMove && isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
+    return {
+      parent,
+      branch,
+      sharing,
+      isGuaranteed: hasGuarantee,
+      isEntitled,
+      isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),
+      isBeyondCut,
+      inOwnRole: hasOnceMoved && sharing.reclaim !== 'Never' ? 'ReclaimGuarantee' : forShare,
+    };
+  });
+}
+
+/** Whether a misplaced task of the same role could start again beside the instance. */
+const fitsClusterLimits = ({ scope }: ShareBook, { role, resources }: TaskClass): boolean =>
+  scope !== undefined &&
+  pathAndAncestors(role).every((path) => {
+    const { limits = {} } = guaranteedRoles(scope.cluster.roles).specs.get(path) ?? {};
+    return (
+      isEmpty(limits) || countWithin(resources, boundAfter(limits, scope.cluster.heldBy(path))) > 0
+    );
+  });
+
+/** Returns tests of whether a branch has room for one more instance, or for the rest of a gang. */
+function testsFor(book: ShareBook, taskClass: TaskClass) {
+  const { scope } = book;
+  const { pools, minCount } = taskClass;
+  // A role's work without devices must not keep it from its devices, so only these are counted.
+  const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
+  const count = Math.max(1, minCount - book.countOf(taskClass));
+  const fits = (bound: Bound, held: Resources): boolean =>
+    countCovered(resources, boundAfter(bound, held)) >= count;
+  const staysWithin = (path: string, bound: Bound = {}): boolean => fits(bound, book.keptBy(path));
+  return {
+    staysWithin,
+    /** Roles that have their shares in sum would only swap pools. */
+    fitsSum: (path: string, bounds: 'ofTasks' | 'ofBranch'): boolean => {
+      if (pools === undefined || scope === undefined) return true;
+      const books = pools.map((pool) => scope.cluster.in(pool));
+      return fits(
+        sumOf(books.map(({ entitlements }) => entitlements[bounds].entitled.get(path) ?? {})),
+        sumOf(books.map((other) => other.keptBy(path, pools))),
+      );
+    },
+    /** The pool's part of a guarantee is not owed while tasks in other pools use that guarantee. */
+    fitsGuarantee: (path: string, heldInPool: Resources): boolean =>
+      staysWithin(path, guaranteesOf(book.roles, path)) &&
+      (scope === undefined ||
+        fits(guaranteesOf(scope.written, path), heldInPool) ||
+        fits(guaranteesOf(scope.cluster.roles, path), scope.cluster.heldBy(path))),
+  };
+}

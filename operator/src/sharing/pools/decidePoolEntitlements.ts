@@ -1,0 +1,160 @@
+import { rolesIn } from '../../allocator/poolRoles.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
+import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
+import { type Cover, decideEntitlements, type Entitlements } from '../decideEntitlements.ts';
+import { areSameClasses } from '../taskClasses.ts';
+import {
+  Allotment,
+  byRank,
+  type Counts,
+  classesWith,
+  type PoolDemand,
+  type PoolSupply,
+  type PoolsInput,
+  wholeTasks,
+} from './allotment.ts';
+import { apportionGuarantees } from './apportionGuarantees.ts';
+import { cutToLimits } from './cutToLimits.ts';
+import { type Division, placeGuarantees } from './placeGuarantees.ts';
+
+export interface PoolShare {
+  readonly entitlements: Entitlements;
+  /**
+   * How many tasks of a class belong in the pool, by key. Only classes that are entitled in another
+   * pool have an entry. Further tasks that run here are *misplaced*.
+   */
+  readonly belonging: ReadonlyMap<string, number>;
+}
+
+/** The division of each pool, in the order of `PoolsInput.pools`. */
+export type PoolEntitlements = ReadonlyMap<string, PoolShare>;
+
+/**
+ * Divides each pool as a cluster of its own. The steps decide in which pool each task counts:
+ *
+ * 1. Tasks go to the pools in which their role has a guarantee.
+ * 2. The other tasks ask their pools in order, until one entitles them.
+ * 3. The cluster's limits cut the demand (`cutToLimits`), and steps 1 and 2 are repeated.
+ * 4. The cluster's guarantees are placed (`placeGuarantees`), and step 2 is repeated.
+ * 5. Each pool is divided among the tasks that no other pool entitles.
+ *
+ * Example: `h100` has 16 GPUs and `t4` 48. Role a wants 20 in `[h100, t4]`, and role b 16 in `h100`.
+ * Each is entitled to 8 in `h100`, and a to 12 in `t4`.
+ * Guarantees: the result does not depend on the order of `demand`.
+ */
+export function decidePoolEntitlements(unsorted: PoolsInput): PoolEntitlements {
+  const input = { ...unsorted, demand: unsorted.demand.toSorted(byRank) };
+  const pools = new Divider(input, (pool) => rolesIn(input.roles, pool));
+  const unlimited = pools.divideAll(({ count }) => count);
+  const counts = cutToLimits(input, {
+    guaranteed: unlimited.guaranteed.total,
+    entitled: unlimited.entitled.total,
+  });
+  const isCut = input.demand.some((demand) => counts(demand) < demand.count);
+  const division = isCut ? pools.divideAll(counts) : unlimited;
+  if (guaranteedRoles(input.roles).resourceNames.size === 0) return pools.finish(division);
+  const guaranteed = placeGuarantees(input, division);
+  const roles = apportionGuarantees(input, division.guaranteed, guaranteed);
+  const final = new Divider(input, (pool) => roles.get(pool) ?? []);
+  return final.finish({ counts, guaranteed, entitled: final.walk('entitled', guaranteed, counts) });
+}
+
+class Divider {
+  readonly #input: PoolsInput;
+  readonly #rolesOf: (pool: string) => readonly RoleSpec[];
+  readonly #latest = new Map<string, Entitlements>();
+
+  constructor(input: PoolsInput, rolesOf: (pool: string) => readonly RoleSpec[]) {
+    this.#input = input;
+    this.#rolesOf = rolesOf;
+  }
+
+  divideAll(counts: Counts): Division {
+    const fixed = new Allotment();
+    for (const demand of this.#input.demand)
+      for (const pool of demand.room.keys()) fixed.set(demand, pool, demand.fixed);
+    const guaranteed = this.walk('guaranteed', fixed, counts);
+    return { counts, guaranteed, entitled: this.walk('entitled', guaranteed, counts) };
+  }
+
+  /**
+   * Sends the tasks that `first` leaves over through their pools, until a bound covers them. Refused
+   * tasks remain demand in the pool. So the demand of each pool only grows, and the walk ends.
+   */
+  walk(cover: Cover, first: Allotment, counts: Counts): Allotment {
+    const copy = () => new Allotment(first);
+    const [asked, covered] = [copy(), copy()];
+    const due = new Set<string>();
+    let result: Allotment;
+    const ask = (demand: PoolDemand): void => {
+      for (const [pool, room] of demand.room) {
+        const count = Math.min(room, result.leftFor(demand, pool, counts(demand)));
+        if (count <= first.of(demand, pool) || !this.#has(cover, pool)) continue;
+        if (count > asked.of(demand, pool)) {
+          asked.set(demand, pool, count);
+          due.add(pool);
+          return;
+        }
+        result.set(demand, pool, Math.min(count, covered.of(demand, pool)));
+      }
+    };
+    do {
+      for (const pool of due)
+        this.#divide(pool, (demand) => asked.of(demand, pool), { cover, first, into: covered });
+      due.clear();
+      result = copy();
+      for (const demand of this.#input.demand) ask(demand);
+    } while (due.size > 0);
+    return result;
+  }
+
+  finish({ counts, guaranteed: first, entitled }: Division): PoolEntitlements {
+    const into = new Allotment(entitled);
+    const divided = Array.from(this.#input.pools.keys(), (pool) => {
+      const wanted: Counts = (demand) =>
+        Math.min(demand.room.get(pool) ?? 0, into.leftFor(demand, pool, counts(demand)));
+      return [pool, this.#divide(pool, wanted, { cover: 'entitled', first, into })] as const;
+    });
+    return new Map(
+      divided.map(([pool, entitlements]) => {
+        const belonging = new Map<string, number>();
+        for (const demand of this.#demandIn(pool))
+          if (into.leftFor(demand, pool) < demand.count)
+            belonging.set(demand.key, into.leftFor(demand, pool));
+        return [pool, { entitlements, belonging }];
+      }),
+    );
+  }
+
+  #has(cover: Cover, pool: string): boolean {
+    return cover !== 'guaranteed' || guaranteedRoles(this.#rolesOf(pool)).resourceNames.size > 0;
+  }
+
+  #demandIn(pool: string): readonly PoolDemand[] {
+    return this.#input.demand.filter(({ room }) => room.has(pool));
+  }
+
+  /** Divides one pool among the `wanted` tasks, and records in `into` how many a bound covers. */
+  #divide(
+    pool: string,
+    wanted: Counts,
+    { cover, first, into }: { cover: Cover; first: Allotment; into: Allotment },
+  ): Entitlements {
+    const [all, former] = [this.#demandIn(pool), this.#latest.get(pool)];
+    const input = {
+      ...(this.#input.pools.get(pool) as PoolSupply),
+      fairnessExclude: this.#input.fairnessExclude,
+      roles: this.#rolesOf(pool),
+      demand: classesWith(all, wanted),
+    };
+    const isSame = former !== undefined && areSameClasses(former.input.demand, input.demand);
+    const entitlements = isSame ? former : decideEntitlements(input, former);
+    this.#latest.set(pool, entitlements);
+    const covered = wholeTasks(entitlements.ofTasks[cover], all, {
+      first: (demand) => first.of(demand, pool),
+      wanted,
+    });
+    for (const demand of all) into.set(demand, pool, covered(demand));
+    return entitlements;
+  }
+}

@@ -1,0 +1,117 @@
+import { entryOf } from '../../../../common/model/memo.ts';
+import { rolesIn } from '../../allocator/poolRoles.ts';
+import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
+import {
+  Allotment,
+  asOneCluster,
+  type Counts,
+  type PoolDemand,
+  type PoolsInput,
+  wholeTasks,
+} from './allotment.ts';
+
+/** A division of the pools that ignores the cluster's guarantees. */
+export interface Division {
+  /** The tasks that the cluster's limits allow. */
+  readonly counts: Counts;
+  /** The production tasks, and the tasks within the pools' own guarantees. */
+  readonly guaranteed: Allotment;
+  readonly entitled: Allotment;
+}
+
+/**
+ * Adds the tasks that the cluster's guarantees cover to `division.guaranteed`. Such a guarantee
+ * promises no kind of node. So it first covers tasks where they are entitled anyway, and claims more
+ * than a fair share of a pool only for the rest.
+ * Guarantees: the added tasks exceed no capacity or limit of a pool.
+ */
+export function placeGuarantees(input: PoolsInput, division: Division): Allotment {
+  const { counts, guaranteed, entitled } = division;
+  const bounds = asOneCluster(input, counts).ofTasks.guaranteed;
+  const covered = (first: Counts, wanted: Counts) =>
+    wholeTasks(bounds, input.demand, { first, wanted });
+  const lowest = new Map(
+    input.demand.flatMap(({ role, tier, priority }) =>
+      tier === 'preemptible' ? [[role, priority] as const] : [],
+    ),
+  );
+  const preferred: Counts = (demand) =>
+    demand.priority > (lowest.get(demand.role) ?? 0) ? counts(demand) : entitled.total(demand);
+  const chosen = covered(covered(guaranteed.total, preferred), counts);
+  const places = new Places(input, guaranteed);
+  const { total } = places.allotment;
+  for (const isFlexible of [false, true]) {
+    const classes = input.demand.filter(({ room }) => room.size > 1 === isFlexible);
+    for (const demand of classes)
+      for (const pool of demand.room.keys()) {
+        const unplaced = entitled.of(demand, pool) - guaranteed.of(demand, pool);
+        places.add(demand, pool, Math.min(unplaced, chosen(demand) - total(demand)));
+      }
+    places.addInTurns(classes, chosen);
+  }
+  // A class whose pools are full leaves its part of the guarantee to the role's other classes.
+  const placeable: Counts = (demand) => (places.nextPool(demand) ? counts(demand) : 0);
+  places.addInTurns(input.demand, covered(total, placeable));
+  return places.allotment;
+}
+
+/** An allotment that grows within the capacities and limits of the pools. */
+class Places {
+  readonly allotment: Allotment;
+  readonly #input: PoolsInput;
+  readonly #accounts = new Map<string, (demand: PoolDemand) => readonly Account[]>();
+
+  constructor(input: PoolsInput, first: Allotment) {
+    this.#input = input;
+    this.allotment = new Allotment(first);
+    for (const demand of input.demand.filter(first.total))
+      for (const pool of demand.room.keys())
+        charge(this.#accountsOf(demand, pool), demand, first.of(demand, pool));
+  }
+
+  /** Adds as many of `count` tasks as fit. */
+  add(demand: PoolDemand, pool: string, count: number): void {
+    const added = count > 0 ? Math.min(count, this.#roomFor(demand, pool)) : 0;
+    if (added === 0) return;
+    charge(this.#accountsOf(demand, pool), demand, added);
+    this.allotment.set(demand, pool, this.allotment.of(demand, pool) + added);
+  }
+
+  /** Adds tasks until each class has `wanted` or no room. The roles take turns, a task at a time. */
+  addInTurns(classes: readonly PoolDemand[], wanted: Counts): void {
+    const { total } = this.allotment;
+    const missing: Counts = (demand) => Math.max(0, wanted(demand) - total(demand));
+    const queues = Map.groupBy(classes.filter(missing), ({ role }) => role);
+    while (queues.size > 0)
+      for (const [role, queue] of queues) {
+        const demand = queue[0] as PoolDemand;
+        const pool = this.nextPool(demand);
+        const step = Math.min(missing(demand), Math.max(1, demand.minCount - total(demand)));
+        if (pool !== undefined) this.add(demand, pool, queues.size > 1 ? step : missing(demand));
+        if (pool === undefined || missing(demand) === 0) queue.shift();
+        if (queue.length === 0) queues.delete(role);
+      }
+  }
+
+  nextPool(demand: PoolDemand): string | undefined {
+    return [...demand.room.keys()].find((pool) => this.#roomFor(demand, pool) > 0);
+  }
+
+  #roomFor(demand: PoolDemand, pool: string): number {
+    const before = this.allotment.of(demand, pool);
+    const count = Math.min(
+      demand.room.get(pool) ?? 0,
+      this.allotment.leftFor(demand, pool),
+      before + countAllowed(this.#accountsOf(demand, pool), demand),
+    );
+    return count < demand.minCount ? 0 : Math.max(0, count - before);
+  }
+
+  #accountsOf(demand: PoolDemand, pool: string): readonly Account[] {
+    return entryOf(this.#accounts, pool, () => {
+      const limitsOf = limitAccounts(rolesIn(this.#input.roles, pool));
+      const capacity = { left: this.#input.pools.get(pool)?.capacity ?? {} };
+      return (taskClass) => [capacity, ...limitsOf(taskClass)];
+    })(demand);
+  }
+}

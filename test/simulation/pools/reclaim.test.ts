@@ -1,0 +1,228 @@
+import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
+import { suggestedPoolIn } from '../../../common/model/pools.ts';
+import type { ReclaimPolicy } from '../../../common/model/sharing.ts';
+import { PretendFramework } from '../../support/pretendFramework.ts';
+import { Deployment } from '../guests/controllers.ts';
+import type { JobPlan } from '../untidy/changes.ts';
+import { KindsWorld } from './kindsWorld.ts';
+
+const DEAR = { nodeSelector: { kind: 'dear' } };
+const CHEAP = { nodeSelector: { kind: 'cheap' } };
+
+class World extends KindsWorld {
+  readonly victims = new Set<string | undefined>();
+
+  /** The pool `cheap` comes before the pool `dear`, which has 4 CPUs. */
+  static async with(cheap: readonly number[], reclaim: ReclaimPolicy = 'FairShare') {
+    return await World.of({ cheap: { nodes: cheap }, dear: { nodes: [2, 2] } }, reclaim);
+  }
+
+  static async of(kinds: ConstructorParameters<typeof KindsWorld>[0], reclaim = 'FairShare') {
+    const world = new World(kinds, { sharing: { reclaim, afterMs: 2_000, minRunMs: 0 } });
+    world.api.onCommit(({ change }) => {
+      const { uid, annotations } = change.object.metadata;
+      if (annotations?.[ANNOTATION.preemptedBy] !== undefined) world.victims.add(uid);
+    });
+    return await world.lead();
+  }
+
+  /** Starts a service in the role that its name begins with, and waits until reclaim rests. */
+  async add(name: string, instances: number, plan: Partial<JobPlan> = {}): Promise<void> {
+    this.service(name, name.charAt(0), instances, plan);
+    await this.pass(30);
+  }
+
+  outcome(...jobs: readonly string[]) {
+    return [...jobs.map((job) => this.kindsOf(job)), this.victims.size];
+  }
+}
+
+describe('two roles that need the same pool get half of it each', () => {
+  test.each(['FairShare', 'Guarantee'] as const)('jobs, under %s', async (policy) => {
+    const world = await World.with([12], policy);
+    if (policy === 'Guarantee')
+      for (const role of ['a', 'b']) world.quota(role, { guarantees: { cpus: '8' } });
+    await world.add('a', 4, DEAR);
+    await world.add('b', 4, DEAR);
+    expect(world.outcome('a', 'b')).toEqual([{ dear: 2 }, { dear: 2 }, 2]);
+  });
+
+  test('guests', async () => {
+    const world = await World.with([12]);
+    const first = await world.deploy('a/first', 4, DEAR);
+    const second = world.run(Deployment, 'b/second', 4, { pools: ['dear'] });
+    await world.pass(40);
+    expect([first.running.length, second.running.length]).toEqual([2, 2]);
+  });
+
+  test('a framework', async () => {
+    const world = await World.with([12]);
+    await world.add('a', 4, DEAR);
+    const framework = new PretendFramework(world.clock, 'b');
+    framework.wanted = 4;
+    const rule = {
+      selector: { attribute_name: 'kind' },
+      predicate: { text_equals: { value: 'dear' } },
+    };
+    const role_constraints = { b: { groups: [{ attribute_constraints: [rule] }] } };
+    await framework.subscribe(world.leader.operator, { offer_constraints: { role_constraints } });
+    await world.pass(60);
+    expect(world.pods.filter(({ metadata }) => metadata.labels?.[LABEL.role] === 'b')).toHaveLength(
+      2,
+    );
+    expect(world.outcome('a')).toEqual([{ dear: 2 }, 2]);
+  });
+});
+
+test.each([
+  ['needs that pool', DEAR],
+  ['prefers a full pool', {}],
+])("a pool's guarantee is reclaimed for work that %s", async (_name, plan) => {
+  const world = await World.with([12], 'Guarantee');
+  world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '2' } }] });
+  await world.add('b-old', 2, CHEAP);
+  await world.add('a', 14);
+  await world.add('b-new', 3, plan);
+  expect(world.outcome('b-old', 'b-new')).toEqual([{ cheap: 2 }, { dear: 2 }, 2]);
+});
+
+describe('flexible tasks outside the pool in which they are entitled', () => {
+  test('stay until another role needs the room', async () => {
+    const world = await World.with([]);
+    await world.add('a', 4);
+    world.node('cheap', 12);
+    await world.pass(20);
+    expect(world.outcome('a')).toEqual([{ dear: 4 }, 0]);
+    await world.add('b', 4, DEAR);
+    expect(world.outcome('a', 'b')).toEqual([{ cheap: 4 }, { dear: 4 }, 4]);
+  });
+
+  test('move as guests too', async () => {
+    const world = await World.with([]);
+    const guests = await world.deploy('a/any', 4, { pools: ['cheap', 'dear'] });
+    world.node('cheap', 12);
+    await world.add('b', 4, DEAR);
+    expect([guests.running.length, world.kindsOf('b')]).toEqual([4, { dear: 4 }]);
+  });
+
+  test('make room for a task of their own role that has no other pool', async () => {
+    const world = await World.with([]);
+    await world.add('a-any', 1);
+    await world.add('b', 3, DEAR);
+    world.node('cheap', 12);
+    await world.add('a-dear', 1, DEAR);
+    expect(world.outcome('a-any', 'a-dear', 'b')).toEqual([
+      { cheap: 1 },
+      { dear: 1 },
+      { dear: 3 },
+      1,
+    ]);
+  });
+
+  test.each(['FairShare', 'Guarantee'])(
+    'are not swapped for a new Pool, under %s',
+    async (policy) => {
+      const world = await World.of({}, policy);
+      for (const zone of ['x', 'y', 'z']) world.node(zone, 4);
+      await world.pass(2);
+      world.quota('a', { guarantees: { cpus: '3' } });
+      world.quota('b', { guarantees: { cpus: '9' } });
+      await world.add('a', 3);
+      await world.add('b', 12);
+      world.pool('zone', { byLabel: 'kind' });
+      await world.pass(40);
+      expect(world.outcome('a')).toEqual([{ x: 1, y: 1, z: 1 }, 0]);
+    },
+  );
+});
+
+test('a task reclaims in its next pool if production tasks leave it no agent in the first', async () => {
+  const world = await World.with([2, 2]);
+  world.role('c');
+  await world.add('c', 2, { ...CHEAP, tier: 'production', onePer: 'host' });
+  await world.add('b', 4, DEAR);
+  await world.add('a', 1, { cpus: 2 });
+  expect(world.outcome('a')).toEqual([{ dear: 1 }, 2]);
+});
+
+test("siblings in different pools share their parent's limit", async () => {
+  const world = await World.with([12]);
+  world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
+  for (const role of ['a/x', 'a/y']) world.role(role);
+  world.quota('a', { limits: { cpus: '4' } });
+  await world.add('x', 4, { ...CHEAP, role: 'a/x' });
+  await world.add('y', 4, { ...DEAR, role: 'a/y' });
+  expect(world.outcome('x', 'y')).toEqual([{ cheap: 2 }, { dear: 2 }, 2]);
+});
+
+test("the victim for a pool's limit runs in that pool", async () => {
+  const world = await World.with([12]);
+  world.quota('a', { pools: [{ name: 'dear', limits: { cpus: '1' } }] });
+  await world.add('a-mid', 1, { ...DEAR, priority: 1 });
+  await world.add('a-low', 1, CHEAP);
+  await world.add('a-high', 1, { ...DEAR, priority: 2 });
+  expect(world.outcome('a-low', 'a-high')).toEqual([{ cheap: 1 }, { dear: 1 }, 1]);
+});
+
+test('production takes free room in any pool, and then victims in its first pool', async () => {
+  const world = await World.with([4]);
+  await world.add('a-dear', 4, DEAR);
+  await world.add('a-cheap', 3, CHEAP);
+  await world.add('b', 3, { tier: 'production', pools: ['dear', 'cheap'] });
+  expect(world.outcome('b')).toEqual([{ cheap: 1, dear: 2 }, 2]);
+});
+
+test('the tasks of a relabelled node count in its new pool', async () => {
+  const world = await World.with([4]);
+  await world.add('a', 4, CHEAP);
+  await world.add('b', 8, DEAR);
+  world.role('b', { weight: 3 });
+  world.apply({ kind: 'label', of: 'node', name: 'cheap-1', labels: { kind: 'dear' } });
+  await world.pass(40);
+  expect([world.runningTasks('b').length, world.victims.size]).toEqual([6, 2]);
+});
+
+describe('the pending summary', () => {
+  async function starving(nodeSelector: Record<string, string>, policy?: string): Promise<World> {
+    const world = await World.of({}, policy);
+    world.node('dear', 4);
+    world.node('cheap', 12);
+    await world.add('a', 4, DEAR);
+    await world.add('b', 4, { nodeSelector });
+    return world;
+  }
+
+  test('names the Pool that helps', async () => {
+    const world = await starving(DEAR.nodeSelector);
+    expect(suggestedPoolIn(world.why('b'))).toBe('kind');
+    world.pool('by', { byLabel: 'kind' });
+    await world.pass(40);
+    expect([world.kindsOf('b'), suggestedPoolIn(world.why('b'))]).toEqual([{ dear: 2 }, undefined]);
+  });
+
+  test('suggests no Pool for single nodes', async () => {
+    const world = await starving({ 'kubernetes.io/hostname': 'dear-1' });
+    expect(world.why('b')).toMatch(/^(?!.*Pool).*agent/);
+  });
+
+  test('names the pool in which a role borrows', async () => {
+    const world = await starving(DEAR.nodeSelector, 'Never');
+    world.pool('by', { byLabel: 'kind' });
+    await world.pass(40);
+    expect(world.why('b')).toContain('below its fair share in pool by/dear while role a borrows');
+  });
+
+  test('names no borrower on nodes that the task cannot use', async () => {
+    const world = await World.with([4], 'Never');
+    world.role('c');
+    await world.add('c', 4, { ...DEAR, tier: 'production' });
+    await world.add('a', 4, CHEAP);
+    await world.add('b-cheap', 2, CHEAP);
+    await world.add('b-dear', 2, DEAR);
+    expect(['b-cheap', 'b-dear'].map((job) => world.why(job).includes('borrows'))).toEqual([
+      true,
+      false,
+    ]);
+  });
+});
