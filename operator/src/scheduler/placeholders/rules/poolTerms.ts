@@ -40,7 +40,9 @@ function termsOf(objects: readonly PoolObject[], pool: PoolChoice): readonly Ter
     if (metadata.name === name.split('/')[0]) break;
     const escapes = requirementsOf(spec.selector ?? {}, 'NotIn');
     if (spec.byLabel !== undefined) escapes.push({ key: spec.byLabel, operator: 'DoesNotExist' });
-    terms = terms.flatMap((term) => withAnyOf(term, escapes, pool)).slice(0, MAX_TERMS_PER_POOL);
+    terms = terms.flatMap((term) => withAnyOf(term, escapes, pool));
+    // The first and the last terms avoid all Pools by the same label, which a node is likely to do.
+    terms = terms.toSpliced(MAX_TERMS_PER_POOL / 2, terms.length - MAX_TERMS_PER_POOL);
   }
   // A new node has a new name, and Karpenter ignores a Pod with a requirement on it.
   return terms.map((term) => term.filter(({ key }) => key !== HOSTNAME_LABEL));
