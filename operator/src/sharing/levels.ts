@@ -26,6 +26,8 @@ export interface Level {
   readonly sharing: Sharing;
   /** True if the instance stays within a guarantee of a role below `parent`. */
   readonly isGuaranteed: boolean;
+  /** True if such a guarantee is for the whole cluster. Only set in a cluster with Pools. */
+  readonly isGuaranteedAnywhere: boolean;
   /** True if its role and `branch` stay within their entitlements. */
   readonly isEntitled: boolean;
   /** True if they stay within their base shares too. */
@@ -47,7 +49,7 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const { role, pools } = taskClass;
   const own = ownPath(role);
   const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
-  const { staysWithin, fitsSum, fitsGuarantee } = testsFor(book, taskClass);
+  const { staysWithin, fitsSum, fitsGuarantee, fitsClusterGuarantee } = testsFor(book, taskClass);
   const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
     (cover) =>
       staysWithin(own, ofTasks[cover].get(own)) &&
@@ -56,12 +58,13 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
   const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
   const mayMove = fitsClusterLimits(book, taskClass);
-  let [hasGuarantee, hasOnceMoved] = [false, false];
+  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere] = [false, false, false];
   return pathAndAncestors(own).map((branch) => {
     const parent = parentPath(branch);
     const sharing = sharingAt(book.roles, parent);
     hasGuarantee ||= isGuaranteed && fitsGuarantee(branch, book.heldBy(branch));
     hasOnceMoved ||= mayMove && isGuaranteed && fitsGuarantee(branch, book.keptBy(branch, pools));
+    isGuaranteedAnywhere ||= hasGuarantee && fitsClusterGuarantee(branch);
     const isEntitled =
       isRoleEntitled &&
       staysWithin(branch, ofBranch.entitled.get(branch)) &&
@@ -73,6 +76,7 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
       branch,
       sharing,
       isGuaranteed: hasGuarantee,
+      isGuaranteedAnywhere,
       isEntitled,
       isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),
       isBeyondCut,
@@ -101,8 +105,12 @@ function testsFor(book: ShareBook, taskClass: TaskClass) {
   const fits = (bound: Bound, held: Resources): boolean =>
     countCovered(resources, boundAfter(bound, held)) >= count;
   const staysWithin = (path: string, bound: Bound = {}): boolean => fits(bound, book.keptBy(path));
+  const fitsClusterGuarantee = (path: string): boolean =>
+    scope !== undefined &&
+    fits(guaranteesOf(scope.cluster.roles, path), scope.cluster.heldBy(path));
   return {
     staysWithin,
+    fitsClusterGuarantee,
     /** Roles that have their shares in sum would only swap pools. */
     fitsSum: (path: string, bounds: 'ofTasks' | 'ofBranch'): boolean => {
       if (pools === undefined || scope === undefined) return true;
@@ -117,6 +125,6 @@ function testsFor(book: ShareBook, taskClass: TaskClass) {
       staysWithin(path, guaranteesOf(book.roles, path)) &&
       (scope === undefined ||
         fits(guaranteesOf(scope.written, path), heldInPool) ||
-        fits(guaranteesOf(scope.cluster.roles, path), scope.cluster.heldBy(path))),
+        fitsClusterGuarantee(path)),
   };
 }

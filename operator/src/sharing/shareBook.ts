@@ -10,15 +10,14 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
+import type { PoolShare } from './pools/decidePoolEntitlements.ts';
 import { type CountedClass, counted, type Filling, fill, type TaskClass } from './taskClasses.ts';
 
 /** Whether a class is beyond each bound, for the takers whose paths part from its own at `parent`. */
 type Excesses = { readonly parent: string | undefined } & { [cover in Cover]?: boolean };
 
 /** What the book of one pool knows beyond its entitlements. */
-interface PoolScope {
-  /** See `PoolShare.belonging`. */
-  readonly belonging: ReadonlyMap<string, number>;
+interface PoolScope extends PoolShare {
   /** The roles with the pool's own guarantees, without any part of the cluster's. */
   readonly written: readonly RoleSpec[];
   readonly cluster: {
@@ -91,6 +90,16 @@ export class ShareBook {
   misplacedOf(taskClass: TaskClass): number {
     const belonging = this.scope?.belonging.get(taskClass.key);
     return belonging === undefined ? 0 : Math.max(0, this.countOf(taskClass) - belonging);
+  }
+
+  /** Returns the tasks of a class in all pools, less its entry in `PoolShare.totals` if it has one. */
+  surplusOf(taskClass: TaskClass): number | undefined {
+    const entitled = this.scope?.totals.get(taskClass.key);
+    if (this.scope === undefined || entitled === undefined) return undefined;
+    return [...this.scope.cluster.pools.values()].reduce(
+      (sum, book) => sum + book.countOf(taskClass),
+      -entitled,
+    );
   }
 
   /** Like `heldBy`, but without the misplaced tasks that can use a pool outside of `within`. */

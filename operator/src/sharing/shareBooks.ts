@@ -71,7 +71,7 @@ export class ShareBooks {
         rolesWith(roles)(share),
         share.entitlements,
         here.map((tasks) => counted(runningClassOf(tasks, routeOf), tasks.count)),
-        { belonging: share.belonging, written: rolesIn(roles, name), cluster: this },
+        { ...share, written: rolesIn(roles, name), cluster: this },
       );
     };
     this.pools = new Map(Array.from(entitlements, ([name, share]) => [name, open(name, share)]));

@@ -57,6 +57,21 @@ export class Taker {
     return this.levels.find(({ inOwnRole }) => inOwnRole)?.inOwnRole;
   }
 
+  /**
+   * Returns the rule for a *detour*: the instance cannot get the room that this pool owes it, and
+   * starts in another pool. No bound may cover it there, so it takes only tasks that none covers.
+   */
+  ruleForDetour(victim: TaskClass): ReclaimRule | undefined {
+    const book = this.#book;
+    if (victim.role === this.#class.role || this.ruleFor(victim) === undefined) return undefined;
+    if (this.#isMisplaced(victim) || !this.isBorrowed(victim)) return undefined;
+    if ((book.surplusOf(this.#class) ?? 0) >= 0 || (book.surplusOf(victim) ?? 1) <= 0)
+      return undefined;
+    const { isGuaranteedAnywhere, isEntitled, sharing } = this.levelTo(victim.role);
+    if (isGuaranteedAnywhere) return 'ReclaimGuarantee';
+    return isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
+  }
+
   /** Whether a higher priority lets the instance preempt a task of this class in its own role. */
   outranks(victim: TaskClass): boolean {
     return this.#respected.every((cover) => this.#bookOf(victim).exceeds(victim, cover));

@@ -146,6 +146,25 @@ test('a task reclaims in its next pool if production tasks leave it no agent in 
   expect(world.outcome('a')).toEqual([{ dear: 1 }, 2]);
 });
 
+test('a task takes a detour if it may not reclaim from the holders of its first pool', async () => {
+  const world = await World.with([4], 'Never');
+  world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
+  for (const role of ['a/x', 'a/y']) world.role(role);
+  await world.add('y', 4, { ...DEAR, role: 'a/y' });
+  await world.add('b', 9);
+  await world.add('x', 1, { role: 'a/x' });
+  expect(world.outcome('x')).toEqual([{ dear: 1 }, 1]);
+});
+
+test('a cluster guarantee follows a service that must spread over the pools', async () => {
+  const world = await World.with([4], 'Guarantee');
+  world.quota('a', { guarantees: { cpus: '4' } });
+  await world.add('b', 9);
+  const rule = { topologyKey: 'kind', maxSkew: 1, whenUnsatisfiable: 'DoNotSchedule' } as const;
+  await world.add('a', 4, { spreads: [{ ...rule, labelSelector: { matchLabels: { app: 'a' } } }] });
+  expect(world.outcome('a')).toEqual([{ cheap: 2, dear: 2 }, 4]);
+});
+
 test("siblings in different pools share their parent's limit", async () => {
   const world = await World.with([12]);
   world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });

@@ -123,7 +123,8 @@ function draftOneByOne(
       const found = searchAgents(candidates);
       changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
       if (found instanceof Map) {
-        if (!terms.stopsNothing) failed.set(scope, { candidates, failures: found });
+        if (!terms.stopsNothing && !terms.isDetour)
+          failed.set(scope, { candidates, failures: found });
         return 'next';
       }
       const { agent, victims } = found;

@@ -29,6 +29,8 @@ export interface Terms {
    * enough, it asks `hasLastResort` whether to try the others.
    */
   readonly isLastResort?: boolean;
+  /** True if the instance starts outside of the pool that owes it room (`Taker.ruleForDetour`). */
+  readonly isDetour?: boolean;
 }
 
 /** If the rate limit on reclaim rules out a victim, the search is repeated after this time. */
@@ -265,8 +267,8 @@ export class Rights {
   #ruleForClass(running: RunningClass): PreemptionRule | undefined {
     const victim = (this.#books as ShareBooks).classOfRunning(running);
     const taker = this.taker as Taker;
-    const { times, fairShareVictims = 1, isLastResort = false } = this.#terms;
-    const isOwn = victim.role === this.#group.role;
+    const { times, fairShareVictims = 1, isLastResort = false, isDetour = false } = this.#terms;
+    const isOwn = victim.role === this.#group.role && !isDetour;
     if (isOwn) {
       const rule = ruleFor(this.#group, victim);
       if (rule !== undefined && taker.outranks(victim)) return rule;
@@ -276,7 +278,11 @@ export class Rights {
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
     // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
-    const rule = isOwn ? taker.ruleInOwnRole(victim) : taker.ruleFor(victim);
+    const rule = isOwn
+      ? taker.ruleInOwnRole(victim)
+      : isDetour
+        ? taker.ruleForDetour(victim)
+        : taker.ruleFor(victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
     if (rule === 'ReclaimGuarantee' || fairShareVictims > 0) return rule;

@@ -8,13 +8,13 @@ import type { PreemptionState } from './state.ts';
 /** Agents that are searched together, and the terms that are special to this search. */
 export interface SearchStep {
   readonly agents: readonly AllocatorAgent[];
-  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort'>;
+  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort' | 'isDetour'>;
 }
 
 /**
  * Returns the order of a search for room: free room in all pools, then victims pool by pool, then
- * the last resort pool by pool. Pools of equal order are searched together, unless shares decide
- * about victims, because these differ by pool.
+ * the last resort pool by pool, then a detour. Pools of equal order are searched together, unless
+ * shares decide about victims, because these differ by pool.
  */
 export function searchSteps(
   state: PreemptionState,
@@ -38,9 +38,18 @@ export function searchSteps(
     group,
   );
   if (stopsNothing) return ranks.map(stepIn);
-  const steps = (booksFor(state, group) ? ranks.flat().map((pool) => [pool]) : ranks).map(stepIn);
+  const books = booksFor(state, group);
+  const steps = (books ? ranks.flat().map((pool) => [pool]) : ranks).map(stepIn);
   const free = steps.length > 1 ? ranks.map(stepIn) : [];
-  return [...free.map((step) => withTerms(step, { stopsNothing: true })), ...withLastResort(steps)];
+  const triesAllPools = books?.classOfWaiting(group).pools?.every((name) => byPool.has(name));
+  const detours = triesAllPools && isLastResort !== false && !group.gang ? free : [];
+  return [
+    ...free.map((step) => withTerms(step, { stopsNothing: true })),
+    ...withLastResort(steps),
+    ...detours.map((step) =>
+      withTerms(step, { pool: undefined, isLastResort: true, isDetour: true }),
+    ),
+  ];
 }
 
 const withTerms = ({ agents, terms }: SearchStep, more: SearchStep['terms']): SearchStep => ({

@@ -9,15 +9,22 @@ import type { PoolRoutes } from './poolRoutes.ts';
 
 /**
  * Gives each entry its `pools` if it is flexible, and otherwise its `pool`. Waiting tasks that are
- * not flexible count in each pool that they can use.
+ * not flexible are divided evenly among the pools that they can use now.
  */
-export const locate = (all: readonly ClassDemand[], routeOf: RouteOf): readonly ClassDemand[] =>
+export const locate = (
+  all: readonly ClassDemand[],
+  routeOf: RouteOf,
+  routes: PoolRoutes,
+): readonly ClassDemand[] =>
   all.flatMap((demand) => {
     if (demand.count === 0) return [];
     if (demand.pool !== undefined || demand.twin === undefined)
       return { ...demand, ...runningClassOf(demand, routeOf) };
     const { pools, isFlexible } = routeOf(demand.twin);
-    return isFlexible ? flexible(demand, pools) : pools.map((pool) => ({ ...demand, pool }));
+    if (isFlexible) return flexible(demand, pools);
+    if (pools.length < 2 || demand.twin.gang) return pools.map((pool) => ({ ...demand, pool }));
+    const open = routes.openNow(demand.twin, pools);
+    return open.map((pool) => ({ ...demand, pool, count: Math.ceil(demand.count / open.length) }));
   });
 
 export const isIn = (name: string, { pool, pools }: ClassDemand): boolean =>

@@ -84,6 +84,20 @@ export class PoolRoutes {
     return roomWhenEmpty(rooms(), lasting(group), { cluster: this.#cluster(), enough });
   }
 
+  /** Leaves out the pools that Pod affinity or a spread rule closes to the group's next task. */
+  openNow(group: TaskGroup, pools: readonly string[]): readonly string[] {
+    const { rules } = this.#contextOf(group);
+    const isOpen = ({ id }: AllocatorAgent): boolean =>
+      !['PodAffinity', 'TopologySpread'].includes(rules?.podFault(id)?.code ?? '');
+    const open = pools.filter((pool) => this.agentsFor(group, pool).some(isOpen));
+    return open.length > 0 ? open : pools;
+  }
+
+  #contextOf(group: TaskGroup) {
+    const empty = { hosts: [], attributesOf: () => ({}), agentsOfJob: () => [] };
+    return new Simulation({ ...empty, cluster: this.#cluster() }).contextOf(group);
+  }
+
   readonly #routeOf = memoize((group: TaskGroup): Route => {
     const { agents, roles } = this.snapshot;
     const allowedIn = (pool: string): number => {
@@ -111,9 +125,7 @@ export class PoolRoutes {
     const key = nodeRulesKey(group);
     const known = this.#allowed.get(key);
     if (known !== undefined) return known;
-    const empty = { hosts: [], attributesOf: () => ({}), agentsOfJob: () => [] };
-    const simulation = new Simulation({ ...empty, cluster: this.#cluster() });
-    const context = simulation.contextOf({ ...group, resources: {} });
+    const context = this.#contextOf({ ...group, resources: {} });
     const allowed = agentsByPool(this.#possible.of(this.snapshot.agents, context).agents);
     this.#allowed.set(key, allowed);
     return allowed;

@@ -130,13 +130,13 @@ export class Shares {
     return new ShareBooks({
       ...contents,
       routeOf,
-      entitlements: this.#dividePools(routes, { demand: locate(demand, routeOf), staying }),
+      entitlements: this.#dividePools(routes, { demand: locate(demand, routeOf, routes), staying }),
       waitingIn: (pool) =>
         entryOf(byPool, pool, () =>
           merged(
             pool === undefined
               ? waiting
-              : locate(waiting, routeOf).filter((tasks) => isIn(pool, tasks)),
+              : locate(waiting, routeOf, routes).filter((tasks) => isIn(pool, tasks)),
           ),
         ),
     });
@@ -164,7 +164,9 @@ export class Shares {
         { ...supply, roles, demand, fairnessExclude },
         this.#decided?.result.get(DEFAULT_POOL.name)?.entitlements,
       );
-      return new Map([[DEFAULT_POOL.name, { entitlements, belonging: new Map() }]]);
+      return new Map([
+        [DEFAULT_POOL.name, { entitlements, belonging: new Map(), totals: new Map() }],
+      ]);
     });
   }
 

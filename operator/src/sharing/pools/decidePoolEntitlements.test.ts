@@ -194,7 +194,14 @@ describe('the proof of ADR 21, with pools', () => {
     const withCut = PATHS.filter((role) =>
       books.some((book) => book.entitlements.hasCutBase(role)),
     );
-    return [partOf('guaranteed'), partOf('base'), partOf('entitled', withCut), partOf('entitled')];
+    const totals = classes.map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks) ?? 0)}`);
+    return [
+      partOf('guaranteed'),
+      partOf('base'),
+      partOf('entitled', withCut),
+      partOf('entitled'),
+      totals,
+    ];
   }
 
   /** Removes every task that the instance may stop, in any pool, and starts it. */
@@ -202,20 +209,21 @@ describe('the proof of ADR 21, with pools', () => {
     books: ShareBooks,
     demand: readonly PoolDemand[],
     instance: PoolDemand,
-    at: string,
+    [at, start]: readonly [owing: string, start: string],
   ) {
     const taker = new Taker(books.in(at), instance);
     const reasons = new Set<string>();
     for (const [pool, book] of books.pools)
       for (const victim of demand.map((tasks) => ({ ...tasks, pool }))) {
-        const reason = () =>
-          victim.role === instance.role
-            ? taker.ruleInOwnRole(victim) && 'own'
-            : taker.ruleFor(victim) && (pool === at ? 'here' : 'remote');
+        const reason = () => {
+          if (start !== at) return taker.ruleForDetour(victim) && 'detour';
+          if (victim.role === instance.role) return taker.ruleInOwnRole(victim) && 'own';
+          return taker.ruleFor(victim) && (pool === at ? 'here' : 'remote');
+        };
         for (; book.countOf(victim) > 0 && reason(); book.change(victim, -1))
           reasons.add(reason() ?? '');
       }
-    if (reasons.size > 0) books.in(at).change(instance, 1);
+    if (reasons.size > 0) books.in(start).change(instance, 1);
     return reasons;
   }
 
@@ -231,10 +239,11 @@ describe('the proof of ADR 21, with pools', () => {
           if (pool !== undefined) books.in(pool).change(task, 1);
           return pool === undefined;
         });
-        for (const instance of waiting)
+        for (const [turn, instance] of waiting.entries())
           for (const pool of instance.room.keys()) {
             const before = potentialOf(books, demand);
-            const reasons = takeAll(books, demand, instance, pool);
+            const start = instance.pools?.[places.at(-1 - turn) ?? 0] ?? pool;
+            const reasons = takeAll(books, demand, instance, [pool, start]);
             if (reasons.size === 0) continue;
             for (const reason of reasons) seen.add(reason);
             const changes = potentialOf(books, demand).map((ofRoles, part) =>
@@ -246,6 +255,6 @@ describe('the proof of ADR 21, with pools', () => {
       }),
       { numRuns: 150 },
     );
-    expect([...seen].sort()).toEqual(['here', 'own', 'remote']);
+    expect([...seen].sort()).toEqual(['detour', 'here', 'own', 'remote']);
   });
 });

@@ -24,6 +24,11 @@ export interface PoolShare {
    * pool have an entry. Further tasks that run here are *misplaced*.
    */
   readonly belonging: ReadonlyMap<string, number>;
+  /**
+   * How many tasks of a class are entitled in all pools together, by key. Only flexible classes with
+   * the highest priority of their role have an entry, because no priority can undo their detours.
+   */
+  readonly totals: ReadonlyMap<string, number>;
 }
 
 /** The division of each pool, in the order of `PoolsInput.pools`. */
@@ -115,13 +120,14 @@ class Divider {
         Math.min(demand.room.get(pool) ?? 0, into.leftFor(demand, pool, counts(demand)));
       return [pool, this.#divide(pool, wanted, { cover: 'entitled', first, into })] as const;
     });
+    const totals = totalsOf(this.#input.demand, into);
     return new Map(
       divided.map(([pool, entitlements]) => {
         const belonging = new Map<string, number>();
         for (const demand of this.#demandIn(pool))
           if (into.leftFor(demand, pool) < demand.count)
             belonging.set(demand.key, into.leftFor(demand, pool));
-        return [pool, { entitlements, belonging }];
+        return [pool, { entitlements, belonging, totals }];
       }),
     );
   }
@@ -157,4 +163,13 @@ class Divider {
     for (const demand of all) into.set(demand, pool, covered(demand));
     return entitlements;
   }
+}
+
+/** Input: `all` is sorted by `byRank`. */
+function totalsOf(all: readonly PoolDemand[], entitled: Allotment): PoolShare['totals'] {
+  const preemptible = all.filter(({ tier }) => tier === 'preemptible');
+  const highest = [...Map.groupBy(preemptible, ({ role }) => role).values()].flatMap((own) =>
+    own.filter(({ priority, pools }) => pools !== undefined && priority === own[0]?.priority),
+  );
+  return new Map(highest.map((demand) => [demand.key, entitled.total(demand)]));
 }
