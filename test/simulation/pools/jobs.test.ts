@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { guestTemplate } from '../guests/guestPlan.ts';
 import { ModelWorld } from './modelWorld.ts';
 
 const edit = (world: ModelWorld, spec: object) =>
@@ -51,4 +52,15 @@ test('a job reports a missing pool, then a limit below one instance, and then st
   expect(world.ready('shop')).toMatch(/^QuotaExceeded: .*is 0 in pool h100;/);
   await world.limit('h100', 1);
   await world.untilOn('shop', 'h100');
+});
+
+test('a task that kube-scheduler binds stays out of a pool in which its limit is 0', async () => {
+  const world = await ModelWorld.of({ t4: [1], h100: [8] });
+  world.scheduler.ignoresNomination = () => true;
+  await world.limit('h100', 0);
+  const podSpec = { volumes: [{ name: 'data', gcePersistentDisk: { pdName: 'data' } }] };
+  const podTemplate = guestTemplate('shop', { podSpec });
+  world.service('shop', 'web', 1, { nodeSelector: {}, spec: { podTemplate } });
+  await world.untilOn('shop', 't4');
+  expect(JSON.stringify(world.running('shop')[0]?.spec.affinity)).toContain('NotIn');
 });

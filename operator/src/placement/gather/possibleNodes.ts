@@ -1,6 +1,6 @@
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { fits } from '../../../../common/model/resources.ts';
+import { fits, subtract } from '../../../../common/model/resources.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import { attributesOf, nodeCapacity } from '../../capacity/agents.ts';
 import type { World } from '../../runtime/world.ts';
@@ -21,12 +21,12 @@ export function poolOfAgent({ nodes }: Pick<World, 'nodes'>, name: string): stri
 
 /**
  * Whether a task of the group could run on the node if that were empty and healthy. Rules that
- * depend on other Pods do not count.
+ * depend on other Pods do not count, and neither do device claims.
  */
 export function isPossibleNode({ agents }: Sources, group: TaskGroup, node: Node): boolean {
   const seen = seenNodeOf(node);
   const taints = seen.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
-  if (!fits(group.resources, nodeCapacity(node))) return false;
+  if (!fits(subtract(group.resources, group.devices ?? {}), nodeCapacity(node))) return false;
   if (nodeFaultFor(groupPlacement(group), { ...seen, taints }) !== undefined) return false;
   const lasting = group.constraints.filter(
     (rule) => isWritten(rule) || (rule.claim !== undefined && rule.operator === 'In'),

@@ -1,11 +1,13 @@
 import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
 import { fits, times } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import type { RoleConsumption } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
 import { Rights } from '../preemption/rights.ts';
 import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
+import { useIn } from '../quotaUse.ts';
 
 /**
  * Whether a task that is smaller than the waiting `group` has started since `sinceMs`, although the
@@ -13,12 +15,12 @@ import type { PreemptionState } from '../preemption/state.ts';
  * - tasks of a lower tier;
  * - tasks of the same tier in another role that has a higher share;
  * - tasks of the same tier and role that have no higher priority.
- * Revocable tasks do not count.
+ * Revocable tasks do not count. With a `pool`, only the tasks and shares in that pool count.
  */
 export function isOvertaken(
   { forecast, order }: PreemptionState,
   group: TaskGroup,
-  sinceMs: number,
+  { sinceMs, pool }: { readonly sinceMs: number; readonly pool: string | undefined },
 ): boolean {
   const { index } = forecast;
   const needed = times(group.resources, group.gang?.minCount ?? 1);
@@ -31,11 +33,15 @@ export function isOvertaken(
     const isOwn = rank.role === group.role;
     const hasStarted = [...classes.values()].some(
       (taskClass) =>
-        taskClass.newestMs > (isOwn ? ownTurnMs : sinceMs) && !fits(needed, taskClass.resources),
+        (pool === undefined || taskClass.pool === pool) &&
+        taskClass.newestMs > (isOwn ? ownTurnMs : sinceMs) &&
+        !fits(needed, taskClass.resources),
     );
     if (!hasStarted || rank.tier === 'revocable') return false;
     if (rank.tier !== group.tier) return TIER_RANK[rank.tier] < TIER_RANK[group.tier];
-    return isOwn ? rank.priority <= group.priority : order.compareShares(rank.role, group.role) > 0;
+    return isOwn
+      ? rank.priority <= group.priority
+      : order.compareShares(rank.role, group.role, pool) > 0;
   });
 }
 
@@ -49,6 +55,8 @@ interface Rivalry {
   /** Returns the time by which the tasks of `group` will have ended, if they start now. */
   readonly goneByMs: () => number;
   readonly gatherer: TaskGroup;
+  /** The pool of the room. Guarantees and shares are judged there. */
+  readonly pool: string;
   readonly startsByMs: number | undefined;
   /**
    * True if `group` belongs to a service or a running gang, and all tasks of that workload were
@@ -62,14 +70,21 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
   HigherRank: ({ group, gatherer }) => ruleFor(group, gatherer) !== undefined,
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
   Established: ({ isEstablished = false }) => isEstablished,
-  Guarantee: ({ state, group, gatherer }) =>
-    isGuaranteed(state, group, gatherer) && !isGuaranteed(state, gatherer, group),
-  FairShare: ({ state, group, gatherer }) =>
-    gatherer.tier === 'preemptible' &&
-    isOwedShare(state, group, gatherer) &&
-    !isOwedShare(state, gatherer, group) &&
-    !isGuaranteed(state, gatherer, group),
+  Guarantee: (rivalry) => guaranteeRank(rivalry) > guaranteeRank(reversed(rivalry)),
+  FairShare: (rivalry) =>
+    rivalry.gatherer.tier === 'preemptible' &&
+    isOwedShare(rivalry) &&
+    !isOwedShare(reversed(rivalry)) &&
+    guaranteeRank(reversed(rivalry)) === 0,
 };
+
+type Rivals = Pick<Rivalry, 'state' | 'group' | 'gatherer' | 'pool'>;
+
+const reversed = (rivals: Rivals): Rivals => ({
+  ...rivals,
+  group: rivals.gatherer,
+  gatherer: rivals.group,
+});
 
 /**
  * Whether `rivalry.group` may use the room that is being kept for `rivalry.gatherer`.
@@ -79,19 +94,24 @@ export const mayUseGathered = (rivalry: Rivalry): boolean =>
   Object.values(MAY_USE_GATHERED).some((applies) => applies(rivalry));
 
 /**
- * Whether `group` may take the room that is gathered for `gatherer`. Only tier, priority, guarantee
- * and fair share count here.
+ * Whether `group` may take the room that is gathered for `gatherer`.
+ * Only tier, priority, guarantee and fair share count here.
  */
-export const precedes = (state: PreemptionState, group: TaskGroup, gatherer: TaskGroup): boolean =>
-  mayUseGathered({ state, group, gatherer, startsByMs: undefined, goneByMs: () => 0 });
+export const precedes = (rivals: Rivals): boolean =>
+  mayUseGathered({ ...rivals, startsByMs: undefined, goneByMs: () => 0 });
+
+/** A guarantee for the pool (2) goes before one for the cluster (1), and that before none (0). */
+function guaranteeRank({ state, group, gatherer, pool }: Rivals): number {
+  const { quota } = state.forecast;
+  const scopes = [quota, quota && useIn(quota, pool)];
+  return 1 + scopes.findLastIndex((use) => use && isGuaranteed(use, group, gatherer));
+}
 
 /**
  * Whether `group` fits into the unused guarantee of its role or of an ancestor role. A role that
  * contains both `group` and `other` is skipped, because its guarantee favors neither group.
  */
-function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
-  const { quota } = forecast;
-  if (quota === undefined) return false;
+function isGuaranteed(quota: RoleConsumption, group: TaskGroup, other: TaskGroup): boolean {
   return pathAndAncestors(group.role).some((path) => {
     const { guarantees = {} } = guaranteedRoles(quota.roles).specs.get(path) ?? {};
     const left = boundAfter(guarantees, quota.consumed.get(path) ?? {});
@@ -102,8 +122,8 @@ function isGuaranteed({ forecast }: PreemptionState, group: TaskGroup, other: Ta
   });
 }
 
-function isOwedShare(state: PreemptionState, group: TaskGroup, other: TaskGroup): boolean {
+function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   if (group.role === other.role) return false;
-  const level = new Rights(state, group).taker?.levelTo(other.role);
+  const level = new Rights(state, group, { pool }).taker?.levelTo(other.role);
   return level?.sharing.reclaim === 'FairShare' && level.isEntitled;
 }

@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { add, amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { countWithin, mapBound } from '../../sharing/taskClasses.ts';
 import { Candidates } from './candidates.ts';
@@ -36,7 +37,10 @@ export function draftMembers(
     if (exact.drafts.length === wanted.tasks || exact.drafts.length === 0) return exact;
     undraft(state, exact.drafts);
   }
-  const rights = new Rights(state, group, { ...wanted, isLastResort: true });
+  // For a gang that spans pools, these rights only rank the agents. `draftRoom` judges each pool.
+  const [only, other] = poolsAmong(agents);
+  const pool = other === undefined ? only?.name : undefined;
+  const rights = new Rights(state, group, { ...wanted, pool, isLastResort: true });
   const places = new Map(agents.map((agent) => [agent, mostPlaces(state, group, rights, agent)]));
   const { changesAtMs } = rights;
   let drafted: Drafted = { drafts: [], rules: new Map(), noPlan: undefined, changesAtMs };

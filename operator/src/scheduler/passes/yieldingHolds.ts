@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { precedes } from '../../placement/gathering/rules.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import type { Placed } from '../../placement/preemption/forecast.ts';
@@ -20,7 +21,7 @@ export function decideWithoutYielding(
 ): Decision | undefined {
   const { forecast } = state;
   const lower = [...yielding].filter(
-    ([, { group: owner }]) => ruleFor(group, owner) || mayReclaim(state, group, owner),
+    ([, held]) => ruleFor(group, held.group) || mayReclaim(state, group, held),
   );
   if (lower.length === 0) return undefined;
   for (const [, placed] of lower) forecast.unplace(placed);
@@ -31,7 +32,17 @@ export function decideWithoutYielding(
   return undefined;
 }
 
-function mayReclaim(state: PreemptionState, group: TaskGroup, owner: TaskGroup): boolean {
-  const policy = new Rights(state, group).taker?.levelTo(owner.role).sharing.reclaim ?? 'Never';
-  return owner.tier === 'preemptible' && policy !== 'Never' && precedes(state, group, owner);
+function mayReclaim(
+  state: PreemptionState,
+  group: TaskGroup,
+  { group: owner, agent }: Placed,
+): boolean {
+  const { name: pool } = poolOf(agent);
+  const policy =
+    new Rights(state, group, { pool }).taker?.levelTo(owner.role).sharing.reclaim ?? 'Never';
+  return (
+    owner.tier === 'preemptible' &&
+    policy !== 'Never' &&
+    precedes({ state, group, gatherer: owner, pool })
+  );
 }

@@ -1,5 +1,7 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { poolOf } from '../../../../../common/model/pools.ts';
+import type { AllocatorAgent } from '../../../allocator/types.ts';
 import {
   compareTimes,
   decidePlaces,
@@ -14,17 +16,20 @@ import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { placesInput } from './runTimes.ts';
 
 /**
- * At most a tenth of the agents may gather room at one time. That limit is never below 1 and never
- * above this constant. An agent does not count if it gathers room for an unstarted gang.
+ * At most a tenth of the agents may gather room at one time, and no more than this constant. Each
+ * pool gets its part of that limit, and at least one agent. An agent does not count if it gathers
+ * room for an unstarted gang.
  */
 const MAX_AGENTS = 100;
 
-interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+export interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   /**
    * The number of instances to gather room for. For a gang that has not started, the gang's
    * `minCount` is used instead.
    */
   readonly tasks: number;
+  /** The pool in which to gather. If unset, all agents are examined together. */
+  readonly pool: string | undefined;
   /** True if the group's role may not preempt now. */
   readonly stopsNothing: boolean;
   /** The agents to skip, because the workload recently gathered there and gained no room. */
@@ -37,8 +42,11 @@ interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
  * True if the group is an unstarted gang: it has no members other than terminating tasks and
  * victims.
  */
-const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): boolean =>
+export const isForming = ({ forecast }: GatheredState, { gang, jobUid }: TaskGroup): boolean =>
   gang !== undefined && forecast.stayingOf(jobUid).length === 0;
+
+const within = (pool: string | undefined, agents: readonly AllocatorAgent[]) =>
+  pool === undefined ? agents : agents.filter((agent) => poolOf(agent).name === pool);
 
 export interface Choice extends Places {
   /** The workloads that must stop gathering, so that this group can gather. */
@@ -60,7 +68,7 @@ export function* shortlistAgents(
   if (gang?.topologyKey !== undefined || forecast.agents.size <= MAX_AGENTS) return undefined;
   const agents = yield* shortlistPlaces(
     placesInput(state, group, wanted),
-    forecast.agentsFor(group),
+    within(wanted.pool, forecast.agentsFor(group)),
     {
       count: gang?.minCount ?? Math.min(wanted.tasks, MAX_AGENTS),
       spare: wanted.avoided.size + gathered.gatherers.flatMap(({ places }) => places).length,
@@ -80,15 +88,20 @@ export function choosePlaces(
   group: TaskGroup,
   wanted: Wanted,
 ): Choice | undefined {
-  const { gatherers } = state.gathered;
+  const { pool } = wanted;
+  const gatherers = state.gathered.gatherers.filter(
+    ({ places }) =>
+      pool === undefined ||
+      places.some(({ hold }) => poolOf(state.forecast.agents.get(hold.agent)).name === pool),
+  );
   const beside = placesBeside(state, group, wanted, gatherers);
   if (beside !== undefined) return { ...beside, displaced: [] };
   state.forecast.visits += gatherers.length;
   const lower = gatherers.filter(
     (other) =>
       other.open.length > 0 &&
-      precedes(state, group, other.group) &&
-      !precedes(state, other.group, group),
+      precedes({ state, group, gatherer: other.group, pool: other.pool }) &&
+      !precedes({ state, group: other.group, gatherer: group, pool: other.pool }),
   );
   if (lower.length === 0) return undefined;
   const others = gatherers.filter((other) => !lower.includes(other));
@@ -102,14 +115,24 @@ export function choosePlaces(
     agentsLeft(
       state,
       gatherers.filter((other) => !here.includes(other)),
+      pool,
     ) > 0;
   const rivals = isGang ? alike : hasAgent ? [] : alike.slice(-1);
   return { ...places, displaced: [...new Set([...here, ...rivals])] };
 }
 
 /** Returns how many more agents may gather room. Unstarted gangs are exempt from this limit. */
-function agentsLeft(state: GatheredState, gatherers: readonly JudgedGatherer[]): number {
-  const most = Math.min(MAX_AGENTS, Math.max(1, Math.floor(state.forecast.agents.size / 10)));
+function agentsLeft(
+  state: GatheredState,
+  gatherers: readonly JudgedGatherer[],
+  pool: string | undefined,
+): number {
+  const { agents } = state.forecast;
+  const size = pool === undefined ? agents.size : within(pool, [...agents.values()]).length;
+  const most = Math.max(
+    1,
+    Math.floor(Math.min(size / 10, (MAX_AGENTS * size) / (agents.size || 1))),
+  );
   const singles = gatherers.filter(({ group }) => !isForming(state, group));
   return most - new Set(singles.flatMap(({ open }) => open.map(({ hold }) => hold.agent))).size;
 }
@@ -129,14 +152,14 @@ function placesBeside(
 ): Places | undefined {
   const { forecast } = state;
   const gang = isForming(state, group) ? group.gang : undefined;
-  const count = gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, gatherers));
+  const count = gang?.minCount ?? Math.min(wanted.tasks, agentsLeft(state, gatherers, wanted.pool));
   if (count <= 0) return undefined;
   const holders = new Map(
     gatherers.flatMap((gatherer) =>
       gatherer.places.map(({ hold }) => [hold.agent, gatherer.group] as const),
     ),
   );
-  const possible = forecast.agentsFor(group);
+  const possible = within(wanted.pool, forecast.agentsFor(group));
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
   const agents = possible.filter(

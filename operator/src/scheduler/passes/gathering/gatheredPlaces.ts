@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { poolOf } from '../../../../../common/model/pools.ts';
 import { min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
 import { inRounds } from '../../../placement/gathering/inRounds.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
@@ -29,6 +30,8 @@ export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
   /** What one instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
+  /** The pool of the first place. */
+  readonly pool: string;
   /**
    * The places where the instance cannot start yet: those that are `short` or `isIdle`. The members
    * of a gang start only together. So until a gang has started, one `short` place puts all its
@@ -115,11 +118,12 @@ export class GatheredPlaces {
     for (const task of idle) forecast.unplace(task);
     for (const group of new Set(groups.values())) forecast.forget(group);
     const group = places[0]?.group ?? standIn;
+    const { name: pool } = poolOf(holds[0] && forecast.agents.get(holds[0].agent));
     const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isForming = group.gang !== undefined && !hasStarted;
-    if (!isForming || short.length === 0) return { ...gatherer, group, places, open: short };
+    if (!isForming || short.length === 0) return { ...gatherer, group, pool, places, open: short };
     for (const task of placed) forecast.unplace(task);
-    return { ...gatherer, group, places, open: places };
+    return { ...gatherer, group, pool, places, open: places };
   }
 }
 

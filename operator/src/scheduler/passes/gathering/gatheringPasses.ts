@@ -1,11 +1,11 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import { type PendingTask, TIER_RANK } from '../../../../../common/model/job.ts';
+import type { PendingTask } from '../../../../../common/model/job.ts';
 import { min, sumOf, times } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
+import { compareTimes } from '../../../placement/gathering/decidePlaces.ts';
 import { isOvertaken } from '../../../placement/gathering/rules.ts';
-import { byUrgency } from '../../../placement/jobOrder.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
@@ -15,8 +15,9 @@ import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
-import { type Choice, choosePlaces, shortlistAgents } from './choosePlaces.ts';
+import { type Choice, choosePlaces, shortlistAgents, type Wanted } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
+import { PoolQueues, type Scope } from './poolQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
 import { endsIn, START_MARGIN_MS } from './runTimes.ts';
 
@@ -34,12 +35,14 @@ const RETRY_MS = 5_000;
  */
 const REST_RETRY_MS = 300_000;
 
+type Search = Wanted & { readonly isStarving: boolean };
+
 /**
  * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
  * room as it comes free, and a large task would never start. Gathering stops no task.
  *
  * 1. `begin` considers the workloads that have waited for `GATHER_AFTER_MS`. A workload qualifies
- *    if it is first in line, or if smaller tasks start ahead of it.
+ *    for each pool in which it is first in line, or in which smaller tasks start ahead of it.
  * 2. `choosePlaces` picks the agents on which ending tasks will free enough room soonest. They are
  *    stored in the workload's `status.gathering`. The workload is now a *gatherer*.
  * 3. Each instance gets a hold on its agent. The hold grows as tasks end, up to the instance's
@@ -99,12 +102,12 @@ export class GatheringPasses {
    * group that finds suitable agents, and then returns.
    */
   async begin(pass: Pass, version: number): Promise<void> {
-    const { clock, workloads, obstacles, index } = this.#tools;
+    const { clock, workloads, obstacles, index, shares } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return;
-    const first = this.#firstInLine(pass.state(), pass.contenders());
+    const queues = new PoolQueues(pass, shares);
     const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
     // Whether a guest ends depends on its PodSet, which can change while the guest does not.
@@ -112,28 +115,63 @@ export class GatheringPasses {
       index,
       (task) => task.deleting || task.pod.guest !== undefined || endOf(task) !== undefined,
     );
-    for (const next of due.sort(inTurn(pass.state()))) {
-      const { tasks, stopsNothing = false } = next;
-      const { group, sinceMs } = tasks[0];
+    for (const next of queues.inTurn(due)) {
+      const { group } = next.tasks[0];
       if (pass.visits >= maxVisits) return;
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
       if (obstacles.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
-      const isStarving = isOvertaken(pass.state(), group, Math.max(sinceMs, nowMs - PROGRESS_MS));
-      if (!isStarving && next !== first) continue;
-      const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
-      const wanted = { tasks: tasks.length, stopsNothing, avoided, endOf, nowMs };
-      const shortlist = await pass.run(shortlistAgents(pass.state(), group, wanted));
-      if (shortlist?.size === 0) continue;
-      pass.refresh();
-      const waiting = pass.latest(next)?.tasks;
-      if (waiting === undefined) continue;
-      const [count, state] = [this.#count(waiting), pass.state()];
-      const places = choosePlaces(state, group, { ...wanted, tasks: count, shortlist });
-      state.forecast.forget(group);
-      if (places !== undefined && isWorthIt(places, isStarving, nowMs))
-        return await this.#save(state, waiting, places);
+      const searches = this.#searchesFor(pass.state(), next, { queues, endOf, nowMs });
+      if (searches.length > 0 && (await this.#tryToGather(pass, next, searches))) return;
     }
+  }
+
+  /** Returns a search for each pool in which the group is first in line, or is starving. */
+  #searchesFor(
+    state: GatheredState,
+    { tasks, stopsNothing = false }: Contender,
+    { queues, endOf, nowMs }: Pick<Wanted, 'endOf' | 'nowMs'> & { readonly queues: PoolQueues },
+  ): readonly Search[] {
+    const { group } = tasks[0];
+    const sinceMs = Math.max(tasks[0].sinceMs, nowMs - PROGRESS_MS);
+    const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
+    return queues.scopesOf(group).flatMap((pool) => {
+      const isStarving = isOvertaken(state, group, { sinceMs, pool });
+      if (!isStarving && !queues.isFirst(group, pool)) return [];
+      return { tasks: tasks.length, pool, stopsNothing, avoided, endOf, nowMs, isStarving };
+    });
+  }
+
+  /** Gathers in the pool that has room soonest, or the first of equals. Returns false if none suits. */
+  async #tryToGather(pass: Pass, next: Contender, searches: readonly Search[]): Promise<boolean> {
+    const { group } = next.tasks[0];
+    const narrowed: Search[] = [];
+    for (const search of searches) {
+      const shortlist = await pass.run(shortlistAgents(pass.state(), group, search));
+      if (shortlist?.size !== 0) narrowed.push({ ...search, shortlist });
+    }
+    if (narrowed.length === 0) return false;
+    pass.refresh();
+    const waiting = pass.latest(next)?.tasks;
+    if (waiting === undefined) return false;
+    const counted = narrowed.map((search) => ({
+      ...search,
+      tasks: this.#count(waiting, search.pool),
+    }));
+    const state = pass.state();
+    const [best] = counted
+      .flatMap((search) => {
+        const places = choosePlaces(state, group, search);
+        return places !== undefined && isWorthIt(places, search) ? places : [];
+      })
+      .sort(
+        (left, right) =>
+          Math.sign(left.displaced.length) - Math.sign(right.displaced.length) ||
+          compareTimes(left.freeAtMs, right.freeAtMs),
+      );
+    state.forecast.forget(group);
+    if (best !== undefined) await this.#save(state, waiting, best);
+    return best !== undefined;
   }
 
   /**
@@ -163,26 +201,14 @@ export class GatheringPasses {
   }
 
   /**
-   * Returns the waiting group that is first in line. Returns undefined if that group's workload
-   * already runs tasks.
-   */
-  #firstInLine(state: GatheredState, contenders: readonly Contender[]): Contender | undefined {
-    const first = contenders
-      .toSorted(inTurn(state))
-      .find(({ tasks }) => this.#tools.shares.runnable(tasks[0].group, tasks.length) > 0);
-    return first && state.forecast.stayingOf(first.tasks[0].group.jobUid).length === 0
-      ? first
-      : undefined;
-  }
-
-  /**
    * Returns how many instances to gather room for: as many as fit in the unused part of the role's
    * entitlement, and at least one.
    */
-  #count(tasks: Contender['tasks']): number {
+  #count(tasks: Contender['tasks'], pool: Scope): number {
     if (tasks.length === 1) return 1;
     const { role, resources } = tasks[0].group;
-    const book = this.#tools.shares.now();
+    const books = this.#tools.shares.now();
+    const book = pool === undefined ? books : books.in(pool);
     const left = boundAfter(book.entitlementOf(role), book.heldBy(role));
     return Math.max(1, Math.min(tasks.length, countCovered(resources, left)));
   }
@@ -228,16 +254,7 @@ export class GatheringPasses {
  * - If that time is known, any job gathers, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
  */
-function isWorthIt({ freeAtMs, awaitsQuota }: Choice, isStarving: boolean, nowMs: number): boolean {
+function isWorthIt({ freeAtMs, awaitsQuota }: Choice, { isStarving, nowMs }: Search): boolean {
   if (!Number.isFinite(freeAtMs)) return isStarving;
   return !awaitsQuota || (isStarving && freeAtMs - nowMs <= PROGRESS_MS);
 }
-
-/** Orders by tier, then by the share of the role, then by priority and waiting time. */
-const inTurn =
-  ({ order }: GatheredState) =>
-  ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
-    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
-    order.compareShares(left.group.role, right.group.role) ||
-    (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
-    byUrgency(left, right);

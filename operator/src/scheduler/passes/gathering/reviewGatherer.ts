@@ -19,7 +19,7 @@ export function reviewGatherer(
   { nowMs, endOf }: Pick<PlacesInput, 'nowMs' | 'endOf'>,
 ): Review {
   const { forecast, gathered } = state;
-  const { record, group } = gatherer;
+  const { record, group, pool } = gatherer;
   const isWaiting = (place: JudgedPlace): boolean =>
     place.group !== undefined && fits(place.group.resources, place.hold.resources);
   const open = new Set(gatherer.open.filter(({ isIdle }) => !isIdle));
@@ -32,7 +32,7 @@ export function reviewGatherer(
   const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
   const checked = isLent
     ? { agents, freeAtMs: 0 }
-    : checkPlaces(placesInput(state, group, { nowMs, endOf }), agents);
+    : checkPlaces(placesInput(state, group, { nowMs, endOf, pool }), agents);
   const coming = Map.groupBy(checked.agents, ({ id }) => id);
   const places = gatherer.places
     .filter(

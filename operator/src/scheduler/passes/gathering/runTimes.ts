@@ -51,10 +51,11 @@ export function placesInput(
   {
     nowMs,
     endOf,
+    pool,
     stopsNothing = false,
-  }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing'>,
+  }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing' | 'pool'>,
 ): PlacesInput {
-  const rights = new Rights(state, group, { isLastResort: true, stopsNothing });
+  const rights = new Rights(state, group, { isLastResort: true, stopsNothing, pool });
   // `mayReclaim` is not cached, because its result changes during the search. Once the search has
   // removed a role's borrowed tasks from the forecast, the role's other tasks are protected.
   const mayReclaim = (task: TaskView): boolean =>

@@ -23,12 +23,13 @@ export function splitGatherers(
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
   const mustStayUp = own !== undefined && (own.deadlineMs === undefined || isRunningGang);
   let goneMs: number | undefined;
-  const mayUse = ({ workload, record, group: gatherer }: JudgedGatherer): boolean =>
+  const mayUse = ({ workload, record, pool, group: gatherer }: JudgedGatherer): boolean =>
     workload.key === group.jobKey ||
     mayUseGathered({
       state,
       group,
       gatherer,
+      pool,
       isEstablished: mustStayUp && hasRunWholeSince(own, parseTime(record.since)),
       startsByMs: timeOf(record.startsBy),
       goneByMs: () => (goneMs ??= goneByMs(own, clock.nowMs())),

@@ -1,0 +1,73 @@
+import { type TaskGroup, TIER_RANK } from '../../../../../common/model/job.ts';
+import { memoize } from '../../../../../common/model/memo.ts';
+import { byUrgency } from '../../../placement/jobOrder.ts';
+import { poolSteps } from '../../../placement/poolSteps.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import type { Contender } from '../decideTurns.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
+import type { Pass } from '../pass.ts';
+import { isForming } from './choosePlaces.ts';
+
+/** A pool. Undefined stands for all agents: in a cluster of one pool, or for a gang that spans pools. */
+export type Scope = string | undefined;
+
+/** The order in which the waiting groups of one pass may gather room. Each pool has its own queue. */
+export class PoolQueues {
+  readonly #pass: Pass;
+  readonly #shares: PlanTools['shares'];
+  readonly #contenders: readonly Contender[];
+  readonly #firsts = new Map<Scope, TaskGroup | undefined>();
+
+  constructor(pass: Pass, shares: PlanTools['shares']) {
+    this.#pass = pass;
+    this.#shares = shares;
+    this.#contenders = pass.contenders();
+  }
+
+  /** Returns the pools in which a group may gather, in the order in which it tries them. */
+  readonly scopesOf = memoize((group: TaskGroup): readonly Scope[] => {
+    const state = this.#pass.state();
+    const { pools } = state.forecast;
+    if (pools.length < 2 || (isForming(state, group) && !group.gang?.choosesPool))
+      return [undefined];
+    const possible = this.#shares.now().poolsOf(group);
+    return poolSteps(pools, group)
+      .flat()
+      .map(({ name }) => name)
+      .filter((name) => possible.includes(name));
+  });
+
+  /** Sorts the groups that have the same first pool by their turns in that pool. */
+  inTurn(contenders: readonly Contender[]): readonly Contender[] {
+    const state = this.#pass.state();
+    const sorted = contenders.toSorted(byTurn(state, undefined));
+    const queues = Map.groupBy(sorted, ({ tasks }) => this.scopesOf(tasks[0].group)[0]);
+    return [...queues].flatMap(([pool, queue]) =>
+      pool === undefined ? queue : queue.sort(byTurn(state, pool)),
+    );
+  }
+
+  /** True if the group is first in line for the pool, and its workload runs no tasks. */
+  isFirst(group: TaskGroup, pool: Scope): boolean {
+    if (!this.#firsts.has(pool)) this.#firsts.set(pool, this.#firstIn(pool));
+    return this.#firsts.get(pool) === group;
+  }
+
+  #firstIn(pool: Scope): TaskGroup | undefined {
+    const state = this.#pass.state();
+    const mayUse = ({ tasks: [{ group }], tasks }: Contender): boolean =>
+      (pool === undefined || this.scopesOf(group).some((scope) => (scope ?? pool) === pool)) &&
+      this.#shares.runnable(group, tasks.length) > 0;
+    const first = this.#contenders.toSorted(byTurn(state, pool)).find(mayUse)?.tasks[0].group;
+    return first && state.forecast.stayingOf(first.jobUid).length === 0 ? first : undefined;
+  }
+}
+
+/** Orders by tier, then by the share of the role, then by priority and waiting time. */
+const byTurn =
+  ({ order }: GatheredState, pool: Scope) =>
+  ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
+    TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
+    order.compareShares(left.group.role, right.group.role, pool) ||
+    (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
+    byUrgency(left, right);
