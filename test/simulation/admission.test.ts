@@ -102,9 +102,10 @@ function playOpenShift(): void {
   };
 }
 
-function limitCpus(cpus: string): void {
+function limitCpus(cpus: string, pool?: string): void {
+  const amounts = pool ? { pools: [{ name: pool, limits: { cpus } }] } : { limits: { cpus } };
   const quota = { apiVersion: API_VERSION, kind: 'Quota', metadata: { name: 'web' } };
-  api.create(QUOTAS, { ...quota, spec: { role: 'web', limits: { cpus } } } as KubeObject);
+  api.create(QUOTAS, { ...quota, spec: { role: 'web', ...amounts } } as KubeObject);
 }
 
 const livePods = (): readonly Pod[] =>
@@ -314,10 +315,11 @@ describe("a framework's task", () => {
   test.each([
     { what: 'node', cpu: '2', limit: '8', says: 'node-1 lacks 300m cpus' },
     { what: 'limit', cpu: '8', limit: '2', says: 'the limit of 2 cpus of role web' },
-  ])('is dropped if its sidecar exceeds the $what', async ({ cpu, limit, says }) => {
+    { what: 'pool', cpu: '8', limit: '2', pool: 'default', says: 'of role web in pool default' },
+  ])('is dropped if its sidecar exceeds the $what', async ({ cpu, limit, pool, says }) => {
     admit = withSidecar;
     addNode('node-1', { cpu });
-    limitCpus(limit);
+    limitCpus(limit, pool);
     const failures = await launch(EIGHT);
     expect([livePods().length, failures?.length, dryRuns]).toEqual([3, 5, 1]);
     expect(failures?.[0]).toMatch(new RegExp(`^TASK_DROPPED: .* adds 300m cpus .*${says}`));
