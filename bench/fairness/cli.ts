@@ -1,27 +1,34 @@
 /** Plays fixed situations with the whole operator in simulated time, and prints how each ends. */
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
+import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
 import { QUEUE_ROWS } from './queueRows.ts';
 import { SHARE_ROWS } from './shareRows.ts';
 import { Trial } from './trial.ts';
 
-const ROWS = [...PREEMPTION_ROWS, ...SHARE_ROWS, ...QUEUE_ROWS, ...DEVICE_ROWS].toSorted(
-  (left, right) => left.row - right.row,
-);
+const ROWS = [
+  ...PREEMPTION_ROWS,
+  ...SHARE_ROWS,
+  ...QUEUE_ROWS,
+  ...DEVICE_ROWS,
+  ...POOL_ROWS,
+].toSorted((left, right) => left.row - right.row);
 
 await runBenchmark({
   name: 'fairness',
-  description: 'Measures in simulated time how a cluster is shared in 23 situations.',
-  flags: { row: { type: COUNT, help: 'Measure only the situation with this number.' } },
+  description: `Measures in simulated time how a cluster is shared in ${ROWS.length} situations.`,
+  flags: {
+    row: { type: COUNT, help: 'Measure only the situation with this number.' },
+    from: { type: COUNT, default: 1, help: 'Skip the situations before this one.' },
+  },
   async measure(flags) {
-    const rows = ROWS.filter(({ row }) => row === (flags.row ?? row));
-    if (rows.length === 0)
-      throw new Error(`--row ${flags.row}: choose a number from 1 to ${ROWS.length}`);
+    const rows = ROWS.filter(({ row }) => row === (flags.row ?? row) && row >= flags.from);
+    if (rows.length === 0) throw new Error(`choose a row from 1 to ${ROWS.length}`);
     const results = [];
-    for (const { row, situation, right, config, measure } of rows) {
+    for (const { row, situation, right, config, hasGuests, measure } of rows) {
       report(`row ${row} of ${ROWS.length}`);
-      const trial = new Trial(config);
+      const trial = new Trial(config, hasGuests);
       const { seen, isRight } = await measure(trial);
       trial.close([]);
       results.push({ row, situation, seen, right, isRight });

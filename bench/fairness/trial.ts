@@ -1,6 +1,8 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import { NAMESPACE } from '../../test/simulation/jobs.ts';
 import { configFor } from '../../test/simulation/sharing/runStory.ts';
 import type { Policy } from '../../test/simulation/sharing/scene.ts';
 import { Stage } from '../../test/simulation/stage.ts';
@@ -14,6 +16,7 @@ export interface Row {
   readonly right: string;
   /** Settings of the operator that differ from its defaults. */
   readonly config?: ConfigChanges;
+  readonly hasGuests?: boolean;
   readonly measure: (trial: Trial) => Promise<{ readonly seen: string; readonly isRight: boolean }>;
 }
 
@@ -70,8 +73,8 @@ export class Trial extends Stage {
   /** The job of each preempted Pod, by uid. */
   readonly victims = new Map<string, string>();
 
-  constructor(config: ConfigChanges = {}) {
-    super({ seed: 'fairness' }, { batchMs: 10, ...config });
+  constructor(config: ConfigChanges = {}, hasGuests = false) {
+    super({ seed: 'fairness', hasGuests }, { batchMs: 10, ...config });
     this.api.onCommit(({ ref, change }) => {
       if (ref.plural !== PODS.plural) return;
       const { uid = '', labels, annotations, deletionTimestamp } = (change.object as Pod).metadata;
@@ -91,6 +94,12 @@ export class Trial extends Stage {
     return readCluster(this.api).pods.filter(
       ({ task, state }) => task?.job === name && state === 'running',
     ).length;
+  }
+
+  /** Returns why the instances of a service wait. */
+  why(name: string): string {
+    const job = this.api.get(SERVICE_JOBS, { namespace: NAMESPACE, name }) as ServiceJobObject;
+    return job.status?.pending?.summary ?? '';
   }
 
   started(name: string): number {
