@@ -4,6 +4,7 @@ import { CHECKS, decideReport } from '../../cli/src/doctor/decideReport.ts';
 import { describeReport } from '../../cli/src/doctor/describeReport.ts';
 import type { Facts } from '../../cli/src/doctor/facts.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
+import { suggestPool } from '../../common/model/pools.ts';
 import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
 import {
   grant,
@@ -87,6 +88,9 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
     'ReclaimOff',
     { work: [work(waiting(1, howToTurnOn({ parent: undefined, isGuaranteed: false })))] },
   ],
+  ['PoolWouldHelp', { work: [work({ ...waiting(30, suggestPool('model')), tier: 'production' })] }],
+  ['QuotaWithoutPool', { quotas: [quota({}, condition('Ready False PoolNotFound'))] }],
+  ['QuotaWithoutPool', { quotas: [quota({}, condition('Ready True PoolEmpty'))] }],
   ['WorkStarves', { pods: [pod({ node: undefined })], work: [work(waiting(30))] }],
   ['WorkStarves', { work: [work({ ...waiting(30), tier: 'production' })] }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],

@@ -1,3 +1,4 @@
+import { suggestedPoolIn } from '../../../../common/model/pools.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import {
@@ -59,6 +60,11 @@ const refusalOf = ({ conditions }: Work) =>
 const lacksReclaim = ({ pending }: Work): boolean =>
   pending?.summary.includes(NOT_TAKEN_BACK) === true;
 
+const labelForPool = ({ pending }: Work) => suggestedPoolIn(pending?.summary ?? '');
+/** Such a Quota is in effect, except in the pools that its message names. */
+const namesNoPool = ({ type, reason }: Condition): boolean =>
+  type === 'Ready' && (reason === 'PoolNotFound' || reason === 'PoolEmpty');
+
 export const SHARING_CHECKS: readonly Check[] = [
   check({
     name: 'NotInEffect',
@@ -68,7 +74,11 @@ export const SHARING_CHECKS: readonly Check[] = [
     needs: ['statuses', 'roles', 'quotas'],
     find: ({ roles, quotas }) => [
       ...withCondition('Role', roles, isUnready),
-      ...withCondition('Quota', quotas, isUnready),
+      ...withCondition(
+        'Quota',
+        quotas,
+        (condition) => isUnready(condition) && !namesNoPool(condition),
+      ),
     ],
   }),
   check({
@@ -146,6 +156,26 @@ export const SHARING_CHECKS: readonly Check[] = [
         .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
   }),
   check({
+    name: 'PoolWouldHelp',
+    severity: 'warning',
+    problem: 'Work waits for a kind of node of which other roles hold more than their share.',
+    remedy: 'Create a Pool with this `spec.byLabel`, so that each kind is shared on its own.',
+    needs: ['statuses', 'work'],
+    find: ({ work }) =>
+      work.flatMap((entry) => {
+        const label = labelForPool(entry);
+        return label === undefined ? [] : { where: entry.title, detail: `byLabel: ${label}` };
+      }),
+  }),
+  check({
+    name: 'QuotaWithoutPool',
+    severity: 'warning',
+    problem: 'Quotas name pools that do not exist, or have no nodes.',
+    remedy: 'Correct the name, or create the Pool. A pool that is scaled to zero needs nothing.',
+    needs: ['statuses', 'quotas'],
+    find: ({ quotas }) => withCondition('Quota', quotas, namesNoPool),
+  }),
+  check({
     name: 'WorkStarves',
     severity: 'warning',
     problem: 'Work has waited for half an hour, and either is production or has nothing running.',
@@ -154,7 +184,12 @@ export const SHARING_CHECKS: readonly Check[] = [
     find({ work, pods, nowMs }) {
       const running = new Set(pods.flatMap(({ title, node }) => (node === undefined ? [] : title)));
       return work
-        .filter((entry) => refusalOf(entry) === undefined && !lacksReclaim(entry))
+        .filter(
+          (entry) =>
+            refusalOf(entry) === undefined &&
+            !lacksReclaim(entry) &&
+            labelForPool(entry) === undefined,
+        )
         .filter(
           ({ title, tier }) =>
             tier === 'production' || (tier !== 'revocable' && !running.has(title)),
