@@ -4,6 +4,7 @@ import {
   amountOf,
   capTo,
   equal,
+  fits,
   max,
   min,
   type Resources,
@@ -327,6 +328,7 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
         .reduce(max, {});
       const offered = add(leaf.used, min(size, resources(left)));
       const wider = mapBound(leaf.bound, (own, name) => Math.max(own, amountOf(offered, name)));
+      if (fits(wider, leaf.bound)) continue;
       const used = usedOf(wider, leaf.classes);
       left = boundAfter(boundAfter(left, used), leaf.used, -1);
       leaf.bound = mapBound(leaf.bound, (own, name) => Math.max(own, amountOf(used, name)));

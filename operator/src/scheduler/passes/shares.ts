@@ -56,7 +56,7 @@ interface Input {
 
 /**
  * How long `Shares.now` caches its result. The time grows with the number of task classes (sets of
- * interchangeable tasks), because each class makes the result more expensive to compute.
+ * interchangeable tasks) and of pools, because each makes the result more expensive to compute.
  */
 const MAX_AGE = { shortestMs: 1_000, perClassMs: 2, longestMs: 10_000 } as const;
 const AGENTS_PER_STEP = 25;
@@ -92,7 +92,8 @@ export class Shares {
    */
   now(): ShareBooks {
     const atMs = this.#options.clock.monotonicMs();
-    const costMs = MAX_AGE.perClassMs * (this.#decided?.input.demand.length ?? 0);
+    const { input, result } = this.#decided ?? {};
+    const costMs = MAX_AGE.perClassMs * (input?.demand.length ?? 0) * (result?.size ?? 0);
     const maxAgeMs = Math.min(Math.max(costMs, MAX_AGE.shortestMs), MAX_AGE.longestMs);
     if (this.#recent === undefined || atMs - this.#recent.atMs >= maxAgeMs)
       this.#recent = { book: this.read(this.refresh()), atMs };

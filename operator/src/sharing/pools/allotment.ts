@@ -51,6 +51,12 @@ export class Allotment {
     return sum;
   };
 
+  isWithin(other: Allotment): boolean {
+    return [...this.#counts].every(([demand, byPool]) =>
+      [...byPool].every(([pool, count]) => count <= other.of(demand, pool)),
+    );
+  }
+
   /** Returns how many of `count` tasks are allotted to no other pool. A gang stays in one pool. */
   leftFor(demand: PoolDemand, pool: string, count = demand.count): number {
     const elsewhere = this.total(demand) - this.of(demand, pool);
@@ -63,7 +69,7 @@ const ABOVE_ALL_PRIORITIES = 2 ** 40;
 
 const rankedClassOf = memoize(
   (demand: PoolDemand): TaskClass => ({
-    ...demand,
+    ...counted(demand, 0),
     key: `${demand.key} ${[...demand.room.keys()].join()}`,
     ...(demand.tier === 'production' && {
       tier: 'preemptible',

@@ -11,7 +11,7 @@ export function cutToLimits(
   { guaranteed, entitled }: { readonly guaranteed: Counts; readonly entitled: Counts },
 ): Counts {
   const accountsOf = limitAccounts(input.roles);
-  const limited = input.demand.filter((demand) => accountsOf(demand).length > 0);
+  const limited = underExceededLimits(input);
   // The entitled tasks fit in the cluster, so this divides only the limits.
   const { ofTasks } = asOneCluster({ ...input, demand: limited }, entitled);
   const fair = wholeTasks(ofTasks.entitled, limited, { first: guaranteed, wanted: entitled });
@@ -26,4 +26,12 @@ export function cutToLimits(
       kept.set(demand, count);
     }
   return (demand) => kept.get(demand) ?? demand.count;
+}
+
+function underExceededLimits({ roles, demand: all }: PoolsInput): PoolsInput['demand'] {
+  const accountsOf = limitAccounts(roles);
+  for (const demand of all) charge(accountsOf(demand), demand, demand.count);
+  return all.filter((demand) =>
+    accountsOf(demand).some(({ left }) => Object.values(left).some((amount) => amount < 0)),
+  );
 }

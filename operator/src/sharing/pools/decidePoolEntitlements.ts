@@ -40,7 +40,7 @@ export type PoolEntitlements = ReadonlyMap<string, PoolShare>;
  * 1. Tasks go to the pools in which their role has a guarantee.
  * 2. The other tasks ask their pools in order, until one entitles them.
  * 3. The cluster's limits cut the demand (`cutToLimits`), and steps 1 and 2 are repeated.
- * 4. The cluster's guarantees are placed (`placeGuarantees`), and step 2 is repeated.
+ * 4. The cluster's guarantees are placed (`placeGuarantees`). If they add tasks, step 2 is repeated.
  * 5. Each pool is divided among the tasks that no other pool entitles.
  *
  * Example: `h100` has 16 GPUs and `t4` 48. Role a wants 20 in `[h100, t4]`, and role b 16 in `h100`.
@@ -61,7 +61,9 @@ export function decidePoolEntitlements(unsorted: PoolsInput): PoolEntitlements {
   const guaranteed = placeGuarantees(input, division);
   const roles = apportionGuarantees(input, division.guaranteed, guaranteed);
   const final = new Divider(input, (pool) => roles.get(pool) ?? []);
-  return final.finish({ counts, guaranteed, entitled: final.walk('entitled', guaranteed, counts) });
+  const isMet = guaranteed.isWithin(division.entitled);
+  const entitled = isMet ? division.entitled : final.walk('entitled', guaranteed, counts);
+  return final.finish({ counts, guaranteed, entitled });
 }
 
 class Divider {
@@ -156,6 +158,7 @@ class Divider {
     const isSame = former !== undefined && areSameClasses(former.input.demand, input.demand);
     const entitlements = isSame ? former : decideEntitlements(input, former);
     this.#latest.set(pool, entitlements);
+    if (all.every((demand) => wanted(demand) === into.of(demand, pool))) return entitlements;
     const covered = wholeTasks(entitlements.ofTasks[cover], all, {
       first: (demand) => first.of(demand, pool),
       wanted,
