@@ -1,4 +1,5 @@
 import { parseJobKey, parseKey } from '../common/model/keys.ts';
+import { DEFAULT_POOL } from '../common/model/pools.ts';
 import { isEmpty } from '../common/model/resources.ts';
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
 import type { Field, FilterTable } from './filter.ts';
@@ -33,6 +34,7 @@ export const FILTER_TABLES: { readonly [Table in FeedTable]: FilterTable<FeedRow
       agent: { kind: 'part', of: (row) => row.agent },
       zone: { kind: 'whole', of: (row) => row.zone },
       rack: { kind: 'whole', of: (row) => row.rack },
+      pool: { kind: 'whole', of: (row) => row.pool ?? DEFAULT_POOL.name },
       state: {
         kind: 'whole',
         of: (row) => [

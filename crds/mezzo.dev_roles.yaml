@@ -543,8 +543,8 @@ spec:
                   maximum: 2147483647
                 pools:
                   description: >-
-                    The role and its sub-roles in each pool where they have tasks, demand or a quota. Absent
-                    while no agent is in a Pool.
+                    The role and its sub-roles in each pool where they have tasks, an entitlement or a quota.
+                    Absent while no agent is in a Pool.
                   type: array
                   maxItems: 65
                   items:

@@ -445,7 +445,7 @@ prometheusRule:
   alerts: {}
 
 dashboard:
-  # Grafana dashboards of the cluster, its roles, jobs and agents, as a ConfigMap for the Grafana sidecar.
+  # Grafana dashboards of the cluster, its roles, pools, jobs and agents, as a ConfigMap for the Grafana sidecar.
   enabled: false
   labels: {grafana_dashboard: "1"}
   # Such as {grafana_folder: Mezzo}.

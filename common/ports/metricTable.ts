@@ -16,6 +16,8 @@ const NONE = [] as const;
 const ROLE = ['role'] as const;
 const JOB = ['namespace', 'job', 'kind', 'role'] as const;
 const AGENT = ['agent'] as const;
+const POOL = ['pool', 'resource'] as const;
+const ROLE_IN_POOL = ['pool', 'role', 'resource'] as const;
 
 /** Every metric of the operator, by name. Base units: seconds, bytes, cores. */
 export const OPERATOR_METRICS = {
@@ -331,5 +333,48 @@ export const OPERATOR_METRICS = {
   ),
   mezzo_agent_revocable_cpu_cores: gauge('Revocable CPU an agent lends.', AGENT),
   mezzo_agent_revocable_memory_bytes: gauge('Revocable memory an agent lends.', AGENT),
+
+  mezzo_pool_live_capacity_units: gauge(
+    'Allocatable resources of the agents of a pool that back guarantees.',
+    POOL,
+  ),
+  mezzo_pool_allocated_units: gauge('Resources of the live tasks in a pool.', POOL),
+  mezzo_pool_guaranteed_units: gauge('Resources of a pool guaranteed to all roles together.', POOL),
+  mezzo_pool_role_allocated_units: gauge(
+    'Resources of the live tasks of a role and its sub-roles in a pool.',
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_consumed_units: gauge(
+    "Resources that count against a role's quota in a pool: tasks and reservations.",
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_entitlement_units: gauge(
+    'The part of a pool that is due to a role and its sub-roles.',
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_borrowed_units: gauge(
+    'Resources of a pool that they hold beyond the entitlement.',
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_guaranteed_units: gauge(
+    'Guarantee of a role in a pool; absent without one.',
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_limit_units: gauge(
+    'Limit of a role in a pool; absent without one.',
+    ROLE_IN_POOL,
+  ),
+  mezzo_pool_role_dominant_share_ratio: gauge(
+    'Dominant share of a role and its sub-roles in a pool.',
+    ['pool', 'role'],
+  ),
+  mezzo_pool_role_pending_tasks: gauge(
+    'Pending tasks, except revocable ones, that could run in a pool, and that no limit holds back. A task counts in each of its pools.',
+    ['pool', 'role'],
+  ),
+  mezzo_pool_role_owed_tasks: gauge(
+    "Such tasks of a role and its sub-roles that fit in the role's guarantee for the pool.",
+    ['pool', 'role'],
+  ),
 } as const satisfies { readonly [name: string]: MetricEntry };
 export type OperatorMetric = keyof typeof OPERATOR_METRICS;

@@ -102,6 +102,29 @@ const OF_PAGES: { readonly [Name in PageName]: readonly View[] } = {
     { name: 'roles-figures', path: 'roles?open=eng&view=figures&q=eng' },
   ],
   role: [{ name: 'role', path: 'roles/eng/web' }],
+  pools: [
+    {
+      name: 'pools',
+      path: 'pools',
+      scene: 'pools',
+      shows: 'section:has(h2:text("gpu/T4")) :text("2 of 8")',
+    },
+    {
+      name: 'pools-role',
+      path: 'roles/a',
+      scene: 'pools',
+      shows: 'tr:has-text("gpu/H100"):has-text("100")',
+    },
+    { name: 'pools-agents', path: 'agents', scene: 'pools', shows: ':text("t4-1")' },
+    { name: 'pools-agent', path: 'agents/t4-1', scene: 'pools', shows: 'a:text("pool gpu/T4")' },
+    {
+      name: 'pools-why',
+      path: 'jobs/AdhocJob/apps/infer',
+      scene: 'pools',
+      shows: 'h2:has-text("limit in pool gpu/T4")',
+    },
+    { name: 'pools-none', path: 'pools', shows: ':text("No agent is in a Pool")' },
+  ],
   agents: [
     { name: 'agents', path: 'agents?agent=node-12' },
     { name: 'agents-gpus', path: 'agents?colour=gpus' },

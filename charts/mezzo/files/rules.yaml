@@ -225,6 +225,54 @@ groups:
           description: >-
             For half an hour tasks of role {{ $labels.role }} have been pending and none runs.
           runbook: docs/runbooks/RoleStarved.md
+      - alert: RoleStarvedInPool
+        expr: >-
+          (
+            max by (role, pool) (mezzo_pool_role_pending_tasks and on (instance) (mezzo_leader == 1)) > 0
+            unless on (role, pool) (mezzo_pool_role_allocated_units and on (instance) (mezzo_leader == 1)) > 0
+          )
+          and on (role) (mezzo_role_tasks and on (instance) (mezzo_leader == 1)) > 0
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: Role {{ $labels.role }} waits for pool {{ $labels.pool }}, and runs nothing there.
+          description: >-
+            For half an hour tasks of role {{ $labels.role }} that could run in pool {{ $labels.pool }} have been pending, and none runs there.
+          runbook: docs/runbooks/RoleStarvedInPool.md
+      - alert: RoleNearPoolLimit
+        expr: >-
+          max by (role, pool, resource) (mezzo_pool_role_consumed_units / (mezzo_pool_role_limit_units > 0) and on (instance) (mezzo_leader == 1)) > 0.9
+        for: 15m
+        labels:
+          severity: info
+        annotations:
+          summary: Role {{ $labels.role }} has consumed {{ $value | humanizePercentage }} of its limit of {{ $labels.resource }} in pool {{ $labels.pool }}.
+          description: >-
+            At the limit, tasks of role {{ $labels.role }} and its sub-roles start in another pool, or stay pending.
+          runbook: docs/runbooks/RoleNearPoolLimit.md
+      - alert: PoolGuaranteeUnmet
+        expr: >-
+          max by (role, pool) (mezzo_pool_role_owed_tasks and on (instance) (mezzo_leader == 1)) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Role {{ $labels.role }} waits for its guarantee in pool {{ $labels.pool }}.
+          description: >-
+            For ten minutes {{ $value }} tasks of the role, or of roles below it, have been pending although that guarantee has room for them.
+          runbook: docs/runbooks/PoolGuaranteeUnmet.md
+      - alert: PoolGuaranteesAboveCapacity
+        expr: >-
+          max by (pool, resource) (mezzo_pool_guaranteed_units > mezzo_pool_live_capacity_units and on (instance) (mezzo_leader == 1))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: More {{ $labels.resource }} is guaranteed in pool {{ $labels.pool }} than its live agents have.
+          description: >-
+            If all roles use their guarantees in pool {{ $labels.pool }}, some get less.
+          runbook: docs/runbooks/PoolGuaranteesAboveCapacity.md
       - alert: ProductionPending
         expr: >-
           max by (role) (mezzo_pending_tasks{tier="production"} and on (instance) (mezzo_leader == 1)) > 0

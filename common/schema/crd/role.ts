@@ -198,7 +198,7 @@ export const RoleStatus = StatusBase.extend({
   ),
   tasks: count('Live tasks of the role and of the roles below.').optional(),
   pools: byPool(
-    'The role and its sub-roles in each pool where they have tasks, demand or a quota. Absent while no agent is in a Pool.',
+    'The role and its sub-roles in each pool where they have tasks, an entitlement or a quota. Absent while no agent is in a Pool.',
     {
       dominantShare: text(
         32,

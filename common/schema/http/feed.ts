@@ -1,6 +1,7 @@
 import type { Trigger } from '../../model/cronTrigger.ts';
 import type { Dependency } from '../../model/dependencies/linkedJob.ts';
 import type { Round } from '../../model/dependencies/round.ts';
+import type { PoolShare } from '../../model/poolShare.ts';
 import type { Resources } from '../../model/resources.ts';
 import type { RoleBounds } from '../../model/roleBounds.ts';
 import type { ServiceJobObject } from '../mezzoKinds.ts';
@@ -50,6 +51,13 @@ interface RoleRow extends FeedSums, VersionedRow {
   /** The entitlement and what is held beyond it. Absent until the leader knows the demand. */
   readonly entitlement?: Resources | undefined;
   readonly borrowed?: Resources | undefined;
+  /** Absent while no agent is in a Pool. */
+  readonly pools?: readonly PoolCell[] | undefined;
+}
+
+export interface PoolCell extends PoolShare {
+  /** The limits in the pool, including those of ancestors. */
+  readonly bounds: RoleBounds;
 }
 
 /** Fractions of the cluster, both of the same resource so that they can be compared. */
@@ -135,6 +143,8 @@ interface AgentRow extends FeedSums {
   /** Location of the agent, taken from its node's labels and its own attributes. */
   readonly zone?: string | undefined;
   readonly rack?: string | undefined;
+  /** Absent in the default pool. */
+  readonly pool?: string | undefined;
   readonly capacity: Resources;
   /** Capacity that may be lent. */
   readonly lent: Resources;
@@ -227,6 +237,7 @@ export const FEED_COLUMNS = {
     'bounds',
     'overCommitted',
     'receiverFault',
+    'pools',
   ],
   jobs: [
     'job',
@@ -267,6 +278,7 @@ export const FEED_COLUMNS = {
     ...SUMS,
     'offered',
     'guests',
+    'pool',
   ],
   frameworks: [
     'framework',

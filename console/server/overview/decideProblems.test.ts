@@ -258,3 +258,10 @@ test.each<[string, object, object, boolean]>([
   const problem = ['Run failed', 'shop/report', 'run report-1: exit code 3', `jobs/${of}`];
   expect(shown({ jobs })).toEqual(isShown ? [problem] : []);
 });
+
+test('names the pool whose limit a role has reached', () => {
+  const why = 'role eng is at its limit in pool gpu/T4: gpus limit 2, consumed 2';
+  expect(problems({ jobs: [waiting('a', 7, 6, { why })] })).toMatchObject([
+    { about: 'eng', text: '7 instances of shop/a wait; not enough gpus of pool gpu/T4 left' },
+  ]);
+});

@@ -201,7 +201,10 @@ const fullRoles: Rule = (facts) => {
   const blocked = Map.groupBy(waitingFor(facts), (job) => blockingLimit(job)?.role);
   return [...blocked].flatMap(([role, jobs]) => {
     if (role === undefined) return [];
-    const resources = new Set(jobs.flatMap((job) => blockingLimit(job)?.resource ?? []));
+    const limits = jobs.flatMap((job) => blockingLimit(job) ?? []);
+    const resources = new Set(
+      limits.map(({ resource, pool }) => (pool ? `${resource} of pool ${pool}` : resource)),
+    );
     const waiting = jobs.reduce((all, job) => all + instancesThatWait(job), 0);
     return [
       {

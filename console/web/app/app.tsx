@@ -42,6 +42,7 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
   task: TaskPage,
   roles: RolesPage,
   role: RolePage,
+  pools: lazy<PageProps>(async () => (await import('./rarePages.ts')).PoolsPage),
   agents: AgentsPage,
   agent: AgentPage,
   frameworks: lazy<PageProps>(async () => (await import('./rarePages.ts')).FrameworksPage),

@@ -20,6 +20,7 @@ const ITEMS: readonly Item[] = [
   { page: 'tasks', title: 'Tasks', count: 'tasks', with: 'task' },
   { page: 'stages', title: 'Stages' },
   { page: 'roles', title: 'Roles', count: 'roles', with: 'role' },
+  { page: 'pools', title: 'Pools' },
   { page: 'agents', title: 'Agents', count: 'agents', with: 'agent' },
   { page: 'frameworks', title: 'Frameworks', count: 'frameworks', with: 'framework' },
   { page: 'activity', title: 'Activity' },
@@ -48,9 +49,11 @@ function OpenWindows() {
 export function Rail(props: { readonly isOpen: boolean; readonly close: () => void }) {
   const { data } = useOverview();
   const { page } = route.value;
+  const pools = useObjects({ kind: 'Pool' }, { everyMs: COUNTED_MS }).data?.items ?? [];
+  const items = ITEMS.filter((item) => item.page !== 'pools' || pools.length > 0);
   return (
     <nav class={props.isOpen ? 'rail open' : 'rail'} aria-label="Pages" onClick={props.close}>
-      {ITEMS.map((item) => (
+      {items.map((item) => (
         <a
           key={item.page}
           href={hrefOf(item.page === 'overview' ? '' : item.page)}

@@ -16,6 +16,7 @@ const PAGES = {
   task: 'tasks/:namespace/:pod',
   roles: 'roles',
   role: 'roles/*role',
+  pools: 'pools',
   agents: 'agents',
   agent: 'agents/:agent',
   frameworks: 'frameworks',

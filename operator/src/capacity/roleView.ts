@@ -1,3 +1,4 @@
+import type { PoolShare } from '../../../common/model/poolShare.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sums } from './sums.ts';
 
@@ -23,4 +24,6 @@ export interface RoleView extends Sums {
   readonly entitlement?: Resources;
   /** Resources that their tasks hold beyond the entitlement. */
   readonly borrowed?: Resources;
+  /** Absent while no agent is in a Pool. */
+  readonly pools?: readonly PoolShare[];
 }

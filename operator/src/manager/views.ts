@@ -18,6 +18,7 @@ import {
   taskRows,
 } from '../views/gatherViews.ts';
 import { podScope } from '../views/podScope.ts';
+import { poolViewSteps } from '../views/poolViews.ts';
 import type { ProcessHealth, Views } from '../views/types.ts';
 import type { ControllerQueues } from './controllerQueues.ts';
 import type { ControllerSet } from './controllerSet.ts';
@@ -40,8 +41,11 @@ export function createViews(parts: ViewedParts): Views {
   const { clock, watches, election, usage } = parts;
   const input = () => parts.controllers.viewInput();
   const run = <T>(steps: Generator<void, T>) => inEveryTurn(steps, clock);
-  const health = () =>
-    [watches.world, parts.controllers.allocation.totals().consumption, clock.nowMs()] as const;
+  const health = () => {
+    const totals = parts.controllers.allocation.totals();
+    const pools = totals.pools && poolViewSteps({ totals, book: input().shares?.() });
+    return [watches.world, totals.consumption, clock.nowMs(), pools] as const;
+  };
   return {
     roles: () => roleViews(input()),
     jobs: () => jobViews(input()),

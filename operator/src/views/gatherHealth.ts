@@ -1,13 +1,14 @@
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseKey } from '../../../common/model/keys.ts';
 import { TASK_FINALIZER } from '../../../common/model/labels.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { isEmpty, type Resources } from '../../../common/model/resources.ts';
 import { podRequests, requestsAsked } from '../../../common/schema/podRequests.ts';
+import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type { RoleConsumption } from '../allocator/types.ts';
 import { liveCapacity, SILENT_REASONS } from '../capacity/agents.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
-import { GuaranteeTree } from '../platform/role/guaranteeTrees.ts';
+import { GuaranteeTrees } from '../platform/role/guaranteeTrees.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
@@ -16,6 +17,7 @@ import { needsOf } from '../tasks/shortTemplate.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
 import { decideOwedTasks, type WaitingInstances } from './decideOwedTasks.ts';
 import { type GatedGuest, gatedGuests } from './gatedGuests.ts';
+import type { PoolView } from './poolViews.ts';
 
 /** Pending instances of a role. */
 export interface WaitingTasks {
@@ -64,6 +66,8 @@ export interface ClusterHealth {
   readonly silentAgents: number;
   /** Agents that get no new tasks, since their node agent has just stopped reporting. */
   readonly suspectAgents: number;
+  /** Absent while no agent is in a Pool. */
+  readonly pools?: readonly PoolView[];
 }
 
 const SILENT: ReadonlySet<string> = new Set(SILENT_REASONS);
@@ -80,6 +84,7 @@ export function* clusterHealthSteps(
   world: World,
   consumption: RoleConsumption,
   nowMs: number,
+  poolSteps?: Generator<void, readonly PoolView[]>,
 ): Generator<void, ClusterHealth> {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const values = new Map(specs.map((spec) => [spec.path, spec]));
@@ -97,16 +102,22 @@ export function* clusterHealthSteps(
     suspectAgents: agentsWith(world, SUSPECT),
   };
   yield;
+  const pools = poolSteps === undefined ? [] : yield* poolSteps;
+  const isLive = (name: string) =>
+    pools.some((view) => view.pool === name && !isEmpty(view.liveCapacity));
   return {
     ...agents,
+    ...(pools.length > 0 && { pools }),
     waiting: waitingTasks(demands, nowMs),
     refusedPods: refusedPods(gated),
     // Guarantees do not cover revocable tasks.
     owedTasks: decideOwedTasks(
       consumption,
-      demands.filter(({ tier }) => tier !== 'revocable'),
+      demands.filter(
+        (demand) => demand.tier !== 'revocable' && !isAtPoolLimit(demand, consumption, pools),
+      ),
     ),
-    guaranteed: new GuaranteeTree(values).ofAll(),
+    guaranteed: new GuaranteeTrees(values, isLive).ofAll(),
     liveCapacity: capacity,
     missedRuns: world.cronJobs.list().map(({ metadata, status }) => ({
       namespace: metadata.namespace ?? '',
@@ -123,6 +134,15 @@ export function* clusterHealthSteps(
       ).length,
   };
 }
+
+/** Whether the limit of a pool refuses the instances, and their role waits for no other pool. */
+const isAtPoolLimit = (
+  { role, resources }: Demand,
+  consumption: RoleConsumption,
+  pools: readonly PoolView[],
+): boolean =>
+  !pools.some(({ pendingTasks }) => pendingTasks.has(role)) &&
+  pools.some(({ pool }) => wouldExceed(consumption, role, resources, pool) !== null);
 
 const agentsWith = ({ agents }: World, reasons: ReadonlySet<string>): number =>
   agents

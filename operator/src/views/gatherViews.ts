@@ -21,6 +21,7 @@ import type { World } from '../runtime/world.ts';
 import type { ShareBooks } from '../sharing/shareBooks.ts';
 import { ownerKeyOfPod, shownJobOf } from '../tasks/shownJob.ts';
 import { gatedGuests, whyGated } from './gatedGuests.ts';
+import { poolShares } from './poolViews.ts';
 import type { AgentView, JobView, TaskRow } from './types.ts';
 
 export interface ViewInput {
@@ -71,6 +72,7 @@ export function* roleViewSteps(
   return yield* mapInSteps(paths, (role) => {
     const { weightMilli = 1000, guarantees = {}, limits = {} } = specs.get(role) ?? {};
     const { share } = dominantShare(sums.subtrees.of(role).allocated, totals.total);
+    const pools = poolShares({ world, totals, book }, role);
     return {
       role,
       weight: weightMilli / 1000,
@@ -82,6 +84,7 @@ export function* roleViewSteps(
       saves: savesIn(input, role),
       ...(book && { entitlement: book.entitlementOf(role), borrowed: book.borrowedBy(role) }),
       dominantSharePpm: Math.round(1e6 * share),
+      ...(pools && { pools }),
     };
   });
 }
@@ -145,6 +148,7 @@ export function* agentViewSteps(input: ViewInput): Generator<void, readonly Agen
   const [sums, offersOn] = [usage.sums(), Map.groupBy(offers, (offer) => offer.agent)];
   return yield* mapInSteps(gathered.snapshot.agents, (agent) => ({
     agent: agent.id,
+    ...(agent.pool && { pool: agent.pool.name }),
     capacity: agent.allocatable ?? agent.total,
     foreign: gathered.ledger.foreign.get(agent.id) ?? NO_RESOURCES,
     ...withOffers(sums.agents.of(agent.id), offersOn.get(agent.id)),

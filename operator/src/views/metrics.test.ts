@@ -13,8 +13,20 @@ const AMOUNTS = {
   used: { cpus: 250, mem: GIB / 2 },
   revocable: { cpus: 100 },
 };
+const ONE_GPU = { gpus: 1000 };
+const IN_POOL = {
+  pool: 'h100',
+  dominantSharePpm: 1,
+  allocated: ONE_GPU,
+  consumed: ONE_GPU,
+  entitlement: ONE_GPU,
+  borrowed: {},
+  guaranteed: {},
+  limit: {},
+};
 const role: RoleView = {
   ...AMOUNTS,
+  pools: [{ ...IN_POOL, guaranteed: ONE_GPU, limit: ONE_GPU }],
   role: 'eng/web',
   weight: 1,
   dominantSharePpm: 125_000,
@@ -84,6 +96,15 @@ const views = (
     refusedPods: [{ namespace: 'apps', reason: 'RoleNotFound', pods: 2 }],
     silentAgents: 1,
     suspectAgents: 2,
+    pools: [
+      {
+        pool: 'h100',
+        liveCapacity: ONE_GPU,
+        guaranteed: ONE_GPU,
+        pendingTasks: new Map(),
+        owedTasks: new Map([['eng/web', 0]]),
+      },
+    ],
   }),
   processHealth: () => ({
     leaderChanges: 4,
@@ -294,4 +315,17 @@ describe('absent series', () => {
     expect(shown.some((line) => line.includes('job="j99"'))).toBe(false);
     expect(shown.some((line) => line.includes('job="j100"'))).toBe(true);
   });
+});
+
+test('at most 2,000 roles in pools have series, among them those with a quota', async () => {
+  const many = Array.from({ length: 2_000 }, (_, at) => ({
+    ...role,
+    role: `r${at}`,
+    pools: [IN_POOL],
+  }));
+  const text = await metrics.render(views({ roles: [...many, role] }));
+  expect(text.match(/^mezzo_pool_role_allocated_units/gm)).toHaveLength(2_000);
+  expect(text.match(/^mezzo_pool_role_limit_units.*/gm)).toEqual([
+    'mezzo_pool_role_limit_units{pool="h100",role="eng/web",resource="gpus"} 1',
+  ]);
 });

@@ -7,6 +7,7 @@ import type { Sums } from '../capacity/sums.ts';
 import type { GateProbeResult } from '../guests/gateProbe.ts';
 import { atOnce, mapInSteps } from '../runtime/inSlices.ts';
 import { type Labels, MetricLines } from './metricLines.ts';
+import { addPoolSeries } from './poolMetrics.ts';
 import { processFigures } from './processFigures.ts';
 import type { AgentView, JobView, Views } from './types.ts';
 
@@ -222,7 +223,8 @@ class StateFigures {
     }
     this.#readProcess(views.processHealth());
     const rows = views.sliced ?? views;
-    this.#readCluster(await rows.clusterHealth());
+    const { pools, ...health } = await rows.clusterHealth();
+    this.#readCluster(health);
     const [roles, jobs, agents] = [await rows.roles(), await rows.jobs(), await rows.agents()];
     const largest = jobs
       .filter(({ tasks }) => tasks > 0)
@@ -231,6 +233,7 @@ class StateFigures {
     await run(mapInSteps(roles, (role) => this.#readRole(role)));
     await run(mapInSteps(largest, (job) => this.#readJob(job)));
     await run(mapInSteps(agents, (agent) => this.#readAgent(agent)));
+    if (pools !== undefined) await run(addPoolSeries(this.#lines, { pools, roles, agents }));
     return await run(this.#lines.render());
   }
 

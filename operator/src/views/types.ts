@@ -20,6 +20,8 @@ export interface JobView extends Sums {
 
 export interface AgentView extends Sums {
   readonly agent: string;
+  /** Absent in the default pool. */
+  readonly pool?: string;
   readonly capacity: Resources;
   readonly foreign: Resources;
   readonly revocableCapacity: Resources;

@@ -8,19 +8,29 @@ import { buildPages } from '../../../console/web/build.mjs';
 import { type ServeConsoleOptions, serveConsole } from '../../support/consoleHarness.ts';
 import { silentLog } from '../../support/frameworkHarness.ts';
 import { type DemoCluster, startDemoCluster } from './cluster.ts';
-import { CALM_STORY, CONTENDED_STORY, STORY, type Story } from './story.ts';
+import { CALM_STORY, CONTENDED_STORY, POOLS_STORY, STORY, type Story } from './story.ts';
 
 /**
  * The situations that a demo console can show.
  * `normal`: a cluster with an hour of history and some problems.
  * `calm`: a cluster without problems.
  * `contended`: a small, full cluster with reclaim, gangs, lent CPU and a failed GPU.
+ * `pools`: two roles on two GPU models.
  * `empty`: a cluster without nodes.
  * `large`: a cluster with 12,000 tasks.
  * `away`: the console has lost its connection to the operator.
  * `broken`: the console has never reached the operator.
  */
-export const SCENES = ['normal', 'calm', 'contended', 'empty', 'large', 'away', 'broken'] as const;
+export const SCENES = [
+  'normal',
+  'calm',
+  'contended',
+  'pools',
+  'empty',
+  'large',
+  'away',
+  'broken',
+] as const;
 export type Scene = (typeof SCENES)[number];
 
 export interface DemoConsole {
@@ -50,6 +60,7 @@ export async function startDemo(story = STORY): Promise<Demo> {
     normal: () => Promise.resolve({ ...normal, stop: () => Promise.resolve() }),
     calm: () => serveStory(CALM_STORY, assets),
     contended: () => serveStory(CONTENDED_STORY, assets),
+    pools: () => serveStory(POOLS_STORY, assets),
     empty: () => serveStory([], assets),
     large: () => serveLarge(cluster, assets),
     away: () => serveCutOff(cluster, assets, { hasRows: true }),

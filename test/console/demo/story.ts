@@ -17,6 +17,7 @@ import { BARE_METAL_PATHS, bareMetalNode } from '../../support/agent/bareMetalNo
 import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
+import { TWO_POOLS } from '../../support/twoPools.ts';
 import { type OperatorAddress, startFramework } from './frameworks.ts';
 import { addCountedPods, addGangOfPods, addGatedPods, bindGangOfPods } from './guests.ts';
 import { PROCESSES } from './workloads.ts';
@@ -81,6 +82,8 @@ export const CONTENDED_STORY: Story = [
   [1, lendCpu],
   [0.5, (api) => setNodeStatus(api, 'lab-1', { allocatable: { 'nvidia.com/gpu': '4' } })],
 ];
+
+export const POOLS_STORY: Story = Object.values(TWO_POOLS).map((act, at) => [2 - at / 4, act]);
 
 const GPU_TASK = { cpus: '8', mem: '64Gi', gpus: '4' };
 /** A slow update, which is still running when a user opens the page. */

@@ -89,7 +89,9 @@ async function dashboards(): Promise<Dashboards> {
     'dashboard',
     'dashboard.enabled=true',
   );
-  return new Dashboards(prometheus, Object.values(data));
+  // This cluster has no Pools. `test/integration/chart/poolQueries.test.ts` runs their queries.
+  const { 'mezzo-pool.json': _ofPools, ...others } = data;
+  return new Dashboards(prometheus, Object.values(others));
 }
 
 /** Scrapes the Pods that the chart's monitors would select. */

@@ -75,18 +75,7 @@ export class ScrapedCluster {
       exp_samples: alerts.map((labels) => ({ labels, value: 1 })),
     };
     const tests = [{ interval: '1m', input_series: series, promql_expr_test: [query] }];
-    const folder = await mkdtemp(join(tmpdir(), 'mezzo-alerts-'));
-    try {
-      const file = join(folder, 'test.json');
-      const suite = { rule_files: [RULES], group_eval_order: GROUP_ORDER, tests };
-      await writeFile(file, JSON.stringify(suite));
-      const { code, stdout, stderr } = await tryExec(promtool, ['test', 'rules', file], {
-        timeoutMs: 240_000,
-      });
-      return code === 0 ? '' : `exit ${code}: ${stdout}${stderr}`;
-    } finally {
-      await rm(folder, { recursive: true });
-    }
+    return await testRules(promtool, tests);
   }
 
   /** Runs a line that begins with `mezzo` against the leader's HTTP API, and returns its output. */
@@ -106,4 +95,20 @@ export class ScrapedCluster {
 export async function runbookCommands(alert: string): Promise<readonly string[]> {
   const page = await readFile(join(REPOSITORY, `docs/runbooks/${alert}.md`), 'utf8');
   return commandsIn(page, { inProse: true }).map(({ text }) => text);
+}
+
+/** Runs tests against the chart's rules. Returns promtool's complaint, or an empty text. */
+export async function testRules(promtool: string, tests: readonly object[]): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'mezzo-alerts-'));
+  try {
+    const file = join(folder, 'test.json');
+    const suite = { rule_files: [RULES], group_eval_order: GROUP_ORDER, tests };
+    await writeFile(file, JSON.stringify(suite));
+    const { code, stdout, stderr } = await tryExec(promtool, ['test', 'rules', file], {
+      timeoutMs: 240_000,
+    });
+    return code === 0 ? '' : `exit ${code}: ${stdout}${stderr}`;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
 }

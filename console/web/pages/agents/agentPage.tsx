@@ -45,9 +45,15 @@ import { Hardware } from './hardware.tsx';
 /** Task columns without the agent column, which would be the same in every row. */
 const COLUMNS = TASK_COLUMNS.filter(({ name }) => name !== 'agent');
 
-const Place = ({ of: { zone, rack } }: { readonly of: AgentRow }) => (
+const Place = ({ of: { pool, zone, rack } }: { readonly of: AgentRow }) => (
   <>
     <a href={hrefOf('agents')}>Agents</a>
+    {pool === undefined ? null : (
+      <>
+        {' / '}
+        <a href={hrefOf('pools', { pool })}>pool {pool}</a>
+      </>
+    )}
     {zone === undefined ? null : (
       <>
         {' / '}

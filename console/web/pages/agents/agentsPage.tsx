@@ -1,3 +1,4 @@
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import { amountText, partText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { ActionButtons } from '../../actions/actionButton.tsx';
@@ -75,6 +76,17 @@ const COLUMNS: readonly Column<AgentRow>[] = [
     },
   ]),
 ];
+
+const poolText = ({ pool }: AgentRow): string => pool ?? DEFAULT_POOL.name;
+/** The pool takes the room of the last bar, so that the agent's name keeps its own. */
+const COLUMNS_WITH_POOL = COLUMNS.slice(0, -1).toSpliced(1, 0, {
+  name: 'pool',
+  title: 'Pool',
+  width: 150,
+  from: 1280,
+  sort: poolText,
+  cell: poolText,
+});
 
 /** The selected agent with its actions. */
 function Chosen({ row }: { readonly row: AgentRow }) {
@@ -201,7 +213,7 @@ export function AgentsPage() {
           rows={rows}
           revision={tableRevision('agents')}
           keyOf={({ agent }) => agent}
-          columns={COLUMNS}
+          columns={rows.some(({ pool }) => pool) ? COLUMNS_WITH_POOL : COLUMNS}
           usual={{ value: agentRank }}
         />
       ) : (

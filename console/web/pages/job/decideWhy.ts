@@ -82,7 +82,8 @@ export function decideWhy(
         .map((sentence) => (limit === undefined ? capital(sentence) : sentence))
         .join('. '),
     ),
-    ...(limit && { limit }),
+    // The rows of jobs do not say what they hold in one pool.
+    ...(limit && limit.pool === undefined && { limit }),
     rows: [
       ...heldBack.map(({ check, cause, agents: count, nearestAgent, shortfall }) => ({
         text: checkText(cause ?? check),

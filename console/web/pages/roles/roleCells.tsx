@@ -11,7 +11,11 @@ export function Bound({
   row,
   resource,
   kind,
-}: CellProps & { readonly kind: 'limit' | 'headroom' }) {
+}: {
+  readonly row: Pick<CellProps['row'], 'role' | 'bounds'>;
+  readonly resource: string;
+  readonly kind: 'limit' | 'headroom';
+}) {
   const bound = row.bounds?.[resource]?.[kind];
   // An operator of an earlier release sends no bounds.
   if (bound === undefined) return <span class="muted">{row.bounds ? 'no limit' : '–'}</span>;

@@ -33,6 +33,7 @@ import { HistoryChart } from '../../parts/chart/historyChart.tsx';
 import { barAmounts } from '../../parts/decideBar.ts';
 import { GangTag } from '../../parts/gangTag.tsx';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
+import { lazy } from '../../parts/lazy.tsx';
 import { LoadingRows } from '../../parts/loadingRows.tsx';
 import { State } from '../../parts/mark.tsx';
 import { OwnerKind } from '../../parts/ownerKind.tsx';
@@ -192,6 +193,15 @@ function Jobs({
   );
 }
 
+const ShareTable = lazy(async () => (await import('../../app/rarePages.ts')).ShareTable);
+
+const Pools = ({ row: { role, pools } }: { readonly row: RoleRow }) =>
+  pools?.length ? (
+    <Block title="Pools">
+      <ShareTable rows={pools.map((cell) => ({ ...cell, role }))} by="Pool" />
+    </Block>
+  ) : null;
+
 const Tiers = ({ quota }: { readonly quota: QuotaObject | undefined }) => {
   const tiers = quota?.status?.tiers ?? [];
   return tiers.length === 0 ? null : (
@@ -234,8 +244,10 @@ const Reservations = ({ of }: { readonly of: readonly ReservationObject[] }) =>
     </Block>
   );
 
-const isWarning = (condition: { readonly type: string; readonly status: string }): boolean =>
-  isShareWarning(condition) || (condition.type === 'OverCommitted' && condition.status === 'True');
+const isWarning = (condition: Readonly<Record<'type' | 'status' | 'reason', string>>): boolean =>
+  isShareWarning(condition) ||
+  (condition.type === 'Ready' && ['PoolNotFound', 'PoolEmpty'].includes(condition.reason)) ||
+  (condition.type === 'OverCommitted' && condition.status === 'True');
 
 const Warnings = ({ of }: { readonly of: readonly (RoleObject | QuotaObject | undefined)[] }) => (
   <WarningList
@@ -322,6 +334,7 @@ export function RolePage({ params }: PageProps) {
       </Facts>
       <Warnings of={[object, quota]} />
       <Amounts row={row} total={total} />
+      <Pools row={row} />
       <Tiers quota={quota} />
       <HistoryChart of={`role:${role}`} limit={limitsOf(row)} />
       <Jobs role={role} total={total} />

@@ -82,6 +82,13 @@ const showRole = (role: RoleView): object => ({
   saves: formatResources(role.saves),
   entitlement: role.entitlement && formatResources(role.entitlement),
   borrowed: role.borrowed && formatResources(role.borrowed),
+  pools: role.pools?.map(({ pool, dominantSharePpm, ...figures }) => ({
+    pool,
+    dominantSharePpm,
+    ...Object.fromEntries(
+      Object.entries(figures).map(([name, of]) => [name, of && formatResources(of)]),
+    ),
+  })),
 });
 
 const showJob = (job: JobView): object => ({

@@ -14,6 +14,8 @@ import {
   isShareWarning,
   UNLIMITED_PRODUCTION,
 } from '../../../../common/model/sharing.ts';
+import { rolesIn } from '../../allocator/poolRoles.ts';
+import { specsByPath } from '../../allocator/quotaCheck.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import {
   type ConditionValue,
@@ -55,10 +57,13 @@ interface Scope {
 }
 
 /** Returns the warning of the first pool that has one. */
-function inFirstPool(books: ShareBooks, decide: (scope: Scope) => ConditionValue | undefined) {
+function inFirstPool(
+  books: ShareBooks,
+  decide: (scope: Scope, pool: string) => ConditionValue | undefined,
+) {
   for (const [pool, book] of books.pools) {
     const where = books.hasPools ? ` in pool ${pool}` : '';
-    const warning = decide({ book, where, waiting: books.waitingIn(pool) });
+    const warning = decide({ book, where, waiting: books.waitingIn(pool) }, pool);
     if (warning !== undefined) return warning;
   }
   return undefined;
@@ -96,7 +101,15 @@ export function decideGuaranteeOccupied(
   books: ShareBooks,
   path: string,
 ): ConditionValue | undefined {
-  const inPool = inFirstPool(books, (scope) => guaranteeOccupiedIn(scope, path));
+  const inPool = inFirstPool(books, (scope, pool) => {
+    // A pool's book has a part of the cluster guarantee, which tasks in other pools may meet.
+    const waiting = rowsWithin(scope.waiting, path).filter(
+      (tasks) =>
+        fitsIn(tasks, unusedGuarantee(books.roles, path, books.heldBy(path))) ||
+        fitsIn(tasks, unusedGuarantee(rolesIn(books.roles, pool), path, scope.book.heldBy(path))),
+    );
+    return guaranteeOccupiedIn({ ...scope, waiting }, path);
+  });
   if (inPool !== undefined || !books.hasPools) return inPool;
   // No pool gets the part of a cluster guarantee whose room production tasks hold.
   const cluster = { book: books.asOneCluster(), waiting: books.waitingIn(), where: '' };
@@ -104,16 +117,19 @@ export function decideGuaranteeOccupied(
   return warning?.reason === 'HeldByProduction' ? warning : undefined;
 }
 
+const unusedGuarantee = (roles: ShareBook['roles'], path: string, held: Resources): Resources =>
+  boundAfter(specsByPath(roles).get(path)?.guarantees ?? {}, held);
+
+const fitsIn = ({ resources, count, minCount }: CountedClass, bound: Resources): boolean =>
+  countCovered(resources, bound) >= Math.min(count, minCount);
+
 function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undefined {
   const { book, where } = scope;
   const waiting = rowsWithin(scope.waiting, path);
   if (waiting.length === 0) return undefined;
   const guarantees = book.roles.find((spec) => spec.path === path)?.guarantees ?? {};
   const unused = boundAfter(guarantees, book.heldBy(path));
-  const owed = waiting.filter(
-    (taskClass) =>
-      countCovered(taskClass.resources, unused) >= Math.min(taskClass.count, taskClass.minCount),
-  );
+  const owed = waiting.filter((tasks) => fitsIn(tasks, unused));
   if (owed.length === 0) return undefined;
   const due = min(guarantees, weightedShareOf(book, path));
   const wanted = min(amountsOf(owed), subtract(due, book.heldBy(path)));

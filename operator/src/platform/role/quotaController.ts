@@ -54,7 +54,8 @@ async function writeQuota(
     table: roleTableOf(world.roles.list(), world.quotas.list()),
     ...clusterUse(totals),
     poolObjects: world.pools.list(),
-    reservedShares: (limits: Resources) => reservedShares(world, quota.spec.role, limits),
+    reservedShares: (limits: Resources, pool?: string) =>
+      reservedShares(world, quota.spec.role, limits, pool),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
   const verdict = judgeQuota(figures, quota);

@@ -31,7 +31,7 @@ export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
   readonly poolObjects: readonly PoolObject[];
   /** Returns the Reservations that count against these limits of the Quota's role. */
-  readonly reservedShares: (limits: Resources) => readonly ReservedShare[];
+  readonly reservedShares: (limits: Resources, pool?: string) => readonly ReservedShare[];
 }
 
 type QuotaStatus = NonNullable<QuotaObject['status']>;
@@ -204,12 +204,16 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
   const { capacity, reservedShares, poolObjects } = figures;
   const [consumed = {}, tierUse = {}] = [figures.consumed.get(role), figures.tierUse?.get(role)];
   const trees = treesWith(figures, role, values);
-  const exceeded = Object.entries(limits).filter(
-    ([name, limit]) => amountOf(consumed, name) > limit,
-  );
+  const excesses = (most: Resources, has: Resources, pool?: string) => {
+    const exceeded = Object.entries(most).filter(([name, limit]) => amountOf(has, name) > limit);
+    const reserved = reservedShares(Object.fromEntries(exceeded), pool);
+    return [
+      ...aboveLimits(most, has, '').map(inPool(pool)),
+      ...reserved.map(({ message }) => message),
+    ];
+  };
   const parts = [
-    ...aboveLimits(limits, consumed, ''),
-    ...reservedShares(Object.fromEntries(exceeded)).map(({ message }) => message),
+    ...excesses(limits, consumed),
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),
@@ -217,9 +221,11 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     ...existing(values, poolObjects).flatMap((pool) => {
       const use = useOfPool(figures, pool.name);
       return [
-        ...aboveLimits(pool.limits, use.consumed.get(role) ?? {}, ''),
-        ...aboveCapacity(pool.guarantees, trees.inPool(pool.name).ofAll(), use.capacity),
-      ].map((part) => `in pool ${pool.name}, ${part}`);
+        ...excesses(pool.limits, use.consumed.get(role) ?? {}, pool.name),
+        ...aboveCapacity(pool.guarantees, trees.inPool(pool.name).ofAll(), use.capacity).map(
+          inPool(pool.name),
+        ),
+      ];
     }),
   ];
   if (parts.length > 0)
@@ -236,6 +242,9 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     message: 'consumption is within the limits',
   };
 }
+
+const inPool = (pool: string | undefined) => (part: string) =>
+  pool === undefined ? part : `in pool ${pool}, ${part}`;
 
 function aboveLimits(limits: Resources, consumed: Resources, of: string): readonly string[] {
   return Object.keys(limits)

@@ -1,4 +1,5 @@
 import { formatShare } from '../../../../common/model/dominantShare.ts';
+import type { PoolShare } from '../../../../common/model/poolShare.ts';
 import {
   amountOf,
   isEmpty,
@@ -67,6 +68,23 @@ export function roleStatus(
     revocable: formatResources(tree.revocable),
     ...(isEmpty(saves) ? {} : { saves: formatResources(saves) }),
     tasks: tree.tasks,
+    ...(view.pools && { pools: view.pools.map((share) => poolRow(role, share)) }),
+  };
+}
+
+function poolRow({ status }: RoleObject, share: PoolShare) {
+  const stored = status?.pools?.find(({ name }) => name === share.pool);
+  const [entitlement = stored?.entitlement, borrowed = stored?.borrowed] = [
+    share.entitlement,
+    share.borrowed,
+  ].map((amounts) => amounts && formatResources(inWholeMebibytes(amounts)));
+  return {
+    name: share.pool,
+    dominantShare: formatShare(share.dominantSharePpm / 1e6),
+    allocated: formatResources(share.allocated),
+    ...(entitlement && { entitlement, borrowed }),
+    guaranteed: formatResources(share.guaranteed),
+    limit: formatWithZeros(share.limit, share.limit),
   };
 }
 

@@ -83,6 +83,7 @@ export function agentRow(agent: AllocatorAgent, sums: FeedSums): FeedRows['agent
     agent: agent.id,
     zone: agent.attributes[ZONE] ?? agent.attributes['zone'],
     rack: agent.attributes['rack'],
+    pool: agent.pool?.name,
     capacity: agent.total,
     lent: agent.revocable,
     closed: agent.unschedulableReason,

@@ -1,9 +1,11 @@
 import { rolePath } from '../../../../common/model/ids.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
+import { roleBounds } from '../../../../common/model/roleBounds.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
+import type { ClusterTotals } from '../../allocator/types.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { DEFAULT_ROLE, roleTableOf } from '../../capacity/roleTable.ts';
 import { withOffers } from '../../capacity/sums.ts';
@@ -14,13 +16,14 @@ import type { Offer } from '../../offers/types.ts';
 import { rememberFor } from '../../runtime/rememberFor.ts';
 import type { World } from '../../runtime/world.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
+import { poolShares, quotaInPool } from '../poolViews.ts';
 import { decideRoleRow, type SchedulerFigures } from './decideRoleRow.ts';
 import { roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import { readMarked } from './readMarked.ts';
 
 interface RoleRowsOptions {
-  readonly world: Pick<World, 'roles' | 'quotas' | 'pods'>;
+  readonly world: Pick<World, 'roles' | 'quotas' | 'pods' | 'nodes'>;
   readonly allocation: Pick<AllocationState, 'totals' | 'offers'>;
   readonly shares: () => ShareBooks | undefined;
   readonly clock: Clock;
@@ -76,13 +79,14 @@ export class RoleRows {
       for (const path of pathAndAncestors(offer.role)) entryOf(offers, path, () => []).push(offer);
     for (const path of [...this.#offers.keys(), ...offers.keys()]) this.#marked.add(path);
     this.#offers = offers;
-    const { total, consumption } = allocation.totals();
+    const totals = allocation.totals();
+    const { total, consumption } = totals;
     const figures = { total, consumed: consumption.consumed, book: this.#book() };
     yield;
-    yield* readMarked(this.#marked, (path) => this.#read(path, figures));
+    yield* readMarked(this.#marked, (path) => this.#read(path, figures, totals));
   }
 
-  #read(path: string, figures: SchedulerFigures): void {
+  #read(path: string, figures: SchedulerFigures, totals: ClusterTotals): void {
     const { world, tables, usage } = this.#options;
     const table = roleTableOf(world.roles.list(), world.quotas.list());
     const specs = specsByPath(table.specs);
@@ -95,7 +99,11 @@ export class RoleRows {
     const role = rolePath(path);
     const objects = { object: table.roleOf.get(role), quota: table.quotaOf.get(role) };
     const row = decideRoleRow(path, { ...figures, ...objects, specs }, roundedSums(sums));
+    const pools = poolShares({ world, totals, book: figures.book }, path)?.map((share) => ({
+      ...share,
+      bounds: roleBounds(path, (above) => quotaInPool(totals, share.pool, above)),
+    }));
     this.#shown.add(path);
-    tables.set('roles', path, { row, access: { ref: ROLES } });
+    tables.set('roles', path, { row: { ...row, pools }, access: { ref: ROLES } });
   }
 }
