@@ -9,6 +9,7 @@ import { OWNER_PLANTS } from './owner/plants.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
 import { runStory as runPipelineStory } from './pipelines/runStory.ts';
 import { PLANTS, type Plant } from './plants.ts';
+import { runStory as runPoolStory } from './pools/runStory.ts';
 import { realOperator, statusDelayOf } from './realOperator.ts';
 import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
 import { SHARING_PLANTS } from './sharing/plants.ts';
@@ -71,6 +72,8 @@ export const SCENARIOS = {
     run: (options) =>
       runSharingStory(drawSharingStory(createSeededRng(`${options.seed}/story`)), options),
   },
+  /** Roles compete for several kinds of node, while nodes and Pools change. */
+  pools: { plants: {}, run: runPoolStory },
   /** The stories of `untidy`, in which most jobs are Deployments and batch Jobs. */
   'untidy-guests': {
     plants: { ...UNTIDY_PLANTS, ...GUEST_PLANTS },

@@ -49,6 +49,7 @@ const PATIENCE_MS = 90_000;
 /** Runs and judges the guests of a story. They are gated by hand, so other Pods stay foreign. */
 export class StoryGuests {
   readonly findings: Finding[] = [];
+  readonly scheduler: ReturnType<typeof hostGuests>;
   readonly #api: FakeApiServer;
   readonly #owners = new Map<string, PodOwner>();
   #suspectedMs = new Map<string, number>();
@@ -56,7 +57,7 @@ export class StoryGuests {
   constructor(books: Books) {
     const { api } = books.facts;
     this.#api = api;
-    hostGuests(api, 5);
+    this.scheduler = hostGuests(api, 5);
     watchGuestWrites(books, (finding) => this.findings.push(finding));
   }
 

@@ -6,7 +6,7 @@ import type { Step, Story } from './runStory.ts';
 import type { Policy } from './scene.ts';
 
 /** The roles that have jobs. Their ancestors exist too. */
-const TREES = [
+export const TREES = [
   ['a', 'b'],
   ['a', 'b'],
   ['a', 'b', 'c'],

@@ -24,7 +24,7 @@ import {
   totalOf,
 } from './taskClasses.ts';
 
-// A plain reference for entitlements to CPU and memory. It shares no code with the operator.
+// A plain reference for entitlements to CPU, memory and GPUs. It shares no code with the operator.
 // Source: docs/concepts/sharing.md, "Entitlement".
 //
 // 1. Add up the demand from the jobs to the root (`claimOf`).
@@ -47,6 +47,12 @@ export interface Entitlements {
   readonly ofTasks: (cover: Cover, role: string) => Bound;
   /** Whether the base share of the role's tasks is cut for a higher priority. */
   readonly isCut: (role: string) => boolean;
+}
+
+/** What is divided, and among which tasks. */
+export interface Demand {
+  readonly capacity: Size;
+  readonly classesOf: (role: string) => readonly TaskClass[];
 }
 
 interface Claim {
@@ -95,17 +101,26 @@ function runnable(scene: Scene, job: SharedJob): number {
   return places < quorum(job) ? 0 : Math.max(0, Math.min(waiting, places - pods.length));
 }
 
-function ownClaim(scene: Scene, role: string): Claim {
+const demandIn = (scene: Scene): Demand => ({
+  capacity: capacityOf(scene),
+  classesOf: (role) => [
+    ...scene.pods.flatMap((pod) =>
+      pod.task?.role === role
+        ? classOf(ownerOf(scene, pod) ?? { ...pod, tier: pod.task.tier }, 1)
+        : [],
+    ),
+    ...scene.jobs.flatMap((job) => (job.role === role ? classOf(job, runnable(scene, job)) : [])),
+  ],
+});
+
+function ownClaim(scene: Scene, role: string, { capacity, classesOf }: Demand): Claim {
   const pods = scene.pods.filter(({ task }) => task?.role === role);
   const limits = scene.quotas.flatMap((quota) => (isWithin(role, quota.role) ? quota.limits : []));
-  const classes = merged([
-    ...pods.map((pod) => classOf(ownerOf(scene, pod) ?? { ...pod, tier: pod.task?.tier ?? '' }, 1)),
-    ...scene.jobs.flatMap((job) => (job.role === role ? classOf(job, runnable(scene, job)) : [])),
-  ]).map((taskClass) => ({
+  const classes = merged(classesOf(role)).map((taskClass) => ({
     ...taskClass,
     count: Math.min(
       taskClass.count,
-      ...[capacityOf(scene), ...limits].map((bound) => copies(taskClass.size, bound)),
+      ...[capacity, ...limits].map((bound) => copies(taskClass.size, bound)),
     ),
   }));
   const production = sizeOf(pods.filter((pod) => isActive(pod) && pod.task?.tier === 'production'));
@@ -114,12 +129,12 @@ function ownClaim(scene: Scene, role: string): Claim {
   return { ...own, production, floor: production, demand, classes };
 }
 
-function claimOf(scene: Scene, path: string): Claim {
+function claimOf(scene: Scene, path: string, wanted: Demand): Claim {
   const children = [...scene.roles.keys()]
     .filter((role) => role !== ROOT && role.split('/').slice(0, -1).join('/') === path)
     .toSorted()
-    .map((role) => claimOf(scene, role))
-    .concat(ownClaim(scene, path));
+    .map((role) => claimOf(scene, role, wanted))
+    .concat(ownClaim(scene, path, wanted));
   const total = (field: 'production' | 'floor' | 'demand'): Size =>
     sized((name) => sum(children, (child) => child[field][name]));
   const { limits = {}, guarantees = {} } = scene.quotas.find(({ role }) => role === path) ?? {};
@@ -139,6 +154,8 @@ type Growth = (claim: Claim) => { readonly rate: Size; readonly upTo: Size };
 
 /** Allows for rounding. It is a factor, because a small excess of CPU would give whole bytes of memory. */
 const LEEWAY = 1 + 1e-14;
+/** A level at which every claim has reached its end. */
+const TOP_LEVEL = 2 ** 41;
 
 /** Raises one level for all claims, until one of the named resources is used up. */
 function raise(
@@ -152,8 +169,8 @@ function raise(
     Math.max(part[name], names.includes(name) ? Math.min(upTo[name], level * rate[name]) : 0);
   const fits = (level: number): boolean =>
     names.every((name) => sum(rows, (row) => at(row, name, level)) <= (budget[name] ?? 0) * LEEWAY);
-  let level = 0;
-  for (let step = 2 ** 40; level + step > level && step > 1e-15; step /= 2)
+  let level = fits(TOP_LEVEL) ? TOP_LEVEL : 0;
+  for (let step = (TOP_LEVEL - level) / 2; level + step > level && step > 1e-15; step /= 2)
     if (fits(level + step)) level += step;
   return new Map(rows.map((row) => [row.claim, sized((name) => at(row, name, level))]));
 }
@@ -167,10 +184,12 @@ function divide(budget: Bound, claims: readonly Claim[], capacity?: Size): reado
   };
   raiseEach(({ production }) => ({ rate: production, upTo: production }));
   raiseEach(({ floor }) => ({ rate: floor, upTo: floor }));
-  if (capacity !== undefined)
+  // Claims without GPUs go on growing when the GPUs are used up.
+  for (const isFirst of capacity === undefined ? [] : [true, ...(capacity.gpus ? [false] : [])])
     parts = raise(parts, budget, names, ({ demand, weight }) => {
-      const share = Math.max(...names.map((name) => demand[name] / capacity[name]));
-      return { rate: sized((name) => (demand[name] * weight) / share || 0), upTo: demand };
+      const share = Math.max(...names.map((name) => demand[name] / (capacity?.[name] ?? 0) || 0));
+      const speed = isFirst || demand.gpus === 0 ? weight : 0;
+      return { rate: sized((name) => (demand[name] * speed) / share || 0), upTo: demand };
     });
   raiseEach(({ demand, weight }) => ({ rate: sized(() => weight), upTo: demand }));
   return [...parts.values()].map((part) =>
@@ -261,8 +280,8 @@ function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
   return cuts;
 }
 
-function compute(scene: Scene): Entitlements {
-  const [root, capacity] = [claimOf(scene, ROOT), capacityOf(scene)];
+function compute(scene: Scene, wanted = demandIn(scene)): Entitlements {
+  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
   const entitled = new Map(
     handDown(root, capacity, (budget, claims) => divide(budget, claims, capacity)),
   );
@@ -297,11 +316,11 @@ function compute(scene: Scene): Entitlements {
 }
 
 /** Returns the entitlements at the scene's demand. They are computed when they are first read. */
-export function entitlements(scene: Scene): Entitlements {
+export function entitlements(scene: Scene, wanted?: Demand): Entitlements {
   let known: Entitlements | undefined;
   return {
-    ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
-    ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
-    isCut: (role) => (known ??= compute(scene)).isCut(role),
+    ofBranch: (cover, path) => (known ??= compute(scene, wanted)).ofBranch(cover, path),
+    ofTasks: (cover, role) => (known ??= compute(scene, wanted)).ofTasks(cover, role),
+    isCut: (role) => (known ??= compute(scene, wanted)).isCut(role),
   };
 }

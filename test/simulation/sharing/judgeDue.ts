@@ -57,7 +57,7 @@ function gathersEarly({ gang, status, waitsSinceMs }: SharedJob): boolean {
 /** Returns the dominant share of the role's branch, by weight, where it parts from the other role. */
 function shareOf(scene: Scene, role: string, other: string): number {
   const [path = ''] = branch(role, other);
-  const shares = SHARED.map((name) => used(scene, path)[name] / capacityOf(scene)[name]);
+  const shares = SHARED.map((name) => used(scene, path)[name] / capacityOf(scene)[name] || 0);
   return Math.max(...shares) / (scene.roles.get(path)?.weight ?? 1);
 }
 

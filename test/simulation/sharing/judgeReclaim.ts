@@ -1,7 +1,7 @@
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import { faultsOn, outranks } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
-import { hasRoom, mayBorrow, seenBy } from './room.ts';
+import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
   activeTasks,
   ageSeconds,
@@ -68,8 +68,8 @@ export const reclaim: SharingOracle = {
       ({ task, state, labels }) =>
         state === 'terminating' ||
         view.quotas.some(
-          ({ role, guarantees }) =>
-            task && guarantees.cpus && mayBorrow(view, { ...task, labels }, role),
+          (quota) =>
+            task && hasGuarantee(quota) && mayBorrow(view, { ...task, labels }, quota.role),
         ),
     );
     const isKept = [view, reclaimed].every((cluster) =>
@@ -90,7 +90,7 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
   );
 }
 
-function* judgePolicy({ scene, job }: Decision, rule: string, victim: LivePod) {
+export function* judgePolicy({ scene, job }: Decision, rule: string, victim: LivePod) {
   const policy = policyBetween(scene, job.role, victim.task?.role ?? '');
   if (victim.task?.tier === 'production') yield 'a production task is reclaimed';
   if (policy.reclaim !== 'FairShare' && rule !== `Reclaim${policy.reclaim}`)

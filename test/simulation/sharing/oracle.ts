@@ -15,8 +15,13 @@ export interface Past {
   readonly finishedMs: number[];
   /** When the operator was last seen without the lease. */
   leaderSinceMs: number;
-  /** The created task Pods, each with the scene before it. */
-  readonly launches: { readonly job: SharedJob; readonly node: string; readonly scene: Scene }[];
+  /** The created task Pods, each with the scene before it and the scenes of the last moments. */
+  readonly launches: {
+    readonly job: SharedJob;
+    readonly node: string;
+    readonly scene: Scene;
+    readonly recent?: readonly Scene[];
+  }[];
   readonly evictions: {
     readonly job: string;
     readonly node: string;
@@ -57,7 +62,8 @@ export interface HoldChange extends Moment {
 /** A state that is a fault if it lasts for `seconds` under one leader. */
 export interface Suspicion {
   readonly kind: string;
-  readonly job: SharedJob;
+  /** The job, or another subject. */
+  readonly job: Pick<SharedJob, 'name'>;
   readonly seconds: number;
   readonly detail?: string;
 }

@@ -25,8 +25,13 @@ import {
 /** Reclaim of fair shares may pause after this many victims in a minute. */
 const VICTIMS_PER_MINUTE = 10;
 
+export const mayFairSharesPause = ({ scene, past }: Moment): boolean =>
+  past.evictions.filter(
+    ({ atMs, rule }) => rule === 'ReclaimFairShare' && scene.nowMs - atMs < 60_000,
+  ).length >= VICTIMS_PER_MINUTE;
+
 /** Returns the agents on which no preemption holds room for another job. */
-const unheldAgents = (scene: Scene, job: SharedJob): readonly Agent[] =>
+export const unheldAgents = (scene: Scene, job: SharedJob): readonly Agent[] =>
   scene.agents.filter(({ name }) =>
     scene.jobs.every(
       (other) => other === job || openRecords(other).every(({ agent }) => agent !== name),
@@ -34,7 +39,7 @@ const unheldAgents = (scene: Scene, job: SharedJob): readonly Agent[] =>
   );
 
 /** Only one gang gathers at a time, and no gang starts without gathering its places. */
-const awaitsOtherGang = (scene: Scene, job: SharedJob): boolean =>
+export const awaitsOtherGang = (scene: Scene, job: SharedJob): boolean =>
   nextCount(scene, job) > 1 &&
   scene.jobs.some(
     (other) => other !== job && other.gang && other.places.length > 0 && !outranks(job, other),
@@ -57,7 +62,7 @@ function reclaimable(moment: Moment, job: SharedJob, giver: string) {
 
 /** Looks for room that a waiting job must get: free room, or the room of victims. */
 export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined {
-  const { scene, past } = moment;
+  const { scene } = moment;
   if (isBackingOff(scene, job) || awaitsOtherGang(scene, job)) return undefined;
   const who = nextCount(scene, job) > 1 ? 'a gang' : 'an instance';
   const agents = unheldAgents(scene, job);
@@ -79,9 +84,6 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
   });
   if (lower !== undefined) return suspect(`of tier ${job.tier} does not preempt`, lower);
   if (job.tier === 'production') return undefined;
-  const recent = past.evictions.filter(
-    ({ atMs, rule }) => rule === 'ReclaimFairShare' && scene.nowMs - atMs < 60_000,
-  );
   const roleOf = ({ task }: LivePod): string => task?.role ?? job.role;
   for (const right of ['guarantee', 'fair share'] as const) {
     const standings = (pod: LivePod) => reclaimable(moment, job, roleOf(pod))[right];
@@ -89,7 +91,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       isCandidate: (pod) =>
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
-        (right === 'guarantee' || recent.length < VICTIMS_PER_MINUTE) &&
+        (right === 'guarantee' || !mayFairSharesPause(moment)) &&
         [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
           standings(pod).includes(standing),
         ),

@@ -31,10 +31,9 @@ import {
 import { SceneWatch } from './sceneWatch.ts';
 import { viewsOf } from './views.ts';
 
-const ORACLES = Object.entries({ loops, reclaim, due, hopeless, gangs, holds }) as [
-  Oracle,
-  SharingOracle,
-][];
+export type Judges = { readonly [Name in Oracle]?: SharingOracle };
+
+const SHARING_JUDGES: Judges = { loops, reclaim, due, hopeless, gangs, holds };
 
 /** A write of the operator after which it can be killed. */
 export type Progress =
@@ -47,11 +46,12 @@ export type Progress =
 const differ = (left: unknown, right: unknown): boolean =>
   JSON.stringify(left) !== JSON.stringify(right);
 
-/** Follows the API server's writes, and presents events and states to the six oracles. */
+/** Follows the API server's writes, and presents events and states to the oracles. */
 export class Referee {
   readonly findings: Finding[] = [];
   onProgress: (progress: Progress) => void = () => undefined;
   readonly #api: FakeApiServer;
+  readonly #oracles: readonly [Oracle, SharingOracle][];
   readonly #watch: SceneWatch;
   readonly #past: Past = {
     editedMs: 0,
@@ -67,7 +67,8 @@ export class Referee {
   /** When each suspicion arose, by job and kind. */
   #suspectedMs = new Map<string, number>();
 
-  constructor(api: FakeApiServer, policy: Policy) {
+  constructor(api: FakeApiServer, policy: Policy, judges = SHARING_JUDGES) {
+    this.#oracles = Object.entries(judges) as [Oracle, SharingOracle][];
     this.#api = api;
     this.#watch = new SceneWatch(api, policy);
     this.#watch.onQuota = () => this.noteEdits([undefined]);
@@ -107,7 +108,7 @@ export class Referee {
     const { scene } = this;
     const moment = this.#moment(scene);
     const suspectedMs = new Map<string, number>();
-    for (const [oracle, { onState }] of ORACLES)
+    for (const [oracle, { onState }] of this.#oracles)
       for (const { job, kind, seconds, detail } of onState?.(moment) ?? []) {
         const key = `${job.name}: ${kind}`;
         const sinceMs = this.#suspectedMs.get(key) ?? scene.nowMs;
@@ -126,7 +127,7 @@ export class Referee {
 
   #ask(subject: string, ask: (oracle: SharingOracle) => Iterable<string> | undefined): Finding[] {
     const seconds = this.#api.clock.monotonicMs() / 1000;
-    return ORACLES.flatMap(([oracle, judges]) =>
+    return this.#oracles.flatMap(([oracle, judges]) =>
       [...new Set(ask(judges))].map((kind) => ({
         oracle,
         kind,
@@ -171,7 +172,7 @@ export class Referee {
     const scene = dropping(after, (other) => other === pod);
     const launch = { ...this.#moment(scene), job, pod };
     this.findings.push(...this.#ask(`Pod ${name}`, ({ onLaunch }) => onLaunch?.(launch)));
-    this.#past.launches.push({ job, node: pod.node, scene });
+    this.#past.launches.push({ job, node: pod.node, scene, recent: this.#watch.recent });
     // The job's next instance gets a time limit of its own.
     for (const key of this.#suspectedMs.keys())
       if (key.startsWith(`${job.name}:`)) this.#suspectedMs.delete(key);

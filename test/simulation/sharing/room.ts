@@ -1,3 +1,5 @@
+import { namesIn } from '../safety/facts/amounts.ts';
+import type { Quota } from '../safety/facts/quotaRules.ts';
 import { freeOn } from '../untidy/books.ts';
 import {
   type Agent,
@@ -6,6 +8,7 @@ import {
   type Labels,
   matches,
   perResource,
+  poolOf,
   sum,
   waitingCount,
 } from '../untidy/cluster.ts';
@@ -38,22 +41,32 @@ export const mayBorrow = (
     .slice(0, -2)
     .every((path) => scene.roles.get(path)?.policy.reclaim !== 'Never');
 
+const onlyLimits = ({ pools = {}, ...quota }: Quota): Quota => ({
+  ...quota,
+  guarantees: {},
+  pools: Object.fromEntries(
+    Object.entries(pools).map(([name, { limits }]) => [name, { limits, guarantees: {} }]),
+  ),
+});
+
+export const hasGuarantee = ({ guarantees }: Quota): boolean => namesIn(guarantees).length > 0;
+
 /** Returns the scene without the guarantees that are lent to the job. */
 export const seenBy = (scene: Scene, job: SharedJob): Scene => ({
   ...scene,
   quotas: scene.quotas.map((quota) =>
-    mayBorrow(scene, job, quota.role) ? { ...quota, guarantees: {} } : quota,
+    mayBorrow(scene, job, quota.role) ? onlyLimits(quota) : quota,
   ),
 });
 
-/** Returns the values of the gang's topology key on these agents. */
+/** Returns the gang's domains on these agents: the pool, and the value of its topology key. */
 export const domainsOf = (scene: Scene, job: SharedJob, agents: readonly string[]) =>
   new Set(
     scene.agents.filter(({ name }) => agents.includes(name)).map((agent) => domainOf(job, agent)),
   );
 
-const domainOf = ({ gang }: SharedJob, { labels }: Agent): string =>
-  labels[gang?.topologyKey ?? ''] ?? '';
+const domainOf = ({ gang }: SharedJob, agent: Agent): string =>
+  gang === undefined ? '' : `${poolOf(agent).name} ${agent.labels[gang.topologyKey ?? '']}`;
 
 /** Whether the job's next task, or all tasks that its gang lacks, fit on these agents. */
 export function hasRoom(
@@ -107,7 +120,7 @@ export function withGatheredRoom(scene: Scene, job: SharedJob): Scene {
  * backs a lent guarantee as free room does. A task counts only if every lender can reclaim it.
  */
 export function backedByBorrowers(scene: Scene): Scene {
-  const lenders = scene.quotas.filter(({ guarantees }) => guarantees.cpus);
+  const lenders = scene.quotas.filter(hasGuarantee);
   const borrowers = scene.pods.filter(
     ({ task, node, state, labels }) =>
       task !== undefined &&
@@ -122,7 +135,7 @@ export function backedByBorrowers(scene: Scene): Scene {
 
 export const withoutGuarantees = (scene: Scene): Scene => ({
   ...scene,
-  quotas: scene.quotas.map((quota) => ({ ...quota, guarantees: {} })),
+  quotas: scene.quotas.map(onlyLimits),
 });
 
 /** Whether the job could not start even if it had the cluster to itself. */

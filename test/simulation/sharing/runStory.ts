@@ -1,12 +1,13 @@
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import type { ConfigChanges } from '../../support/testOperator.ts';
+import { jobNameOf } from '../guests/guestJobs.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
 import type { Change } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { describeCluster } from '../untidy/narrate.ts';
 import type { RunResult } from '../world.ts';
 import { COVERS, entitlements, used } from './entitlements.ts';
-import { type Progress, Referee } from './referee.ts';
+import { type Judges, type Progress, Referee } from './referee.ts';
 import { activeTasks, type Policy, quorum, ROOT, type Scene } from './scene.ts';
 
 export interface Step {
@@ -25,6 +26,14 @@ export interface Story {
   readonly steps: readonly Step[];
   /** The operator is killed right after its first write of each of these kinds. */
   readonly kills?: readonly Progress[];
+  /** The guests, by the name of their owner, whose nominations kube-scheduler ignores. */
+  readonly strays?: readonly string[];
+}
+
+/** Another scenario's oracles, and its description of the last scene. */
+interface Judging {
+  readonly judges?: Judges;
+  readonly describe?: (scene: Scene) => readonly string[];
 }
 
 const CHECK_EVERY_MS = 2000;
@@ -41,13 +50,20 @@ export const configFor = ({ reclaim, afterSeconds, minRunSeconds }: Policy): Con
 });
 
 /** Runs a story with the real operator, and stops at the first finding. */
-export async function runStory(story: Story, options: StoryOptions): Promise<RunResult> {
+export async function runStory(
+  story: Story,
+  options: StoryOptions,
+  { judges, describe = describeScene }: Judging = {},
+): Promise<RunResult> {
   const kills = new Set(story.kills);
   const stage = new Stage(options, {
     ...configFor(story.policy),
     ...(kills.size === 0 && LONG_LEASE),
   });
-  const referee = new Referee(stage.api, story.policy);
+  if (stage.guests !== undefined)
+    stage.guests.scheduler.ignoresNomination = (pod) =>
+      story.strays?.includes(jobNameOf(pod) ?? '') === true;
+  const referee = new Referee(stage.api, story.policy, judges);
   referee.onProgress = (progress) => {
     if (stage.operator === undefined || !kills.delete(progress)) return;
     stage.history.record('==>', `kill point ${progress}`);
@@ -66,7 +82,7 @@ export async function runStory(story: Story, options: StoryOptions): Promise<Run
     if (referee.findings.length > 0) break;
   }
   if (stage.history.keepsLines)
-    for (const line of describeScene(referee.scene)) stage.history.note('at the end', line);
+    for (const line of describe(referee.scene)) stage.history.note('at the end', line);
   return stage.close(referee.findings);
 }
 

@@ -1,6 +1,6 @@
 import { decodeIndexRanges } from '../../../common/model/indexRanges.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
+import type { AdhocJobObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   type Amounts,
   type Cluster,
@@ -32,13 +32,21 @@ export interface SharedJob extends Job {
   readonly gang: AdhocJobObject['spec']['gang'];
   /** The agent of each instance for which room is gathered, as the operator records it. */
   readonly places: readonly string[];
+  /** The pools in which the job could run, in its order. Only `pools/poolScene.ts` sets it. */
+  readonly usablePools?: readonly string[];
+}
+
+export interface Role {
+  readonly weight: number;
+  readonly policy: Policy;
+  readonly status?: RoleObject['status'];
 }
 
 export interface Scene extends Cluster {
   readonly nowMs: number;
   readonly jobs: readonly SharedJob[];
   /** Roles by path, `ROOT` among them. */
-  readonly roles: ReadonlyMap<string, { readonly weight: number; readonly policy: Policy }>;
+  readonly roles: ReadonlyMap<string, Role>;
   /** When each Pod was created or released, by name, rounded down to seconds. */
   readonly createdMs: ReadonlyMap<string, number>;
 }

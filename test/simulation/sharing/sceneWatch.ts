@@ -22,6 +22,7 @@ import {
   type Policy,
   quorum,
   ROOT,
+  type Role,
   type Scene,
   type SharedJob,
 } from './scene.ts';
@@ -85,10 +86,10 @@ export class SceneWatch {
       ...api.all(ADHOC_JOBS),
       ...guestJobs(api),
     ] as AdhocJobObject[];
-    const roles = new Map([[ROOT, { weight: 1, policy: this.#policy }]]);
-    for (const { spec } of [...api.all(ROLES)] as RoleObject[]) {
+    const roles = new Map<string, Role>([[ROOT, { weight: 1, policy: this.#policy }]]);
+    for (const { spec, status } of [...api.all(ROLES)] as RoleObject[]) {
       const policy = { ...DEFAULT_POLICY, ...spec.sharing } as Policy;
-      roles.set(spec.path, { weight: spec.weight ?? 1, policy });
+      roles.set(spec.path, { weight: spec.weight ?? 1, policy, status });
     }
     return {
       ...cluster,

@@ -1,6 +1,7 @@
 import { type LivePod, sum } from '../untidy/cluster.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
 import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
+import { placing } from './room.ts';
 import {
   activeTasks,
   branch,
@@ -33,6 +34,8 @@ export interface View {
   /** The tasks that run, or that have been promised room. */
   readonly scene: Scene;
   readonly entitled: Entitlements;
+  /** The scene whose demand gives the entitlements, if that is another one. */
+  readonly demandScene?: Scene;
 }
 
 /** The innermost bound that protects a task. */
@@ -72,9 +75,11 @@ function standingOf(view: View, owner: SharedJob, taker: SharedJob, mode: Mode):
   const paths = branch(owner.role, taker.role);
   // The members of a gang go together, so those that are gone still count.
   const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
+  const needed = SHARED.filter((name) => owner.amounts[name]);
   const isAbove = (path: string, bound: Bound): boolean =>
-    SHARED.every((name) => bound[name] === undefined) ||
-    SHARED.some(
+    needed.every((name) => bound[name] === undefined) ||
+    (needed.includes('gpus') && bound.gpus === undefined) ||
+    needed.some(
       (name) =>
         used(scene, path)[name] + gone * (owner.amounts[name] ?? 0) > (bound[name] ?? Infinity),
     );
@@ -121,8 +126,10 @@ export function staysWithin(
   { job, count }: { readonly job: SharedJob; readonly count: number },
   giver: string,
 ): boolean {
+  // A role's other work must not keep it from its GPUs, so only these count for a task that has any.
+  const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
   const fitsIn = (path: string, bound: Bound): boolean =>
-    roomFor(job.amounts, bound, used(scene, path)) >= count;
+    roomFor(size, bound, used(scene, path)) >= count;
   const paths = branch(job.role, giver);
   const [top = ''] = paths;
   const isBranchWithin =
@@ -133,7 +140,10 @@ export function staysWithin(
   // The cut of a base share counts only against a role whose base share is cut too.
   const isUncut = cover === 'base' && !entitled.isCut(giver);
   const own = isUncut ? entitled.ofBranch(cover, leaf) : entitled.ofTasks(cover, job.role);
-  return isBranchWithin && fitsIn(leaf, own);
+  const placed = () => ({ scene: placing(scene, job, scene.agents[0]?.name ?? ''), entitled });
+  return (
+    isBranchWithin && fitsIn(leaf, own) && !(size.gpus && exceeds(placed(), job, cover, 'must'))
+  );
 }
 
 /** The search tries all sets of at most this many candidates. */

@@ -4,7 +4,7 @@ import { quorum, type SharedJob } from './scene.ts';
 // How the tasks of a role fill a guarantee or an entitlement.
 
 /** The resources of which the reference computes shares. */
-export const SHARED = ['cpus', 'mem'] as const;
+export const SHARED = ['cpus', 'mem', 'gpus'] as const;
 export type Size = { readonly [Name in (typeof SHARED)[number]]: number };
 /** Amounts that restrict only the resources that they name. */
 export type Bound = Partial<Size>;
@@ -15,6 +15,8 @@ export interface TaskClass {
   readonly isProduction: boolean;
   readonly priority: number;
   readonly size: Size;
+  /** The number of pools in which the tasks could run. */
+  readonly poolCount: number;
   /** The number of tasks that are covered together or not at all. */
   readonly minCount: number;
   readonly count: number;
@@ -23,17 +25,23 @@ export interface TaskClass {
 export const sized = (amount: (name: keyof Size) => number): Size => ({
   cpus: amount('cpus'),
   mem: amount('mem'),
+  gpus: amount('gpus'),
 });
 
 /** Returns how many tasks fit within the bound: infinitely many if it names nothing. */
 export const copies = (size: Amounts, bound: Bound): number =>
   Math.max(
     0,
-    Math.min(...SHARED.map((name) => Math.floor((bound[name] ?? Infinity) / (size[name] ?? 0)))),
+    Math.min(
+      ...SHARED.map((name) =>
+        size[name] ? Math.floor((bound[name] ?? Infinity) / size[name]) : Infinity,
+      ),
+    ),
   );
 
-/** Returns how many more tasks the bound covers beside `held`: none if it names nothing. */
+/** Returns how many more tasks the bound covers beside `held`: none if it names nothing, or not their GPUs. */
 export function roomFor(size: Amounts, bound: Bound, held: Size): number {
+  if (size.gpus && bound.gpus === undefined) return 0;
   const left = sized((name) => (bound[name] ?? Infinity) - held[name]);
   return copies(size, left) < Infinity ? copies(size, left) : 0;
 }
@@ -44,9 +52,19 @@ type Owner = SharedJob | Pick<SharedJob, 'tier' | 'amounts'>;
 export function classOf(owner: Owner, count: number): TaskClass {
   const job = 'priority' in owner ? owner : undefined;
   const [size, priority] = [sized((name) => owner.amounts[name] ?? 0), job?.priority ?? 0];
-  const key = job?.gang ? job.name : `${owner.tier} ${priority} ${size.cpus} ${size.mem}`;
+  const poolCount = Math.max(1, job?.usablePools?.length ?? 1);
+  const traits = [owner.tier, priority, Object.values(size), poolCount > 1 && job?.usablePools];
+  const key = job?.gang ? job.name : traits.join(' ');
   const minCount = job ? quorum(job) : 1;
-  return { key, isProduction: owner.tier === 'production', priority, size, minCount, count };
+  return {
+    key,
+    isProduction: owner.tier === 'production',
+    priority,
+    size,
+    poolCount,
+    minCount,
+    count,
+  };
 }
 
 export const merged = (classes: readonly TaskClass[]): readonly TaskClass[] =>
@@ -61,8 +79,8 @@ export const countOf = (classes: readonly TaskClass[], key: string): number =>
   classes.find((taskClass) => taskClass.key === key)?.count ?? 0;
 
 /**
- * Fills a bound by tier, by priority, and from large to small, and returns the covered tasks.
- * Production and the tasks of `inner` are covered in any case. Equal classes keep their order.
+ * Fills a bound by tier, priority, GPUs, fewer pools, and from large to small, and returns the covered
+ * tasks. Production and the tasks of `inner` are covered in any case. Equal classes keep their order.
  */
 export function fill(
   bound: Bound,
@@ -72,6 +90,8 @@ export function fill(
   const ordered = classes.toSorted(
     (left, right) =>
       right.priority - left.priority ||
+      Math.sign(right.size.gpus) - Math.sign(left.size.gpus) ||
+      left.poolCount - right.poolCount ||
       right.size.cpus * right.minCount - left.size.cpus * left.minCount ||
       right.size.mem - left.size.mem,
   );

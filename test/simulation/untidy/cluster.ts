@@ -140,6 +140,8 @@ export interface Cluster {
   readonly reservations: readonly Reservation[];
   readonly pools: readonly Pool[];
   readonly budgets: readonly Budget[];
+  /** True for the result of `onlyPool`. */
+  readonly isPool?: boolean;
 }
 
 export const matches = (selector: Labels, labels: Labels): boolean =>
@@ -163,7 +165,7 @@ export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEF
 export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): Whole {
   const agents = cluster.agents.filter((agent) => poolOf(agent).name === pool);
   const pods = cluster.pods.filter(({ node }) => agents.some(({ name }) => name === node));
-  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool) };
+  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool), isPool: true };
 }
 
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */

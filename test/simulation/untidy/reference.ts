@@ -7,7 +7,9 @@ import {
   type Job,
   type LivePod,
   matches,
+  onlyPool,
   perResource,
+  poolOf,
   RESOURCES,
   type Resource,
   sum,
@@ -54,10 +56,12 @@ const hasMatchNear = (cluster: Cluster, agent: Agent, term: Term, withLost = fal
   );
 
 /** Reasons that no preemption removes. */
-const nodeFaults = (job: Job, agent: Agent): readonly string[] => [
+export const nodeFaults = (job: Job, agent: Agent): readonly string[] => [
   ...when(!agent.isReady, 'NodeNotReady'),
   ...when(agent.isCordoned, 'NodeCordoned'),
   ...agent.taints.flatMap((key) => when(!job.tolerates.includes(key), `NodeTainted:${key}`)),
+  ...when(!matches(job.nodeSelector ?? {}, agent.labels), 'NodeSelector'),
+  ...when(job.poolList?.includes(poolOf(agent).name) === false, 'Constraint:mezzo.dev/pool'),
 ];
 
 const AGENT_RULES: readonly Rule[] = [
@@ -136,40 +140,66 @@ const limitFaults: Rule = (cluster, job, agent) =>
       }),
     );
 
+/** Returns the agent's pool as a cluster, unless no Quota names that pool. */
+function poolAround(cluster: Cluster, agent: Agent): Cluster | undefined {
+  const { name } = poolOf(agent);
+  return cluster.quotas.some(({ pools }) => pools?.[name]) ? onlyPool(cluster, name) : undefined;
+}
+
+/** Compares a further amount for the job with the guarantees and limits of its role and ancestors. */
+function claimOf(cluster: Cluster, job: Job, name: Resource, extra: number) {
+  const lineage = job.role.split('/').map((_, last, parts) => parts.slice(0, last + 1).join('/'));
+  const others = [undefined, ...lineage]
+    .flatMap((parent) => childrenOf(cluster.quotas, parent))
+    .filter((role) => !lineage.includes(role) && unmet(cluster, role, name) > 0);
+  const lackingIn = (roles: readonly string[]): number =>
+    sum(roles, (role) => unmet(cluster, role, name));
+  const levels = cluster.quotas
+    .filter(({ role }) => lineage.includes(role))
+    .map(({ role, guarantees, limits }) => {
+      const lacking = lackingIn(others.filter((other) => isWithin(other, role)));
+      const taken = consumed(cluster, role, name) + lacking + extra;
+      return {
+        isCovered: taken <= (guarantees[name] ?? 0),
+        isCrowded: lacking > 0 && taken > (limits[name] ?? Infinity),
+      };
+    });
+  return {
+    others,
+    lacking: lackingIn(others),
+    isCovered: levels.some(({ isCovered }) => isCovered),
+    isCrowded: levels.some(({ isCrowded }) => isCrowded),
+  };
+}
+
 /**
  * A task may go beyond the guarantees of its role and its ancestors only if the unmet guarantees of
  * other roles still fit: on the agents, and below each limit that they share with the task's role.
+ * A guarantee in the agent's pool goes before the guarantees of others in the cluster.
  */
 const guaranteeFaults: Rule = (cluster, job, agent) =>
   requested(job).flatMap((name) => {
     if (!cluster.quotas.some(({ guarantees }) => guarantees[name])) return [];
     const extra = unreservedPart(cluster, job, agent, name);
-    const lineage = job.role.split('/').map((_, last, parts) => parts.slice(0, last + 1).join('/'));
-    const others = [undefined, ...lineage]
-      .flatMap((parent) => childrenOf(cluster.quotas, parent))
-      .filter((role) => !lineage.includes(role) && unmet(cluster, role, name) > 0);
-    const lackingIn = (roles: readonly string[]): number =>
-      sum(roles, (role) => unmet(cluster, role, name));
-    const levels = cluster.quotas
-      .filter(({ role }) => lineage.includes(role))
-      .map(({ role, guarantees, limits }) => {
-        const lacking = lackingIn(others.filter((other) => isWithin(other, role)));
-        const taken = consumed(cluster, role, name) + lacking + extra;
-        return {
-          isCovered: taken <= (guarantees[name] ?? 0),
-          isCrowded: lacking > 0 && taken > (limits[name] ?? Infinity),
-        };
-      });
-    if (extra === 0 || others.length === 0 || levels.some(({ isCovered }) => isCovered)) return [];
-    const isSpare = extra <= spareBeside(cluster, agent, name, lackingIn(others));
-    if (isSpare && !levels.some(({ isCrowded }) => isCrowded)) return [];
+    const { others, lacking, isCovered, isCrowded } = claimOf(cluster, job, name, extra);
+    if (extra === 0 || others.length === 0 || isCovered) return [];
+    if (extra <= spareBeside(cluster, agent, name, lacking) && !isCrowded) return [];
+    const pool = poolAround(cluster, agent);
+    if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
     return cluster.quotas
       .filter(({ role }) => others.some((other) => isWithin(role, other)))
       .filter(({ role }) => unmet(cluster, role, name) > 0)
       .map(({ role }) => `HeldForGuarantee:${role}`);
   });
 
-const RULES: readonly Rule[] = [...AGENT_RULES, limitFaults, guaranteeFaults];
+const QUOTA_RULES: readonly Rule[] = [limitFaults, guaranteeFaults];
+
+const poolQuotaFaults: Rule = (cluster, job, agent) => {
+  const pool = poolAround(cluster, agent);
+  return pool === undefined ? [] : QUOTA_RULES.flatMap((rule) => rule(pool, job, agent));
+};
+
+const RULES: readonly Rule[] = [...AGENT_RULES, ...QUOTA_RULES, poolQuotaFaults];
 
 /** Returns every reason why one more task of the job may not start on the agent. */
 export const faultsOn: Rule = (cluster, job, agent) =>
