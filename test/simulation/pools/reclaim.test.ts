@@ -202,6 +202,16 @@ test('the tasks of a relabelled node count in its new pool', async () => {
   expect([world.runningTasks('b').length, world.victims.size]).toEqual([6, 2]);
 });
 
+test('the preview of reclaim goes by pool', async () => {
+  const world = await World.with([12], 'Never');
+  world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '1' } }] });
+  await world.add('a', 4, DEAR);
+  await world.add('b', 4, DEAR);
+  const preview = world.leader.operator.whatIfReclaim({ reclaim: 'FairShare' });
+  await world.pass(1);
+  expect((await preview)?.victims).toMatchObject([{ role: 'a', rule: 'ReclaimFairShare' }]);
+});
+
 describe('the pending summary', () => {
   async function starving(nodeSelector: Record<string, string>, policy?: string): Promise<World> {
     const world = await World.of({}, policy);

@@ -53,7 +53,9 @@ export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Term
     now: all.filter((rights) => rights.hasKinds()).length > 0,
     changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
     isPaced: all.some(({ isPaced }) => isPaced),
-    sparesLowerPriority: all.some(({ sparesLowerPriority }) => sparesLowerPriority),
+    // A group without any pool would gain nothing from the spared tasks.
+    sparesLowerPriority:
+      pools?.length !== 0 && all.some(({ sparesLowerPriority }) => sparesLowerPriority),
   };
 }
 
