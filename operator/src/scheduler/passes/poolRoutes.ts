@@ -116,8 +116,9 @@ export class PoolRoutes {
         enough === 1 || Math.min(allowedIn(pool), this.roomIn(group, pool, { enough })) >= enough,
     );
     const isOffer = group.jobKey.startsWith(`${FRAMEWORKS.kind}/`);
-    if (pools.length === 0 || isOffer || followsPods(group))
-      return { pools: forOne, isFlexible: false };
+    // A gang may span pools if its rules need that, or if a new Pool has split it.
+    const spansPools = pools.length === 0 && forOne.length > 1 && !group.gang?.choosesPool;
+    if (spansPools || isOffer || followsPods(group)) return { pools: forOne, isFlexible: false };
     return { pools, isFlexible: pools.length > 1 };
   });
 
