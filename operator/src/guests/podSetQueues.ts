@@ -130,14 +130,10 @@ export class PodSetQueues {
     return queue;
   }
 
-  #poolsOf(
-    key: string,
-    { staying, leaving }: Members,
-    { gathering }: PodSetStatus,
-  ): GangPools | undefined {
+  #poolsOf(key: string, { staying }: Members, { gathering }: PodSetStatus): GangPools | undefined {
     const { world } = this.#options;
     if (world.pools.size === 0) return undefined;
-    const tasks = [...leaving, ...staying].map(taskViewOf);
+    const tasks = staying.map(taskViewOf);
     const pools = gatherGangPools(world, { jobKey: key, jobUid: key, tasks, gathering });
     const consumption = lazy(this.#options.consumption);
     return {

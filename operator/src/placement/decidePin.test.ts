@@ -7,8 +7,8 @@ import { matchesNode } from './podRules/nodeSelector.ts';
 
 type Specs = Readonly<Record<string, object>>;
 
-const objectsOf = (specs: Specs) =>
-  Object.entries(specs).map(([name, spec]) => ({ metadata: { name }, spec }) as PoolObject);
+const objectsOf = (specs: Specs): readonly PoolObject[] =>
+  Object.entries(specs).map(([name, spec]) => ({ metadata: { name }, spec }));
 const only = (...named: string[]) => ({ named, isSafe: (pool: string) => named.includes(pool) });
 const except = (...named: string[]) => ({ named, isSafe: (pool: string) => !named.includes(pool) });
 

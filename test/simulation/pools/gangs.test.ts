@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { BatchJob, Deployment } from '../guests/controllers.ts';
+import { BatchJob, Deployment, SparkApplication } from '../guests/controllers.ts';
+import { guestTemplate } from '../guests/guestPlan.ts';
 import type { PodPlan } from '../untidy/changes.ts';
 import { ModelWorld } from './modelWorld.ts';
 
@@ -111,3 +112,23 @@ test.each([on('cpu'), { pools: ['cpu'] }])(
     await world.untilOn('launcher', 'cpu');
   },
 );
+
+test('a gang that starts again in another pool does not return to the pool of its old Pods', async () => {
+  const world = await ModelWorld.of({ t4: [2], h100: [2] });
+  const annotations = { 'mezzo.dev/gang-size': '2' };
+  const ring = await world.deploy('web/ring', 2, { annotations, stopSeconds: 20 });
+  const urgent = world.run(Deployment, 'batch/urgent', 2, { ...on('t4'), tier: 'production' });
+  await world.untilOn('ring', 'h100 h100');
+  urgent.remove();
+  ring.scale(3);
+  await world.pass(40);
+  expect(world.models('ring')).toBe('h100 h100');
+});
+
+test('a driver starts in its own pool, and its larger executors in theirs', async () => {
+  const world = await ModelWorld.of({ cpu: [1], h100: [2, 2, 2] });
+  const spark = world.run(SparkApplication, 'web/spark', 2, { cpus: 2, pools: ['h100'] });
+  const annotations = { 'mezzo.dev/children': '2', 'mezzo.dev/child-requests': 'cpu=2,memory=1Gi' };
+  spark.driverTemplate = guestTemplate('spark', { pools: ['cpu'], annotations });
+  await world.untilOn('spark', 'cpu h100 h100');
+});

@@ -1,8 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { guestRulesOf } from '../../../operator/src/placement/guestRules.ts';
 import { provisionAndBind } from '../../support/pretendScheduler.ts';
-import { Buildbot, Deployment } from '../guests/controllers.ts';
+import { Buildbot, Deployment, StatefulSet } from '../guests/controllers.ts';
+import { resize } from '../guests/resize.ts';
 import { ModelWorld } from './modelWorld.ts';
 
 const ON_H100 = { nodeSelector: { model: 'h100' } };
@@ -140,4 +142,18 @@ describe('at the limit of a pool', () => {
     provisionAndBind(world, pod, 'h100-1');
     await world.untilEvent(() => pod, /OverLimit: .*a node that Mezzo had not chosen.*pool h100/);
   });
+});
+
+test('only Pods in its pool make up for a database that grows past the limit there', async () => {
+  const world = await ModelWorld.of({ t4: [8], h100: [8] });
+  const labels = { 'mezzo.dev/protect-stateful': 'true' };
+  world.api.patch(NAMESPACES, { name: 'web' }, 'merge', { metadata: { labels } });
+  await world.limit('h100', 2);
+  const db = world.run(StatefulSet, 'web/db', 1, ON_H100);
+  await world.deploy('web/near', 1, ON_H100);
+  await world.pass(2);
+  const far = await world.deploy('web/far', 1);
+  resize(world.api, db.running[0], '2');
+  await world.pass(15);
+  expect([world.models('near'), db.created, far.created]).toEqual(['', 1, 1]);
 });

@@ -39,6 +39,8 @@ export function pools({ facts, quotas }: Books): Check {
       const release = spec.nodeName ? released.get(metadata.uid) : undefined;
       if (release === undefined) return;
       released.delete(metadata.uid);
+      if (hasOwnRules(facts, after) && !isListed(facts, after))
+        yield fault('a task starts outside its list of pools');
       if (!mayShareAPool(facts, release.record, after) && !mayMoveTo(facts, release, after))
         yield fault('a guest is bound outside the pool of its release');
     },
@@ -57,8 +59,9 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
   return !leavesItsGang(facts, bound) && facts.poolsOf(bound.node).some(isOpen);
 }
 
-/** Whether a guest's gang has members with other node rules. kube-scheduler moves such members. */
+/** Whether a guest's gang has members that may need other nodes. kube-scheduler moves them. */
 function hasOwnRules(facts: Facts, record: PodRecord): boolean {
+  if (record.kind === 'guest' && settingOf(record.pod, 'child-requests') !== undefined) return true;
   if (record.kind !== 'guest' || settingOf(record.pod, 'gang-size') === undefined) return false;
   const rulesOf = ({ pod }: PodRecord) => JSON.stringify([pod.spec.nodeSelector, listedPools(pod)]);
   return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));

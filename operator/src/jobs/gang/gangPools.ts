@@ -45,12 +45,13 @@ export function gatherGangPools(
 ): readonly string[] {
   if (world.pools.size === 0) return [];
   const { tasks, gathering, isUpdating = false } = gang;
-  const live = tasks.filter((task) => !task.terminal);
-  const hasStarted = isUpdating || live.some((task) => !isLeaving(task));
+  const staying = tasks.filter((task) => !task.terminal && !isLeaving(task));
+  const live = isUpdating ? tasks.filter((task) => !task.terminal) : staying;
+  const hasStarted = isUpdating || staying.length > 0;
   const held = gathering?.phase === 'Starting' && live.length > 0 ? placesOf(gathering) : [];
   const members = new Map([...held, ...live].map(({ instance, agent }) => [instance, agent]));
   const [split, key] = [splitGangsIn(world.nodes), `${gang.jobKey} ${gang.jobUid}`];
-  const [former = [], present] = [split.get(key), hasStarted ? [...members.values()] : []];
+  const [former = [], present] = [split.get(key), [...members.values()]];
   const fullest = hasStarted && former.length > present.length ? former : present;
   if (remembers && poolsOf(world, fullest).length > 1) split.set(key, fullest);
   else if (remembers) split.delete(key);
