@@ -33,7 +33,7 @@ export interface GuaranteeHold {
  * group `backing`, even if the agent has that much free. Returns the blocking guarantee, or null.
  * Amounts covered by the role's own guarantee or an ancestor's are always allowed. Offers follow
  * the same rule (`QuotaColumns` and `Headroom`).
- * Does not: check the limits themselves.
+ * Does not: check the limits themselves, or the guarantees of other pools (`PoolGuarantees`).
  */
 export function blockingGuarantee(
   room: ClusterRoom,
@@ -57,6 +57,10 @@ export function blockingGuarantee(
   }
   return null;
 }
+
+/** Returns the amount that the role's own guarantee or an ancestor's still covers. */
+export const claimOf = (room: ClusterRoom, role: RolePath, resource: string): number =>
+  standingOf(room, role, resource).claim;
 
 /** Returns how much of a resource is free in a group of agents and not kept for `unmet`. */
 function leftIn(backing: Backing, room: ClusterRoom, resource: string, unmet: number): number {

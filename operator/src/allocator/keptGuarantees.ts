@@ -3,7 +3,7 @@ import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts
 import { changedKeys } from './patchedMap.ts';
 import { hasReclaim, sharingAt } from './sharingAt.ts';
 import type { RoleConsumption, RoleSpec } from './types.ts';
-import { guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
+import { type GuaranteeFloor, guaranteedRoles, UnmetResource } from './unmetGuarantees.ts';
 
 /** Whether any unused guarantee may be lent. */
 export const lendsGuarantees = (roles: readonly RoleSpec[]): boolean =>
@@ -37,8 +37,8 @@ export class KeptGuarantees {
   /** The top-level roles seen so far, which include all that have preemptible tasks. */
   readonly #topLevel = new Set<string>();
 
-  constructor(consumption: RoleConsumption, name: string) {
-    this.unmet = new UnmetResource(consumption, name);
+  constructor(consumption: RoleConsumption, name: string, floorOf?: GuaranteeFloor) {
+    this.unmet = new UnmetResource(consumption, name, floorOf);
     this.#consumption = consumption;
     this.#name = name;
     this.refresh([...(consumption.preemptible?.keys() ?? [])]);
@@ -68,13 +68,22 @@ export class KeptGuarantees {
     if (consumption !== before) this.refresh(changed.flatMap((path) => pathAndAncestors(path)));
   }
 
-  /** Returns the amount that the children of `path`, other than `except`, keep from a task. */
-  below(path: string | undefined, except: string | undefined, isPreemptible: boolean): number {
+  /**
+   * Returns the amount that the children of `path`, other than `except`, keep from a task. `more`
+   * counts like the unmet guarantee of one more child.
+   */
+  below(
+    path: string | undefined,
+    except: string | undefined,
+    isPreemptible: boolean,
+    more = 0,
+  ): number {
     const all = this.#ofChildren.get(path) ?? NOTHING;
     const own = this.#ofRole.get(except) ?? NOTHING;
-    if (!this.#reclaims(path)) return all.open - own.open;
+    const open = all.open - own.open + more;
+    if (!this.#reclaims(path)) return open;
     const unlent = all.unlent - own.unlent;
-    return isPreemptible ? unlent : Math.max(unlent, all.open - own.open - all.spare);
+    return isPreemptible ? unlent : Math.max(unlent, open - all.spare);
   }
 
   /** Whether the guarantees of a role add to the amount that its parent's children keep. */

@@ -7,6 +7,7 @@ import { inSomePool, poolNamed, poolQuotas } from '../../../test/support/poolArb
 import { reclaiming } from '../../../test/support/shareBooks.ts';
 import { blockingGuarantee } from './guaranteeCheck.ts';
 import { IncrementalAllocator } from './incrementalAllocator.ts';
+import { PoolGuarantees } from './poolGuarantees.ts';
 import { consumptionIn, consumptionOf, wouldExceed } from './quotaCheck.ts';
 import type { Need } from './rooms.ts';
 import type { Allocation, AllocatorAgent, RoleSpec } from './types.ts';
@@ -106,6 +107,72 @@ test('a framework with a limit is offered the first pool, and a later one if it 
   expect([...new Set(seen)]).toEqual(['x', 'y']);
 });
 
+const TAINTED = { schedulable: false, taints: [{ key: 'gpu', effect: 'NoSchedule' }] } as const;
+const [C, D] = [rolePath('p/c'), rolePath('p/d')];
+const EIGHT = { cpus: 8 };
+const IN_X = { path: C, pools: [{ name: 'x', guarantees: EIGHT, limits: {} }] };
+const FOR_B = { path: B, guarantees: { cpus: 6 } };
+const LIMIT = { path: rolePath('p'), limits: { cpus: 10 } };
+const LENT = reclaiming('Guarantee');
+const LENDER = reclaiming('Guarantee', 'p');
+const fourOf = (tier: 'production' | 'preemptible') => [A, A, A, A].map((role) => ({ role, tier }));
+
+interface KeptCase {
+  readonly name: string;
+  readonly roles: readonly (Partial<RoleSpec> & Pick<RoleSpec, 'path'>)[];
+  readonly x?: Partial<AllocatorAgent>;
+  readonly y?: Partial<AllocatorAgent>;
+  readonly onX?: readonly Task[];
+  readonly onY?: readonly Task[];
+  readonly need?: Partial<Need>;
+  readonly gets: number;
+}
+
+test.each<KeptCase>([
+  { name: 'backs no cluster guarantee', roles: [IN_X, FOR_B], gets: 2 },
+  { name: 'backs none for its owner either', roles: [IN_X, FOR_B], need: { role: C }, gets: 2 },
+  {
+    name: 'backs none among tainted agents',
+    roles: [IN_X, FOR_B],
+    x: TAINTED,
+    y: TAINTED,
+    gets: 2,
+  },
+  { name: 'is not met by use elsewhere', roles: [IN_X, FOR_B], onY: [{ role: C }], gets: 0 },
+  { name: 'overlaps with a cluster guarantee', roles: [{ ...IN_X, guarantees: EIGHT }], gets: 8 },
+  { name: 'keeps no untainted room if tainted', roles: [IN_X, FOR_B], x: TAINTED, gets: 2 },
+  { name: 'stays below a limit', roles: [IN_X, LIMIT], x: TAINTED, gets: 2 },
+  { name: 'leaves the limit to its owner', roles: [IN_X, LIMIT], need: { role: C }, gets: 8 },
+  { name: 'keeps nothing if full', roles: [IN_X, LIMIT], onX: fourOf('production'), gets: 8 },
+  { name: 'keeps nothing without agents', roles: [IN_X, LIMIT], x: { pool: Y }, gets: 8 },
+  {
+    name: 'is lent',
+    roles: [LENT, IN_X, { ...LENDER, ...LIMIT }, FOR_B],
+    need: { borrows: true },
+    gets: 8,
+  },
+  {
+    name: 'keeps a limit while lent',
+    roles: [LENT, IN_X, { ...LENDER, ...LIMIT }],
+    onX: fourOf('preemptible'),
+    gets: 2,
+  },
+  {
+    name: 'backs none while lent',
+    roles: [LENT, LENDER, IN_X, FOR_B],
+    onX: fourOf('preemptible'),
+    gets: 2,
+  },
+])('a guarantee in another pool $name', ({ roles, x, y, onX, onY, need, gets }) => {
+  const allocator = new IncrementalAllocator(OPTIONS);
+  allocator.setRoles(roles.map((role) => ({ ...NO_QUOTA, ...role })));
+  put(allocator, 'x', { pool: X, ...x }, onX);
+  const { agent } = put(allocator, 'y', { pool: Y, ...y }, onY);
+  const asked = { role: D, tolerations: [{ operator: 'Exists' }], ...need } as const;
+  const fits = (cpus: number) => search(allocator, { ...asked, resources: { cpus } }).on(agent.id);
+  expect([8, 7, 6, 5, 4, 3, 2, 1].find(fits) ?? 0).toBe(gets);
+});
+
 const PATHS = [A, rolePath('a/c'), B];
 const task = fc.record({
   role: fc.constantFrom(...PATHS),
@@ -140,6 +207,11 @@ function allowedAgents(
   const consumption = consumptionOf({ agents, allocations, roles });
   const freeOn = (some: typeof all) =>
     sumOf(some.map((facts) => subtract(facts.agent.total, { cpus: 2 * facts.allocations.length })));
+  const pools = Array.from(
+    Map.groupBy(all, ({ agent }) => poolOf(agent).name),
+    ([pool, some]) => ({ consumption: consumptionIn(consumption, pool), free: freeOn(some) }),
+  );
+  const ofPools = new PoolGuarantees({ consumption, free: freeOn(all) }, pools);
   const isAllowedIn = (pool: string): boolean => {
     const inPool = consumptionIn(consumption, pool);
     const rooms = [
@@ -149,6 +221,7 @@ function allowedAgents(
     const isPreemptible = tier === 'preemptible';
     return (
       !wouldExceed(consumption, role, NEED.resources, pool) &&
+      !ofPools.blocking({ role, pool, isPreemptible, backing: 'untainted' }, NEED.resources) &&
       !rooms.some((room) => blockingGuarantee({ ...room, isPreemptible }, role, NEED.resources))
     );
   };

@@ -29,14 +29,19 @@ export function guaranteedRoles(roles: readonly RoleSpec[]): GuaranteedRoles {
   return tree;
 }
 
+/** Returns the least amount that counts as the guarantee of a role with this consumption. */
+export type GuaranteeFloor = (path: string, consumed: number) => number;
+
 /** The unmet guarantees of one resource. `QuotaColumns` keeps the same figures for offers. */
 export class UnmetResource {
   readonly #tree: GuaranteedRoles;
   #consumed: RoleConsumption['consumed'];
   readonly #name: string;
   readonly #ofRole = new Map<string, number>();
+  readonly #floorOf: GuaranteeFloor | undefined;
 
-  constructor({ roles, consumed }: RoleConsumption, name: string) {
+  constructor({ roles, consumed }: RoleConsumption, name: string, floorOf?: GuaranteeFloor) {
+    this.#floorOf = floorOf;
     this.#tree = guaranteedRoles(roles);
     this.#consumed = consumed;
     this.#name = name;
@@ -50,7 +55,8 @@ export class UnmetResource {
   /** Returns `guarantee − consumed`, which may be negative. */
   guaranteeLeft(path: string): number {
     const guarantee = this.#tree.specs.get(path)?.guarantees[this.#name] ?? 0;
-    return guarantee - this.#consumedBy(path);
+    const consumed = this.#consumedBy(path);
+    return Math.max(guarantee, this.#floorOf?.(path, consumed) ?? 0) - consumed;
   }
 
   /** Returns `limit − consumed`, which may be negative, and is infinite without a limit. */

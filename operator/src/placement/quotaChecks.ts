@@ -14,10 +14,11 @@ import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
+import { linkedResources, PoolGuarantees } from '../allocator/poolGuarantees.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { limitExcesses, type QuotaExcess } from '../allocator/quotaCheck.ts';
 import { tierExcesses } from '../allocator/tierCheck.ts';
-import type { AllocatorAgent, RoleConsumption } from '../allocator/types.ts';
+import type { AllocatorAgent, Backing, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { type RollbackQuota, withRollbackQuotas } from '../capacity/rollbackQuota.ts';
 import { tierExcessSentence } from '../capacity/tierGate.ts';
@@ -187,7 +188,9 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
       const pools = possiblePools(use, request);
       const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
-      const hold = blockingGuarantee(room, request.role, unreserved(request), backing);
+      const hold =
+        blockingGuarantee(room, request.role, unreserved(request), backing) ??
+        blockingInPools(use, request, backing);
       if (hold === null) return undefined;
       const { resource, limitOf } = hold;
       const isEasedBy = (task: ChargedTask): boolean =>
@@ -222,6 +225,30 @@ function possiblePools(use: QuotaUse, request: QuotaRequest): readonly QuotaUse[
   const pool = requestedPool(request);
   const names = pool === undefined ? [...poolsWithQuota(use.roles)] : [pool];
   return names.flatMap((name) => useIn(use, name) ?? []);
+}
+
+const poolGuaranteesOf = memoize((use: QuotaUse) => {
+  const roomOf = (scope: QuotaUse) => ({
+    consumption: scope,
+    free: scope.free ?? NO_RESOURCES,
+    tainted: scope.tainted,
+  });
+  const pools = [...poolsWithQuota(use.roles)].flatMap((name) => useIn(use, name) ?? []);
+  return memoize(
+    (consumption: RoleConsumption) =>
+      new PoolGuarantees({ ...roomOf(use), consumption }, pools.map(roomOf)),
+  );
+});
+
+/** Finds a guarantee that blocks the task once the room that pools keep counts in the cluster. */
+function blockingInPools(use: QuotaUse, request: QuotaRequest, backing: Backing = 'untainted') {
+  if (linkedResources(use.roles).length === 0) return null;
+  const [pool, isPreemptible] = [requestedPool(request), mayBorrow(request)];
+  const guarantees = poolGuaranteesOf(use)(consumptionFor(use, request));
+  return guarantees.blocking(
+    { role: request.role, pool, backing, isPreemptible },
+    unreserved(request),
+  );
 }
 
 const usesUnreserved = (

@@ -1,4 +1,5 @@
 import type { RolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
@@ -13,6 +14,7 @@ import {
 } from '../../../common/model/resources.ts';
 import { tolerates } from '../../../common/model/taints.ts';
 import { meetsConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
+import { PoolGuarantees } from '../../../operator/src/allocator/poolGuarantees.ts';
 import type {
   AllocatorAgent,
   AllocatorFramework,
@@ -90,7 +92,7 @@ const SIZING_STEPS: readonly SizingStep[] = [
     check: 'HeldForGuarantees',
     size: (candidate, draft) => ({
       ...draft,
-      unreserved: capTo(draft.unreserved, headroomLeft(candidate, {})),
+      unreserved: besidePools(candidate, capTo(draft.unreserved, headroomLeft(candidate, {}))),
     }),
   },
 ];
@@ -146,17 +148,41 @@ export function headroomLeft({ cycle, ledger, role }: Candidate, granted: Resour
         .map((member) => member.freeForAll()),
     );
   let kept = (group === 'untainted' ? cycle.backedQuota : cycle.quota).heldFrom(role, granted);
-  if (group === 'tainted') {
-    const untainted = cycle.snapshot.agents.filter(
-      (agent) => groupOf(cycle, agent) === 'untainted',
-    );
-    const capacity = sumOf(untainted.map((agent) => agent.allocatable ?? agent.total));
-    const all = new QuotaTree(cycle.snapshot.roles, 'mezzo').heldFrom('no-such-role', {});
-    kept = min(subtract(kept, freeIn('untainted')), subtract(all, capacity));
-  }
+  if (group === 'tainted') kept = min(subtract(kept, freeIn('untainted')), excessIn(cycle));
   const left = subtract(freeIn(group), add(granted, kept));
   const names = Object.keys(kept).filter((name) => amountOf(kept, name) > 0);
   return Object.fromEntries(names.map((name) => [name, amountOf(left, name)]));
+}
+
+function excessIn(cycle: Cycle): Resources {
+  const untainted = cycle.snapshot.agents.filter((agent) => groupOf(cycle, agent) === 'untainted');
+  const capacity = sumOf(untainted.map((agent) => agent.allocatable ?? agent.total));
+  const all = new QuotaTree(cycle.snapshot.roles, 'mezzo').heldFrom('no-such-role', {});
+  return subtract(all, capacity);
+}
+
+/** Caps `amounts` by the product's `PoolGuarantees`, with sums that are counted anew. */
+export function besidePools({ cycle, ledger, role }: Candidate, amounts: Resources): Resources {
+  if (cycle.pools === undefined || cycle.options.mode === 'mesos') return amounts;
+  const roomOf = ({ snapshot: { roles }, quota, ledgers }: Cycle, pool?: string) => {
+    const freeIn = (backing: Backing) =>
+      sumOf(
+        ledgers
+          .filter(({ agent }) => isOffered(agent) && groupOf(cycle, agent) === backing)
+          .map((member) => member.freeForAll()),
+      );
+    const consumed = new Map(quota.paths().map((path) => [path, quota.consumedOf(path)]));
+    return {
+      consumption: { roles, consumed, ...(pool && { pool }) },
+      free: freeIn('untainted'),
+      tainted: { free: freeIn('tainted'), excess: excessIn(cycle) },
+    };
+  };
+  const pools = Array.from(cycle.pools, ([name, pool]) => roomOf(pool, name));
+  const [pool, backing] = [poolOf(ledger.agent).name, groupOf(cycle, ledger.agent)];
+  return new PoolGuarantees(roomOf(cycle), pools)
+    .boundsFor({ role, pool, backing, isPreemptible: false })
+    .reduce((left, { resource, amount }) => capTo(left, { [resource]: amount }), amounts);
 }
 
 /** The group of agents in which an agent backs guarantees. */

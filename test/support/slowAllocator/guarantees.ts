@@ -10,6 +10,7 @@ import {
 import type { AgentLedger, Draft } from './agentLedger.ts';
 import {
   agentFault,
+  besidePools,
   type Candidate,
   groupOf,
   headroomLeft,
@@ -54,7 +55,7 @@ function guaranteedDraft(candidate: Candidate): Draft | undefined {
   if (!isAllocatable(candidate, visible)) return undefined;
   const pool = inPool(candidate);
   const poolClaim = pool.cycle.quota.claim(role);
-  const { allowed } = withClaim(pool, visible.unreserved, poolClaim);
+  const { allowed } = withClaim(pool, besidePools(candidate, visible.unreserved), poolClaim);
   const inCluster = withClaim(candidate, allowed, max(cycle.quota.claim(role), poolClaim));
   if (isEmpty(inCluster.granted)) return undefined;
   const draft = { ...visible, unreserved: inCluster.allowed };

@@ -29,6 +29,7 @@ export function loadSnapshot(
   for (const role of snapshot.roles.toSorted((left, right) => comparePaths(left.path, right.path)))
     putRole(core, role, true);
   core.ledger.headroom.setGuaranteed(sumOfGuarantees(snapshot.roles));
+  core.ledger.poolBounds.renew(snapshot.roles);
   for (const framework of byId(snapshot.frameworks)) putFramework(core, framework);
   const onAgent = Map.groupBy(snapshot.allocations, (allocation) => allocation.agent);
   for (const agent of byId(snapshot.agents)) putAgent(core, agent, onAgent.get(agent.id) ?? []);

@@ -1,6 +1,6 @@
 import { BACKING_ROW, rowInPool } from './headroom.ts';
 import type { Ledger } from './ledger.ts';
-import type { Scope } from './poolTable.ts';
+import type { PoolSums, Scope } from './poolTable.ts';
 
 /** The rows of an allowance after those of `BACKING_ROW`. */
 export const REVOCABLE_ROW = 3;
@@ -12,7 +12,7 @@ interface Terms {
   readonly borrows: boolean;
   readonly tier?: number;
   /** The pool whose quotas apply beside those of the cluster. */
-  readonly pool?: Scope | undefined;
+  readonly pool?: PoolSums | undefined;
 }
 
 /**
@@ -32,12 +32,17 @@ export function allowanceOf(
   const inPool = pool && boundsIn(pool, role, borrows);
   tiers.narrow(role, clients.tiers[client] as number, inCluster.hard);
   const amounts: number[] = [];
-  for (const row of ROWS)
+  for (const row of ROWS) {
+    const most = ledger.poolBounds.of(role, { borrows, pool, row });
     for (let k = 0; k < stride; k++) {
       // The guarantees of the cluster do not block a claim under a guarantee of the pool.
-      const amount = inCluster.allowed(row, k, inPool?.claim[k]);
+      const amount = Math.min(
+        inCluster.allowed(row, k, inPool?.claim[k]),
+        most?.[k] ?? Number.POSITIVE_INFINITY,
+      );
       amounts.push(inPool ? Math.min(amount, inPool.allowed(rowInPool(row), k)) : amount);
     }
+  }
   const unlimited = () => new Float64Array(stride).fill(Number.POSITIVE_INFINITY);
   const [revocable, inTier] = [unlimited(), unlimited()];
   tiers.narrowLent(role, revocable);

@@ -254,6 +254,7 @@ export class Cycle {
     caps.toTiers(client);
     caps.toHeadroom(this.#ledger, client, this.#agent);
     caps.toHeadroom(this.#pool, client, this.#agent);
+    caps.toPoolBounds(client, this.#agent);
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 

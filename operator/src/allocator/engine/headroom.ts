@@ -1,5 +1,6 @@
-import type { Resources } from '../../../../common/model/resources.ts';
+import { type Resources, subtract } from '../../../../common/model/resources.ts';
 import { freeBackingOf, keptOnTainted, untaintedCapacityOf } from '../backing.ts';
+import type { ClusterRoom } from '../guaranteeCheck.ts';
 import type { AllocatorAgent, Backing } from '../types.ts';
 import type { VectorColumn, VectorSpace } from './columns.ts';
 
@@ -26,6 +27,10 @@ export const rowInPool = (row: number): number =>
  */
 export class Headroom {
   readonly free: VectorColumn;
+  /** Grows with each change of `free`. */
+  version = 0;
+  /** The free resources of a pool's tainted agents, which `free` counts as untainted. */
+  readonly #taintedInPool: VectorColumn;
   /** The amounts of each agent that `free` includes. */
   readonly #counted: VectorColumn;
   readonly #rowOfAgent: number[];
@@ -44,6 +49,7 @@ export class Headroom {
     this.#counted = ofPools?.counted ?? space.column();
     this.#rowOfAgent = ofPools?.rows ?? [];
     this.#untaintedCapacity = space.column();
+    this.#taintedInPool = space.column();
     this.#guaranteed = space.column();
   }
 
@@ -69,8 +75,7 @@ export class Headroom {
     }
     if (now === undefined) return;
     this.#addCapacity(now, 1);
-    const row = BACKING_ROW[this.#countsAll ? 'untainted' : freeBackingOf(now)];
-    this.#rowOfAgent[agent] = this.#isPool ? rowInPool(row) : row;
+    this.#rowOfAgent[agent] = BACKING_ROW[this.#countsAll ? 'untainted' : freeBackingOf(now)];
   }
 
   /** Replaces the free amounts of an agent. */
@@ -78,7 +83,12 @@ export class Headroom {
     const { stride } = this.#space;
     const free = this.free.data;
     const counted = this.#counted.data;
-    const base = (this.#rowOfAgent[agent] as number) * stride;
+    const base = this.rowOf(agent) * stride;
+    this.version++;
+    if (this.#isPool && this.#rowOfAgent[agent] === BACKING_ROW.tainted) {
+      this.#taintedInPool.add(0, counted, agent * stride, -1);
+      if (amounts !== undefined) this.#taintedInPool.add(0, amounts, 0, 1);
+    }
     for (let k = 0, at = agent * stride; k < stride; k++, at++) {
       const amount = amounts === undefined ? 0 : (amounts[k] as number);
       free[base + k] = (free[base + k] as number) + amount - (counted[at] as number);
@@ -88,15 +98,28 @@ export class Headroom {
 
   /** Returns the `BACKING_ROW` of an agent's group. */
   rowOf(agent: number): number {
-    return this.#rowOfAgent[agent] as number;
+    const row = this.#rowOfAgent[agent] as number;
+    return this.#isPool ? rowInPool(row) : row;
+  }
+
+  /** Returns the sums in the form that the checks of a single task read. */
+  room(): Pick<ClusterRoom, 'free' | 'tainted'> {
+    const read = ({ data }: VectorColumn, row = 0) =>
+      this.#space.write(data, row * this.#space.stride);
+    const inPool = read(this.#taintedInPool);
+    const excess = subtract(read(this.#guaranteed), read(this.#untaintedCapacity));
+    return {
+      free: subtract(read(this.free, BACKING_ROW.untainted), inPool),
+      tainted: { free: this.#isPool ? inPool : read(this.free, BACKING_ROW.tainted), excess },
+    };
   }
 
   isUntainted(agent: number): boolean {
-    return this.#rowOfAgent[agent] === BACKING_ROW.untainted;
+    return this.rowOf(agent) === BACKING_ROW.untainted;
   }
 
   isTainted(agent: number): boolean {
-    return this.#rowOfAgent[agent] === BACKING_ROW.tainted;
+    return this.rowOf(agent) === BACKING_ROW.tainted;
   }
 
   /**

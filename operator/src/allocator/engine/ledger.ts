@@ -6,6 +6,7 @@ import { Headroom } from './headroom.ts';
 import { HoldingTable } from './holdingTable.ts';
 import { MinimumTable } from './minimumTable.ts';
 import type { EngineOptions } from './options.ts';
+import { PoolBounds } from './poolBounds.ts';
 import { type PoolSums, PoolTable } from './poolTable.ts';
 import { QuotaColumns } from './quotaColumns.ts';
 import { NONE, ROOT, RoleTree } from './roleTree.ts';
@@ -36,6 +37,7 @@ export class Ledger {
   readonly frameworks = new Map<string, FrameworkRecord>();
   readonly headroom: Headroom;
   readonly pools: PoolTable;
+  readonly poolBounds: PoolBounds = new PoolBounds(this);
   /** Number of allocation runs so far. */
   run = 0;
   /**

@@ -1,6 +1,7 @@
 import { poolOf } from '../../../../common/model/pools.ts';
 import { lendsGuarantees } from '../keptGuarantees.ts';
 import { rolesIn } from '../poolRoles.ts';
+import { countsPreemptible } from '../quotaCheck.ts';
 import type { AgentFacts, RoleSpec } from '../types.ts';
 import type { Ledger } from './ledger.ts';
 import { Loans } from './loans.ts';
@@ -25,7 +26,7 @@ export class LoanBook {
 
   setRoles(roles: readonly RoleSpec[]): void {
     this.#roles = roles;
-    this.#ofCluster = lendsGuarantees(roles) ? (this.#ofCluster ?? this.#count()) : undefined;
+    this.#ofCluster = countsPreemptible(roles) ? (this.#ofCluster ?? this.#count()) : undefined;
     this.#ofCluster?.setRoles(roles);
     this.#readPools();
     this.renewBounds();
@@ -41,11 +42,15 @@ export class LoanBook {
 
   /** Makes the next quota check read the loans again. Call it after each change of the ledger. */
   renewBounds(): void {
-    const { quota, pools } = this.#ledger;
+    const { quota, pools, poolBounds } = this.#ledger;
     quota.maxKept = this.#ofCluster?.maxKept();
     if (this.#pools !== pools.withQuota) this.#readPools();
     for (const pool of this.#pools)
       pool.quota.maxKept = this.#ofPools.get(pool.spec.name)?.maxKept();
+    poolBounds.renew(
+      this.#roles,
+      (pool) => (pool === undefined ? this.#ofCluster : this.#ofPools.get(pool))?.preemptible,
+    );
   }
 
   #readPools(): void {

@@ -25,6 +25,10 @@ export class Loans {
     this.#ledger = ledger;
   }
 
+  get preemptible(): ReadonlyMap<string, Resources> {
+    return this.#preemptible;
+  }
+
   setRoles(roles: readonly RoleSpec[]): void {
     this.#roles = roles;
     this.#resources = undefined;

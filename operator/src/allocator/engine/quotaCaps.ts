@@ -47,6 +47,7 @@ export class QuotaCaps {
     const draft = this.#draft;
     const pool = ledger.pools.of(agent);
     if (pool?.quota.isSet) this.#toClaimInPool(pool, client, agent);
+    this.toPoolBounds(client, agent);
     const role = clients.role[client] as number;
     const [granted, room, claim] = [this.#granted.data, this.#room.data, this.claim.data];
     quota.hardRoom(role, room);
@@ -115,6 +116,18 @@ export class QuotaCaps {
     if (scope === undefined || scope.quota.guaranteed.size === 0) return;
     this.#headroomLeft(scope, client, agent, this.#nothing.data, this.#room.data);
     this.#draft.cap(this.#room.data);
+  }
+
+  /** Caps the draft at what the guarantees of all pools leave in the cluster. */
+  toPoolBounds(client: number, agent: number): void {
+    const { clients, headroom, pools, poolBounds } = this.#ledger;
+    if (!pools.hasGuarantees) return;
+    const most = poolBounds.of(clients.role[client] as number, {
+      borrows: clients.borrows(client),
+      pool: pools.of(agent),
+      row: headroom.rowOf(agent),
+    });
+    if (most !== undefined) this.#draft.cap(most);
   }
 
   /** Computes how much the guarantees of other roles leave to the client beyond `granted`. */

@@ -32,6 +32,8 @@ export class QuotaColumns {
   /** `guaranteed` holds the roles that have a guarantee, `limited` the roles that have a limit. */
   guaranteed = new Set<number>();
   limited = new Set<number>();
+  /** Grows with each change of the consumption. */
+  version = 0;
   /** Unset while no guarantee is lent. */
   maxKept: MaxKept | undefined;
   readonly #space: VectorSpace;
@@ -89,6 +91,7 @@ export class QuotaColumns {
 
   /** Charges (or credits) a role and its ancestors. */
   consume(role: number, amounts: Float64Array, base: number, sign: 1 | -1): void {
+    this.version++;
     const parent = this.#tree.parent;
     for (let row = role; row !== ROOT; row = parent[row] as number)
       this.consumed.add(row, amounts, base, sign);

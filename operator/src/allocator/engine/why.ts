@@ -94,6 +94,7 @@ function amountFault(core: Core, client: number, agent: number): Fault {
   if (pool && !cycle.accepts(minimum))
     return { check: 'HeldForGuarantees', pool: pool.spec.name, missing: missing() };
   caps.toHeadroom(ledger, client, agent);
+  caps.toPoolBounds(client, agent);
   if (!cycle.accepts(minimum)) return { check: 'HeldForGuarantees', missing: missing() };
   if (cycle.isRefused(client, agent)) return { check: 'RefusedByFilter' };
   // The agent could be offered now, but could not be when the last run visited it.
