@@ -2638,7 +2638,6 @@ spec:
                       type: array
                       maxItems: 65
                       items:
-                        description: The resources in one pool.
                         type: object
                         required:
                           - name
@@ -2656,6 +2655,9 @@ spec:
                               description: 'Quantity: 500m, 2, 1Gi.'
                               type: string
                               maxLength: 32
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                     pulse:
                       description: The last spec.update.pulse that was seen.
                       type: string

@@ -46,7 +46,9 @@ function unbounded(schema: StructuralSchema, path: string): string[] {
       return schema.maxLength === undefined && !schema.enum ? [`${path} has no maxLength`] : [];
     case 'integer': {
       const { minimum, maximum } = schema;
-      const isBounded = minimum !== undefined && minimum >= -1 && maximum !== undefined;
+      // Zod gives an unbounded integer the lowest safe one as its minimum.
+      const isBounded =
+        minimum !== undefined && minimum > Number.MIN_SAFE_INTEGER && maximum !== undefined;
       return isBounded ? [] : [`${path} has no bounds`];
     }
     case 'array':

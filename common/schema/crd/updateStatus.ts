@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { MAX_POOLS } from '../../model/pools.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { count, text, time } from './fields.ts';
 import { kube } from './kubeMeta.ts';
+import { byPool } from './pool.ts';
 
 /** Long enough for the worst case: a range list that names every second instance out of 100,000. */
 export const MAX_RANGES_LENGTH = 400_000;
@@ -50,17 +50,10 @@ export const UpdateStatus = z
     held: ResourceAmounts.optional().describe(
       'Resources that the tasks held when the update began. This much of the quota limit of the role is set aside for a rollback.',
     ),
-    heldInPools: z
-      .array(
-        z
-          .object({ name: text(127, 'Name of the pool.'), resources: ResourceAmounts })
-          .describe('The resources in one pool.'),
-      )
-      .max(MAX_POOLS + 1)
-      .optional()
-      .describe(
-        'The same by pool, for the quotas of pools. Absent if all tasks ran in the default pool.',
-      ),
+    heldInPools: byPool(
+      'The same by pool, for the quotas of pools. Absent if all tasks ran in the default pool.',
+      { resources: ResourceAmounts },
+    ),
     pulse: text(253, 'The last spec.update.pulse that was seen.').optional(),
     pulsedAt: time('When that value was first seen.').optional(),
     replaced: text(

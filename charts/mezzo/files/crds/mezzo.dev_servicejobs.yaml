@@ -2684,7 +2684,6 @@ spec:
                       type: array
                       maxItems: 65
                       items:
-                        description: The resources in one pool.
                         type: object
                         required:
                           - name
@@ -2703,6 +2702,9 @@ spec:
                               type: string
                               maxLength: 32
                         x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                     pulse:
                       description: The last spec.update.pulse that was seen.
                       type: string
