@@ -27,7 +27,7 @@ const gpuJob = (name: string, count: number, plan: Partial<JobPlan> = {}) =>
   job(name, count, { gpus: 1, ...plan });
 const on = (model: string) => ({ nodeSelector: { model } });
 
-const podsOf = ({ api }: Trial) => api.list(PODS).items as readonly Pod[];
+const podsOf = ({ api }: Trial) => api.list(PODS, {}).items as readonly Pod[];
 
 /** Returns where the Pods of a job run, as in `4 h100 + 6 t4`. */
 function modelsOf(trial: Trial, name: string): string {
