@@ -129,6 +129,15 @@ spec:
                   type: integer
                   minimum: -1000000
                   maximum: 1000000
+                orderByValue:
+                  description: 'With byLabel: the values whose pools have another order.'
+                  type: object
+                  maxProperties: 64
+                  additionalProperties:
+                    description: Order of the pool of this value.
+                    type: integer
+                    minimum: -1000000
+                    maximum: 1000000
                 fallbackSeconds:
                   description: >-
                     How long a task waits for this pool, for example for a new node, before it may use a later
@@ -139,6 +148,9 @@ spec:
               x-kubernetes-validations:
                 - rule: has(self.byLabel) || (has(self.selector) && self.selector.size() > 0)
                   message: must have a selector with at least one label, or byLabel
+                - rule: has(self.byLabel) || !has(self.orderByValue)
+                  message: needs byLabel; without it, set order
+                  fieldPath: .orderByValue
             status:
               description: Observed state. Only the operator writes it.
               type: object

@@ -71,3 +71,7 @@ export const suggestPool = (label: string): string =>
 /** Returns the label that `suggestPool` has put in a pending summary. */
 export const suggestedPoolIn = (summary: string): string | undefined =>
   /; a Pool with byLabel ([\w./-]+) would share these nodes fairly/.exec(summary)?.[1];
+
+/** True if a pending summary says that a listed pool does not exist, or has no nodes. */
+export const namesMissingPool = (summary: string): boolean =>
+  /\bpool \S+ (does not exist|has no nodes)/.test(summary);

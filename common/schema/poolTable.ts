@@ -57,8 +57,9 @@ export function poolsWithinLimit(
 }
 
 function poolIn({ metadata: { name }, spec }: PoolObject, value = ''): Pool {
-  const { selector = {}, byLabel, order = 0, fallbackSeconds = 0 } = spec;
-  const terms = { order, fallbackMs: fallbackSeconds * 1000 };
+  const { selector = {}, byLabel, order = 0, orderByValue = {}, fallbackSeconds = 0 } = spec;
+  const ofValue = Object.hasOwn(orderByValue, value) ? orderByValue[value] : undefined;
+  const terms = { order: ofValue ?? order, fallbackMs: fallbackSeconds * 1000 };
   return byLabel === undefined
     ? { ...terms, name, selector }
     : { ...terms, name: `${name}/${value}`, selector: { ...selector, [byLabel]: value } };

@@ -108,6 +108,7 @@ export const HEALTHY: Basics & Facts = {
   pods: [pod()],
   roles: [role()],
   quotas: [quota()],
+  pools: [],
   work: [],
   agents: [],
 };

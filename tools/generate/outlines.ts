@@ -69,7 +69,7 @@ export const OUTLINES: { readonly [page: string]: Outline } = {
     ],
     bookkeeping: under('status', 'hardware.hash cpuRises memoryRises'),
   },
-  pool: { usual: under('spec', 'selector byLabel order fallbackSeconds') },
+  pool: { usual: under('spec', 'selector byLabel order orderByValue fallbackSeconds') },
   maintenancewindow: { usual: under('spec', 'agents selector start durationSeconds mode') },
   podset: {
     reading: {

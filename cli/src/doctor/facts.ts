@@ -1,5 +1,5 @@
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
-import type { QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
 import type { Condition, KubeObject } from '../objects.ts';
 import type { Grant } from './rbac.ts';
@@ -107,6 +107,7 @@ export interface Facts {
   readonly pods: readonly PodFact[];
   readonly roles: readonly RoleObject[];
   readonly quotas: readonly QuotaObject[];
+  readonly pools: readonly PoolObject[];
   readonly work: readonly Work[];
   /** The agents that are not ready. */
   readonly agents: readonly { readonly name: string; readonly ready: Condition }[];

@@ -28,19 +28,25 @@ export const JobPools = z
     }),
   );
 
+const Order = z.int().min(-1_000_000).max(1_000_000);
+
 const PoolSpec = z
   .object({
     selector: labels(16, 'Labels that a node must have to be in the pool.').optional(),
     byLabel: labelKey(
       'A node label. Each of its values makes a pool of its own, named POOL/VALUE. Nodes without the label are not selected.',
     ).optional(),
-    order: z
-      .int()
-      .min(-1_000_000)
-      .max(1_000_000)
+    order: Order.optional().describe(
+      'Work that can run in several pools tries the lowest order first. If omitted it is 0, like that of the pool default.',
+    ),
+    orderByValue: z
+      .record(z.string().max(63), Order.describe('Order of the pool of this value.'))
       .optional()
-      .describe(
-        'Work that can run in several pools tries the lowest order first. If omitted it is 0, like that of the pool default.',
+      .meta(
+        kube({
+          description: 'With byLabel: the values whose pools have another order.',
+          maxProperties: MAX_POOLS,
+        }),
       ),
     fallbackSeconds: seconds(
       0,
@@ -55,6 +61,11 @@ const PoolSpec = z
         {
           rule: 'has(self.byLabel) || (has(self.selector) && self.selector.size() > 0)',
           message: 'must have a selector with at least one label, or byLabel',
+        },
+        {
+          rule: 'has(self.byLabel) || !has(self.orderByValue)',
+          message: 'needs byLabel; without it, set order',
+          fieldPath: '.orderByValue',
         },
       ],
     }),

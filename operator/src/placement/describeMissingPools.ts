@@ -1,8 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
-import { nearestNames } from '../../../common/model/nearestNames.ts';
-import { DEFAULT_POOL, type Pool } from '../../../common/model/pools.ts';
+import { listedPools, type Pool } from '../../../common/model/pools.ts';
 import type { PoolObject } from '../../../common/schema/mezzoKinds.ts';
-import { inPrecedence, poolNamed } from '../../../common/schema/poolTable.ts';
+import { correctionOf, siblingsOf } from '../capacity/poolNames.ts';
 
 export interface KnownPools {
   readonly objects: readonly PoolObject[];
@@ -12,9 +11,9 @@ export interface KnownPools {
 /** Names the pools in a task's own list that have no nodes, or that do not exist. */
 export function describeMissingPools(
   cluster: { readonly knownPools: KnownPools | undefined },
-  { constraints }: TaskGroup,
+  group: TaskGroup,
 ): string | undefined {
-  const listed = constraints.find(({ isPoolList }) => isPoolList)?.values;
+  const listed = listedPools(group);
   const known = listed && cluster.knownPools;
   if (listed === undefined || known === undefined) return undefined;
   const missing = listed.filter((name) => !known.withAgents.some((pool) => pool.name === name));
@@ -24,14 +23,10 @@ export function describeMissingPools(
 }
 
 function whyMissing(name: string, { objects, withAgents }: KnownPools): string {
-  const plain = inPrecedence(objects).filter(({ spec }) => spec.byLabel === undefined);
-  const others = [...withAgents, ...plain.map(({ metadata }) => metadata), DEFAULT_POOL]
-    .map((pool) => pool.name)
-    .filter((other) => other !== name);
-  const ofSameObject = others.filter((other) => other.split('/')[0] === name.split('/')[0]);
-  const [nearest = ''] = nearestNames(name, ofSameObject.length > 0 ? ofSameObject : others);
-  const hint = ` (the nearest name is ${nearest})`;
-  if (poolNamed(objects, name) === undefined) return `pool ${name} does not exist${hint}`;
+  const live = withAgents.map((pool) => pool.name);
+  const correction = correctionOf(name, objects, live);
+  if (correction !== undefined) return `pool ${name} does not exist: ${correction}`;
   // Every value of a label stands for a pool, so a misspelt value gives a pool without nodes.
-  return `pool ${name} has no nodes${ofSameObject.length > 0 ? hint : ''}`;
+  const [nearest] = siblingsOf(name, live);
+  return `pool ${name} has no nodes${nearest ? ` (the nearest name is ${nearest})` : ''}`;
 }

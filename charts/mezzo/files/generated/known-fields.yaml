@@ -43,7 +43,7 @@ variables:
   - name: pools
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? o.spec.map(k, !(k in ['selector',
-      'byLabel', 'order', 'fallbackSeconds']), 'spec.' + k + '\n').join() : '').split('\n'))
+      'byLabel', 'order', 'orderByValue', 'fallbackSeconds']), 'spec.' + k + '\n').join() : '').split('\n'))
   - name: reservations
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',

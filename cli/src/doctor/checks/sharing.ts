@@ -1,4 +1,4 @@
-import { suggestedPoolIn } from '../../../../common/model/pools.ts';
+import { namesMissingPool, suggestedPoolIn } from '../../../../common/model/pools.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import {
@@ -40,7 +40,7 @@ const REFUSALS: ReadonlySet<string> = new Set<Reason>([
 /** Returns a case for each matching condition. Its message has the figures and the remedy. */
 const withCondition = (
   kind: string,
-  objects: Facts['roles'] | Facts['quotas'],
+  objects: Facts['roles' | 'quotas' | 'pools'],
   matches: (condition: Condition) => boolean,
 ): readonly Case[] =>
   objects.flatMap(({ metadata, status }) =>
@@ -168,12 +168,23 @@ export const SHARING_CHECKS: readonly Check[] = [
       }),
   }),
   check({
-    name: 'QuotaWithoutPool',
+    name: 'PoolWithoutNodes',
     severity: 'warning',
-    problem: 'Quotas name pools that do not exist, or have no nodes.',
-    remedy: 'Correct the name, or create the Pool. A pool that is scaled to zero needs nothing.',
-    needs: ['statuses', 'quotas'],
-    find: ({ quotas }) => withCondition('Quota', quotas, namesNoPool),
+    problem: 'Pools lack their nodes, or Quotas and waiting work name such pools.',
+    remedy:
+      'Correct the name or the label, as the message says. A pool that is scaled to zero needs nothing.',
+    needs: ['statuses', 'pools', 'quotas', 'work'],
+    find: ({ pools, quotas, work }) => [
+      ...withCondition(
+        'Pool',
+        pools,
+        (condition) => isUnready(condition) || condition.reason === 'NoNodesYet',
+      ),
+      ...withCondition('Quota', quotas, namesNoPool),
+      ...work
+        .filter(({ pending }) => namesMissingPool(pending?.summary ?? ''))
+        .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
+    ],
   }),
   check({
     name: 'WorkStarves',

@@ -9,6 +9,7 @@ import {
   CRON_JOBS,
   FRAMEWORKS,
   POD_SETS,
+  POOLS,
   QUOTAS,
   ROLES,
   SERVICE_JOBS,
@@ -136,6 +137,7 @@ function readSetUp(list: List, release: Release, podsOf: string | undefined) {
     resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
     roles,
     quotas: list<Facts['quotas'][number]>(QUOTAS),
+    pools: list<Facts['pools'][number]>(POOLS),
     work: Promise.all(WORK_KINDS.map((kind) => list(kind, {}, workOf))).then((lists) =>
       lists.flat(),
     ),

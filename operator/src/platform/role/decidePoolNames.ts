@@ -1,7 +1,6 @@
-import { nearestNames } from '../../../../common/model/nearestNames.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import type { PoolObject } from '../../../../common/schema/mezzoKinds.ts';
-import { inPrecedence, poolNamed } from '../../../../common/schema/poolTable.ts';
+import { correctionOf, siblingsOf } from '../../capacity/poolNames.ts';
 import type { QuotaValues } from '../../capacity/roleTable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
 
@@ -15,10 +14,10 @@ export function decidePoolNames(
   live: readonly string[],
 ): ConditionValue | undefined {
   const names = pools.map(({ name }) => name).filter((name) => name !== DEFAULT_POOL.name);
-  const missing = names.filter((name) => poolNamed(objects, name) === undefined);
+  const missing = names.filter((name) => correctionOf(name, objects, live) !== undefined);
   const empty = names.filter((name) => !live.includes(name));
   if (missing[0] !== undefined) {
-    const message = `spec.pools: there is no pool ${missing.join(' or ')}, so only the rest of the quota is in effect; ${remedy(missing[0], objects, live)}`;
+    const message = `spec.pools: there is no pool ${missing.join(' or ')}, so only the rest of the quota is in effect; ${correctionOf(missing[0], objects, live)}`;
     return { type: 'Ready', status: 'False', reason: 'PoolNotFound', message };
   }
   if (empty.length === 0) return undefined;
@@ -30,27 +29,3 @@ export function decidePoolNames(
   const message = `the quota is in effect, but no live agent is in pool ${empty.join(' or ')}${hint}`;
   return { type: 'Ready', status: 'True', reason: 'PoolEmpty', message };
 }
-
-function remedy(name: string, objects: readonly PoolObject[], live: readonly string[]): string {
-  const [objectName] = name.split('/');
-  const object = inPrecedence(objects).find(({ metadata }) => metadata.name === objectName);
-  if (object === undefined) {
-    const plain = inPrecedence(objects).flatMap(({ metadata, spec }) =>
-      spec.byLabel ? [] : metadata.name,
-    );
-    const known = [...new Set([...plain, ...live, DEFAULT_POOL.name])];
-    return `create the Pool ${objectName}, or correct the name (nearest: ${nearestNames(name, known).join(', ')})`;
-  }
-  const { byLabel } = object.spec;
-  if (byLabel === undefined)
-    return `Pool ${objectName} has no spec.byLabel, so write ${objectName}`;
-  const values = siblingsOf(name, live).join(' or ') || `${objectName}/VALUE`;
-  return `Pool ${objectName} has one pool for each value of ${byLabel}, so write a name such as ${values}`;
-}
-
-/** Returns the nearest names among the live pools of the same Pool. */
-const siblingsOf = (name: string, live: readonly string[]): readonly string[] =>
-  nearestNames(
-    name,
-    live.filter((pool) => pool.startsWith(`${name.split('/')[0]}/`)),
-  );

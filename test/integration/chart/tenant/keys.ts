@@ -88,6 +88,7 @@ export const OTHER_KEYS = {
     'failure-domain.beta.kubernetes.io/region',
     'failure-domain.beta.kubernetes.io/zone',
     'feature.node.kubernetes.io/',
+    'karpenter.sh/nodepool',
     'kubernetes.io/hostname',
     'topology.kubernetes.io/region',
     'topology.kubernetes.io/zone',

@@ -6,4 +6,5 @@ spec:
   selector: {karpenter.sh/capacity-type: reserved}
   byLabel: kubernetes.io/arch
   order: -10
+  orderByValue: {arm64: -20}
   fallbackSeconds: 300
