@@ -12,7 +12,7 @@ import type { World } from '../runtime/world.ts';
 import type { ShareBooks } from '../sharing/shareBooks.ts';
 import { decideOwedTasks } from './decideOwedTasks.ts';
 
-export interface PoolInput {
+interface PoolInput {
   readonly world: Pick<World, 'pods' | 'nodes'>;
   readonly totals: ClusterTotals;
   /** Undefined while this process does not know the waiting tasks. */
