@@ -1,4 +1,5 @@
 import type { ScenarioName } from '../scenarios.ts';
+import { POOL_FAULTS } from './poolFaults.ts';
 
 /** A small mistake in the operator's source, which an oracle must notice. */
 export interface Fault {
@@ -745,6 +746,7 @@ export const FAULTS: readonly Fault[] = [
     replacement: 'if (roles.length > 0) this.#options.scheduling.revive(',
     scenario: 'everything',
   },
+  ...POOL_FAULTS.map((fault): Fault => ({ ...fault, scenario: 'pools' })),
 ];
 
 export function faultNamed(name: string): Fault {

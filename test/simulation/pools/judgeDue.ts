@@ -28,12 +28,12 @@ import {
 } from '../sharing/scene.ts';
 import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
-import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
+import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { MAX_WAIT_SECONDS } from './drawStory.ts';
 import { smallCluster } from './poolEntitlements.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
-import { contestIn, surplusOf } from './weightedShares.ts';
+import { contestFor, contestIn, surplusOf } from './weightedShares.ts';
 
 const SECONDS = SLACK_SECONDS + MAX_WAIT_SECONDS;
 
@@ -70,6 +70,22 @@ const byWeight: Right = (waiting) => {
   const contest = contestIn(scene, pool);
   if (contest === undefined || mayFairSharesPause(waiting)) return undefined;
   const needed = nextCount(scene, job) * (job.amounts[contest.resource] ?? 0);
+  // An eviction would only swap places if the role has the missing part in another of the job's pools.
+  const others = usablePools(scene, job)
+    .filter((other) => other !== pool)
+    .map((other) => contestFor(scene, other, contest.resource));
+  const isWithinShare = (path: string): boolean => {
+    const limits = contest.scene.quotas.filter(({ role }) => isWithin(job.role, role));
+    const missing = Math.min(
+      -surplusOf(contest, path),
+      ...limits.map(
+        (quota) =>
+          (quota.limits[contest.resource] ?? Infinity) -
+          used(contest.scene, path)[contest.resource],
+      ),
+    );
+    return needed + sum(others, (other) => Math.max(0, surplusOf(other, path))) <= missing;
+  };
   return (owner, earlier) => {
     // The share of the victim is largest if only the two roles want the pool.
     const duel = {
@@ -83,7 +99,7 @@ const byWeight: Right = (waiting) => {
     return (
       isOnlyJob &&
       reclaimOf(scene, job, owner) === 'FairShare' &&
-      branch(job.role, owner.role).every((path) => surplusOf(contest, path) + needed <= 0) &&
+      branch(job.role, owner.role).every(isWithinShare) &&
       branch(owner.role, job.role).every((path) => surplusOf(duel, path) > 0)
     );
   };

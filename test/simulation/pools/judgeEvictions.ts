@@ -1,6 +1,10 @@
 import { guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
-import { judgePolicy, reclaim as reclaimInCluster } from '../sharing/judgeReclaim.ts';
+import {
+  ABOVE_ENTITLEMENT,
+  judgePolicy,
+  reclaim as reclaimInCluster,
+} from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
 import {
   dropping,
@@ -13,7 +17,7 @@ import {
 import { roomFor, SHARED } from '../sharing/taskClasses.ts';
 import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
-import { smallCluster } from './poolEntitlements.ts';
+import { mayDetour, smallCluster } from './poolEntitlements.ts';
 import { poolAt, sceneOf, usablePools } from './poolScene.ts';
 import { contestIn, surplusOf } from './weightedShares.ts';
 
@@ -75,7 +79,9 @@ export const reclaim: SharingOracle = {
       if (rule === 'ReclaimGuarantee' && !hasClaim(decision, agent))
         yield 'the taker has no guarantee for that pool';
     }
-    for (const part of inSmallClusters(decision)) yield* reclaimInCluster.onDecision?.(part) ?? [];
+    for (const part of inSmallClusters(decision))
+      for (const kind of reclaimInCluster.onDecision?.(part) ?? [])
+        if (kind !== ABOVE_ENTITLEMENT || !mayDetour(decision)) yield kind;
   },
 
   *onLaunch(launch) {

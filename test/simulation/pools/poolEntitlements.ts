@@ -5,7 +5,15 @@ import {
   type Entitlements,
   entitlements,
 } from '../sharing/entitlements.ts';
-import { isActive, isBackingOff, ownerOf, type Scene, type SharedJob } from '../sharing/scene.ts';
+import type { Decision } from '../sharing/oracle.ts';
+import {
+  activeTasks,
+  isActive,
+  isBackingOff,
+  ownerOf,
+  type Scene,
+  type SharedJob,
+} from '../sharing/scene.ts';
 import type { View } from '../sharing/standings.ts';
 import { classOf, countOf, fill, merged, sized, type TaskClass } from '../sharing/taskClasses.ts';
 import { onlyPool, sum, waitingCount } from '../untidy/cluster.ts';
@@ -41,6 +49,8 @@ interface Division {
   readonly entitled: Entitlements;
   /** Returns how many tasks of the job's class are not entitled in another pool. */
   readonly wantedOf: (job: SharedJob) => number;
+  /** Returns how many tasks of the job's class are entitled, in all pools together. */
+  readonly totalOf: (job: SharedJob) => number;
 }
 
 const keyOf = (job: SharedJob): string => `${job.role} ${classOf(job, 0).key}`;
@@ -67,10 +77,10 @@ function workIn(scene: Scene): readonly Work[] {
       task?.job === job.name ? poolAt(scene, node).name : [],
     );
     const fixed = places.filter((pool) => job.tier === 'production' || !pools.includes(pool));
+    // The further members of a gang can run only in its pool.
+    const agents = job.gang && places[0] ? agentsIn(scene.agents, places[0]) : scene.agents;
     const left =
-      pools.length === 0 || isBackingOff(scene, job)
-        ? 0
-        : placesOn(scene.agents, job) - places.length;
+      pools.length === 0 || isBackingOff(scene, job) ? 0 : placesOn(agents, job) - places.length;
     const waiting = Math.max(0, Math.min(waitingCount(scene, job), left));
     const roomIn = (pool: string): number =>
       isFlexible(job) ? placesOn(agentsIn(scene.agents, pool), job, production) : Infinity;
@@ -139,9 +149,11 @@ function walk(works: readonly Work[], cover: Cover, covered: Covered): void {
   for (const { asked } of works) asked.clear();
   const ask = (work: Work): boolean => {
     let left = work.count - sum([...(before.get(work)?.values() ?? [])], Number);
+    const isGangPlaced = work.job.gang !== undefined && left < work.count;
     let asksMore = false;
     for (const [pool, room] of work.room) {
       const had = before.get(work)?.get(pool) ?? 0;
+      if (isGangPlaced && had === 0) continue;
       const count = Math.min(room, had + left);
       const isMore = count > (work.asked.get(pool) ?? 0);
       if (isMore) work.asked.set(pool, count);
@@ -173,6 +185,10 @@ function divideAll(scene: Scene, works: readonly Work[]): ReadonlyMap<string, Di
   if (scene.quotas.length > 0) walk(works, 'guaranteed', covered);
   walk(works, 'entitled', covered);
   const divisions = new Map<string, Division>();
+  const totalOf = (job: SharedJob): number =>
+    sum(works, (work) =>
+      keyOf(work.job) === keyOf(job) ? sum([...work.granted.values()], Number) : 0,
+    );
   for (const { name: pool } of poolsIn(scene)) {
     const wanted = new Map<string, number>();
     const here = works.filter(({ room }) => room.has(pool));
@@ -181,7 +197,11 @@ function divideAll(scene: Scene, works: readonly Work[]): ReadonlyMap<string, Di
       work.asked.set(pool, Math.min(work.room.get(pool) ?? 0, notEntitledElsewhere(work, pool)));
     }
     for (const work of here) work.granted.set(pool, covered(work, pool, 'entitled'));
-    divisions.set(pool, { entitled: divide(pool), wantedOf: (job) => wanted.get(keyOf(job)) ?? 0 });
+    divisions.set(pool, {
+      entitled: divide(pool),
+      totalOf,
+      wantedOf: (job) => wanted.get(keyOf(job)) ?? 0,
+    });
   }
   return divisions;
 }
@@ -192,6 +212,7 @@ const UNMODELLED: readonly ((scene: Scene, works: readonly Work[]) => boolean)[]
   ({ quotas }) =>
     quotas.some(({ guarantees, limits }) => Object.keys({ ...guarantees, ...limits }).length > 0),
   (scene) => scene.jobs.some((job) => job.update !== undefined || isSplit(scene, job)),
+  ({ jobs }) => jobs.some(({ gang, finished, instances }) => gang && finished > 0 && instances > 0),
   (scene) => scene.pods.some((pod) => ownerOf(scene, pod) === undefined),
   (_scene, works) => works.some(({ job }) => job.tier === 'production' && isFlexible(job)),
   // The rule leaves open which of two flexible classes with equal precedence is covered first.
@@ -243,4 +264,24 @@ export function smallCluster(
     isFlexible(job) &&
     owners.filter((other) => keyOf(other) === keyOf(job)).length > division.wantedOf(job);
   return owners.some(isMisplaced) ? undefined : { scene, entitled: division.entitled };
+}
+
+/** Whether the job may take a detour: its class stays within what all pools together entitle it to. */
+export function mayDetour({
+  scene: whole,
+  demandScene = whole,
+  job: { name },
+  records,
+}: Decision): boolean {
+  const scene = withUsablePools(whole);
+  const job = scene.jobs.find((candidate) => candidate.name === name);
+  const [division] = poolEntitlements(demandScene).values();
+  if (job === undefined || division === undefined || job.gang || !isFlexible(job)) return false;
+  const running = sum(scene.jobs, (other) =>
+    keyOf(other) === keyOf(job) ? activeTasks(scene, other).length : 0,
+  );
+  return (
+    running + records.filter(({ rule }) => rule.startsWith('Reclaim')).length <=
+    division.totalOf(job)
+  );
 }

@@ -17,13 +17,18 @@ export interface Contest {
   readonly resource: keyof Amounts;
 }
 
-/** Returns undefined if guarantees, production, taints or a second scarce resource have a say. */
-export function contestIn(whole: Scene, pool: string): Contest | undefined {
-  if ([...whole.quotas, ...quotasIn(whole.quotas, pool)].some(hasGuarantee)) return undefined;
+export function contestFor(whole: Scene, pool: string, resource: keyof Amounts): Contest {
   const scene = sceneOf(whole, pool);
   const rivals = scene.jobs.filter(
     (job) => job.usablePools?.includes(pool) || activeTasks(scene, job).length > 0,
   );
+  return { scene, rivals, resource };
+}
+
+/** Returns undefined if guarantees, production, taints or a second scarce resource have a say. */
+export function contestIn(whole: Scene, pool: string): Contest | undefined {
+  if ([...whole.quotas, ...quotasIn(whole.quotas, pool)].some(hasGuarantee)) return undefined;
+  const { scene, rivals } = contestFor(whole, pool, 'cpus');
   const capacity = capacityOf(scene);
   const part = ({ amounts }: SharedJob, name: keyof Amounts) =>
     (amounts[name] ?? 0) / capacity[name] || 0;

@@ -95,7 +95,10 @@ function leavesItsGang(facts: Facts, launched: PodRecord): boolean {
     .podsOf(launched.owner ?? '')
     .findLast((other) => other !== launched && instanceOf(other) === instanceOf(launched));
   if (old && stopIntent(old) === 'restart' && mayShareAPool(facts, old, launched)) return false;
-  const others = (readGang(facts, launched)?.members ?? []).filter(
+  const gang = readGang(facts, launched);
+  // Finished members end a gang. Source: docs/concepts/gangs.md, "Pools".
+  if (gang === undefined || gang.quorum <= (launched.kind === 'guest' ? 1 : 0)) return false;
+  const others = gang.members.filter(
     (member) =>
       member !== launched &&
       isActive(member) &&

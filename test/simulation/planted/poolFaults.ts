@@ -1,0 +1,88 @@
+/** The faults of pools, in the order of the rooms. The scenario `pools` catches them. */
+export const POOL_FAULTS = [
+  {
+    name: 'poolLimitsIgnored',
+    bug: 'the limits of a Quota for a pool have no effect',
+    file: 'allocator/poolRoles.ts',
+    text: 'return { ...role, guarantees, limits };',
+    replacement: 'return { ...role, guarantees, limits: {} };',
+  },
+  {
+    name: 'poolGuaranteesIgnored',
+    bug: 'the guarantees of a Quota for a pool have no effect',
+    file: 'allocator/poolRoles.ts',
+    text: 'return { ...role, guarantees, limits };',
+    replacement: 'return { ...role, guarantees: {}, limits };',
+  },
+  {
+    name: 'guestIsNotPinned',
+    bug: 'the release of a guest lets kube-scheduler bind it in any pool',
+    file: 'tasks/pin.ts',
+    text: 'hasAdmissionGate(current) ? termsOf(placed).pin : undefined',
+    replacement: 'undefined',
+  },
+  {
+    name: 'relabelIsMissed',
+    bug: 'a node stays in its pool when its labels change',
+    file: 'capacity/poolBook.ts',
+    text: 'poolForLabels(this.#objects, node.metadata.labels);',
+    replacement:
+      'poolForLabels(this.#objects, ((this.first ??= {})[node.metadata.name] ??= node.metadata.labels));',
+  },
+  {
+    name: 'deletedPoolStays',
+    bug: 'the nodes of a deleted Pool stay in it',
+    file: 'capacity/poolBook.ts',
+    text: 'if (equalJson(before, now)) return;',
+    replacement: 'if (now === undefined || equalJson(before, now)) return;',
+  },
+  {
+    name: 'demandCountsInEveryPool',
+    bug: 'a task that is entitled in another pool counts as demand in every pool',
+    file: 'sharing/pools/allotment.ts',
+    text: 'Math.max(0, count - elsewhere)',
+    replacement: 'count',
+  },
+  {
+    name: 'poolOrderIgnored',
+    bug: 'a task likes all its pools equally',
+    file: 'placement/poolSteps.ts',
+    text: 'constraints.find(({ isPoolList }) => isPoolList)?.values?.indexOf(pool.name) ?? pool.order',
+    replacement: '0',
+  },
+  {
+    name: 'sharesIgnorePools',
+    bug: 'entitlements are computed over the whole cluster',
+    file: 'scheduler/passes/shares.ts',
+    text: 'this.#routes = hasPools',
+    replacement: 'this.#routes = false',
+  },
+  {
+    name: 'fallbackIsImmediate',
+    bug: 'a task does not wait for the fallback time of a pool',
+    file: 'scheduler/queue/decidePoolWait.ts',
+    text: 'untilMs += fallbackMsOf(awaited);',
+    replacement: '',
+  },
+  {
+    name: 'fallbackNeverComes',
+    bug: 'the fallback time is read in the wrong unit, so later pools stay closed',
+    file: 'scheduler/queue/decidePoolWait.ts',
+    text: 'untilMs += fallbackMsOf(awaited);',
+    replacement: 'untilMs += 1000 * fallbackMsOf(awaited);',
+  },
+  {
+    name: 'poolListIgnored',
+    bug: "a job's own list of pools has no effect",
+    file: 'jobs/shared/groupOf.ts',
+    text: '[inPools(spec.pools)]',
+    replacement: '[]',
+  },
+  {
+    name: 'gangAcrossPools',
+    bug: 'the members of a gang start in any pool',
+    file: 'jobs/gang/gangPools.ts',
+    text: 'world.pools.size === 0 || needsSeveralPools(world, group)',
+    replacement: 'true',
+  },
+] as const;

@@ -1,0 +1,16 @@
+import { expect, test } from '@jest/globals';
+import { SCENARIOS } from '../scenarios.ts';
+
+/** These seeds have found faults. */
+const REGRESSIONS = [96_000_255, 96_000_554];
+const SEEDS = [...Array(40).keys(), ...REGRESSIONS];
+
+// `npm run sim -- --scenario pools --seed S` prints the story of a seed that fails.
+test(`quotas, shares and the order of pools hold in ${SEEDS.length} clusters`, async () => {
+  const failures: string[] = [];
+  for (const seed of SEEDS) {
+    const { violations } = await SCENARIOS.pools.run({ seed: String(seed) });
+    failures.push(...violations.map(({ message }) => `seed ${seed}: ${message}`));
+  }
+  expect(failures).toEqual([]);
+});
