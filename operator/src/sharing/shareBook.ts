@@ -5,6 +5,7 @@ import {
   type Resources,
   resources,
   subtract,
+  sumOf,
   times,
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
@@ -42,6 +43,7 @@ export class ShareBook {
   readonly #unread: Map<string, readonly CountedClass[]>;
   readonly #classes = new Map<string, Map<string, CountedClass>>();
   readonly #held = new Map<string, Resources>();
+  #heldByAll: Resources | undefined;
   readonly #fillings = new Map<string, { [cover in Cover]?: Filling }>();
   readonly #excesses = new Map<TaskClass, Excesses[]>();
   /** The keys of `#excesses`, by top-level role. */
@@ -81,6 +83,10 @@ export class ShareBook {
     for (const judged of this.#judgedUnder.get(topOf(role))?.splice(0) ?? [])
       this.#excesses.delete(judged);
     charge(this.#held, taskClass, by);
+    this.#heldByAll &&= (by > 0 ? add : subtract)(
+      this.#heldByAll,
+      times(taskClass.resources, Math.abs(by)),
+    );
     if (pools === undefined || this.misplacedOf(taskClass) === misplaced) return;
     const { held } = entryOf(this.#misplaced, pools.join(), () => ({ pools, held: new Map() }));
     charge(held, taskClass, this.misplacedOf(taskClass) - misplaced);
@@ -92,14 +98,17 @@ export class ShareBook {
     return belonging === undefined ? 0 : Math.max(0, this.countOf(taskClass) - belonging);
   }
 
-  /** Returns the tasks of a class in all pools, less its entry in `PoolShare.totals` if it has one. */
-  surplusOf(taskClass: TaskClass): number | undefined {
-    const entitled = this.scope?.totals.get(taskClass.key);
-    if (this.scope === undefined || entitled === undefined) return undefined;
-    return [...this.scope.cluster.pools.values()].reduce(
-      (sum, book) => sum + book.countOf(taskClass),
-      -entitled,
-    );
+  /** Returns the tasks of a flexible class in all pools, less the number that are entitled. */
+  surplusOf(taskClass: TaskClass): number {
+    let surplus = -(this.scope?.totals.get(taskClass.key) ?? 0);
+    for (const book of this.scope?.cluster.pools.values() ?? []) surplus += book.countOf(taskClass);
+    return surplus;
+  }
+
+  heldByAll(): Resources {
+    return (this.#heldByAll ??= sumOf(
+      Array.from(this.classes(), ({ resources: size, count }) => times(size, count)),
+    ));
   }
 
   /** Like `heldBy`, but without the misplaced tasks that can use a pool outside of `within`. */

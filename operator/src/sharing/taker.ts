@@ -1,6 +1,9 @@
-import { amountOf, isEmpty } from '../../../common/model/resources.ts';
+import { dominantShare } from '../../../common/model/dominantShare.ts';
+import { add, amountOf, isEmpty, subtract, times } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
+import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
+import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
 import { guaranteesOf, type Level, type ReclaimRule, readLevels } from './levels.ts';
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
@@ -53,7 +56,7 @@ export class Taker {
   ruleInOwnRole(victim: TaskClass): ReclaimRule | undefined {
     if (!this.#isMisplaced(victim) || victim.priority > this.#class.priority) return undefined;
     // The victim starts again elsewhere, so moving it helps only in the pool that it leaves.
-    if (this.#bookOf(victim) !== this.#book) return undefined;
+    if (this.#bookOf(victim) !== this.#book || !canMove(this.#book, victim)) return undefined;
     return this.levels.find(({ inOwnRole }) => inOwnRole)?.inOwnRole;
   }
 
@@ -65,8 +68,9 @@ export class Taker {
     const book = this.#book;
     if (victim.role === this.#class.role || this.ruleFor(victim) === undefined) return undefined;
     if (this.#isMisplaced(victim) || !this.isBorrowed(victim)) return undefined;
-    if ((book.surplusOf(this.#class) ?? 0) >= 0 || (book.surplusOf(victim) ?? 1) <= 0)
-      return undefined;
+    const mayDetour = ({ key }: TaskClass): boolean => book.scope?.mayDetour.has(key) === true;
+    if (!mayDetour(this.#class) || book.surplusOf(this.#class) >= 0) return undefined;
+    if (mayDetour(victim) && book.surplusOf(victim) <= 0) return undefined;
     const { isGuaranteedAnywhere, isEntitled, sharing } = this.levelTo(victim.role);
     if (isGuaranteedAnywhere) return 'ReclaimGuarantee';
     return isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
@@ -90,8 +94,9 @@ export class Taker {
     if (isGuaranteed) return this.#isBeyond(victim, 'guaranteed') ? 'ReclaimGuarantee' : undefined;
     if (!isEntitled || policy !== 'FairShare') return undefined;
     // Free room that is too scattered to use counts in entitlements, so it can hide all borrowing.
-    const isDue =
-      this.#isMisplaced(victim) || this.isBorrowed(victim) || this.#mayTakeForBaseShare(victim);
+    const isDue = this.#isMisplaced(victim)
+      ? canMove(this.#bookOf(victim), victim) || this.#staysAhead(victim)
+      : this.isBorrowed(victim) || this.#mayTakeForBaseShare(victim);
     return isDue && this.#isBeyond(victim, 'guaranteed') ? 'ReclaimFairShare' : undefined;
   }
 
@@ -101,8 +106,21 @@ export class Taker {
    * further victim, so it is a last resort.
    */
   isBorrowed(victim: TaskClass): boolean {
-    if (this.#isMisplaced(victim)) return leadsOutOf(victim.pools, this.#class.pools);
+    if (this.#isMisplaced(victim))
+      return leadsOutOf(victim.pools, this.#class.pools) && canMove(this.#bookOf(victim), victim);
     return this.#isBeyond(victim, 'entitled');
+  }
+
+  /** Whether the victim's branch keeps at least the weighted share that the instance's branch gets. */
+  #staysAhead(victim: TaskClass): boolean {
+    const book = this.#bookOf(victim);
+    const shareOf = (path: string, change: typeof add, { resources, minCount }: TaskClass) => {
+      const held = change(book.heldBy(path), times(resources, minCount));
+      const { weightMilli = 1000 } = guaranteedRoles(book.roles).specs.get(path) ?? {};
+      return dominantShare(held, book.entitlements.input.capacity).share / weightMilli;
+    };
+    const [own, other] = [this.levelTo(victim.role).branch, this.pathsTo(victim.role).at(-1)];
+    return shareOf(other as string, subtract, victim) >= shareOf(own, add, this.#class);
   }
 
   #mayTakeForBaseShare(victim: TaskClass): boolean {

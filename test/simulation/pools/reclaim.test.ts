@@ -156,6 +156,16 @@ test('a task takes a detour if it may not reclaim from the holders of its first 
   expect(world.outcome('x')).toEqual([{ dear: 1 }, 1]);
 });
 
+test('misplaced tasks that cannot move keep their weighted share', async () => {
+  const world = await World.with([12], 'Never');
+  world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });
+  for (const role of ['a/x', 'a/y']) world.role(role);
+  await world.add('b', 12, CHEAP);
+  await world.add('y', 4, { role: 'a/y' });
+  await world.add('x', 4, { ...DEAR, role: 'a/x' });
+  expect(world.outcome('x', 'y')).toEqual([{ dear: 2 }, { dear: 2 }, 2]);
+});
+
 test('a cluster guarantee follows a service that must spread over the pools', async () => {
   const world = await World.with([4], 'Guarantee');
   world.quota('a', { guarantees: { cpus: '4' } });

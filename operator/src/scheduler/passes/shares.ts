@@ -2,7 +2,12 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
-import { DEFAULT_POOL, poolOf, withoutPoolWait } from '../../../../common/model/pools.ts';
+import {
+  DEFAULT_POOL,
+  POOL_ATTRIBUTE,
+  poolOf,
+  withoutPoolWait,
+} from '../../../../common/model/pools.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { poolsAmong, poolsWithQuota } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
@@ -150,7 +155,7 @@ export class Shares {
     if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
     return wanted.map(({ group, tasks }) => ({
       ...classOf(group, group),
-      count: group === imagined?.group ? tasks : this.runnable(group, tasks),
+      count: group === imagined?.group ? tasks : this.runnable(unpinned(group), tasks),
       tolerations: group.placement?.tolerations ?? [],
       twin: group,
     }));
@@ -166,7 +171,10 @@ export class Shares {
         this.#decided?.result.get(DEFAULT_POOL.name)?.entitlements,
       );
       return new Map([
-        [DEFAULT_POOL.name, { entitlements, belonging: new Map(), totals: new Map() }],
+        [
+          DEFAULT_POOL.name,
+          { entitlements, belonging: new Map(), totals: new Map(), mayDetour: new Set<string>() },
+        ],
       ]);
     });
   }
@@ -280,6 +288,15 @@ function without(
     return gone === 0 ? taskClass : { ...taskClass, count: taskClass.count - gone };
   });
 }
+
+/** The demand of a gang must not depend on the pool in which it has started. */
+const unpinned = memoize((group: TaskGroup): TaskGroup => {
+  const constraints = group.constraints.filter(
+    ({ ofGang, attribute }) => !ofGang || attribute !== POOL_ATTRIBUTE,
+  );
+  if (group.gang === undefined || constraints.length === group.constraints.length) return group;
+  return { ...group, constraints, gang: { ...group.gang, choosesPool: true } };
+});
 
 const poolsByAgent = memoize(
   (agents: readonly AllocatorAgent[]) =>

@@ -194,7 +194,9 @@ describe('the proof of ADR 21, with pools', () => {
     const withCut = PATHS.filter((role) =>
       books.some((book) => book.entitlements.hasCutBase(role)),
     );
-    const totals = classes.map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks) ?? 0)}`);
+    const totals = classes
+      .filter(({ key }) => books[0]?.scope?.mayDetour.has(key))
+      .map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks) ?? 0)}`);
     return [
       partOf('guaranteed'),
       partOf('base'),

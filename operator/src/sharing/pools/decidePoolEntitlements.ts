@@ -24,11 +24,10 @@ export interface PoolShare {
    * pool have an entry. Further tasks that run here are *misplaced*.
    */
   readonly belonging: ReadonlyMap<string, number>;
-  /**
-   * How many tasks of a class are entitled in all pools together, by key. Only flexible classes with
-   * the highest priority of their role have an entry, because no priority can undo their detours.
-   */
+  /** How many tasks of each flexible class are entitled in all pools together, by key. */
   readonly totals: ReadonlyMap<string, number>;
+  /** The flexible classes with their role's highest priority. No priority can undo their detours. */
+  readonly mayDetour: ReadonlySet<string>;
 }
 
 /** The division of each pool, in the order of `PoolsInput.pools`. */
@@ -129,7 +128,7 @@ class Divider {
         for (const demand of this.#demandIn(pool))
           if (into.leftFor(demand, pool) < demand.count)
             belonging.set(demand.key, into.leftFor(demand, pool));
-        return [pool, { entitlements, belonging, totals }];
+        return [pool, { entitlements, belonging, ...totals }];
       }),
     );
   }
@@ -169,10 +168,17 @@ class Divider {
 }
 
 /** Input: `all` is sorted by `byRank`. */
-function totalsOf(all: readonly PoolDemand[], entitled: Allotment): PoolShare['totals'] {
+function totalsOf(
+  all: readonly PoolDemand[],
+  entitled: Allotment,
+): Pick<PoolShare, 'totals' | 'mayDetour'> {
   const preemptible = all.filter(({ tier }) => tier === 'preemptible');
   const highest = [...Map.groupBy(preemptible, ({ role }) => role).values()].flatMap((own) =>
     own.filter(({ priority, pools }) => pools !== undefined && priority === own[0]?.priority),
   );
-  return new Map(highest.map((demand) => [demand.key, entitled.total(demand)]));
+  const flexible = all.filter(({ pools }) => pools !== undefined);
+  return {
+    totals: new Map(flexible.map((demand) => [demand.key, entitled.total(demand)])),
+    mayDetour: new Set(highest.map(({ key }) => key)),
+  };
 }

@@ -1,0 +1,47 @@
+import { isEmpty, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { sharingAt } from '../allocator/sharingAt.ts';
+import { ownPath } from './decideEntitlements.ts';
+import { guaranteesOf } from './levels.ts';
+import type { ShareBook } from './shareBook.ts';
+import { countWithin, mapBound, type TaskClass } from './taskClasses.ts';
+
+/**
+ * Whether a misplaced task could start again in another pool than that of `book`, behind the
+ * entitled tasks of its class that wait already. A policy may protect all holders there.
+ * Does not: know disruption budgets, or how the room is scattered.
+ */
+export function canMove(book: ShareBook, taskClass: TaskClass): boolean {
+  const { role, resources, pools = [], minCount } = taskClass;
+  const places = pools
+    .map((pool) => book.scope?.cluster.in(pool) ?? book)
+    .filter((other) => other !== book)
+    .map((other) => obtainable(other, role))
+    .map((room) =>
+      countWithin(
+        resources,
+        mapBound(resources, (_size, name) => room[name] ?? 0),
+      ),
+    );
+  if (minCount > 1) return places.some((count) => count >= minCount);
+  return places.reduce((sum, count) => sum + count, 0) > Math.max(0, -book.surplusOf(taskClass));
+}
+
+/** Returns the free room of a pool, plus what is borrowed at the levels where the role reclaims. */
+function obtainable(book: ShareBook, role: string): Resources {
+  const { capacity } = book.entitlements.input;
+  const parts = [subtract(capacity, book.heldByAll())];
+  let hasGuarantee = false;
+  for (const branch of pathAndAncestors(ownPath(role))) {
+    const parent = parentPath(branch);
+    const { reclaim } = sharingAt(book.roles, parent);
+    hasGuarantee ||= !isEmpty(guaranteesOf(book.roles, branch));
+    if (reclaim === 'Never' || (reclaim === 'Guarantee' && !hasGuarantee)) continue;
+    const held = parent === undefined ? book.heldByAll() : book.heldBy(parent);
+    const entitled = parent === undefined ? capacity : book.entitlementOf(parent);
+    parts.push(
+      subtract(subtract(held, book.heldBy(branch)), subtract(entitled, book.entitlementOf(branch))),
+    );
+  }
+  return sumOf(parts);
+}
