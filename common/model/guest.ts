@@ -21,6 +21,7 @@ export const GUEST_SETTING = {
   gang: 'mezzo.dev/gang',
   gangSize: 'mezzo.dev/gang-size',
   gangTimeout: 'mezzo.dev/gang-timeout-seconds',
+  topologyKey: 'mezzo.dev/topology-key',
   children: 'mezzo.dev/children',
   childRequests: 'mezzo.dev/child-requests',
 } as const;
@@ -60,13 +61,32 @@ export interface OwnerQueue {
   readonly name?: string | undefined;
 }
 
+/** The members of a gang that have one purpose, such as its workers. */
+export interface GuestGangPart {
+  readonly name: string;
+  /** The number of members that the gang needs. Further Pods of the part are elastic. */
+  readonly minCount: number;
+  /** The Pod template, which gives the size and rules of a member that does not exist yet. */
+  readonly template: { readonly metadata?: object | undefined; readonly spec: object };
+  /** True if the owner creates these Pods only after other members have started. */
+  readonly startsLater?: boolean | undefined;
+}
+
 /** The Pods that a guest must start with. */
 export interface GuestGang {
-  /** The number of members, including the guest. */
+  /** The number of members, including the guest. With `parts`, the sum of their minimums. */
   readonly size: number;
   /** Set if the guest creates the other members itself: the resources of each. */
   readonly childResources?: Resources;
   readonly timeoutMs?: number;
+  /** If unset, any `size` Pods make up the gang. */
+  readonly parts?: readonly GuestGangPart[] | undefined;
+  /** The name of the guest's own part. */
+  readonly part?: string | undefined;
+  /** A node label. All members run on nodes that have the same value of it. */
+  readonly topologyKey?: string | undefined;
+  /** Like `topologyKey`, but it applies only if such nodes have free room. */
+  readonly preferredTopologyKey?: string | undefined;
 }
 
 /** The terms of a guest: a Pod that another controller created, and that a role pays for. */

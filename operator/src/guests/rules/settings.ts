@@ -58,6 +58,11 @@ const POOLS: Format<readonly string[]> = {
   expected: `up to ${MAX_POOLS} names of pools with commas between them, such as reserved,gpu/Tesla-T4`,
 };
 
+const LABEL_KEY: Format<string> = {
+  parse: (text) => /^([a-z\d.-]{1,253}\/)?[a-zA-Z\d]([\w.-]{0,61}[a-zA-Z\d])?$/.exec(text)?.[0],
+  expected: 'the key of a node label, such as topology.kubernetes.io/zone',
+};
+
 const MAX_QUOTED = 80;
 
 const KEYS: readonly string[] = Object.values(GUEST_SETTING);
@@ -90,6 +95,7 @@ export function readSettings(pod: Pod): Settings {
   const children = read(GUEST_SETTING.children, wholeNumber(1, MAX_GANG_SIZE - 1));
   const requests = read(GUEST_SETTING.childRequests, REQUESTS);
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
+  const topologyKey = read(GUEST_SETTING.topologyKey, LABEL_KEY);
   if (size !== undefined && children !== undefined)
     errors.push(`${GUEST_SETTING.gangSize} cannot be combined with ${GUEST_SETTING.children}`);
   if (requests !== undefined && children === undefined)
@@ -106,7 +112,7 @@ export function readSettings(pod: Pod): Settings {
     priority,
     pools,
     gangName: named ?? (children === undefined ? undefined : pod.metadata.name),
-    gang: members ? { ...members, ...timeout } : undefined,
+    gang: members ? { ...members, ...timeout, ...(topologyKey && { topologyKey }) } : undefined,
     error: errors[0],
   };
 }
