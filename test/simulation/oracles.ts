@@ -42,6 +42,7 @@ export const ORACLES = {
   due: 'an instance starts in time if room is free, owed to it or gathered for it',
   hopeless: 'an instance that cannot run delays no other, and holds nothing',
   gangs: 'a gang runs no instance or at least minCount',
+  moves: 'only a movable task moves, at no cost to its service, and for a task that then starts',
   pools: 'a task starts in the first of its pools that has room, and a gang in one pool',
   shares: 'each role gets its share of each pool, and its status shows that share',
   holds: 'every hold has an owner and an end, and survives a restart',

@@ -68,6 +68,7 @@ export class Stage {
     this.#config = { ...CONFIG, ...config };
     this.history = new History(clock, options);
     this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
+    this.#safety.books.facts.gangOwners.kinds = config.gangsOf ?? [];
     api.onCommit((commit) => {
       const lines = describeCommit(commit);
       if (lines.length > 0 || commit.ref.plural === PODS.plural)

@@ -61,6 +61,7 @@ export class GuestWorld {
   /** Builds the cluster without an operator. The default roles are `web` and `batch`. */
   constructor(plan: WorldPlan) {
     this.#plan = plan;
+    this.books.facts.gangOwners.kinds = plan.config?.gangsOf ?? [];
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
     watchGuestWrites(this.books, this.#forbid);

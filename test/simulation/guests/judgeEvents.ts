@@ -7,15 +7,18 @@ import type { Books } from '../safety/check.ts';
 import {
   type Amounts,
   copiesIn,
+  fitAll,
   isWithin,
   namesIn,
+  RESOURCES,
   type Resource,
   readAmounts,
+  readRequests,
   sum,
 } from '../safety/facts/amounts.ts';
-import { largest, waitersSince } from '../safety/facts/demand.ts';
+import { largest, neededMembers, waitersSince } from '../safety/facts/demand.ts';
 import { isReady } from '../safety/facts/facts.ts';
-import { type PodRecord, settingOf } from '../safety/facts/podRecord.ts';
+import type { PodRecord } from '../safety/facts/podRecord.ts';
 import { poolsNamedBy, type Quota, quotaIn } from '../safety/facts/quotaRules.ts';
 import { poolsWithin, totalOf } from '../safety/facts/reservations.ts';
 import type { Finding } from '../untidy/finding.ts';
@@ -40,8 +43,8 @@ interface Subject extends Books {
 const sizeOf = ({ status }: Node): Amounts => readAmounts(status?.allocatable);
 const isTooSmall = ({ guest }: Subject, node: Node): boolean =>
   copiesIn(sizeOf(node), guest.amounts) === 0;
-const gangSize = ({ guest: { pod } }: Subject): number =>
-  Number(settingOf(pod, 'gang-size') ?? 1) + Number(settingOf(pod, 'children') ?? 0);
+const gangSizes = ({ facts, guest }: Subject): readonly Amounts[] =>
+  neededMembers(facts, guest).map(readRequests);
 
 /** Returns the Pods that had a node in some state that the event can report. */
 const alivePods = ({ facts, sinceMs, untilMs }: Subject): readonly PodRecord[] =>
@@ -219,9 +222,8 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
       .flatMap(withItsPools)
       .flatMap(({ limits, tierLimits }) => [limits, tierLimits[subject.guest.tier] ?? {}])
       .some((limit) =>
-        namesIn(subject.guest.amounts).some(
-          (name) =>
-            gangSize(subject) * (subject.guest.amounts[name] ?? 0) > (limit[name] ?? Infinity),
+        RESOURCES.some(
+          (name) => sum(gangSizes(subject), (size) => size[name]) > (limit[name] ?? Infinity),
         ),
       ),
   GangTooLarge: (subject) => {
@@ -235,7 +237,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
     const isLargeEnough = ([pool, inPool]: [string | undefined, Node[]]): boolean =>
       pool !== undefined &&
       !limited.includes(pool) &&
-      sum(inPool, (node) => copiesIn(sizeOf(node), guest.amounts)) >= gangSize(subject);
+      fitAll(inPool.map(sizeOf), gangSizes(subject));
     return hasRules || ![...pools].some(isLargeEnough);
   },
   NamespaceNotAllowed: undefined,
@@ -265,10 +267,15 @@ export function judgeEvent(books: Books, object: KubeObject): readonly Finding[]
   const atMs = observedMs(books, object as StoredEvent);
   const [sinceMs, untilMs] = [atMs - facts.lagMs - REPORT_AGE_MS, atMs + facts.lagMs];
   const subject = { ...books, guest, sinceMs, untilMs };
+  // The members of a gang share one report, which may be about any of its parts.
+  const parts = [guest.amounts, ...gangSizes(subject)].map((amounts) => ({
+    ...subject,
+    guest: { ...guest, amounts },
+  }));
   const isFalse = (sentence: string): boolean =>
     SENTENCES.some(([pattern, test]) => {
       const [isMatch, ...details] = pattern.exec(sentence) ?? [];
-      return isMatch !== undefined && !test(subject, ...details);
+      return isMatch !== undefined && !parts.some((part) => test(part, ...details));
     });
   const wrong = REASONS[reason]?.(subject) === false ? [`${reason}: ${note}`] : [];
   return [...wrong, ...(reason === 'Pending' ? note.split('; ').filter(isFalse) : [])].map(

@@ -62,7 +62,7 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
 /** Whether a guest's gang has members that may need other nodes. kube-scheduler moves them. */
 function hasOwnRules(facts: Facts, record: PodRecord): boolean {
   if (record.kind === 'guest' && settingOf(record.pod, 'child-requests') !== undefined) return true;
-  if (record.kind !== 'guest' || settingOf(record.pod, 'gang-size') === undefined) return false;
+  if (record.kind !== 'guest' || readGang(facts, record) === undefined) return false;
   const rulesOf = ({ pod }: PodRecord) => JSON.stringify([pod.spec.nodeSelector, listedPools(pod)]);
   return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));
 }

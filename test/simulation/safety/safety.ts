@@ -12,6 +12,7 @@ import { Reservations } from './facts/reservations.ts';
 import { gangs } from './gangs.ts';
 import { instances } from './instances.ts';
 import { limits } from './limits.ts';
+import { moves } from './moves.ts';
 import { pools } from './pools.ts';
 import { successors } from './successors.ts';
 import { victims } from './victims.ts';
@@ -24,6 +25,7 @@ const CHECKS = {
   victim: victims,
   gangs,
   pools,
+  moves,
 } as const satisfies { readonly [Name in Oracle]?: (books: Books) => Check };
 
 export interface Safety {
@@ -72,6 +74,8 @@ export function watchSafety(
       if (changesUse(change)) review();
       return;
     }
+    facts.gangOwners.note(commit);
+    facts.moves.note(commit, facts.nowMs);
     const edit = facts.noteEdit(commit);
     if (edit === undefined) return;
     if (ref.plural === QUOTAS.plural) quotas.note(edit);

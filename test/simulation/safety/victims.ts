@@ -52,7 +52,7 @@ export const victims = (books: Books): Check => ({
   *onPod(change) {
     const { facts } = books;
     const victim = change.after;
-    if (!isStop(change) || stopIntent(victim) !== 'preempt') return;
+    if (!isStop(change) || stopIntent(victim) !== 'preempt' || facts.moveOf(victim)) return;
     if (!isEvicted(victim.pod) && !hasOwnBudget(facts, victim) && !isUnwanted(facts, victim))
       yield {
         kind: 'a victim is deleted instead of evicted',
@@ -72,8 +72,8 @@ export const victims = (books: Books): Check => ({
     if (frameworkRanks(facts).some(mayTake)) return;
     const waiters = waitersSince(facts, sinceMs).filter((waiter) => !isTooLarge(facts, waiter));
     const takers = waiters.filter(
-      ({ owner, ranks: own }) =>
-        (owner === undefined || owner !== victim.owner) && own.some(mayTake),
+      ({ owner, ranks: own, isMoving }) =>
+        !isMoving && (owner === undefined || owner !== victim.owner) && own.some(mayTake),
     );
     const occupants = facts
       .aliveSince(sinceMs)
@@ -115,8 +115,8 @@ const frameworkRanks = ({ api }: Facts): readonly Rank[] =>
 
 /** Whether the victim's gang was already below its minimum, so that its members must go too. */
 function followsItsGang(facts: Facts, victim: PodRecord): boolean {
-  const gang = readGang(facts, victim);
-  return gang !== undefined && gang.members.length + 1 < gang.quorum;
+  const gang = readGang(facts, victim, [victim]);
+  return gang !== undefined && gang.members.length < gang.quorum;
 }
 
 /**

@@ -50,6 +50,18 @@ export const copiesIn = (room: Amounts, size: Amounts): number =>
     Math.min(...namesIn(size).map((name) => Math.floor((room[name] ?? 0) / (size[name] ?? 1)))),
   );
 
+/** Whether tasks of these sizes fit if the largest is placed first. A cleverer order may fit more. */
+export function fitAll(rooms: readonly Amounts[], sizes: readonly Amounts[]): boolean {
+  const left = [...rooms];
+  return sizes
+    .toSorted((a, b) => (b.gpus ?? 0) - (a.gpus ?? 0) || (b.cpus ?? 0) - (a.cpus ?? 0))
+    .every((size) => {
+      const at = left.findIndex((room) => copiesIn(room, size) > 0);
+      if (at >= 0) left[at] = perResource((name) => (left[at]?.[name] ?? 0) - (size[name] ?? 0));
+      return at >= 0;
+    });
+}
+
 export const show = (name: Resource, amount: number): string =>
   name === 'mem' ? `${Math.round(amount / 2 ** 20)} MiB` : `${amount / 1000} ${name}`;
 

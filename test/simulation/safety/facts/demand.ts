@@ -10,6 +10,7 @@ import {
   settingOf,
   stopIntent,
   withPresentTerms,
+  writtenGangSize,
 } from './podRecord.ts';
 import type { Versions } from './versions.ts';
 
@@ -27,6 +28,8 @@ export interface Waiter {
   /** The size of an instance in each revision. */
   readonly sizes: readonly Amounts[];
   readonly isUpdating: boolean;
+  /** True for a moving task. Its new place is held, but it takes the room of no other task. */
+  readonly isMoving?: boolean;
   /** Whether constraints, a list of pools, affinity, host ports or volumes may keep it from a node that has room. */
   readonly hasRules: boolean;
   readonly createdMs: number;
@@ -57,7 +60,7 @@ export const outranks = (rank: Rank, other: Rank): boolean =>
     : rank.tier === 'production';
 
 const RULES =
-  /"((mezzo.dev\/)?pools|affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
+  /"((mezzo.dev\/)?pools|mezzo.dev\/topology-key|kueue.x-k8s.io\/podset-required-topology|affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
 const hasRules = (spec: object): boolean => RULES.test(JSON.stringify(spec));
 
 export const sizeOf = ({ spec }: JobObject): Amounts =>
@@ -119,6 +122,51 @@ function takersOf(facts: Facts, record: PodRecord, sinceMs: number): readonly Ra
   return ranksOf(facts, record, sinceMs).map((rank) => ({ ...rank, tier }));
 }
 
+/**
+ * Returns one Pod or template for each member that a guest's gang needs, or the guest alone. A member
+ * that does not exist and has no template is taken to be like the guest.
+ */
+export function neededMembers(
+  facts: Facts,
+  { pod, owner = '' }: PodRecord,
+): readonly Pod['spec'][] {
+  const size = writtenGangSize(pod);
+  const parts = size === undefined ? facts.gangOwners.membershipOf(pod)?.parts : undefined;
+  if (parts !== undefined)
+    return parts.flatMap(({ minCount, template }) =>
+      Array.from({ length: minCount }, () => template.spec),
+    );
+  const existing =
+    size === undefined
+      ? []
+      : facts.podsOf(owner).filter(({ stopped, endedMs }) => !stopped && endedMs === undefined);
+  const requests = settingOf(pod, 'child-requests')
+    ?.split(',')
+    .map((entry) => entry.split('='));
+  const resources = { requests: Object.fromEntries(requests ?? []) as Record<string, string> };
+  const child = requests ? { containers: [{ name: 'child', image: '', resources }] } : pod.spec;
+  return [
+    ...Array.from({ length: Number(size ?? 1) }, (_, at) => (existing[at]?.pod ?? pod).spec),
+    ...Array.from({ length: Number(settingOf(pod, 'children') ?? 0) }, () => child),
+  ];
+}
+
+const movingWaiters = (facts: Facts, sinceMs: number): readonly Waiter[] =>
+  facts.moves
+    .since(sinceMs)
+    .flatMap(({ tasks }) => tasks)
+    .flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [])
+    .map((record) => ({
+      owner: undefined,
+      count: 1,
+      ranks: ranksOf(facts, record, sinceMs),
+      sizes: [record.amounts],
+      isUpdating: true,
+      isMoving: true,
+      hasRules: true,
+      createdMs: record.createdMs,
+    }));
+
 function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
   const gated = facts.pods
     .filter(
@@ -131,13 +179,14 @@ function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
   return [...Map.groupBy(gated, (record) => record.owner ?? record).values()].map((records) => {
     const { pod, owner, createdMs } = records[0] as PodRecord;
     const children = Number(settingOf(pod, 'children') ?? 0);
+    const members = neededMembers(facts, records[0] as PodRecord);
     return {
       owner,
-      count: Math.max(records.length + children, Number(settingOf(pod, 'gang-size') ?? 0)),
+      count: Math.max(records.length + children, members.length),
       ranks: records.flatMap((record) => takersOf(facts, record, sinceMs)),
-      sizes: records.map(({ amounts }) => amounts),
+      sizes: [...records.map(({ amounts }) => amounts), ...members.map(readRequests)],
       isUpdating: false,
-      hasRules: hasRules([pod.spec, pod.metadata.labels, pod.metadata.annotations]),
+      hasRules: hasRules([pod.spec, members, pod.metadata.labels, pod.metadata.annotations]),
       createdMs,
     };
   });
@@ -147,4 +196,5 @@ function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
 export const waitersSince = (facts: Facts, sinceMs: number): readonly Waiter[] => [
   ...[...facts.jobs].flatMap(([owner, versions]) => jobWaiter(facts, owner, versions, sinceMs)),
   ...guestWaiters(facts, sinceMs),
+  ...movingWaiters(facts, sinceMs),
 ];

@@ -5,8 +5,10 @@ import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type JobObject, POOLS, type PoolObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
+import { GangOwners } from './gangOwners.ts';
+import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
-import { isOperator, nextRecord, type PodRecord } from './podRecord.ts';
+import { isOperator, nextRecord, type PodRecord, stopIntent } from './podRecord.ts';
 import { Versions } from './versions.ts';
 
 export interface Lag {
@@ -49,7 +51,7 @@ export const isReady = (node: Node | undefined): boolean =>
 export const isOpen = (node: Node | undefined): boolean =>
   isReady(node) && node?.spec?.unschedulable !== true && (node?.spec?.taints ?? []).length === 0;
 
-/** The history of the objects that the checks read. It holds no status of a Mezzo object. */
+/** The history of the objects that the checks read. Only `moves` comes from a status of Mezzo's. */
 export class Facts {
   readonly api: FakeApiServer;
   readonly lagMs: number;
@@ -58,6 +60,8 @@ export class Facts {
   readonly jobs = new Map<string, Versions<JobObject>>();
   /** The versions of the list of all Pools. */
   readonly pools = new Versions<readonly PoolObject[]>();
+  readonly gangOwners = new GangOwners();
+  readonly moves = new MoveClaims();
   readonly edits: Edit[] = [];
   /** When a Secret last changed, which begins a new update of the jobs that follow it. */
   secretChangedMs = 0;
@@ -107,6 +111,12 @@ export class Facts {
 
   recordOf({ metadata }: KubeObject): PodRecord | undefined {
     return this.#pods.get(metadata.uid);
+  }
+
+  /** Returns the move for which an operator has stopped a Pod. */
+  moveOf(record: PodRecord): MoveClaim | undefined {
+    const intent = record.kind === 'guest' ? 'preempt' : 'drain';
+    return stopIntent(record) === intent ? this.moves.of(record) : undefined;
   }
 
   /** The names of all Nodes that have existed. */
@@ -217,7 +227,8 @@ export class Facts {
     const pod = change.object as Pod;
     const { uid } = pod.metadata;
     const before = this.#pods.get(uid);
-    const write = { pod, by, atMs: this.nowMs, isRemoved: change.type === 'deleted' };
+    const gang = this.gangOwners.membershipOf(pod)?.key;
+    const write = { pod, gang, by, atMs: this.nowMs, isRemoved: change.type === 'deleted' };
     const after = nextRecord(this.api, before, write);
     this.#pods.set(uid, after);
     if (after.node !== '' && after.endedMs === undefined) this.#live.set(uid, after);

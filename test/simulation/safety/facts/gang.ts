@@ -1,5 +1,6 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
+import { sum } from './amounts.ts';
 import { countFinished } from './demand.ts';
 import type { Facts } from './facts.ts';
 import {
@@ -9,6 +10,7 @@ import {
   type PodRecord,
   settingOf,
   stopIntent,
+  writtenGangSize,
 } from './podRecord.ts';
 
 export interface Gang {
@@ -50,11 +52,28 @@ function mayEvictAll({ api }: Facts, members: readonly PodRecord[]): boolean {
   );
 }
 
-/** Returns the gang that a Pod belongs to, if any. */
-export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Gang | undefined {
+/** Returns the quorum of a gang with parts. A further member of one part makes up for none of another. */
+function quorumOfParts(facts: Facts, record: PodRecord, members: readonly PodRecord[]): number {
+  const { gangOwners } = facts;
+  const counts = (gangOwners.membershipOf(record.pod)?.parts ?? []).map(({ name, minCount }) => {
+    const isInPart = ({ pod }: PodRecord) => gangOwners.membershipOf(pod)?.part === name;
+    const finished = countFinished(facts.podsOf(record.owner ?? '').filter(isInPart));
+    return { needed: Math.max(0, minCount - finished), present: members.filter(isInPart).length };
+  });
+  const missing = sum(counts, ({ needed, present }) => Math.max(0, needed - present));
+  return missing > 0 ? members.length + missing : sum(counts, ({ needed }) => needed);
+}
+
+/** Returns the gang that a Pod belongs to, if any. The Pods in `stopping` count as members. */
+export function readGang(
+  facts: Facts,
+  member: PodRecord,
+  stopping: readonly PodRecord[] = [],
+): Gang | undefined {
+  const { pod, kind, owner = '' } = member;
   const job = facts.jobs.get(owner)?.latest;
-  const size = kind === 'guest' ? settingOf(pod, 'gang-size') : job?.spec.gang?.minCount;
-  if (size === undefined) return undefined;
+  const size = kind === 'guest' ? writtenGangSize(pod) : job?.spec.gang?.minCount;
+  if (size === undefined && facts.gangOwners.membershipOf(pod) === undefined) return undefined;
   const pods = facts.podsOf(owner);
   const isBeingReplaced = (record: PodRecord): boolean =>
     stopIntent(record) === 'restart' &&
@@ -64,9 +83,13 @@ export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Ga
       (isActive(record) &&
         !facts.isLost(record) &&
         !(kind === 'guest' && isUnschedulable(record))) ||
-      isBeingReplaced(record),
+      isBeingReplaced(record) ||
+      stopping.includes(record),
   );
-  const quorum = Number(size) - (job?.kind === 'ServiceJob' ? 0 : countFinished(pods));
+  const quorum =
+    size === undefined
+      ? quorumOfParts(facts, member, members)
+      : Number(size) - (job?.kind === 'ServiceJob' ? 0 : countFinished(pods));
   if (job === undefined)
     return {
       name: `the gang of ${pod.metadata.name}`,
@@ -83,6 +106,9 @@ export function readGang(facts: Facts, { pod, kind, owner = '' }: PodRecord): Ga
           .map((record) => Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record))),
       ),
       timeoutMs: 1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? 60),
+      topologyKey:
+        settingOf(pod, 'topology-key') ??
+        pod.metadata.annotations?.['kueue.x-k8s.io/podset-required-topology'],
     };
   const { timeoutSeconds = 300, topologyKey } = job.spec.gang ?? {};
   const name = `the gang ${job.metadata.name}`;

@@ -48,8 +48,17 @@ export interface PodRecord {
 export const settingOf = ({ metadata }: Pod, name: string): string | undefined =>
   metadata.labels?.[`mezzo.dev/${name}`] ?? metadata.annotations?.[`mezzo.dev/${name}`];
 
+/** Returns the size that a guest's own settings give its gang. Mezzo's setting wins over Kueue's. */
+export const writtenGangSize = (pod: Pod): string | undefined =>
+  settingOf(pod, 'gang-size') ?? pod.metadata.annotations?.['kueue.x-k8s.io/pod-group-total-count'];
+
 export const isActive = ({ node, stopped, endedMs }: PodRecord): boolean =>
   node !== '' && stopped === undefined && endedMs === undefined;
+
+export const isServing = (record: PodRecord | undefined): boolean =>
+  record !== undefined &&
+  isActive(record) &&
+  record.pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 
 /** Whether the task ran to its end without being stopped. */
 export const hasFinished = ({ pod, stopped }: PodRecord): boolean =>
@@ -90,10 +99,12 @@ function readTier(api: FakeApiServer, pod: Pod): string {
   return settingOf(pod, 'tier') ?? (pod.metadata.ownerReferences ? 'preemptible' : 'production');
 }
 
-function readOwner(pod: Pod): string | undefined {
+function readOwner(pod: Pod, gang: string | undefined): string | undefined {
   const { namespace, labels, ownerReferences } = pod.metadata;
   if (isMezzo(pod)) return labels?.[LABEL.jobUid];
-  const name = settingOf(pod, 'gang') ?? deploymentOf({ pod });
+  if (gang !== undefined && writtenGangSize(pod) === undefined) return gang;
+  const name =
+    settingOf(pod, 'gang') ?? labels?.['kueue.x-k8s.io/pod-group-name'] ?? deploymentOf({ pod });
   return name === undefined ? ownerReferences?.[0]?.uid : `${namespace}/${name}`;
 }
 
@@ -106,6 +117,8 @@ export function withPresentTerms(api: FakeApiServer, record: PodRecord): PodReco
 
 interface PodWrite extends Stamp {
   readonly pod: Pod;
+  /** The key of the gang that the Pod's owner defines. */
+  readonly gang: string | undefined;
   readonly isRemoved: boolean;
 }
 
@@ -119,7 +132,7 @@ function grewMsOf(old: PodRecord | undefined, amounts: Amounts, { atMs }: Stamp)
 export function nextRecord(
   api: FakeApiServer,
   old: PodRecord | undefined,
-  { pod, isRemoved, ...stamp }: PodWrite,
+  { pod, gang, isRemoved, ...stamp }: PodWrite,
 ): PodRecord {
   const { annotations = {}, deletionTimestamp } = pod.metadata;
   const role = isMezzo(pod) ? roleOf(pod) : guestRoleOf(api, pod);
@@ -135,7 +148,7 @@ export function nextRecord(
     pod,
     kind: isMezzo(pod) ? 'task' : kind,
     // A task loses its job's label when it leaves the job's Services.
-    owner: readOwner(pod) ?? old?.owner,
+    owner: readOwner(pod, gang) ?? old?.owner,
     role,
     tier: readTier(api, pod),
     amounts,

@@ -1,0 +1,157 @@
+import { podKey } from '../podFacts.ts';
+import { type Books, type Check, isStop } from './check.ts';
+import { type Facts, REACTION_MS } from './facts/facts.ts';
+import { readGang } from './facts/gang.ts';
+import type { MoveClaim } from './facts/moveClaims.ts';
+import {
+  instanceOf,
+  isActive,
+  isOperator,
+  isServing,
+  type PodRecord,
+  settingOf,
+} from './facts/podRecord.ts';
+
+const HOUR_MS = 3_600_000;
+/** The waiting task and the new tasks start within this time after the old ones have ended. */
+const PATIENCE_MS = 30_000;
+
+/** Whether a Pod is an instance of a service that keeps no state and needs no other instance. */
+function isPlainService(facts: Facts, record: PodRecord): boolean {
+  const { pod, kind, owner = '' } = record;
+  const isService =
+    kind === 'guest'
+      ? pod.spec.restartPolicy === 'Always' && pod.metadata.ownerReferences !== undefined
+      : facts.jobs.get(owner)?.since(0)[0]?.kind === 'ServiceJob';
+  const hasClaims = pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim) === true;
+  return isService && !hasClaims && readGang(facts, record) === undefined;
+}
+
+export function isMovable(facts: Facts, record: PodRecord): boolean {
+  const { pod, kind, owner = '' } = record;
+  const jobs = facts.jobs.get(owner)?.since(facts.nowMs - facts.lagMs - REACTION_MS) ?? [];
+  const settings =
+    kind === 'guest'
+      ? [settingOf(pod, 'movable')]
+      : jobs.map(({ spec }) => (spec as { movable?: boolean }).movable?.toString());
+  return settings.some((value) => (value ? value === 'true' : isPlainService(facts, record)));
+}
+
+/** Returns the task that has taken the place of a moved one. */
+function successorOf(facts: Facts, old: PodRecord): PodRecord | undefined {
+  const { tasks = [], openedMs = 0 } = facts.moveOf(old) ?? {};
+  const { instance, to } = tasks.find(({ uid }) => uid === old.pod.metadata.uid) ?? {};
+  const pods = facts.podsOf(old.owner ?? '').filter(({ node }) => node !== '');
+  const stoppedMs = old.stopped?.atMs ?? 0;
+  if (old.kind === 'guest') {
+    const later = pods.filter(({ placed }) => (placed?.atMs ?? 0) >= stoppedMs);
+    return later.find(({ node }) => node === to) ?? later[0];
+  }
+  return pods.find(
+    (other) =>
+      other !== old &&
+      other.createdMs >= openedMs &&
+      instanceOf(other) === String(instance) &&
+      (other.endedMs ?? Infinity) >= stoppedMs,
+  );
+}
+
+const movedSiblings = (facts: Facts, record: PodRecord): readonly PodRecord[] =>
+  facts.podsOf(record.owner ?? '').filter((other) => other !== record && facts.moveOf(other));
+
+/** The faults that show when the old task is stopped. */
+const FAULTS: readonly (readonly [string, (facts: Facts, old: PodRecord) => boolean])[] = [
+  ['a task moves that may not', (facts, old) => !isMovable(facts, old)],
+  [
+    'a task moves twice within an hour',
+    (facts, old) =>
+      movedSiblings(facts, old).some(
+        (other) =>
+          successorOf(facts, other) === old &&
+          facts.nowMs - (facts.moveOf(other)?.openedMs ?? 0) < HOUR_MS - REACTION_MS,
+      ),
+  ],
+  [
+    'a ServiceJob loses a ready instance to a move',
+    (facts, old) =>
+      old.kind === 'task' && isPlainService(facts, old) && !isServing(successorOf(facts, old)),
+  ],
+  [
+    'two Pods of one service move at the same time',
+    (facts, old) =>
+      old.kind === 'guest' &&
+      isPlainService(facts, old) &&
+      movedSiblings(facts, old).some((other) => {
+        const next = successorOf(facts, other);
+        return next === undefined || (isActive(next) && !isServing(next));
+      }),
+  ],
+];
+
+const stoppedBy = (facts: Facts, claim: MoveClaim): readonly PodRecord[] =>
+  facts.pods.filter((record) => facts.moveOf(record) === claim);
+
+function hasWaiterStarted(facts: Facts, claim: MoveClaim): boolean {
+  const { waiter, openedMs } = claim;
+  const moved = stoppedBy(facts, claim).map(({ owner }) => owner);
+  return facts.pods.some(
+    ({ kind, owner, placed }) =>
+      (placed?.atMs ?? -1) >= openedMs &&
+      (waiter.kind === 'PodSet'
+        ? kind === 'guest' && !moved.includes(owner)
+        : owner === waiter.metadata.uid),
+  );
+}
+
+/** Whether a user, another scheduler or a Pod that fails has changed what the move was planned on. */
+function isDisturbed(facts: Facts, claim: MoveClaim): boolean {
+  const moved = stoppedBy(facts, claim);
+  const firstMs = Math.min(...moved.map(({ stopped }) => stopped?.atMs ?? 0));
+  const sinceMs = firstMs - facts.lagMs - REACTION_MS;
+  const isUnready = (old: PodRecord) => successorOf(facts, old)?.pod.status?.phase === 'Pending';
+  return (
+    facts.edits.some(({ atMs, type }) => atMs >= sinceMs && type !== 'added') ||
+    (moved.length < claim.tasks.length && moved.some(isUnready)) ||
+    facts.pods
+      .flatMap(({ placed, stopped }) => [placed, stopped])
+      .some((write) => write !== undefined && write.atMs >= sinceMs && !isOperator(write.by))
+  );
+}
+
+/**
+ * Only a movable task moves, at most once an hour, and a service keeps its ready instances. The
+ * waiting task then starts, and so does the moved one.
+ */
+export function moves({ facts }: Books): Check {
+  const unfinished = new Set<MoveClaim>();
+  return {
+    *onPod(change) {
+      const old = change.after;
+      const claim = isStop(change) ? facts.moveOf(old) : undefined;
+      if (claim === undefined) return;
+      unfinished.add(claim);
+      for (const [kind, applies] of FAULTS)
+        if (applies(facts, old))
+          yield { kind, message: `${kind}: ${podKey(old.pod)} at ${facts.nowMs / 1000} s` };
+    },
+
+    *overdue() {
+      for (const claim of unfinished) {
+        const moved = stoppedBy(facts, claim);
+        const kinds = [
+          ...(hasWaiterStarted(facts, claim) ? [] : ['a move lets no waiting task start']),
+          ...(moved.every((old) => successorOf(facts, old)) ? [] : ['a moved task gets no place']),
+        ];
+        const isStuck = moved.some((old) => facts.stuckMs(old) < facts.nowMs);
+        if (kinds.length === 0 || isStuck) unfinished.delete(claim);
+        const endMs = Math.max(...moved.map(({ endedMs = Infinity }) => endedMs));
+        if (!facts.hasHad(PATIENCE_MS, endMs) || !unfinished.delete(claim)) continue;
+        if (isDisturbed(facts, claim)) continue;
+        const subject = `${moved.map(({ pod }) => podKey(pod)).join(', ')} moved for ${claim.waiter.metadata.name}`;
+        for (const kind of kinds) yield { kind, message: `${kind}: ${subject}` };
+      }
+    },
+
+    isWaiting: () => unfinished.size > 0,
+  };
+}
