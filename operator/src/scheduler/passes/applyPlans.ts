@@ -35,7 +35,13 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly rescind: (offers: readonly OfferId[]) => void;
   readonly scheduler: Pick<
     WorkloadScheduler,
-    'waiting' | 'nudge' | 'poolWaits' | 'plannedSuccessors' | 'admittedCount' | 'rejectionOf'
+    | 'waiting'
+    | 'nudge'
+    | 'nextInLine'
+    | 'poolWaits'
+    | 'plannedSuccessors'
+    | 'admittedCount'
+    | 'rejectionOf'
   >;
   readonly refusedEvictions: RefusedEvictions;
   readonly obstacles: Obstacles;

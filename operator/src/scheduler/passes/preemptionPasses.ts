@@ -118,6 +118,7 @@ export class PreemptionPasses {
       this.#errors.push(...(await this.#holdChecks.run(pass, version)));
       if (pass.isSliceOver) await pass.yield();
       await pass.run(this.#findHopeless(pass, version));
+      this.#noteHolds();
       await this.#holdComingRoom(pass, version);
       await this.#decide(pass, version);
       await this.#tolerate(this.#gathering.begin(pass, version));
@@ -125,6 +126,7 @@ export class PreemptionPasses {
     } else {
       this.#contenders([]);
       holds.judge([]);
+      scheduler.nextInLine.set([]);
     }
     this.#publishOutcomes();
     const errors = this.#errors.splice(0);
@@ -264,6 +266,10 @@ export class PreemptionPasses {
     return contender.tasks[0].group.tier === 'production' && noPlan === undefined;
   }
 
+  #noteHolds(): void {
+    this.#tools.scheduler.nextInLine.noteHolds(() => this.#tools.holds.list());
+  }
+
   #noteTurn({ queues }: Contender): void {
     for (const queue of queues) this.#turns.set(queue, this.#pass);
   }
@@ -278,7 +284,7 @@ export class PreemptionPasses {
 
   async #takeTurn(pass: Pass, next: Contender, version: number): Promise<void> {
     const contender = pass.latest(next);
-    if (contender === undefined) return;
+    if (!contender || this.#tools.scheduler.nextInLine.delays(contender.tasks[0].group)) return;
     const pause = this.#notePause(contender);
     // A pause protects victims. A gang needs its turn to start even in free room.
     if (pause !== undefined && contender.tasks[0].group.gang === undefined) return;
@@ -387,6 +393,7 @@ export class PreemptionPasses {
     if (due.length === 0) return !turn.hasChangedState && useless.length === 0;
     const apply = turn.isWhole ? applyWhole : applyPlans;
     const refusal = await this.#tolerate(apply(this.#tools, due, state));
+    if (turn.isWhole) this.#noteHolds();
     if (refusal !== undefined)
       this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
     return false;

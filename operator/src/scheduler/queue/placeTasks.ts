@@ -10,6 +10,7 @@ import { Matcher, type MatchInput, type Miss, type Placement } from '../../place
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import type { Demand } from '../workload.ts';
 import type { Line, Lines } from './lines.ts';
+import type { NextInLine } from './nextInLine.ts';
 import { type Cursor, PoolQueues } from './poolQueues.ts';
 
 /** A round cannot pause, so it ends after placing this many tasks, or reading this many agents. */
@@ -25,6 +26,7 @@ export interface PlaceInput
   /** The number of launches that may begin. */
   readonly capacity: number;
   readonly jobShares: JobShares;
+  readonly nextInLine?: NextInLine;
 }
 
 interface Placed {
@@ -176,6 +178,7 @@ class Placing {
     const wasStarting = this.#starting.delete(line);
     this.#tries += 1;
     if (this.#isRepeat(line) && this.#rescanned >= MAX_PER_ROUND.agents) return false;
+    if (this.#input.nextInLine?.delays(line.group)) return false;
     const turnIn = [...hadTurnIn, pool];
     const result = this.#try(line, line.demands[at] as Demand, turnIn);
     const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
@@ -207,6 +210,7 @@ class Placing {
     if (found.kind === 'elsewhere') line.pool = found.pool;
     else {
       this.#placed.set(demand, found);
+      this.#input.nextInLine?.notePlaced(task.group);
       this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
     }
     return found.kind;

@@ -37,6 +37,7 @@ import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { isLaunched } from './isLaunched.ts';
 import { Launches, type LaunchOptions } from './launches.ts';
 import type { Line } from './lines.ts';
+import { NextInLine } from './nextInLine.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
@@ -56,6 +57,7 @@ export interface WorkloadScheduler {
   waiting(): readonly PendingTask[];
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
+  readonly nextInLine: NextInLine;
   /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
   /** The successors that have planned room but no hold yet. */
@@ -114,6 +116,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
   readonly plannedSuccessors: PlannedSuccessors;
   readonly poolWaits: PoolWaits;
+  readonly nextInLine: NextInLine;
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
@@ -135,6 +138,16 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       onBackOffEnd: () => options.loop.trigger(),
     });
     this.#launches = new Launches(options);
+    this.nextInLine = new NextInLine({
+      ...options,
+      isRunning: (uid) =>
+        gatherJobAgents(
+          options.world,
+          this.#launches.inFlight,
+          options.clock.nowMs(),
+        ).hasStayingTask(uid),
+      onChangeoverEnd: () => options.loop.trigger(),
+    });
     this.#admission = new AdmissionCheck(options);
     wakeOnRuleChanges(options.world, this.#queue.lines);
     options.loop.serve(this);
@@ -191,11 +204,12 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
 
   wake(news: LedgerNews): void {
     this.#queue.reviewPoolWaits(news.holds);
+    this.nextInLine.noteHolds(() => [...news.holds.values()].flat());
     this.#queue.lines.wakeOn(news, this.#options.clock.monotonicMs());
   }
 
   hasWork(cycle: number): boolean {
-    return this.#linesToTry(cycle).length > 0;
+    return this.#linesToTry(cycle).some(({ group }) => !this.nextInLine.delays(group));
   }
 
   place(round: Round): boolean {
@@ -208,6 +222,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       toTry: this.#linesToTry(round.cycle),
       isReady: this.#queue.isReady(),
       capacity,
+      nextInLine: this.nextInLine,
       jobShares: gatherJobShares(this.#options, inFlight),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),

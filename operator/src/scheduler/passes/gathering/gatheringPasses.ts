@@ -9,6 +9,7 @@ import { isOvertaken } from '../../../placement/gathering/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
+import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
@@ -21,8 +22,6 @@ import { PoolQueues, type Scope } from './poolQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
 import { endsIn, START_MARGIN_MS } from './runTimes.ts';
 
-/** How long an instance waits before room is gathered for it. */
-const GATHER_AFTER_MS = 30_000;
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
 /** Maximum number of `Forecast.visits` that one pass spends on choosing agents for gathering. */
@@ -61,6 +60,8 @@ export class GatheringPasses {
   /** When each waiting workload last searched for agents, and the cluster version at that time. */
   #searches = new Map<string, { readonly version: number; readonly atMs: number }>();
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
+  /** The cluster version and the number of waiting groups when `NextInLine` got its lineups. */
+  #linedUp = '';
 
   constructor(tools: PlanTools) {
     this.#tools = tools;
@@ -97,16 +98,37 @@ export class GatheringPasses {
     return changes.length === 0;
   }
 
+  /** Begins to gather room for at most one group, and updates `NextInLine`. */
+  async begin(pass: Pass, version: number): Promise<void> {
+    const { scheduler, holds, shares } = this.#tools;
+    const due = scheduler.nextInLine.due();
+    for (const { waiting } of due) {
+      this.#searches.delete(waiting[0]?.group.jobKey ?? '');
+      // The gatherer may have started during this pass.
+      pass.dropState();
+      pass.dropContenders();
+    }
+    const unserved = await this.#search(pass, version);
+    for (const { gatherer, waiting } of due)
+      if (!unserved.some(({ tasks }) => tasks[0].group.jobKey === waiting[0]?.group.jobKey))
+        scheduler.nextInLine.end(gatherer);
+    const seen = `${version} ${pass.contenders().length}`;
+    if (holds.gathered.isEmpty) scheduler.nextInLine.set([]);
+    else if (seen !== this.#linedUp)
+      scheduler.nextInLine.set(new PoolQueues(pass, shares).lineups());
+    this.#linedUp = seen;
+  }
+
   /**
    * Searches for agents for each waiting task group in turn. Begins to gather room for the first
-   * group that finds suitable agents, and then returns.
+   * group that finds suitable agents, and then returns the groups that had no turn.
    */
-  async begin(pass: Pass, version: number): Promise<void> {
+  async #search(pass: Pass, version: number): Promise<readonly Contender[]> {
     const { clock, workloads, obstacles, index, shares } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
-    if (due.length === 0) return;
+    if (due.length === 0) return [];
     const queues = new PoolQueues(pass, shares);
     const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
@@ -115,15 +137,18 @@ export class GatheringPasses {
       index,
       (task) => task.deleting || task.pod.guest !== undefined || endOf(task) !== undefined,
     );
-    for (const next of queues.inTurn(due)) {
+    const turns = queues.inTurn(due);
+    for (const [at, next] of turns.entries()) {
       const { group } = next.tasks[0];
-      if (pass.visits >= maxVisits) return;
+      if (pass.visits >= maxVisits) return turns.slice(at);
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
       if (obstacles.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
       const searches = this.#searchesFor(pass.state(), next, { queues, endOf, nowMs });
-      if (searches.length > 0 && (await this.#tryToGather(pass, next, searches))) return;
+      if (searches.length > 0 && (await this.#tryToGather(pass, next, searches)))
+        return turns.slice(at + 1);
     }
+    return [];
   }
 
   /** Returns a search for each pool in which the group is first in line, or is starving. */
@@ -179,7 +204,7 @@ export class GatheringPasses {
    * `#searches` that are no longer needed.
    */
   #due(contenders: readonly Contender[], version: number): Contender[] {
-    const { clock, workloads, holds, shares } = this.#tools;
+    const { clock, workloads, holds, shares, scheduler } = this.#tools;
     const nowMs = clock.nowMs();
     for (const [key, { untilMs }] of this.#avoided) if (untilMs <= nowMs) this.#avoided.delete(key);
     const served = new Set([
@@ -190,6 +215,7 @@ export class GatheringPasses {
     this.#searches = new Map();
     return contenders.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
       if (nowMs - sinceMs < GATHER_AFTER_MS || served.has(group.jobKey)) return false;
+      if (scheduler.nextInLine.delays(group)) return false;
       const last = searches.get(group.jobKey);
       if (last !== undefined) this.#searches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;

@@ -1,7 +1,8 @@
-import { type TaskGroup, TIER_RANK } from '../../../../../common/model/job.ts';
+import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../../../common/model/job.ts';
 import { memoize } from '../../../../../common/model/memo.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { poolSteps } from '../../../placement/poolSteps.ts';
+import type { Lineup } from '../../queue/nextInLine.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
@@ -10,6 +11,9 @@ import { isForming } from './choosePlaces.ts';
 
 /** A pool. Undefined stands for all agents: in a cluster of one pool, or for a gang that spans pools. */
 export type Scope = string | undefined;
+
+/** Maximum number of workloads in a `Lineup`. */
+const MAX_LINEUP = 64;
 
 /** The order in which the waiting groups of one pass may gather room. Each pool has its own queue. */
 export class PoolQueues {
@@ -49,17 +53,44 @@ export class PoolQueues {
 
   /** True if the group is first in line for the pool, and its workload runs no tasks. */
   isFirst(group: TaskGroup, pool: Scope): boolean {
-    if (!this.#firsts.has(pool)) this.#firsts.set(pool, this.#firstIn(pool));
+    if (!this.#firsts.has(pool)) this.#firsts.set(pool, this.#lineIn(pool).next().value?.group);
     return this.#firsts.get(pool) === group;
   }
 
-  #firstIn(pool: Scope): TaskGroup | undefined {
+  /** Returns a lineup for the oldest gatherer of each pool that runs no task and has a start time. */
+  lineups(): readonly Lineup[] {
+    const [{ gathered, forecast, order }, shares] = [this.#pass.state(), this.#shares];
+    const timed = gathered.gatherers.filter(
+      ({ record, workload }) => record.startsBy && forecast.stayingOf(workload.uid).length === 0,
+    );
+    const oldest = new Map(timed.toReversed().map((gatherer) => [gatherer.pool, gatherer]));
+    return Array.from(oldest, ([pool, { workload, places }]) => {
+      const members = places
+        .flatMap(({ hold }) => forecast.tasksOn(hold.agent))
+        .filter((task) => order.standingOf(task).gang);
+      const scope = forecast.pools.length < 2 ? undefined : pool;
+      return {
+        gatherer: workload.key,
+        gangs: new Set(members.map(({ jobUid }) => jobUid)),
+        waiting: [...this.#lineIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
+        mayUsePool: (group) => scope === undefined || shares.now().poolsOf(group).includes(scope),
+      };
+    });
+  }
+
+  /** Yields the first task of each group in turn, and stops at a workload that runs tasks. */
+  *#lineIn(pool: Scope): Generator<PendingTask, undefined> {
     const state = this.#pass.state();
     const mayUse = ({ tasks: [{ group }], tasks }: Contender): boolean =>
       (pool === undefined || this.scopesOf(group).some((scope) => (scope ?? pool) === pool)) &&
       this.#shares.runnable(group, tasks.length) > 0;
-    const first = this.#contenders.toSorted(byTurn(state, pool)).find(mayUse)?.tasks[0].group;
-    return first && state.forecast.stayingOf(first.jobUid).length === 0 ? first : undefined;
+    let count = 0;
+    for (const contender of this.#contenders.toSorted(byTurn(state, pool))) {
+      if (!mayUse(contender)) continue;
+      const [task] = contender.tasks;
+      if (++count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
+      yield task;
+    }
   }
 }
 

@@ -1,0 +1,152 @@
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Hold } from '../../capacity/hold.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import { ruleFor } from '../../placement/preemption/rules.ts';
+import type { World } from '../../runtime/world.ts';
+import type { Workloads } from '../workload.ts';
+
+/** How long an instance waits before room is gathered for it. */
+export const GATHER_AFTER_MS = 30_000;
+/** A changeover ends after this time, even if the gatherer has not started. */
+const MAX_CHANGEOVER_MS = 10_000;
+/** The members of a gang usually end within this time of each other. */
+const GANG_END_MS = 3_000;
+
+/** A workload that gathers room, and the workloads that wait for the same pool. */
+export interface Lineup {
+  /** The `Workload.key` of the gatherer. */
+  readonly gatherer: string;
+  /** The first task of each other workload, in the order of their turns. */
+  readonly waiting: readonly PendingTask[];
+  /** The uids of the gangs that run on the gatherer's agents. */
+  readonly gangs: ReadonlySet<string | undefined>;
+  readonly mayUsePool: (group: TaskGroup) => boolean;
+}
+
+interface Entry extends Lineup {
+  waiting: readonly PendingTask[];
+  /** The end of the changeover. It is set once the gatherer has its room. */
+  untilMs?: number;
+  hasStarted?: boolean;
+  /** For each of `gangs` that has begun to end, when the rest of it should have ended. */
+  readonly gangEndsMs: Map<string | undefined, number>;
+}
+
+interface Options {
+  readonly world: Pick<World, 'pods'>;
+  readonly clock: Clock;
+  readonly workloads: Workloads;
+  readonly isRunning: (jobUid: string) => boolean;
+  readonly onChangeoverEnd: () => void;
+}
+
+/**
+ * Keeps younger jobs from overtaking the next in line. That workload can gather room only in a pass
+ * after the gatherer ahead of it has started, and free room would be gone by then. So younger jobs
+ * wait during the *changeover*: from when the gatherer has its room until that pass.
+ *
+ * Source: EASY backfilling, which reserves room for the new head of the queue before it backfills.
+ */
+export class NextInLine {
+  readonly #options: Options;
+  readonly #entries = new Map<string, Entry>();
+  #holds: ReadonlyMap<string, readonly Hold[]> = new Map();
+
+  constructor(options: Options) {
+    this.#options = options;
+    options.world.pods.track((before, after) => {
+      const task = before && this.#entries.size > 0 ? liveTaskOf(before) : undefined;
+      if (task && !(after && liveTaskOf(after))) this.#noteEnd(task.jobUid);
+    });
+  }
+
+  /** Replaces the lineups. A changeover goes on, and one that has timed out is not repeated. */
+  set(lineups: readonly Lineup[]): void {
+    for (const [key, entry] of this.#entries) {
+      const isListed = lineups.some(({ gatherer }) => gatherer === key);
+      if (!isListed && !this.#isChanging(entry)) this.end(key);
+    }
+    for (const lineup of lineups)
+      this.#entries.set(lineup.gatherer, {
+        gangEndsMs: new Map(),
+        ...this.#entries.get(lineup.gatherer),
+        ...lineup,
+      });
+  }
+
+  /** Begins the changeover of each gatherer whose holds are complete. */
+  noteHolds(read: () => readonly Hold[]): void {
+    if (this.#entries.size === 0) return;
+    this.#holds = Map.groupBy(read(), ({ jobKey }) => jobKey);
+    // A growing hold takes its Pod slot once it covers the whole instance.
+    for (const [key, entry] of this.#entries)
+      if (this.#holds.get(key)?.every(({ podSlots }) => podSlots > 0)) this.#begin(entry);
+  }
+
+  notePlaced({ jobKey }: TaskGroup): void {
+    for (const entry of this.#entries.values()) {
+      entry.waiting = entry.waiting.filter(({ group }) => group.jobKey !== jobKey);
+      if (entry.gatherer !== jobKey) continue;
+      entry.hasStarted = true;
+      this.#begin(entry);
+    }
+  }
+
+  /** True if the group must wait for the end of a changeover. */
+  delays(group: TaskGroup): boolean {
+    for (const entry of this.#entries.values())
+      if (this.#isChanging(entry) && this.#isBehindNext(group, entry)) return true;
+    return false;
+  }
+
+  /** Returns the lineups whose next workload can search now. Call `end` after its search. */
+  due(): readonly Lineup[] {
+    return [...this.#entries.values()].filter(
+      ({ hasStarted, gatherer, waiting: [next] }) =>
+        hasStarted &&
+        [gatherer, next?.group.jobKey].every((key) => this.#phaseOf(key) !== 'Starting'),
+    );
+  }
+
+  end(gatherer: string): void {
+    if (this.#entries.get(gatherer)?.untilMs !== undefined) this.#options.onChangeoverEnd();
+    this.#entries.delete(gatherer);
+  }
+
+  /** A gang may free other agents a moment before it frees the agents of the gatherer. */
+  #noteEnd(jobUid: string | undefined): void {
+    for (const { gangs, gangEndsMs } of this.#entries.values())
+      if (gangs.has(jobUid) && !gangEndsMs.has(jobUid))
+        gangEndsMs.set(jobUid, this.#options.clock.monotonicMs() + GANG_END_MS);
+  }
+
+  #begin(entry: Entry): void {
+    entry.untilMs ??= this.#options.clock.monotonicMs() + MAX_CHANGEOVER_MS;
+  }
+
+  #isChanging({ untilMs = 0, gangEndsMs }: Entry): boolean {
+    return this.#options.clock.monotonicMs() < Math.max(untilMs, ...gangEndsMs.values());
+  }
+
+  #phaseOf(key: string | undefined) {
+    return key && this.#options.workloads.get(key)?.records.gathering?.phase;
+  }
+
+  #isBehindNext(group: TaskGroup, { gatherer, waiting: [next], mayUsePool }: Entry): boolean {
+    const { clock, workloads, isRunning } = this.#options;
+    const own = workloads.get(group.jobKey);
+    if (next === undefined || own === undefined || group.tier === 'revocable') return false;
+    const nextKey = next.group.jobKey;
+    if ([gatherer, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
+    const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
+    return (
+      clock.nowMs() - next.sinceMs >= GATHER_AFTER_MS &&
+      this.#phaseOf(nextKey) !== 'Gathering' &&
+      (own.createdAtMs ?? 0) >= (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs) &&
+      ruleFor(group, next.group) === undefined &&
+      !(mustStayUp && isRunning(own.uid)) &&
+      mayUsePool(group)
+    );
+  }
+}

@@ -1,0 +1,40 @@
+import { expect, test } from '@jest/globals';
+import { queueUp, timedJob } from '../../../bench/fairness/packingRows.ts';
+import { Trial } from '../../../bench/fairness/trial.ts';
+
+const [SMALL, GANG] = [timedJob('small', 1, 60), timedJob('gang', 4, 10)];
+const LONG = timedJob('long', 1, 600);
+
+test.each([
+  { name: 'a younger gang', jobs: [SMALL, GANG, timedJob('long', 2, 600)] },
+  { name: 'a younger task', jobs: [SMALL, GANG, LONG] },
+  { name: 'a younger task when another gang starts', jobs: [timedJob('pair', 2, 60), GANG, LONG] },
+  {
+    name: 'a younger task when two jobs start',
+    jobs: [SMALL, timedJob('other', 1, 60), GANG, LONG],
+  },
+])('a waiting gang is not overtaken by $name', async ({ jobs }) => {
+  const trial = new Trial();
+  await queueUp(trial, jobs);
+  await trial.play([], 150);
+  expect([...new Set(trial.starts)]).toEqual(['first', ...jobs.map(({ name }) => name)]);
+  trial.close([]);
+});
+
+test('a short job uses the room that is held for the next in line within seconds', async () => {
+  const trial = new Trial();
+  await queueUp(trial, [SMALL, GANG, LONG, timedJob('short', 3, 10, false)]);
+  await trial.until(() => trial.started('small') === 1);
+  await trial.play([], 4);
+  expect([trial.started('short'), trial.started('long')]).toEqual([3, 0]);
+  trial.close([]);
+});
+
+test('jobs that all fit start without a pause', async () => {
+  const trial = new Trial();
+  await queueUp(trial, [SMALL, timedJob('other', 1, 60), LONG]);
+  await trial.clock.runUntil(() => trial.running('first') === 0, 90_000);
+  await trial.play([], 0.2);
+  expect(trial.started('long')).toBe(1);
+  trial.close([]);
+});
