@@ -155,6 +155,9 @@ guests:
   # Pods get no gate. never: no watchdog runs, gated Pods wait, and while the webhook does not answer, new Pods are refused.
   # Either way the gate lapses when the release's namespace is deleted.
   releaseAfterSeconds: 300
+  # Kinds whose Pods start as gangs without any label: JobSet, LeaderWorkerSet, RayCluster (with RayJob), PyTorchJob, MPIJob.
+  # The operator may then read these objects.
+  gangsOf: []
   webhook:
     # Port of the operator's Pods. It has the kubelet's number, which firewalls usually leave open for the API server.
     port: 10250

@@ -55,10 +55,30 @@ export interface GuestOwner {
 /** The owner of all Pods of a namespace that have no controller. */
 export const UNOWNED: GuestOwner = { kind: 'Pod', name: 'unowned' };
 
-/** The queue that the owner of a guest names in Kueue's label. */
-export interface OwnerQueue {
-  readonly isRead: boolean;
-  readonly name?: string | undefined;
+/** What the operator has read of the owner of a guest. */
+export interface OwnerReading {
+  readonly of: GuestOwner;
+  /** False while the guest's terms are not final. Unset if they do not depend on the owner now. */
+  readonly isRead?: boolean;
+  /** The queue that the owner names in Kueue's label. */
+  readonly queue?: string | undefined;
+  /** The Pod that owns the owner. */
+  readonly parent?: string | undefined;
+  readonly member?: Membership | undefined;
+  /** Why the owner cannot be read, and since which monotonic time. */
+  readonly error?: string;
+  readonly failsSinceMs?: number;
+}
+
+/** The place of a guest in a gang that its owner describes. */
+export interface Membership {
+  readonly owner: GuestOwner;
+  /** The name of the gang. */
+  readonly name: string;
+  readonly parts: readonly GuestGangPart[];
+  readonly part: string;
+  /** The settings of the gang, by key. Those of the Pod win. */
+  readonly settings: Readonly<Record<string, string | undefined>>;
 }
 
 /** The members of a gang that have one purpose, such as its workers. */
@@ -96,8 +116,8 @@ export interface Guest {
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   readonly owner: GuestOwner;
-  /** Set only while the role depends on it. */
-  readonly ownerQueue?: OwnerQueue;
+  /** Set only if the role or the gang may depend on the owner. */
+  readonly reading?: OwnerReading | undefined;
   /** The name of its PodSet. */
   readonly set: string;
   /** Its number in the PodSet, by which room is held for it. Users never see it. */

@@ -62,6 +62,16 @@ export const oneOf = <const Choice extends string>(
   parse: (given) => choices.find((choice) => choice === given),
 });
 
+export const someOf = (entry: string, choices: readonly string[]): FlagType<readonly string[]> => ({
+  ...list(entry),
+  expected: `some of ${choices.join(', ')}, separated by commas`,
+  bounds: choices.join(', '),
+  parse: (given) => {
+    const names = list(entry).parse(given);
+    return names?.every((name) => choices.includes(name)) ? names : undefined;
+  },
+});
+
 export const BOOLEAN: FlagType<boolean> = {
   ...oneOf('BOOL', ['true', 'false']),
   parse: (given) => (given === 'true' || given === 'false' ? given === 'true' : undefined),

@@ -1,6 +1,7 @@
 import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
 import { ok, type Result, refuse } from '../../common/model/result.ts';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../common/model/sharing.ts';
+import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
 import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
 import {
   type FlagType,
@@ -17,6 +18,7 @@ import {
   PORT_RANGE,
   SERVER_FLAGS,
   SWITCH,
+  someOf,
   text,
 } from '../../common/system/flagTypes.ts';
 import { type ApiLimits, DEFAULT_LIMITS } from './api/context.ts';
@@ -197,6 +199,10 @@ const FLAGS = {
     type: CLASSES_BY_TIER,
     variable: 'MEZZO_PRIORITY_CLASSES',
     help: 'PriorityClass for the Pods of each tier, separated by commas.',
+  },
+  'gangs-of': {
+    type: someOf('KIND', GANG_OWNER_KINDS),
+    help: 'Kinds whose admitted Pods start as gangs, separated by commas. RayCluster covers RayJobs.',
   },
   'device-resources': {
     type: RESOURCES_BY_CLASS,
@@ -394,6 +400,7 @@ function settingsOf({
     noticeWebhooks: flags.noticeWebhooks ?? [],
     fairnessExclude: flags.fairnessExclude ?? [],
     deviceResources: flags.deviceResources ?? {},
+    gangsOf: flags.gangsOf ?? [],
     priorityClasses: flags.priorityClasses ?? {},
     journal,
     limits,

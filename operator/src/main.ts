@@ -213,6 +213,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     noticeWebhooks: flags.noticeWebhooks,
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
+    gangsOf: flags.gangsOf,
     placeholders: placeholderConfigOf(flags, flags.defaultTaskImage),
     stages: stageConfigOf(flags),
     priorityClasses: flags.priorityClasses,

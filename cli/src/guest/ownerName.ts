@@ -1,4 +1,5 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
+import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
 
 /** The short names of kubectl, and one for Spark. */
 const SHORT_KINDS = new Map([
@@ -7,6 +8,7 @@ const SHORT_KINDS = new Map([
   ['sts', 'statefulset'],
   ['ds', 'daemonset'],
   ['rs', 'replicaset'],
+  ['lws', 'leaderworkerset'],
   ['spark', 'sparkapplication'],
 ]);
 
@@ -27,6 +29,7 @@ const COMMON_KINDS = [
   'ReplicaSet',
   'Job',
   'SparkApplication',
+  ...GANG_OWNER_KINDS,
   'Pod',
 ];
 

@@ -1,4 +1,5 @@
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
@@ -10,6 +11,8 @@ import { isNamedBy } from './ownerName.ts';
 
 type Listed<T> = T & KubeObject;
 
+const ownersOf = (pod: Pod) => [guestOwnerOf(pod), gangOwnerOf(pod) ?? []].flat();
+
 /**
  * Explains why a Pod, or the Pods of an owner, wait. Returns undefined if the name matches no Pod.
  * It reads only what the user may read, and does not call the operator.
@@ -18,7 +21,7 @@ export async function whyPods(cluster: Cluster, name: string): Promise<Answer | 
   const pods = (await cluster.list<Listed<Pod>>('pods')).filter(
     (pod) =>
       isNamedBy(name, { kind: 'Pod', name: pod.metadata.name }) ||
-      isNamedBy(name, guestOwnerOf(pod)),
+      ownersOf(pod).some((owner) => isNamedBy(name, owner)),
   );
   if (pods.length === 0) return undefined;
   const gated = pods.filter(waitsForMezzo);
@@ -41,7 +44,7 @@ async function pendingSetsOf(
   cluster: Cluster,
   pods: readonly Pod[],
 ): Promise<readonly PodSetObject[]> {
-  const owners = new Set(pods.map((pod) => ownerKeyOf('', guestOwnerOf(pod))));
+  const owners = new Set(pods.flatMap(ownersOf).map((owner) => ownerKeyOf('', owner)));
   // A user who may not list PodSets still gets the reason from the events.
   const sets = await cluster.list<Listed<PodSetObject>>('podsets.mezzo.dev').catch(() => []);
   return sets.filter(

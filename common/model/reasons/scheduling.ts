@@ -71,6 +71,8 @@ export const SCHEDULING_REASONS = [
         'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',
       GangIncomplete:
         'The gang has too few members. The message says whether they are evicted to wait again.',
+      OwnerUnreadable:
+        'The owner that describes the gang cannot be read, so its Pods start one by one. The message says why.',
       GangHoldExpired:
         "Expected members were not created in time, so their room is released. Expect fewer, or raise the gang's timeout.",
       DeadlineExtended: 'On the Job: Mezzo adds the waiting time to its `activeDeadlineSeconds`.',

@@ -38,6 +38,7 @@ export const SuccessorRecord = z.object({
   instance: count(
     'Number by which the room is held. In a StatefulSet it is the ordinal of the Pod.',
   ),
+  part: text(253, 'Part of the old Pod in its gang.').optional(),
   revision: text(253, 'Revision of its owner that the old Pod ran.').optional(),
   agent: text(253, 'Agent on which room is held.'),
   role: text(253, 'Role of the old Pod. Default: that of the PodSet.').optional(),

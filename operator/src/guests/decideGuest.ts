@@ -16,13 +16,14 @@ import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
-import { ordinalOf } from './rules/owners.ts';
+import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
-import { decideQueueRole, ownerQueueMark, type QueueFacts } from './rules/queues.ts';
+import { decideQueueRole } from './rules/queues.ts';
+import { decideReading, type ReadingFacts, unreadFault } from './rules/readings.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
 
 /** The other objects on which the terms of a guest depend. */
-export interface GuestFacts extends QueueFacts {
+export interface GuestFacts extends ReadingFacts {
   /** The role that the Pod's namespace names. */
   readonly namespaceRole: string | undefined;
   /** True if new Pods of the namespace are gated. */
@@ -30,15 +31,13 @@ export interface GuestFacts extends QueueFacts {
   /** True if the namespace has the label that protects its databases. */
   readonly protectsStateful?: boolean;
   readonly roles: () => RoleTable['roleOf'];
-  /** The Pod that owns this Pod. */
+  /** The Pod that owns this Pod, or its controller. */
   readonly parent: Pod | undefined;
   readonly isNodeDown: boolean;
   readonly hasOwnNode: boolean;
   /** True if this process has seen the Pod with Mezzo's gate. */
   readonly hadGate?: boolean;
 }
-
-const GANG_PREFIX = 'gang-';
 
 type Terms = Pick<Guest, 'role' | 'tier' | 'priority'>;
 
@@ -50,7 +49,8 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const [isGated, admitted] = [hasAdmissionGate(pod), admittedAsOf(pod)];
   const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
-  const settings = readSettings(pod);
+  const reading = decideReading(pod, facts);
+  const settings = readSettings(pod, reading);
   const {
     role,
     tier,
@@ -62,21 +62,19 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
         role: decidePayer(rolePath(admitted.role), payerFacts(pod, facts)),
         fault: undefined,
       }
-    : decideTerms(pod, settings, { ...facts, isManaged, isGated });
+    : decideTerms(pod, settings, { ...facts, reading, isManaged, isGated });
   const priority =
     own === 0 && isManaged && !fault ? defaultPriority(pod, settings, tier, facts) : own;
   // A rollout may change the PriorityClass, and its Pods must still take each other's place.
   const terms = { role, tier, priority: controllerOf(pod) === undefined ? priority : own };
-  const isInGang = isGated || admitted?.set.startsWith(GANG_PREFIX) === true;
-  const joinsGang = isInGang && !hasOtherScheduler(pod);
+  const joinsGang = isInGang(pod) && !hasOtherScheduler(pod);
   return {
     role,
     tier,
     priority,
-    owner: guestOwnerOf(pod),
-    ...ownerQueueMark(pod, facts),
+    ...ownerFields(pod, reading),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
-    instance: admitted?.instance ?? ordinalOf(pod) ?? NO_INSTANCE,
+    instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
     isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted !== undefined)),
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
@@ -90,6 +88,11 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     fault,
   };
 }
+
+const ownerFields = (pod: Pod, reading: Guest['reading']): Pick<Guest, 'owner' | 'reading'> => ({
+  owner: reading?.member?.owner ?? guestOwnerOf(pod),
+  ...(reading && { reading }),
+});
 
 const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
@@ -143,7 +146,10 @@ function decideTerms(
   const roleFault = verdicts[0]?.ok === false ? verdicts[0].refusal : undefined;
   if (!facts.isManaged) return { role, tier: 'production', priority: 0, fault: roleFault };
   const tier = settings.tier ?? defaultTier(pod, roles.get(role), facts);
-  const fault = roleFault ?? decideGuestFault({ pod, settings, role: roles.get(role), tier });
+  const fault =
+    unreadFault(pod, facts.reading) ??
+    roleFault ??
+    decideGuestFault({ pod, settings, role: roles.get(role), tier });
   if (fault !== undefined && !facts.isGated)
     return { role, tier: 'production', priority: 0, fault };
   return { role, tier, priority: settings.priority ?? 0, fault };

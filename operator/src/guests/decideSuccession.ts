@@ -9,6 +9,7 @@ import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestPod, Members } from './rules/members.ts';
+import { followsMember, wantedVacancies } from './rules/memberVacancies.ts';
 
 export interface SuccessionFacts {
   /** The key of the PodSet that is being reconciled. */
@@ -92,15 +93,16 @@ export function blockedVacancy({
 }
 
 function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
-  const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
+  const { succession, gangs } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
   if (owner === undefined || succession === undefined) return vacancies;
   if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];
-  const wanted = succession.wanted(owner);
   // The cache may not show yet that an old Pod was evicted for its successor.
   const old = new Set(vacancies.map((vacancy) => vacancy.old.pod.metadata.uid));
   const staying = ofOwner.staying.filter(
     (pod) => !old.has(pod.metadata.uid) && agentOfPod(pod) !== NO_AGENT,
   );
+  if (gangs) return wantedVacancies(vacancies, staying, { kind: gangs, owner });
+  const wanted = succession.wanted?.(owner) ?? 0;
   if (!succession.isNumbered) return vacancies.slice(0, Math.max(0, wanted - staying.length));
   const first = owner.spec?.ordinals?.start ?? 0;
   return vacancies.filter(({ instance }) => instance >= first && instance < first + wanted);
@@ -108,6 +110,8 @@ function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly 
 
 /** The owner's status also shows a rollout whose new Pods cannot even be created. */
 function isLeftByRollout({ old }: Vacancy, { owner, ofOwner }: SuccessionFacts): boolean {
+  // The Pods of a gang have several templates, so other revisions among them show no rollout.
+  if (ownerKindOf(old.pod.guest?.owner).gangs) return false;
   const { replicas = 0, updatedReplicas = 0 } = (owner !== 'gone' && owner?.status) || {};
   return (
     updatedReplicas < replicas ||
@@ -123,7 +127,9 @@ function takersOf(
   { old, instance, isUnusable, heir }: Vacancy,
   { gated }: Members,
 ): readonly GuestPod[] {
-  const isNumbered = ownerKindOf(old.pod.guest?.owner).succession?.isNumbered === true;
+  const { succession, gangs } = ownerKindOf(old.pod.guest?.owner);
+  if (gangs) return gated.filter((pod) => followsMember(pod, old) && !pod.guest.fault);
+  const isNumbered = succession?.isNumbered === true;
   const mayFollow = (pod: GuestPod) => !isNumbered || pod.guest.instance === instance;
   const { same = [], other = [] } = Object.groupBy(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),

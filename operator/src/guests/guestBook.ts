@@ -31,10 +31,15 @@ import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { isCreatedByMezzo, recordedRoleOf } from '../tasks/taskView.ts';
 import { decideGuest, type GuestFacts } from './decideGuest.ts';
-import { ordinalOf, parentNameOf } from './rules/owners.ts';
+import { isLive } from './rules/members.ts';
+import { ordinalOf, owningPodOf, parentNameOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
+import { readingKeysOf } from './rules/readings.ts';
 
-type Sources = Pick<World, 'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods' | 'budgets'>;
+type Sources = Pick<
+  World,
+  'namespaces' | 'roles' | 'quotas' | 'nodes' | 'pods' | 'budgets' | 'gangsOf'
+>;
 
 /** Returns the key of a guest's PodSet, or no key for any other Pod. */
 export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
@@ -43,6 +48,10 @@ export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
 export const GUEST_INDEXERS = {
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
+  reading: readingKeysOf,
+  /** The live Pods that expect children, by namespace. */
+  parents: (pod: Pod) =>
+    pod.guest?.gang?.childResources && isLive(pod) ? [pod.metadata.namespace ?? ''] : [],
   /** Guests without a node, as `gated` or `released`. */
   unboundGuest: ({ guest, spec, metadata }: Pod) => {
     if (guest === undefined || spec.nodeName || metadata.deletionTimestamp) return [];
@@ -53,7 +62,8 @@ export const GUEST_INDEXERS = {
   dependsOn: (pod: Pod) => {
     const { namespace } = pod.metadata;
     if (isCreatedByMezzo(pod)) return [`Namespace/${namespace}`];
-    const [role, parent] = [settingOf(pod, GUEST_SETTING.role), parentNameOf(pod)];
+    const shared = pod.guest?.reading?.member?.settings[GUEST_SETTING.role];
+    const [role, parent] = [settingOf(pod, GUEST_SETTING.role) ?? shared, parentNameOf(pod)];
     return [
       `Namespace/${namespace}`,
       ...[role ?? [], pod.guest?.role ?? []].flat().map((name) => `Role/${roleLabel(name)}`),
@@ -111,14 +121,17 @@ function withTerms(
 ): Pod {
   const { namespace = '' } = pod.metadata;
   const node = world.nodes.get({ name: pod.spec.nodeName ?? '' });
+  const reading = (former ?? pod).guest?.reading;
   const guest = decideGuest(pod, {
     ...settingsOf(world.namespaces.get({ name: namespace })),
     roles: () => gatherRoles(world),
-    parent: parentOf(world, pod),
+    parent: parentOf(world, pod, reading),
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
     hadGate: former !== undefined && (hasAdmissionGate(former) || former.guest?.isUngated === true),
-    ownerQueue: (former ?? pod).guest?.ownerQueue,
+    reading,
+    gangsOf: world.gangsOf,
+    hasParents: () => world.pods.byIndex('parents', namespace).length > 0,
     ...supposed,
   });
   if (equalJson(guest, pod.guest)) return pod;
@@ -157,11 +170,15 @@ function withPayer(world: Sources, pod: Pod): Pod {
 const isCreatedOnNode = ({ spec, status }: Pod): boolean =>
   Boolean(spec.nodeName) && (status?.conditions ?? []).length === 0;
 
-/** A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. */
-function parentOf({ pods }: Sources, child: Pod): Pod | undefined {
-  const [name, namespace = ''] = [parentNameOf(child), child.metadata.namespace];
+/**
+ * A Pod that has a parent passes nothing on, so a cycle of owners cannot be revised for ever. The
+ * owner of a controller is a parent only if it expects children.
+ */
+function parentOf({ pods }: Sources, child: Pod, reading = child.guest?.reading): Pod | undefined {
+  const [name, namespace = ''] = [parentNameOf(child, reading), child.metadata.namespace];
   const pod = name === undefined ? undefined : pods.get({ namespace, name });
-  return pod !== undefined && parentNameOf(pod) === undefined ? pod : undefined;
+  if (pod === undefined || parentNameOf(pod) !== undefined) return undefined;
+  return owningPodOf(child) || pod.guest?.gang?.childResources ? pod : undefined;
 }
 
 const OF_TASKS: ReadonlySet<string> = new Set([...Object.values(ANNOTATION), ADMITTED_AS]);
@@ -180,7 +197,7 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const kept = Object.entries(annotations).filter(
     ([key]) => !OF_TASKS.has(key) || valid.includes(key),
   );
-  if (ordinalOf(pod) !== undefined && leavesRoom({ ...pod, guest }))
+  if (ordinalOf(pod, guest.reading) !== undefined && leavesRoom({ ...pod, guest }))
     kept.push([ANNOTATION.intent, 'restart']);
   return Object.fromEntries(kept);
 }

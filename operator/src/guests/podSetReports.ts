@@ -102,6 +102,12 @@ export class PodSetReports {
       const message = `the Pod counts as production in role \`${guest.role}\`, because ${fault.message}`;
       for (const pod of pods) this.events.report(pod, { ...fault, message });
     }
+    for (const pod of staying) {
+      const { of, error } = pod.guest.reading ?? {};
+      if (of === undefined || error === undefined) continue;
+      const message = `the Pod is treated as no member of a gang, because ${of.kind} ${of.name} could not be read: ${error}`;
+      this.events.report(pod, { reason: 'OwnerUnreadable', message }, 'gang');
+    }
     for (const pod of staying.filter(isUnbound)) {
       const message = whyNotBound(pod, clock.nowMs());
       if (message !== undefined) this.events.report(pod, { reason: 'NotBound', message });

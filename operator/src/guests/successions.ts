@@ -13,6 +13,7 @@ import {
   type SuccessionPlan,
 } from './decideSuccession.ts';
 import { membersAmong } from './rules/members.ts';
+import { awaitsOwner } from './rules/readings.ts';
 
 export interface SuccessionOptions {
   readonly world: World;
@@ -30,7 +31,8 @@ export async function gatherOwner(
   if (!owner || !ref || (vacancies.length === 0 && !isRollingOut(ofOwner))) return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
-  const group = pod && controllerOf(pod)?.apiVersion.split('/')[0];
+  const group =
+    ownerKindOf(owner).gangs?.ref.group ?? (pod && controllerOf(pod)?.apiVersion.split('/')[0]);
   if (group !== undefined && group !== ref.group) return undefined;
   const name = { namespace: parseJobKey(key).namespace, name: owner.name };
   return await options.kube.get<OwnerObject>(ref, name).catch((error: unknown) => {
@@ -58,7 +60,7 @@ function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
   const { namespace } = parseJobKey(key);
   const all = successors.vacancies();
   const owner =
-    world.pods.byIndex('podSet', key)[0]?.guest?.owner ??
+    world.pods.byIndex('podSet', key).find((pod) => !awaitsOwner(pod))?.guest?.owner ??
     all.find(({ jobKey }) => jobKey === key)?.old.pod.guest?.owner;
   const ownerKey = owner && ownerKindOf(owner).succession && ownerKeyOf(namespace, owner);
   const isOfOwner = ({ old: { pod } }: Vacancy): boolean =>

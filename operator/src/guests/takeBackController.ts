@@ -27,7 +27,7 @@ import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
 import { isIrreplaceable } from './rules/nominations.ts';
-import { awaitsOwner } from './rules/queues.ts';
+import { awaitsOwner } from './rules/readings.ts';
 import {
   avoidsGate,
   hasGrown,

@@ -179,6 +179,7 @@ class OperatorProcess implements Operator {
       silentLimitMs: config.watchSilentMs,
       canGrow: config.placeholders !== undefined,
       deviceResources: config.deviceResources,
+      gangsOf: config.gangsOf,
       onUnreadable: (unreadable) => this.#acting && this.#reportUnreadable(unreadable),
       onHistoryWentBackwards: (kind) => this.#quarantine.begin(kind),
     });

@@ -72,6 +72,8 @@ export interface OperatorConfig {
   readonly stages: StageConfig;
   /** The resource that the devices of each DeviceClass count as. */
   readonly deviceResources: Readonly<Record<string, string>>;
+  /** The kinds of owners whose Pods form gangs. */
+  readonly gangsOf: readonly string[];
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   /** Whether short templates get no default user. */
@@ -111,6 +113,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   fairnessExclude: [],
   stages: DEFAULT_STAGE_CONFIG,
   deviceResources: {},
+  gangsOf: [],
   priorityClasses: {},
   sizingWindowMs: 7 * 86_400_000,
   volumes: { root: '/var/lib/mezzo/volumes', image: 'docker.io/library/busybox:1.36' },

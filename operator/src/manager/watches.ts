@@ -29,7 +29,7 @@ import { DAEMON_INDEXERS, DaemonBook } from '../capacity/daemonBook.ts';
 import { CLAIM_INDEXERS, DeviceBook, SLICE_INDEXERS } from '../capacity/devices/deviceBook.ts';
 import { PoolBook } from '../capacity/poolBook.ts';
 import { followGuests, GUEST_INDEXERS, withGuest } from '../guests/guestBook.ts';
-import { OwnerQueues } from '../guests/ownerQueues.ts';
+import { OwnerReads } from '../guests/ownerReads.ts';
 import { JOB_CACHE } from '../jobs/dependencies/dependencyWatches.ts';
 import { AUTOSCALER_CACHE } from '../jobs/sizing/autoscalerBook.ts';
 import { mayHavePorts, WITH_PORTS } from '../mesos/frameworks/accept/portBook.ts';
@@ -49,7 +49,7 @@ import { isUserBudget, USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { TERMINATING } from '../tasks/terminating.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../tasks/unschedulable.ts';
 
-export interface WatchesOptions extends Pick<World, 'canGrow'> {
+export interface WatchesOptions extends Pick<World, 'canGrow' | 'gangsOf'> {
   /**
    * A watch without an event or bookmark for this long is closed, and everything is listed again.
    */
@@ -78,7 +78,7 @@ export class Watches {
     { readonly ref: ResourceRef; readonly cache: Cache<KubeObject> }
   >();
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
-  readonly #ownerQueues: OwnerQueues;
+  readonly #ownerReads: OwnerReads;
   readonly world: World;
   readonly causes: ChangeCauses;
 
@@ -88,6 +88,7 @@ export class Watches {
     this.world = {
       ...nodesAndPods,
       canGrow: options.canGrow,
+      gangsOf: options.gangsOf,
       namespaces: this.#cache(NAMESPACES),
       budgets: this.#cache<DisruptionBudget>(DISRUPTION_BUDGETS, BUDGET_CACHE),
       autoscalers: this.#cache(POD_AUTOSCALERS, AUTOSCALER_CACHE),
@@ -105,7 +106,7 @@ export class Watches {
       stages: this.#cache<kinds.StageObject>(kinds.STAGES),
     };
     followGuests(this.world, nodesAndPods.pods);
-    this.#ownerQueues = new OwnerQueues({ ...options, world: this.world, pods: nodesAndPods.pods });
+    this.#ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
     this.causes = new ChangeCauses(mezzoCaches(this.world));
   }
 
@@ -120,7 +121,7 @@ export class Watches {
     }));
     for (const { reflector } of this.#reflectors) reflector.start();
     const synced = await Promise.all(this.#reflectors.map((entry) => entry.reflector.whenSynced()));
-    return synced.every(Boolean) && (await this.#ownerQueues.start());
+    return synced.every(Boolean) && (await this.#ownerReads.start());
   }
 
   /**
@@ -148,7 +149,7 @@ export class Watches {
   }
 
   async stop(): Promise<void> {
-    this.#ownerQueues.stop();
+    this.#ownerReads.stop();
     await Promise.all(this.#reflectors.map((entry) => entry.reflector.stop()));
   }
 

@@ -56,6 +56,8 @@ export interface World {
   readonly stages: CacheReader<StageObject>;
   /** True if placeholders ask for nodes, so that the present nodes do not bound what can run. */
   readonly canGrow?: boolean | undefined;
+  /** The kinds of owners whose Pods form gangs. */
+  readonly gangsOf?: readonly string[] | undefined;
   /** Unset unless `--device-resources` maps a device class to a resource. */
   readonly devices?: CountedDevices;
 }

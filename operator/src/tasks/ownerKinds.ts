@@ -8,6 +8,11 @@ import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { disruptionTargetOf } from './endCause.ts';
+import type { GangKind } from './gangKinds/gangKind.ts';
+import { JOB_SET } from './gangKinds/jobSet.ts';
+import { MPI_JOB, PYTORCH_JOB } from './gangKinds/kubeflow.ts';
+import { LEADER_WORKER_SET } from './gangKinds/leaderWorkerSet.ts';
+import { RAY_CLUSTER } from './gangKinds/ray.ts';
 
 /** The fields that Mezzo reads of a Deployment, a StatefulSet or a Job. */
 export interface OwnerObject extends KubeObject {
@@ -46,6 +51,8 @@ export interface OwnerKind {
   readonly createsAllAtOnce: boolean;
   /** Set if the owner replaces Pods that it has lost, and their room is held for the successors. */
   readonly succession?: Succession;
+  /** Set if the owner describes gangs. It applies only if `--gangs-of` names the kind. */
+  readonly gangs?: GangKind;
 }
 
 interface Succession {
@@ -56,8 +63,8 @@ interface Succession {
   readonly holdMs: number;
   /** True if the Pod is leaving, or has ended, in a way after which a successor may come. */
   readonly leavesRoom: (pod: Pod) => boolean;
-  /** Returns the number of Pods that the owner wants to run now. */
-  readonly wanted: (owner: OwnerObject) => number;
+  /** Returns the number of Pods that the owner wants to run now. `gangs` says it for each part. */
+  readonly wanted?: (owner: OwnerObject) => number;
 }
 
 const isDeleted = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined;
@@ -79,6 +86,24 @@ function activePodsOf({ spec = {}, status = {} }: OwnerObject): number {
   if (completions === undefined) return succeeded > 0 ? 0 : parallelism;
   return Math.min(parallelism, completions - succeeded);
 }
+
+/** The back-off of a Job grows to ten minutes. */
+const JOB_HOLD_MS = 660_000;
+
+const isLost = (pod: Pod): boolean =>
+  pod.status?.phase === 'Failed' || (isDeleted(pod) && pod.status?.phase !== 'Succeeded');
+
+const ownerOfGangs = (gangs: GangKind, holdMs = 60_000): OwnerKind => ({
+  isService: false,
+  createsAllAtOnce: false,
+  gangs,
+  succession: {
+    ref: gangs.ref,
+    isNumbered: false,
+    holdMs,
+    leavesRoom: (pod) => pod.guest?.gang?.parts !== undefined && isLost(pod),
+  },
+});
 
 const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
   Deployment: {
@@ -110,15 +135,18 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
     succession: {
       ref: BATCH_JOBS,
       isNumbered: false,
-      // The back-off of a Job grows to ten minutes.
-      holdMs: 660_000,
+      holdMs: JOB_HOLD_MS,
       // Only a gang is harmed if the replacement has to wait.
-      leavesRoom: (pod) =>
-        pod.guest?.gang !== undefined &&
-        (pod.status?.phase === 'Failed' || (isDeleted(pod) && pod.status?.phase !== 'Succeeded')),
+      leavesRoom: (pod) => pod.guest?.gang !== undefined && isLost(pod),
       wanted: activePodsOf,
     },
   },
+  JobSet: ownerOfGangs(JOB_SET, JOB_HOLD_MS),
+  // A new leader may load a model before its workers are created.
+  LeaderWorkerSet: ownerOfGangs(LEADER_WORKER_SET, 1_800_000),
+  RayCluster: ownerOfGangs(RAY_CLUSTER),
+  PyTorchJob: ownerOfGangs(PYTORCH_JOB),
+  MPIJob: ownerOfGangs(MPI_JOB),
 };
 
 const UNKNOWN: OwnerKind = { isService: false, createsAllAtOnce: false };

@@ -686,6 +686,10 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 2147483647
+                      part:
+                        description: Part of the old Pod in its gang.
+                        type: string
+                        maxLength: 253
                       revision:
                         description: Revision of its owner that the old Pod ran.
                         type: string

@@ -153,6 +153,10 @@ spec:
             {{- end }}
             {{- end }}
             {{- end }}
+            {{- with (.Values.guests).gangsOf }}
+            - --gangs-of
+            - {{ join "," . | quote }}
+            {{- end }}
             {{- with .Values.operator.deviceResources }}
             {{- $pairs := list }}
             {{- range $class, $resource := . }}

@@ -208,6 +208,13 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]
+  {{- $groups := dict "JobSet" "jobset.x-k8s.io" "LeaderWorkerSet" "leaderworkerset.x-k8s.io" "RayCluster" "ray.io" "PyTorchJob" "kubeflow.org" "MPIJob" "kubeflow.org" }}
+  {{- range (.Values.guests).gangsOf }}
+  # To read the parts of its gangs.
+  - apiGroups: [{{ get $groups . }}]
+    resources: [{{ lower . }}s{{ if eq . "RayCluster" }}, rayjobs{{ end }}]
+    verbs: [get]
+  {{- end }}
   # The budget of a job's sla.minAvailable.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]

@@ -28,7 +28,8 @@ const NOTHING_WRITTEN =
 
 const CHECKS =
   'Mezzo runs no admission checks, so Pods start without them; the chart value placeholders.enabled asks an autoscaler for nodes';
-const TOPOLOGY = 'Mezzo does not read it; use Pod affinity, or gang.topologyKey of an AdhocJob';
+const TOPOLOGY =
+  'Mezzo does not read it; list its levels in the chart value operator.topologyLevels';
 const CLUSTERS = 'Mezzo schedules one cluster; submit the workloads to each cluster directly';
 
 const KNOWN: UnsupportedFields = {

@@ -11,6 +11,9 @@ export type Members = Readonly<
 
 export const isGuestPod = (pod: Pod): pod is GuestPod => pod.guest !== undefined;
 
+export const isLive = (pod: Pod): boolean =>
+  !hasEnded(pod) && pod.metadata.deletionTimestamp === undefined;
+
 export function stateOf(pod: GuestPod): keyof Members {
   if (hasEnded(pod)) return 'ended';
   if (pod.metadata.deletionTimestamp !== undefined) return 'leaving';

@@ -1,7 +1,13 @@
-import { ADMITTED_LABEL, GUEST_SETTING, type GuestGang } from '../../../../common/model/guest.ts';
+import {
+  ADMITTED_LABEL,
+  GUEST_SETTING,
+  type GuestGang,
+  type Membership,
+} from '../../../../common/model/guest.ts';
 import { TIERS, type Tier } from '../../../../common/model/job.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
+import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
@@ -79,10 +85,24 @@ function misspeltKeys({ metadata: { labels, annotations } }: Pod): string[] {
   });
 }
 
-export function readSettings(pod: Pod): Settings {
+/** True if the Pod describes its gang by Mezzo's settings, which win over its owner's and Kueue's. */
+export const hasGangSetting = (pod: Pod): boolean =>
+  [GUEST_SETTING.gang, GUEST_SETTING.gangSize, GUEST_SETTING.children].some((key) =>
+    settingOf(pod, key),
+  );
+
+/** Reads the settings of one Pod, and collects their errors. */
+interface Reader {
+  readonly read: <T>(key: string, format: Format<T>) => T | undefined;
+  readonly errors: string[];
+}
+
+export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
+  const member = reading?.member;
   const errors = misspeltKeys(pod);
+  const textOf = (key: string) => settingOf(pod, key) ?? member?.settings[key];
   function read<T>(key: string, { parse, expected }: Format<T>): T | undefined {
-    const text = settingOf(pod, key);
+    const text = textOf(key);
     const value = text === undefined ? undefined : parse(text);
     if (text !== undefined && value === undefined)
       errors.push(`${key} is \`${text.slice(0, MAX_QUOTED)}\`, but must be ${expected}`);
@@ -91,28 +111,54 @@ export function readSettings(pod: Pod): Settings {
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
-  const size = read(GUEST_SETTING.gangSize, wholeNumber(1, MAX_GANG_SIZE));
-  const children = read(GUEST_SETTING.children, wholeNumber(1, MAX_GANG_SIZE - 1));
-  const requests = read(GUEST_SETTING.childRequests, REQUESTS);
+  const { gangName, gang } = member ? ownedGang(member, errors) : statedGang(pod, { read, errors });
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
-  const topologyKey = read(GUEST_SETTING.topologyKey, LABEL_KEY);
-  if (size !== undefined && children !== undefined)
-    errors.push(`${GUEST_SETTING.gangSize} cannot be combined with ${GUEST_SETTING.children}`);
-  if (requests !== undefined && children === undefined)
-    errors.push(`${GUEST_SETTING.childRequests} has no effect without ${GUEST_SETTING.children}`);
-  const timeout = seconds === undefined ? {} : { timeoutMs: seconds * 1000 };
-  const members =
-    children === undefined
-      ? size && { size }
-      : { size: children + 1, childResources: requests ?? podRequests(pod) };
-  const named = settingOf(pod, GUEST_SETTING.gang);
+  const topologyKey =
+    read(GUEST_SETTING.topologyKey, LABEL_KEY) ??
+    (gang && read(KUEUE_SETTING.requiredTopology, LABEL_KEY));
+  const preferredTopologyKey = gang && read(KUEUE_SETTING.preferredTopology, LABEL_KEY);
   return {
-    role: settingOf(pod, GUEST_SETTING.role),
+    role: textOf(GUEST_SETTING.role),
     tier,
     priority,
     pools,
-    gangName: named ?? (children === undefined ? undefined : pod.metadata.name),
-    gang: members ? { ...members, ...timeout, ...(topologyKey && { topologyKey }) } : undefined,
+    gangName,
+    gang: gang && {
+      ...gang,
+      ...(seconds !== undefined && { timeoutMs: seconds * 1000 }),
+      ...(topologyKey && { topologyKey }),
+      ...(preferredTopologyKey && { preferredTopologyKey }),
+    },
     error: errors[0],
   };
+}
+
+type NamedGang = Pick<Settings, 'gangName' | 'gang'>;
+
+function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): NamedGang {
+  const size = parts.reduce((sum, { minCount }) => sum + minCount, 0);
+  if (size <= MAX_GANG_SIZE) return { gangName: name, gang: { size, parts, part } };
+  errors.push(
+    `${owner.kind} ${owner.name} needs ${size} Pods together, but a gang has at most ${MAX_GANG_SIZE}, so it must set ${GUEST_SETTING.gangSize}`,
+  );
+  return { gangName: name, gang: undefined };
+}
+
+function statedGang(pod: Pod, { read, errors }: Reader): NamedGang {
+  const group = settingOf(pod, KUEUE_SETTING.group);
+  const sizes = wholeNumber(1, MAX_GANG_SIZE);
+  const own = read(GUEST_SETTING.gangSize, sizes);
+  const children = read(GUEST_SETTING.children, wholeNumber(1, MAX_GANG_SIZE - 1));
+  const requests = read(GUEST_SETTING.childRequests, REQUESTS);
+  if (own !== undefined && children !== undefined)
+    errors.push(`${GUEST_SETTING.gangSize} cannot be combined with ${GUEST_SETTING.children}`);
+  if (requests !== undefined && children === undefined)
+    errors.push(`${GUEST_SETTING.childRequests} has no effect without ${GUEST_SETTING.children}`);
+  const named = settingOf(pod, GUEST_SETTING.gang);
+  if (children !== undefined) {
+    const gang = { size: children + 1, childResources: requests ?? podRequests(pod) };
+    return { gangName: named ?? pod.metadata.name, gang };
+  }
+  const size = own ?? (group === undefined ? undefined : read(KUEUE_SETTING.groupSize, sizes));
+  return { gangName: named ?? group, gang: size === undefined ? undefined : { size } };
 }

@@ -4,7 +4,7 @@
  * records.
  */
 import type { z } from 'zod';
-import { type Guest, podSetKeyOf } from '../../../../common/model/guest.ts';
+import { type Guest, type GuestGang, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import type { SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -23,7 +23,9 @@ export interface OldTask
   readonly createdAtMs?: number;
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
-    readonly guest?: Pick<Guest, 'set' | 'owner'> | undefined;
+    readonly guest?:
+      | (Pick<Guest, 'set' | 'owner'> & { readonly gang?: Pick<GuestGang, 'part'> | undefined })
+      | undefined;
   };
 }
 
@@ -38,6 +40,7 @@ export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
   uid: old.pod.metadata.uid,
   instance: old.instance,
   revision: revisionOf(old.pod),
+  part: old.pod.guest?.gang?.part,
   agent: old.agent,
   role: old.role,
   tier: old.tier,
@@ -54,7 +57,7 @@ export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
     const old: OldTask = {
       pod: {
         metadata: { namespace, name: stored.pod, labels, ...(stored.uid && { uid: stored.uid }) },
-        guest: { set, owner: spec.owner },
+        guest: { set, owner: spec.owner, ...(stored.part && { gang: { part: stored.part } }) },
       },
       instance: stored.instance,
       agent: agentId(stored.agent),

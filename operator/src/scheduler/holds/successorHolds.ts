@@ -270,6 +270,9 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #noteClaim(replacement: Replacement, pending: Demand | undefined): void {
+    // A later part of a gang claims its room when the gang starts, and again when its Pod exists.
+    if (pending === undefined && replacement.old.pod.guest?.gang?.part !== undefined)
+      delete replacement.claimedMs;
     if (pending === undefined || replacement.endedMs === undefined) return;
     const nowMs = this.#options.clock.monotonicMs();
     replacement.claimedMs ??= nowMs;

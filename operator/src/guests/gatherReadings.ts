@@ -1,0 +1,81 @@
+import type { GuestOwner, OwnerReading } from '../../../common/model/guest.ts';
+import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
+import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { World } from '../runtime/world.ts';
+import { RAY_CLUSTER, RAY_JOBS, type RayCluster, type RayJob } from '../tasks/gangKinds/ray.ts';
+import { ownerKindOf } from '../tasks/ownerKinds.ts';
+import { decideMembership } from './decideMembership.ts';
+import { isLive } from './rules/members.ts';
+import { isInGang, owningPodOf, readableOwnerOf } from './rules/owners.ts';
+import { queueLabelOf } from './rules/queues.ts';
+import { enabledGangOwnerOf } from './rules/readings.ts';
+
+export interface ReadingSources {
+  readonly api: Pick<KubeApi, 'get'>;
+  readonly world: World;
+}
+
+type Answer = (pod: Pod) => Pick<OwnerReading, 'queue' | 'parent' | 'member'>;
+
+/**
+ * Reads the owner of a Pod, and returns what it means for each of its Pods.
+ * Errors: those of the API server. Only for the owner of a gang is `notFound` one of them.
+ */
+export async function gatherReadings(sources: ReadingSources, first: Pod): Promise<Answer> {
+  const { api, world } = sources;
+  const { namespace = '' } = first.metadata;
+  const source = enabledGangOwnerOf(first, world.gangsOf);
+  if (source === undefined) {
+    const controller = await readController(api, first);
+    const parent = controller && owningPodOf(controller);
+    return () => ({ queue: queueLabelOf(controller), parent });
+  }
+  const { owner, object } = await readGangOwner(api, namespace, source);
+  // Pods that run outside their gang would be expected for ever, so their replacements start alone.
+  const scattered = new Set(
+    world.pods
+      .byIndex('reading', ownerKeyOf(namespace, owner))
+      .filter((pod) => isLive(pod) && !isInGang(pod))
+      .map((pod) => decideMembership(pod, owner, object)?.name),
+  );
+  return (pod) => {
+    const member = isInGang(pod) ? decideMembership(pod, owner, object) : undefined;
+    return {
+      queue: queueLabelOf(object),
+      member: scattered.has(member?.name) ? undefined : member,
+    };
+  };
+}
+
+async function readController(api: ReadingSources['api'], pod: Pod) {
+  const ref = readableOwnerOf(pod);
+  if (ref === undefined) return undefined;
+  const key = { namespace: pod.metadata.namespace ?? '', name: guestOwnerOf(pod).name };
+  return await api.get(ref, key).catch((error: unknown) => {
+    if (!isKubeError(error, 'notFound')) throw error;
+    return undefined;
+  });
+}
+
+/** A RayJob and its RayCluster describe one gang together, whose owner is the cluster. */
+async function readGangOwner(
+  api: ReadingSources['api'],
+  namespace: string,
+  owner: GuestOwner,
+): Promise<{ readonly owner: GuestOwner; readonly object: KubeObject }> {
+  const ref = ownerKindOf(owner).gangs?.ref ?? RAY_JOBS;
+  const object = await api.get(ref, { namespace, name: owner.name });
+  const above = controllerOf(object);
+  if (ref === RAY_CLUSTER.ref && above?.kind === RAY_JOBS.kind) {
+    const job = await api.get<RayJob>(RAY_JOBS, { namespace, name: above.name });
+    const cluster: RayCluster = { ...object, job };
+    return { owner, object: cluster };
+  }
+  const name = ref === RAY_JOBS && (object as RayJob).status?.rayClusterName;
+  if (!name) return { owner, object };
+  const cluster = await readGangOwner(api, namespace, { kind: RAY_CLUSTER.ref.kind, name });
+  // The submitter of a job that selects an existing cluster is no member of it.
+  return controllerOf(cluster.object)?.uid === object.metadata.uid ? cluster : { owner, object };
+}

@@ -1,0 +1,63 @@
+import type { Guest, GuestOwner, OwnerReading } from '../../../../common/model/guest.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
+import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
+import { guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { isInGang, readableOwnerOf } from './owners.ts';
+import { needsOwnerQueue, type QueueFacts } from './queues.ts';
+import { hasGangSetting } from './settings.ts';
+
+export interface ReadingFacts extends QueueFacts {
+  /** The kinds of owners whose Pods form gangs. */
+  readonly gangsOf?: readonly string[] | undefined;
+  /** Returns true if a live Pod of the namespace expects children. */
+  readonly hasParents?: () => boolean;
+}
+
+/** Returns the owner that describes the Pod's gang, if gangs are enabled for its kind. */
+export function enabledGangOwnerOf(
+  pod: Pod,
+  gangsOf: readonly string[] = [],
+): GuestOwner | undefined {
+  const owner = gangsOf.length === 0 ? undefined : gangOwnerOf(pod);
+  const isEnabled = owner && gangsOf.includes(owner.kind === 'RayJob' ? 'RayCluster' : owner.kind);
+  return isEnabled ? owner : undefined;
+}
+
+/** True if the Pod's controller may belong to a Pod that expects children. */
+export const mayDescend = (pod: Pod): boolean =>
+  hasAdmissionGate(pod) && readableOwnerOf(pod) !== undefined && !hasGangSetting(pod);
+
+/** Returns the field `reading` of a guest; undefined if its terms do not depend on its owner. */
+export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | undefined {
+  const { reading } = facts;
+  const gangOwner = enabledGangOwnerOf(pod, facts.gangsOf);
+  if (gangOwner && !needsGangOwner(pod, facts) && reading?.error === undefined)
+    return { of: gangOwner };
+  // A member that has succeeded counts towards its gang, so an ended one is read too.
+  if (gangOwner) return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
+  const isNeeded =
+    (needsOwnerQueue(pod, facts) && readableOwnerOf(pod) !== undefined) ||
+    (mayDescend(pod) && facts.hasParents?.() === true);
+  if (!isNeeded || (hasEnded(pod) && !reading?.isRead)) return undefined;
+  return reading ?? { of: guestOwnerOf(pod), isRead: false };
+}
+
+const needsGangOwner = (pod: Pod, facts: QueueFacts): boolean =>
+  isInGang(pod) || needsOwnerQueue(pod, facts);
+
+export const awaitsOwner = ({ guest }: Pod): boolean => guest?.reading?.isRead === false;
+
+/** Returns the key of the owner that is read for a Pod, or no key. */
+export const readingKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
+  guest?.reading ? [ownerKeyOf(metadata.namespace ?? '', guest.reading.of)] : [];
+
+/** A gated Pod must not start alone, or in the wrong role, because its owner is not known yet. */
+export function unreadFault(pod: Pod, reading: OwnerReading | undefined): Guest['fault'] {
+  if (reading?.isRead !== false || !hasAdmissionGate(pod)) return undefined;
+  const { of, error } = reading;
+  const message = `waits until the operator has read the labels and spec of ${of.kind} ${of.name}`;
+  return { reason: 'Pending', message: error === undefined ? message : `${message}: ${error}` };
+}
