@@ -13,32 +13,44 @@ interface Benchmark<Table extends FlagTable, Figures> {
   readonly name: string;
   readonly description: string;
   readonly flags: Table;
+  /** The one operand that the benchmark needs. `check` returns why a value is refused. */
+  readonly operand?: {
+    readonly name: string;
+    readonly check: (given: string) => string | undefined;
+  };
   /** Returns one record of results, or a list of records that are printed one after another. */
-  readonly measure: (flags: FlagValues<Table>) => Figures | Promise<Figures>;
+  readonly measure: (flags: FlagValues<Table>, operand: string) => Figures | Promise<Figures>;
   /** Whether the results show a failure. If so, the exit code is 1. */
   readonly hasFailed?: (figures: Figures) => boolean;
 }
 
 const JSON_FLAG = { json: { type: SWITCH, help: 'Print the figures as JSON.' } } as const;
 
+type Settings = FlagValues<typeof JSON_FLAG> & { readonly given: string };
+
 /** Parses the command line, runs the measurement, prints the results and exits the process. */
 export async function runBenchmark<const Table extends FlagTable, Figures extends object>(
   benchmark: Benchmark<Table, Figures>,
 ): Promise<never> {
   endWithReader();
+  const { operand } = benchmark;
   const command = {
     name: `npm run bench:${benchmark.name}`,
-    synopsis: ['-- [flags]'],
+    synopsis: [operand ? `-- ${operand.name} [flags]` : '-- [flags]'],
+    ...(operand && ({ takesOperands: true } as const)),
     description: `${benchmark.description}\nbench/README.md has the figures, and links to the method.`,
     flags: { ...benchmark.flags, ...JSON_FLAG },
   };
   const code = await runCommand(command, process.argv.slice(2), {
-    parse: parserOf<typeof JSON_FLAG, FlagValues<typeof JSON_FLAG>>(command, (value) => ({
-      ok: true,
-      value,
-    })),
-    async run({ json, ...flags }) {
-      const figures = await benchmark.measure(flags as FlagValues<Table>);
+    parse: parserOf<typeof JSON_FLAG, Settings>(command, (flags, _environment, operands) => {
+      const [given = ''] = operands;
+      const refusal =
+        operand &&
+        (operands.length === 1 ? operand.check(given) : `give exactly one ${operand.name}`);
+      return refusal ? { ok: false, refusal } : { ok: true, value: { ...flags, given } };
+    }),
+    async run({ json, given, ...flags }) {
+      const figures = await benchmark.measure(flags as FlagValues<Table>, given);
       const records: object[] = Array.isArray(figures) ? figures : [figures];
       const texts = records.map((record) => (json ? JSON.stringify(record) : tableOf(record)));
       process.stdout.write(`${texts.join(json ? '\n' : '\n\n')}\n`);

@@ -1796,8 +1796,9 @@ spec:
                       maximum: 86400
                 spread:
                   description: >-
-                    Spreads instances where possible: first across agents, then across zones. If false, agents
-                    are filled one at a time, which leaves room for large tasks.
+                    Spreads instances where possible: first across agents, then across zones. Instances with
+                    GPUs or scarce devices spread over two agents, and are then packed. If false, agents are
+                    filled one at a time, which leaves room for large tasks.
                   type: boolean
                 update:
                   description: How a changed template is rolled out.

@@ -1,6 +1,8 @@
 /** Plays fixed situations with the whole operator in simulated time, and prints how each ends. */
+
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
+import { PACKING_ROWS } from './packingRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
 import { QUEUE_ROWS } from './queueRows.ts';
@@ -11,6 +13,7 @@ const ROWS = [
   ...PREEMPTION_ROWS,
   ...SHARE_ROWS,
   ...QUEUE_ROWS,
+  ...PACKING_ROWS,
   ...DEVICE_ROWS,
   ...POOL_ROWS,
 ].toSorted((left, right) => left.row - right.row);

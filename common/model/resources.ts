@@ -112,3 +112,6 @@ export const isDevice = (name: string): boolean =>
 
 export const devicesIn = (of: Resources): Resources =>
   Object.fromEntries(Object.entries(of).filter(([name]) => isDevice(name)));
+
+/** Returns a key that is equal for equal amounts. */
+export const sizeKey = (size: Resources): string => Object.entries(size).map(String).sort().join();

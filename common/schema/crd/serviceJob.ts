@@ -73,6 +73,7 @@ export const ServiceJobSpec = z
       .optional()
       .describe(
         'Spreads instances where possible: first across agents, then across zones. ' +
+          'Instances with GPUs or scarce devices spread over two agents, and are then packed. ' +
           'If false, agents are filled one at a time, which leaves room for large tasks.',
       ),
     update: Update.optional().meta(

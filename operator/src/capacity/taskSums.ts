@@ -1,5 +1,5 @@
 import { entryOf } from '../../../common/model/memo.ts';
-import { add, subtract } from '../../../common/model/resources.ts';
+import { add, isDevice, sizeKey, subtract } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { chargeTier } from '../allocator/tierCheck.ts';
 import type { TierAmounts } from '../allocator/types.ts';
@@ -17,6 +17,8 @@ export class TaskSums {
   readonly frameworks = new Tallies();
   /** By `kind/namespace/name` of a job, a framework or an owner of guests. */
   readonly jobs = new Tallies();
+  /** The tasks with devices, by `sizeKey`. */
+  readonly deviceSizes = new Tallies();
   readonly #jobsByRole = new Map<string, Tallies>();
 
   /** Like `jobs`, for the tasks that one role pays for. */
@@ -36,6 +38,8 @@ export class TaskSums {
       this.jobs.add(job, part, sign),
       entryOf(this.#jobsByRole, role, () => new Tallies()).add(job, part, sign),
     ].concat(paths.map((path) => this.subtrees.add(path, part, sign)));
+    if (Object.keys(task.resources).some(isDevice))
+      tallies.push(this.deviceSizes.add(sizeKey(task.resources), part, sign));
     chargeTier(this.tiers, task, sign === 1 ? add : subtract);
     if (!this.roles.has(role)) this.#jobsByRole.delete(role);
     for (const path of paths) if (!this.subtrees.has(path)) this.tiers.delete(path);

@@ -13,7 +13,7 @@ export interface Host {
   readonly agent: Pick<
     AllocatorAgent,
     'id' | 'schedulable' | 'unschedulableReason' | 'taints' | 'pool'
-  >;
+  > & { readonly total?: Resources };
   readonly role: RolePath;
   readonly resources: Resources;
   /** The part of `resources` that is reserved. */

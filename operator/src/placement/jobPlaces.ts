@@ -2,8 +2,10 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../common/model/pools.ts';
 import { amountOf } from '../../../common/model/resources.ts';
+import { type DeviceFit, deviceFit, isPackedService } from './deviceFit.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
 import { stepRank } from './poolSteps.ts';
+import { compareDamage } from './preemption/damage.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import type { Simulation } from './simulation.ts';
 
@@ -19,7 +21,7 @@ interface Candidate<H> {
   /**
    * `onAgent` counts the job's tasks on this agent, and `inZone` counts them in the agent's zone.
    * Candidates on one agent share `onAgent`, and candidates in one zone share `inZone`. Both counts
-   * are 0 unless `group.spread` is set.
+   * are 0 unless `group.spread` is set, and for a packed service.
    */
   readonly onAgent: Count;
   readonly inZone: Count;
@@ -27,6 +29,7 @@ interface Candidate<H> {
    * The best-fit score: how much room the host would have left after one more task. See `leftOver`.
    */
   left: number;
+  devices: DeviceFit;
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
   /** The `stepRank` of the agent's pool. */
@@ -50,6 +53,9 @@ type Counts = Pick<Candidate<unknown>, 'onAgent' | 'inZone'>;
 const bySpread = (left: Counts, right: Counts): number =>
   left.onAgent.instances - right.onAgent.instances ||
   left.inZone.instances - right.inZone.instances;
+
+const byFit = (candidate: Candidate<unknown>, other: Candidate<unknown>): number =>
+  compareDamage(candidate.devices, other.devices) || candidate.left - other.left;
 
 const UNCOUNTED: Count = { instances: 0 };
 
@@ -75,27 +81,34 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * 3. The agent has the higher score from the Pod template's preferences.
  * 4. The agent has fewer kinds of scarce devices that the task does not use.
  * 5. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
- *    fewer.
+ *    fewer. A service with devices (`isPackedService`) spreads only while it is on one agent.
  * 6. The task's room is held on the agent.
  * 7. The agent's pool comes first within its step (`byOrder`).
- * 8. The host has less room left after the task is placed (best fit).
+ * 8. The host has the better `DeviceFit`.
+ * 9. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
+  readonly #simulation: Simulation<H>;
   readonly #context: FitContext;
+  readonly #isPacked: boolean;
+  /** Set while a packed service has only this agent. */
+  #onlyAgent: AgentId | undefined;
   readonly #candidates: Candidate<H>[] = [];
   readonly #countsOn: (agent: AgentId) => Counts;
 
   /** Assumes: the hosts pass the checks that read only the agent. */
   constructor(simulation: Simulation<H>, group: TaskGroup, hosts: readonly H[]) {
     this.group = group;
+    this.#simulation = simulation;
+    this.#isPacked = isPackedService(group, simulation.scarceDevices);
     this.#context = simulation.contextOf(group);
     const { rules, refusals, attributesOf } = this.#context;
     const spread = simulation.spreadOf(group.jobUid);
     const onAgent = countsBy((agent: AgentId) => spread.on(agent));
     const inZone = countsBy((zone: string) => spread.perValue(ZONE, zone));
     this.#countsOn = (agent) => {
-      if (group.spread !== true) return { onAgent: UNCOUNTED, inZone: UNCOUNTED };
+      if (group.spread !== true || this.#isPacked) return { onAgent: UNCOUNTED, inZone: UNCOUNTED };
       const zone = attributesOf(agent)[ZONE];
       return { onAgent: onAgent(agent), inZone: zone === undefined ? UNCOUNTED : inZone(zone) };
     };
@@ -109,6 +122,7 @@ export class JobPlaces<H extends Host> {
         onAgent: counts.onAgent,
         inZone: counts.inZone,
         left: leftOver(host, group),
+        devices: this.#deviceFit(host),
         hasRefused: refusals?.has(agent) === true,
         step: stepRank(poolOf(host.agent), group),
         nodePoints,
@@ -132,7 +146,12 @@ export class JobPlaces<H extends Host> {
     const host = read();
     if (host === undefined || failedCheck(host, this.#context, RESOURCES))
       this.#candidates.splice(at, 1);
-    else Object.assign(candidate, { host, left: leftOver(host, this.group) });
+    else
+      Object.assign(candidate, {
+        host,
+        left: leftOver(host, this.group),
+        devices: this.#deviceFit(host),
+      });
   }
 
   /** Returns the best host for one more task, among those that `isAllowed` accepts. */
@@ -141,6 +160,7 @@ export class JobPlaces<H extends Host> {
     if (rules?.hasMovingPreferences === true)
       for (const candidate of this.#candidates)
         candidate.points = candidate.nodePoints + rules.podPoints(candidate.host.agent.id);
+    if (this.#isPacked) this.#onlyAgent = this.#simulation.onlyAgentOf(this.group);
     let best: Candidate<H> | undefined;
     for (const candidate of this.#candidates) {
       if (best !== undefined && !this.#isBetter(candidate, best, held)) continue;
@@ -159,7 +179,20 @@ export class JobPlaces<H extends Host> {
     const byHold = Number(other.host.agent.id === held) - Number(candidate.host.agent.id === held);
     const [pool, otherPool] = [poolOf(candidate.host.agent), poolOf(other.host.agent)];
     const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
-    return (bySpread(candidate, other) || byHold || byPool || candidate.left - other.left) < 0;
+    const apart = bySpread(candidate, other) || this.#nearness(candidate) - this.#nearness(other);
+    return (apart || byHold || byPool || byFit(candidate, other)) < 0;
+  }
+
+  /** Returns 2 for the only agent of a packed service, 1 for the rest of its zone, and else 0. */
+  #nearness({ host: { agent } }: Candidate<H>): number {
+    if (this.#onlyAgent === undefined) return 0;
+    if (this.#onlyAgent === agent.id) return 2;
+    const zone = this.#context.attributesOf(this.#onlyAgent)[ZONE];
+    return Number(zone !== undefined && zone === this.#context.attributesOf(agent.id)[ZONE]);
+  }
+
+  #deviceFit(host: H): DeviceFit {
+    return deviceFit(host, this.group, this.#simulation.commonSizes());
   }
 }
 

@@ -4,6 +4,7 @@ import { memoize } from '../../../common/model/memo.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { Need, Room } from '../allocator/rooms.ts';
 import { brokenConstraint } from './constraints.ts';
+import { breaksWholeAgent } from './deviceFit.ts';
 import { checksReading, failedCheck } from './fitChecks.ts';
 import { mayBorrow } from './quotaChecks.ts';
 import { unusedDevices } from './scarceDevices.ts';
@@ -60,7 +61,8 @@ interface SampleOptions {
 /**
  * Adds rooms to the sample until `size` of them are good. A last choice does not count: an agent
  * with a soft taint or a Pod that the task prefers to avoid, with scarce devices that the task would
- * not use, or that has refused the job before.
+ * not use, or that has refused the job before. Nor does an agent whose devices are all free, if the
+ * task needs only some: the few partly used agents must be in the sample.
  */
 export function sampleHosts(
   rooms: Iterable<Room>,
@@ -81,7 +83,8 @@ export function sampleHosts(
     else if (failed === undefined || failed.reads === 'otherPods') {
       sample.hosts.push(host);
       if (failed !== undefined) sample.isRuled = true;
-      else if (!isLastChoice(host.agent.id) && ++good === size) break;
+      else if (!isLastChoice(host.agent.id) && !breaksWholeAgent(host, group) && ++good === size)
+        break;
     }
   }
 }

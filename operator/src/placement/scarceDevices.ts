@@ -4,6 +4,8 @@ import { amountOf, isDevice, type Resources } from '../../../common/model/resour
 /** Maps a node's name to the names of its scarce devices. Nodes without any have no entry. */
 export type ScarceDevices = ReadonlyMap<string, readonly string[]>;
 
+export const isGpu = (device: string): boolean => device.includes('gpu');
+
 /**
  * Finds the scarce devices. A task should avoid nodes with a scarce device unless it needs that
  * device. A GPU is scarce unless every node has one. Any other extended resource is scarce if at
@@ -22,7 +24,7 @@ export function decideScarceDevices(
     }
   const scarce = new Map<string, readonly string[]>();
   for (const [resource, names] of owners) {
-    const maxNodes = resource.includes('gpu') ? nodes.length - 1 : nodes.length / 2;
+    const maxNodes = isGpu(resource) ? nodes.length - 1 : nodes.length / 2;
     if (names.length > maxNodes) continue;
     for (const name of names) scarce.set(name, [...(scarce.get(name) ?? []), resource]);
   }

@@ -1,5 +1,6 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import {
   add,
   min,
@@ -30,6 +31,8 @@ export interface SimulationInput<H extends Host> {
   readonly attributesOf: FitContext['attributesOf'];
   /** Returns the agent of each live task of a job. */
   readonly agentsOfJob: (jobUid: string) => readonly AgentId[];
+  /** Returns the entries of `agentsOfJob` whose tasks are about to be replaced. */
+  readonly outgoingOf?: (group: TaskGroup) => readonly AgentId[];
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
   /** The number of further Pods that each agent accepts. */
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
@@ -111,6 +114,13 @@ export class Simulation<H extends Host = AgentHost> {
 
   get scarceDevices(): ScarceDevices | undefined {
     return this.#input.cluster?.scarceDevices?.();
+  }
+
+  readonly commonSizes = lazy(() => this.#input.cluster?.commonSizes?.() ?? []);
+
+  /** Returns the agent that has all lasting tasks of the group's job, if there is one. */
+  onlyAgentOf(group: TaskGroup): AgentId | undefined {
+    return this.spreadOf(group.jobUid).onlyAgent(this.#input.outgoingOf?.(group) ?? []);
   }
 
   hostOn(agent: AgentId): H | undefined {
@@ -306,6 +316,13 @@ class JobSpread {
 
   on(agent: AgentId): number {
     return this.#byAgent.get(agent) ?? 0;
+  }
+
+  onlyAgent(ignored: readonly AgentId[]): AgentId | undefined {
+    const counts = new Map(this.#byAgent);
+    for (const agent of ignored) increment(counts, agent, -1);
+    const [first, second] = [...counts].filter(([, tasks]) => tasks > 0);
+    return second === undefined ? first?.[0] : undefined;
   }
 
   perValue(attribute: string, value: string): number {

@@ -1,5 +1,12 @@
 import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
-import { amountOf, equal, isDevice, max, type Resources } from '../../../common/model/resources.ts';
+import {
+  amountOf,
+  equal,
+  isDevice,
+  max,
+  type Resources,
+  sizeKey,
+} from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 
 /** Tasks that are interchangeable in their role's entitlement. A gang is a class of its own. */
@@ -33,8 +40,6 @@ export const flexible = <Class extends TaskClass>(
   key: `${taskClass.key} in ${pools.join()}`,
   pools,
 });
-
-export const sizeKey = (size: Resources): string => Object.entries(size).map(String).sort().join();
 
 /** Returns a copy of a class with this count, and without any further fields. */
 export const counted = (

@@ -27,7 +27,7 @@ const byName: PlaceInput['attributesOf'] = (agent) => ({
   zone: agent.slice(0, 1),
 });
 
-function allocatorOf({
+export function allocatorOf({
   agents,
   holds = [],
   attributesOf = byName,
@@ -50,8 +50,11 @@ function allocatorOf({
 }
 
 /** Runs one round of the scheduler against an allocator that has only these agents. */
-export function placeOn(situation: Situation): readonly Placement[] {
-  const [allocator, lines] = [allocatorOf(situation), new Lines()];
+export function placeOn(
+  situation: Situation,
+  allocator = allocatorOf(situation),
+): readonly Placement[] {
+  const lines = new Lines();
   for (const [key, tasks] of Map.groupBy(situation.pending, ({ group }) => group.jobKey))
     lines.set(
       key,

@@ -1,4 +1,10 @@
-import { equal, type Resources, sumOf } from '../../../common/model/resources.ts';
+import {
+  equal,
+  isDevice,
+  type Resources,
+  sizeKey,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { liveTaskOf } from '../../../operator/src/capacity/ledger.ts';
 import type { Tallies } from '../../../operator/src/capacity/sums.ts';
 import { type TaskTable, taskTableOf } from '../../../operator/src/capacity/taskTable.ts';
@@ -41,11 +47,13 @@ export function differenceIn(table: TaskTable, tasks: readonly TaskView[]): stri
   const { sums } = table;
   const byRole = Map.groupBy(tasks, ({ role }) => role);
   const bySubtree = withAncestors(byRole);
+  const withDevices = tasks.filter(({ resources }) => Object.keys(resources).some(isDevice));
   const tables: (readonly [string, Tallies, Groups])[] = [
     ['agent', sums.agents, Map.groupBy(tasks, ({ agent }) => agent)],
     ['framework', sums.frameworks, Map.groupBy(tasks, ({ framework }) => framework)],
     ['job', sums.jobs, Map.groupBy(tasks, jobOf)],
     ['role', sums.roles, byRole],
+    ['size', sums.deviceSizes, Map.groupBy(withDevices, ({ resources }) => sizeKey(resources))],
     ['subtree', sums.subtrees, bySubtree],
   ];
   for (const [role, own] of byRole)

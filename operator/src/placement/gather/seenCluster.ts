@@ -8,10 +8,12 @@ import { isNodeReady, nodeCapacity } from '../../capacity/agents.ts';
 import { hasEnded, launchKeyOf } from '../../capacity/ledger.ts';
 import { podLimitOf } from '../../capacity/podSlots.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
+import { taskTableOf } from '../../capacity/taskTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { TERMINATING } from '../../tasks/terminating.ts';
+import { type CommonSize, decideCommonSizes } from '../commonSizes.ts';
 import { ANY, lookupsFor, termMatchesPod } from '../podRules/podCounter.ts';
 import type {
   DomainCounts,
@@ -95,6 +97,10 @@ export class CachedCluster implements SeenCluster {
       .filter((pod) => !hasEnded(pod) && !this.#isPresent(pod))
       .map(seenPodOf);
     return this.#lost;
+  }
+
+  commonSizes(): readonly CommonSize[] {
+    return decideCommonSizes(taskTableOf(this.#world.pods).sums.deviceSizes);
   }
 
   scarceDevices(): ScarceDevices {

@@ -1,5 +1,6 @@
 import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Taint } from '../../../../common/model/taints.ts';
+import type { CommonSize } from '../commonSizes.ts';
 import type { ScarceDevices } from '../scarceDevices.ts';
 
 /** The fields of a node that the placement rules need. */
@@ -76,5 +77,7 @@ export interface SeenCluster {
   lostPods?(): readonly SeenPod[];
   /** Returns each node's scarce devices, such as GPUs. Default: no device is scarce. */
   scarceDevices?(): ScarceDevices;
+  /** Returns the sizes of the running tasks with devices. Default: none. */
+  commonSizes?(): readonly CommonSize[];
   labelsOfNamespace(name: string): Readonly<Record<string, string>>;
 }

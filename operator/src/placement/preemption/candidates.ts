@@ -12,6 +12,7 @@ import {
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { mainDeviceOf } from '../commonSizes.ts';
 import { checksReading, type FitContext, failedCheck } from '../fitChecks.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import { sentenceOf } from '../vetoes.ts';
@@ -110,7 +111,7 @@ export class Candidates {
   /** Caches the possible victims in the whole cluster, by `Obstacle.id` and topology domain. */
   readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
   #screening: (Screening & { readonly veto: QuotaVeto | undefined }) | undefined;
-  /** The agents that may still have free room, in the order of their ids. */
+  /** The agents that may still have free room, by their `DeviceFit` and then by id. */
   #roomy: Set<AllocatorAgent> | undefined;
 
   constructor(
@@ -178,7 +179,7 @@ export class Candidates {
   damageOn(agent: AllocatorAgent, victims: readonly TaskView[]): Damage {
     const { forecast, group } = this;
     if (victims.length > 0) {
-      const crowding = group.spread === true ? forecast.instancesOn(group, agent.id) : 0;
+      const crowding = forecast.crowdingOn(group, agent.id);
       return this.#state.order.damageOf(victims, crowding, this.#gainOn(agent, victims));
     }
     const { rescind, awaitsTasks } = delayOn(forecast, group, agent);
@@ -216,10 +217,15 @@ export class Candidates {
    */
   freeAgent(): AllocatorAgent | undefined {
     const { forecast, group } = this;
+    const hasDevices = mainDeviceOf(group.resources) !== undefined;
     this.#roomy ??= new Set(
-      (this.#screening ??= this.#screen()).first.toSorted((left, right) =>
-        comparePaths(left.id, right.id),
-      ),
+      (this.#screening ??= this.#screen()).first
+        .map((agent) => ({ agent, fit: hasDevices ? forecast.deviceFitOn(agent, group) : [] }))
+        .sort(
+          (left, right) =>
+            compareDamage(left.fit, right.fit) || comparePaths(left.agent.id, right.agent.id),
+        )
+        .map(({ agent }) => agent),
     );
     const none = this.#state.order.damageOf([]);
     let failures = 0;

@@ -211,6 +211,7 @@ function draftFreeRoom(
   const rankOf = (agent: AllocatorAgent): readonly number[] => [
     ...preferenceFor(forecast, group, agent),
     Number(forecast.leavingFrom(agent.id).length > 0),
+    ...forecast.deviceFitOn(agent, group),
     leftOver(forecast.hostFor(agent, group), group),
   ];
   const ranked = agents
@@ -254,7 +255,9 @@ function fill(
           return typeof obstacle.reach === 'object';
         }
         drafts.push({ placed: forecast.place(group, agent), victims: [] });
-        if (group.spread === true) break;
+        // A packed service leaves an agent with room only to give its last task a second agent.
+        const mayLeave = drafts.length === count - 1 || !forecast.isPackedService(group);
+        if (mayLeave && forecast.crowdingOn(group, agent.id) > 0) break;
       }
       return true;
     });

@@ -18,6 +18,7 @@ import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsById } from '../clusterFigures.ts';
+import { type DeviceFit, deviceFit, isPackedService } from '../deviceFit.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
@@ -175,8 +176,18 @@ export class Forecast {
     this.#simulation.forget(group);
   }
 
-  instancesOn({ jobUid }: TaskGroup, agent: AgentId): number {
-    return this.#simulation.spreadOf(jobUid).on(agent);
+  isPackedService(group: TaskGroup): boolean {
+    return isPackedService(group, this.#simulation.scarceDevices);
+  }
+
+  /** Returns how much a service would rather have its next task on another agent. */
+  crowdingOn(group: TaskGroup, agent: AgentId): number {
+    if (this.isPackedService(group)) return Number(this.#simulation.onlyAgentOf(group) === agent);
+    return group.spread === true ? this.#simulation.spreadOf(group.jobUid).on(agent) : 0;
+  }
+
+  deviceFitOn(agent: AllocatorAgent, group: TaskGroup): DeviceFit {
+    return deviceFit(this.hostFor(agent, group), group, this.#simulation.commonSizes());
   }
 
   unusedDevicesOn(agent: AgentId, group: TaskGroup): number {

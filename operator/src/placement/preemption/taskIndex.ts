@@ -9,6 +9,7 @@ import {
   max,
   NO_RESOURCES,
   type Resources,
+  sizeKey,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
@@ -17,7 +18,7 @@ import { backingOf } from '../../allocator/backing.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { RunningTasks } from '../../sharing/shareBooks.ts';
-import { type CountedClass, classOf, sizeKey } from '../../sharing/taskClasses.ts';
+import { type CountedClass, classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Rank } from './rules.ts';
 import { type JobRules, twinKey, twinOf } from './twins.ts';

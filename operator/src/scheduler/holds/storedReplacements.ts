@@ -32,7 +32,7 @@ export interface OldTask
 const REVISION = 'controller-revision-hash';
 
 /** Returns the StatefulSet or Deployment revision that a Pod runs. */
-export const revisionOf = ({ metadata }: OldTask['pod']): string | undefined =>
+export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): string | undefined =>
   metadata.labels?.[REVISION] ?? metadata.labels?.[POD_TEMPLATE_HASH];
 
 export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({

@@ -36,6 +36,7 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
     scheduler: {
       waiting,
       plannedSuccessors: scheduler.plannedSuccessors,
+      nextInLine: scheduler.nextInLine,
       poolWaits: scheduler.poolWaits,
       nudge: scheduler.nudge.bind(scheduler),
       admittedCount: scheduler.admittedCount.bind(scheduler),

@@ -17,6 +17,7 @@
 
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import { withoutPoolWait } from '../../../../common/model/pools.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Hold } from '../../capacity/hold.ts';
@@ -34,6 +35,7 @@ import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
+import { gatherOutgoing } from './gatherOutgoing.ts';
 import { isLaunched } from './isLaunched.ts';
 import { Launches, type LaunchOptions } from './launches.ts';
 import type { Line } from './lines.ts';
@@ -215,10 +217,14 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   place(round: Round): boolean {
     const { world, clock, loop, kept, guarantees, starts, onUnusable } = this.#options;
     const { inFlight, capacity } = this.#launches;
+    const { lines } = this.#queue;
     const { placed, unusable, isComplete } = placeTasks({
       ...round,
       ...gatherJobAgents(world, inFlight, clock.nowMs()),
-      lines: this.#queue.lines,
+      lines,
+      outgoingOf: memoize((group: TaskGroup) =>
+        gatherOutgoing({ world, lines, allocation: loop.state }, group),
+      ),
       toTry: this.#linesToTry(round.cycle),
       isReady: this.#queue.isReady(),
       capacity,

@@ -1,0 +1,37 @@
+import { memoize } from '../../../common/model/memo.ts';
+import { amountOf, isDevice, type Resources } from '../../../common/model/resources.ts';
+import type { Tallies } from '../capacity/sums.ts';
+import { isGpu } from './scarceDevices.ts';
+
+/** Only this many sizes count: the ones whose tasks hold the most devices. */
+const MAX_SIZES = 32;
+
+/** A size of the running tasks that have devices. */
+export interface CommonSize {
+  readonly amounts: readonly (readonly [name: string, amount: number])[];
+  readonly device: string;
+  /** The amount of `device` in one task. */
+  readonly devices: number;
+  readonly tasks: number;
+}
+
+/** Returns the device by which a task is packed. GPUs go before other devices, such as network cards. */
+export function mainDeviceOf(size: Resources): string | undefined {
+  const names = devicesOf(size);
+  return names.find(isGpu) ?? names[0];
+}
+
+const devicesOf = memoize((size: Resources) => Object.keys(size).filter(isDevice).sort());
+
+/** Input: `TaskSums.deviceSizes`. */
+export function decideCommonSizes(bySize: Tallies): readonly CommonSize[] {
+  const sizes = [...bySize.keys()].sort().map((key): CommonSize => {
+    const { tasks, allocated } = bySize.of(key);
+    const device = mainDeviceOf(allocated) ?? '';
+    const amounts = Object.entries(allocated).map(([name, sum]) => [name, sum / tasks] as const);
+    return { amounts, device, devices: amountOf(allocated, device) / tasks, tasks };
+  });
+  return sizes
+    .sort((left, right) => right.tasks * right.devices - left.tasks * left.devices)
+    .slice(0, MAX_SIZES);
+}
