@@ -2987,6 +2987,18 @@ spec:
                             description: 'Instances that will run there, as ranges: 0-3,5.'
                             type: string
                             maxLength: 8192
+                          part:
+                            description: Part of the gang that these instances belong to.
+                            type: string
+                            maxLength: 253
+                          resources:
+                            description: 'Resources that each of these instances needs. Default: those of the record.'
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
                       x-kubernetes-list-type: atomic
                     resources:
                       description: Resources that one instance needs.

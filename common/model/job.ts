@@ -83,7 +83,24 @@ export interface TaskGroup {
     readonly topologyKey?: string | undefined;
     /** True if the members must start in one pool, and have none yet. Unset without Pools. */
     readonly choosesPool?: true | undefined;
+    /** One more topology level, for this gang only. */
+    readonly preferredTopologyKey?: string | undefined;
+    /** Set if the members differ. The first part is the *main* one: its minimum is the largest. */
+    readonly parts?: readonly GangPart[] | undefined;
+    /** The name of this member's part. */
+    readonly part?: string | undefined;
+    /** True if each part needs its own minimum. Otherwise any member can stand for another. */
+    readonly needsEachPart?: true | undefined;
   };
+}
+
+/** The members of a gang that have one size and the same rules. */
+export interface GangPart {
+  readonly name: string;
+  /** The minimums of all parts add up to the minimum of the gang. */
+  readonly minCount: number;
+  /** The size of one member. */
+  readonly resources: Resources;
 }
 
 /** The quota that a successor takes over from its old task. It needs no permission to use it. */
@@ -115,8 +132,8 @@ export interface PendingTask {
   readonly gatedUid?: string;
   /** True for a member of a gang that another program has yet to create. It is never placed. */
   readonly isExpected?: boolean;
-  /** The needs of a gang's member that is placed by the rules of another member. */
-  readonly ownGroup?: TaskGroup;
+  /** True for a member of a gang beyond the minimum of its part. */
+  readonly isElastic?: boolean;
 }
 
 export const jobKeyOf = (kind: JobKind, namespace: string, name: string): string =>

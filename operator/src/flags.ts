@@ -30,7 +30,7 @@ import {
 } from './journal/store/journalPlace.ts';
 import { GATE_FLAGS } from './manager/gateFlags.ts';
 import { PLACEHOLDER_FLAGS } from './manager/placeholderFlags.ts';
-import { RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
+import { LABEL_KEYS, RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
 import { STAGE_FLAGS } from './manager/stageFlags.ts';
 
 const DAY = 86_400;
@@ -211,6 +211,10 @@ const FLAGS = {
   'fairness-exclude': {
     type: RESOURCE_NAMES,
     help: 'Resources that do not count towards the shares that order roles and jobs, separated by commas.',
+  },
+  'topology-levels': {
+    type: LABEL_KEYS,
+    help: 'Node labels by which the members of a gang are kept close together, the widest first, separated by commas.',
   },
   'retention-seconds': {
     type: integer(0, DAY),
@@ -398,6 +402,7 @@ function settingsOf({
     fetcherPullSecrets: flags.fetcherPullSecrets ?? [],
     updateWebhooks: flags.updateWebhooks ?? [],
     noticeWebhooks: flags.noticeWebhooks ?? [],
+    topologyLevels: flags.topologyLevels ?? [],
     fairnessExclude: flags.fairnessExclude ?? [],
     deviceResources: flags.deviceResources ?? {},
     gangsOf: flags.gangsOf ?? [],

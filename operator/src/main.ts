@@ -211,6 +211,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
     sizingWindowMs: flags.sizingWindowSeconds * 1000,
     updateWebhooks: flags.updateWebhooks,
     noticeWebhooks: flags.noticeWebhooks,
+    topologyLevels: flags.topologyLevels,
     fairnessExclude: flags.fairnessExclude,
     deviceResources: flags.deviceResources,
     gangsOf: flags.gangsOf,

@@ -116,7 +116,7 @@ export const RolePathField = z
   .meta(kube({ description: 'Path of a role in the role tree.', rules: [ROLE_PATH_RULE] }));
 
 const LABEL_VALUE = '^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$';
-const LABEL_KEY =
+export const LABEL_KEY =
   '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$';
 
 export const labelKey = (description: string) =>

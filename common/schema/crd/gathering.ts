@@ -15,6 +15,10 @@ export const GatheringRecord = z
         z.object({
           agent: text(253, 'Agent on which room is held.'),
           instances: text(8192, 'Instances that will run there, as ranges: 0-3,5.'),
+          part: text(253, 'Part of the gang that these instances belong to.').optional(),
+          resources: ResourceAmounts.optional().describe(
+            'Resources that each of these instances needs. Default: those of the record.',
+          ),
         }),
       )
       .max(5000)

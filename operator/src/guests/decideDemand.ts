@@ -2,16 +2,17 @@ import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
+import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
-import type { GuestGangPlan } from './decideGuestGang.ts';
+import { countLacking, type GuestGangPlan } from './decideGuestGang.ts';
 import { fitsIn, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
-import { guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
+import { type GangBounds, guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
+import { countIn } from './rules/gangParts.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf } from './rules/needs.ts';
-import { type GangPools, memberWithoutQuota, withSameRules } from './rules/sameRules.ts';
 import { readSettings } from './rules/settings.ts';
 
 /** A gated Pod that may be placed. For an expected member, `pod` is the head of the gang. */
@@ -26,8 +27,9 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
   readonly policy: JobPolicy;
-  /** Set for a gang in a cluster with Pools. */
-  readonly pools?: GangPools | undefined;
+  /** Set for a gang. */
+  readonly bounds: GangBounds | undefined;
+  readonly staying: readonly GuestPod[];
   readonly nowMs: number;
 }
 
@@ -45,36 +47,42 @@ export const PENDING = 'Pending';
  * it would raise its role's entitlement at the cost of other roles.
  */
 export function decideDemand(facts: DemandFacts): PodSetDemand {
-  const { gang, policy } = facts;
+  const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
   const pending = withExtraPods(single, facts.succession);
-  if (gang === undefined) return { pending, blocked };
+  if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
     blocked: new Map([...blocked, ...pending.map(({ pod }) => [pod, fault] as const)]),
   });
   const message = whyGangWaits(gang, { pending, blocked });
   if (message !== undefined) return blockAll({ reason: PENDING, message });
-  const all = [...pending, ...expectedMembers(facts, gang, pending[0])];
-  if (!gang.isForming) return { pending: all, blocked };
-  const members = withSameRules(all, facts);
+  const members = [
+    ...withElastic(pending, gang, facts),
+    ...expectedMembers(facts, gang, pending[0]),
+  ];
+  if (!gang.isForming) return { pending: members, blocked };
   const excess = guestGangExcess(
     gang.head,
     members.map(({ task }) => task),
-    policy,
+    { policy, bounds },
   );
-  const fault = excess ?? missingMembers(gang) ?? memberWithoutQuota(members, facts);
+  const fault = excess ?? missingMembers(gang);
   return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 
-function ofSinglePods({ tickets, gang, claims, policy, pools }: DemandFacts): PodSetDemand {
+function ofSinglePods({ tickets, gang, claims, policy, bounds }: DemandFacts): PodSetDemand {
   const blocked = new Map<GuestPod, JobFault>();
   const pending: GuestDemand[] = [];
-  for (const [shape, alike] of Map.groupBy(tickets.values(), ({ pod }) => needsOf(pod).shape)) {
+  const keyOf = ({ pod }: Ticket) =>
+    `${needsOf(pod).shape} ${gang?.gang?.parts && partNameOf(pod)}`;
+  for (const alike of Map.groupBy(tickets.values(), keyOf).values()) {
+    const { pod } = alike[0] as Ticket;
+    const { shape, group: needs } = needsOf(pod);
     const verdict = claims.get(shape);
-    const own = withClaims(needsOf((alike[0] as Ticket).pod).group, verdict);
-    const member = gang?.gang ? { ...own, gang: gang.gang } : own;
-    const group = pools && !gang?.isForming ? pools.confine(member) : member;
+    const own = withClaims(needs, verdict);
+    const member = gang?.gang ? { ...own, gang: gangOfMember(gang.gang, pod) } : own;
+    const group = bounds?.confine(member) ?? member;
     const excess = podExcess(group, policy) ?? uncheckedLimit(group, verdict, policy);
     // A gang cannot start one by one, so kube-scheduler sorts out the claims of its members.
     const starts = (group.gang ? undefined : startsOf(verdict).starts) ?? alike.length;
@@ -87,6 +95,28 @@ function ofSinglePods({ tickets, gang, claims, policy, pools }: DemandFacts): Po
     }
   }
   return { pending, blocked };
+}
+
+/** Marks the Pods beyond the minimum of their declared part. Pods that have room count first. */
+function withElastic(
+  pending: readonly GuestDemand[],
+  { gang, parts }: GuestGangPlan,
+  { staying, promised, succession }: DemandFacts,
+): readonly GuestDemand[] {
+  if (!gang?.needsEachPart) return pending;
+  const held = new Set([...promised.keys(), ...succession.own.map(({ instance }) => instance)]);
+  const hasRoom = ({ task }: GuestDemand) => Number(held.has(task.instance));
+  const needed = new Set(
+    parts.flatMap(({ name, minCount }) =>
+      pending
+        .filter(({ pod }) => partNameOf(pod) === name)
+        .sort((left, right) => hasRoom(right) - hasRoom(left))
+        .slice(0, Math.max(0, minCount - countIn(staying, name))),
+    ),
+  );
+  return pending.map((demand) =>
+    needed.has(demand) ? demand : { ...demand, task: { ...demand.task, isElastic: true } },
+  );
 }
 
 /**
@@ -120,8 +150,15 @@ function withExtraPods(
  * An owner that creates all its Pods at once would have created the missing members by now, if it
  * could. A gang that has a name may still get members from other owners.
  */
-function missingMembers({ head, gang, expected }: GuestGangPlan): JobFault | undefined {
+function missingMembers({ head, gang, parts, expected }: GuestGangPlan): JobFault | undefined {
   const { owner } = head.guest;
+  const short =
+    head.guest.gang?.parts && parts.find((part) => part.expected > 0 && !part.startsLater);
+  if (short)
+    return {
+      reason: PENDING,
+      message: `its gang needs ${short.minCount} of part ${short.name}, and ${owner.kind} ${owner.name} has created ${short.minCount - short.expected}; if no more come, look in the events of the namespace for Pods that were refused, as by a ResourceQuota`,
+    };
   const isOwnGang = readSettings(head).gangName === undefined;
   if (expected === 0 || !isOwnGang || !ownerKindOf(owner).createsAllAtOnce) return undefined;
   const size = gang?.minCount ?? 0;
@@ -138,7 +175,11 @@ function whyGangWaits(gang: GuestGangPlan, { pending, blocked }: PodSetDemand): 
   if (gang.isPreempted) return 'its gang is being preempted, and then waits as a whole';
   if (gang.incomplete?.isStopping) return 'its gang is being stopped, and then waits as a whole';
   const [first] = blocked;
-  const isShort = pending.length + gang.expected < (gang.gang?.minCount ?? 0);
+  const isShort =
+    countLacking(
+      gang,
+      pending.map(({ pod }) => pod),
+    ) > gang.expected;
   if (first === undefined || !gang.isForming || !isShort) return undefined;
   return `its gang waits for member ${first[0].metadata.name}: ${first[1].message}`;
 }
@@ -179,24 +220,30 @@ function demandOf(
 
 /** Returns tasks for the members that do not exist yet. Room is held for them, and none is placed. */
 function expectedMembers(
-  { unused, promised, pools, nowMs }: DemandFacts,
-  { head, gang, isForming, expected, holdUntilMs }: GuestGangPlan,
+  { unused, promised, bounds, nowMs }: DemandFacts,
+  { head, gang, isForming, parts, holdUntilMs }: GuestGangPlan,
   first: GuestDemand | undefined,
 ): readonly GuestDemand[] {
   if (nowMs >= holdUntilMs) return [];
-  const { group: like } = needsOf(head);
-  const resources = head.guest.gang?.childResources ?? like.resources;
-  const listed = { ...like, resources, ...(gang && { gang }) };
-  // Children that cannot run in the pools of their parent will have a list of their own, or none.
-  const isElsewhere = head.guest.gang?.childResources && pools?.possibleFor(listed).length === 0;
-  const group = isElsewhere ? { ...listed, constraints: [] } : listed;
   // They come after the first member that exists.
   const sinceMs = (first?.task.sinceMs ?? head.guest.releasedAtMs ?? nowMs) + 1;
-  return Array.from({ length: expected }, () => unused.next().value)
-    .filter((instance) => isForming || promised.has(instance))
-    .map((instance) => {
-      const podName = `${head.guest.set}-${instance}`;
-      const task = { group, instance, generation: 0, podName, sinceMs, isExpected: true };
-      return { pod: head, task, templateHash: 'expected', notBeforeMs: undefined };
+  return parts
+    .filter(({ expected }) => expected > 0)
+    .flatMap(({ name, like, expected }) => {
+      const listed = {
+        ...like,
+        ...(gang && { gang: gang.parts ? { ...gang, part: name } : gang }),
+      };
+      // Children that cannot run in the pools of their parent will have a list of their own, or none.
+      const isElsewhere = head.guest.gang?.childResources && bounds?.hasNoPool(listed);
+      const member = isElsewhere ? { ...listed, constraints: [] } : listed;
+      const group = bounds?.confine(member) ?? member;
+      return Array.from({ length: expected }, () => unused(name))
+        .filter((instance) => isForming || promised.has(instance))
+        .map((instance) => {
+          const podName = `${head.guest.set}-${instance}`;
+          const task = { group, instance, generation: 0, podName, sinceMs, isExpected: true };
+          return { pod: head, task, templateHash: 'expected', notBeforeMs: undefined };
+        });
     });
 }

@@ -1,13 +1,13 @@
+import { type Gang } from '../../../common/model/gang.ts';
+import { type GuestGang } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts';
-import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Budgets } from '../placement/preemption/budgets.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
-import { timeOf } from '../tasks/podTimes.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
+import { countIn, decideParts, type GuestPart } from './rules/gangParts.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 
 /** How long a part of a gang may run while members wait, unless the Pods name a time-out. */
@@ -16,6 +16,8 @@ const INCOMPLETE_MS = 60_000;
 const NEW_LEADER_MS = 15_000;
 /** How long the evictions are tried. A gang is stopped only once until it is whole or gone. */
 const STOPPING_MS = 30_000;
+/** How long room is held for a declared part that starts later. A leader may load a model first. */
+const LATER_PART_MS = 1_800_000;
 
 export interface GuestGangFacts {
   readonly members: Members;
@@ -36,6 +38,7 @@ export interface GuestGangPlan {
   readonly head: GuestPod;
   /** The gang as the scheduler sees it. A parent and its children are one only until it starts. */
   readonly gang: TaskGroup['gang'];
+  readonly parts: readonly GuestPart[];
   /** True while no member is released. Later, only room that is already held waits for a member. */
   readonly isForming: boolean;
   /** The number of members that do not exist yet. */
@@ -64,9 +67,11 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   const { gated, staying } = members;
   const head = [...gated, ...staying].find(({ guest }) => guest.gang !== undefined);
   if (head?.guest.gang === undefined) return undefined;
-  const { size, childResources, timeoutMs } = head.guest.gang;
-  const minCount = size - (childResources === undefined ? countFinished(members) : 0);
-  if (minCount <= 1) return undefined;
+  const { childResources, timeoutMs, parts: declared } = head.guest.gang;
+  const parts = decideParts(head, head.guest.gang, members);
+  const gang = schedulerGang(head.guest.gang, parts);
+  // A head with only elastic workers is a gang too, because they end with it.
+  if (gang.minCount < (gang.needsEachPart ? 1 : 2)) return undefined;
   const isForming = staying.length === 0;
   const startMs = staying.reduce(
     (first, { guest }) => Math.min(first, guest.releasedAtMs ?? 0),
@@ -74,25 +79,54 @@ export function decideGuestGang(facts: GuestGangFacts): GuestGangPlan | undefine
   );
   const plan = {
     head,
-    gang: isForming || childResources === undefined ? { minCount } : undefined,
+    gang: isForming || childResources === undefined ? gang : undefined,
+    parts,
     isForming,
-    expected: Math.max(0, minCount - staying.length - gated.length),
-    holdUntilMs: startMs + (timeoutMs ?? DEFAULT_GANG_TIMEOUT_SECONDS * 1000),
+    expected: parts.reduce((sum, part) => sum + part.expected, 0),
+    holdUntilMs:
+      startMs + (timeoutMs ?? (declared ? LATER_PART_MS : DEFAULT_GANG_TIMEOUT_SECONDS * 1000)),
   };
-  if (isForming || plan.gang === undefined) return plan;
+  return isForming || plan.gang === undefined ? plan : decideStarted(facts, plan);
+}
+
+function schedulerGang(settings: GuestGang, parts: readonly GuestPart[]): Gang {
+  const { topologyKey, preferredTopologyKey } = settings;
+  return {
+    minCount: parts.reduce((sum, part) => sum + part.minCount, 0),
+    ...(topologyKey && { topologyKey }),
+    ...(preferredTopologyKey && { preferredTopologyKey }),
+    ...(parts.length > 1 && {
+      parts: parts.map(({ name, minCount, resources }) => ({ name, minCount, resources })),
+      ...(settings.parts && { needsEachPart: true }),
+    }),
+  };
+}
+
+/** Returns how many more members than `pods` a gang needs. */
+export const countLacking = ({ gang, parts }: GuestGangPlan, pods: readonly Pod[]): number =>
+  gang?.needsEachPart
+    ? parts.reduce((sum, part) => sum + Math.max(0, part.minCount - countIn(pods, part.name)), 0)
+    : Math.max(0, (gang?.minCount ?? 0) - pods.length);
+
+function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPlan {
+  const { members, nowMs } = facts;
+  const { gated, staying } = members;
   const placed = staying.filter((pod) => !isUnschedulable(pod));
   const victims = facts.victims();
   const spared = placed.filter(({ metadata }) => !victims.has(metadata.uid));
-  if (spared.length >= minCount) return plan;
-  if (spared.length < placed.length) return { ...plan, isPreempted: true };
+  const lacking = countLacking(plan, placed);
+  if (countLacking(plan, spared) > lacking) return { ...plan, isPreempted: true };
+  if (lacking === 0) return plan;
   const unbound = staying.find(isUnschedulable);
   // A member that its controller replaces leaves its room to the successor.
   const replaced = members.leaving.filter((pod) => !disruptionTargetOf(pod));
   const coming = new Set([...replaced, ...facts.vacated].map(({ metadata }) => metadata.name));
   for (const pod of members.leaving)
     if (isStuckTerminating(pod, nowMs)) coming.delete(pod.metadata.name);
-  const isCovered = placed.length + facts.promised + coming.size >= minCount;
-  if (isCovered || (gated.length === 0 && unbound === undefined)) return { ...plan, unbound };
+  const isCovered = facts.promised + coming.size >= lacking;
+  const isAnyWaiting = countLacking(plan, [...staying, ...gated]) < lacking;
+  if (isCovered || !isAnyWaiting) return { ...plan, unbound };
+  const { timeoutMs } = plan.head.guest.gang ?? {};
   return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, timeoutMs) };
 }
 
@@ -110,19 +144,4 @@ function decideIncomplete(
   );
   const victims = mayEvictAll && nowMs < untilMs + STOPPING_MS ? placed : [];
   return { sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
-}
-
-/** Pods of an earlier run may have the gang's name. They ended before this run had a Pod. */
-function countFinished({ gated, staying, ended }: Members): number {
-  const live = [...gated, ...staying];
-  const controllers = new Set(live.flatMap((pod) => controllerOf(pod)?.uid ?? []));
-  const firstMs = live.reduce(
-    (ms, pod) => Math.min(ms, timeOf(pod.metadata.creationTimestamp) ?? 0),
-    Number.POSITIVE_INFINITY,
-  );
-  return ended.filter((pod) => {
-    const { state, deleting, terminalAtMs = 0 } = taskViewOf(pod);
-    const isOfRun = controllers.has(controllerOf(pod)?.uid ?? '') || terminalAtMs > firstMs;
-    return state.state === 'FINISHED' && !deleting && isOfRun;
-  }).length;
 }

@@ -1,5 +1,6 @@
 import { NO_INSTANCE } from '../../../common/model/guest.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { partNameOf } from '../placement/gangParts.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { OfferedVacancy } from './decideSuccession.ts';
 import type { GuestPod, Members } from './rules/members.ts';
@@ -22,6 +23,8 @@ export interface TicketFacts {
   readonly former: ReadonlyMap<string, Ticket>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
+  /** The part of the gang for which each number has room, if the gang has parts. */
+  readonly parts: ReadonlyMap<number, string>;
   /** The room of old Pods, which is held for their successors by these numbers. */
   readonly vacancies: readonly Pick<OfferedVacancy, 'instance' | 'takers'>[];
   /** The uids of the Pods that are being released. They keep their numbers. */
@@ -35,8 +38,8 @@ export interface Tickets {
   /** By Pod uid, in the order of the queue. */
   readonly tickets: ReadonlyMap<string, Ticket>;
   readonly vacated: readonly number[];
-  /** The numbers that no Pod has: first the promised ones, then all others from 0. */
-  readonly unused: Iterator<number, never>;
+  /** Takes a number that no Pod has: one with room for the part, a promised one, or the lowest. */
+  readonly unused: (part: string | undefined) => number;
 }
 
 /**
@@ -52,7 +55,9 @@ export function decideTickets(facts: TicketFacts): Tickets {
     const { uid = '', name, creationTimestamp } = pod.metadata;
     const known = former.get(uid);
     const wanted = known?.instance ?? byName.get(name) ?? pod.guest.instance;
-    const instance = used.has(wanted) ? NO_INSTANCE : wanted;
+    const declared = pod.guest.gang?.part;
+    const isForOther = declared !== undefined && (facts.parts.get(wanted) ?? declared) !== declared;
+    const instance = used.has(wanted) || isForOther ? NO_INSTANCE : wanted;
     used.add(instance);
     if (known !== undefined) kept.push({ ...known, pod, instance });
     else {
@@ -63,10 +68,12 @@ export function decideTickets(facts: TicketFacts): Tickets {
   const heirs = added
     .sort(byAge)
     .map((ticket, at) => ({ ...ticket, sinceMs: vacated[at] ?? ticket.sinceMs }));
-  const unused = unusedNumbers(used, promised);
-  const numbered = (ticket: Ticket): Ticket =>
-    ticket.instance === NO_INSTANCE ? { ...ticket, instance: unused.next().value } : ticket;
-  const queue = inVacancies([...kept, ...heirs].sort(byAge), facts).map(numbered);
+  const waiting = inVacancies([...kept, ...heirs].sort(byAge), facts);
+  const unused = unusedNumbers(facts, used, waiting);
+  const partOf = ({ pod }: Ticket) => (facts.parts.size === 0 ? undefined : partNameOf(pod));
+  const queue = waiting.map((ticket) =>
+    ticket.instance === NO_INSTANCE ? { ...ticket, instance: unused(partOf(ticket)) } : ticket,
+  );
   const tickets = new Map(queue.map((ticket) => [ticket.pod.metadata.uid ?? '', ticket]));
   return { tickets, vacated: vacated.slice(heirs.length), unused };
 }
@@ -95,12 +102,26 @@ function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Tic
 const byAge = (left: Ticket, right: Ticket): number =>
   left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);
 
-function* unusedNumbers(
+function unusedNumbers(
+  { promised, parts, vacancies, members }: TicketFacts,
   used: ReadonlySet<number>,
-  promised: TicketFacts['promised'],
-): Generator<number, never> {
-  yield* [...promised.keys()]
-    .filter((instance) => !used.has(instance))
+  waiting: readonly Ticket[],
+): Tickets['unused'] {
+  const taken = new Set(waiting.map(({ instance }) => instance));
+  // The old Pod of a vacancy may still have its number.
+  const vacant = vacancies.flatMap(({ instance }) => (parts.has(instance) ? instance : []));
+  const open = [
+    ...new Set([...promised.keys()].filter((instance) => !used.has(instance)).concat(vacant)),
+  ]
+    .filter((instance) => !taken.has(instance))
     .sort((left, right) => left - right);
-  for (let next = 0; ; next += 1) if (!used.has(next) && !promised.has(next)) yield next;
+  const areDeclared = [...members.gated, ...members.staying].some(({ guest }) => guest.gang?.parts);
+  let next = 0;
+  return (part) => {
+    const own = open.findIndex((instance) => parts.get(instance) === part);
+    const at = own >= 0 ? own : open.findIndex((instance) => !areDeclared || !parts.has(instance));
+    if (at >= 0) return open.splice(at, 1)[0] as number;
+    while (used.has(next) || taken.has(next) || promised.has(next) || parts.has(next)) next += 1;
+    return next++;
+  };
 }

@@ -1,3 +1,4 @@
+import { isInMainPart } from '../../../common/model/gang.ts';
 import type { Guest } from '../../../common/model/guest.ts';
 import type { JobFault } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
@@ -11,7 +12,6 @@ import { seenPodOf } from '../placement/seenPod.ts';
 import type { World } from '../runtime/world.ts';
 import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
-import { inOneGroup } from '../scheduler/passes/gangs.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -97,10 +97,11 @@ function explainShape(
 ): Omit<Explanation, 'pods'> {
   const { world, rejection, preemption, status } = sources;
   if (rejection?.templateHash === templateHash) return rejection;
-  const members = queue.gang?.isForming
-    ? inOneGroup(queue.pending.map((demand) => demand.task))
-    : [];
-  const { group } = members[0] ?? task;
+  // A member that does not exist yet has no Pod to report on, so the others speak for the main part.
+  const main = queue.gang?.isForming
+    ? queue.pending.find((demand) => isInMainPart(demand.task.group.gang))?.task
+    : undefined;
+  const { group } = main?.isExpected ? main : task;
   const { preemptions = [], gathering } = status;
   const { summary, fits, heldBack } = explainWaiting(sources, {
     group,
@@ -111,7 +112,12 @@ function explainShape(
   });
   const ofRollout = () =>
     queue.rollout ? (sources.whyRolloutWaits(queue.rollout) ?? []) : rolloutNote(world, pod);
-  const message = [summary, ...notesOn(queue, sources.nowMs)]
+  const message = [
+    main?.isExpected
+      ? `for part ${group.gang?.part} of its gang, which starts later: ${summary}`
+      : summary,
+    ...notesOn(queue, sources.nowMs),
+  ]
     .concat(fits ? [] : [ofRollout(), pinNote(pod)].flat())
     .join('; ')
     .slice(0, MAX_SUMMARY);
@@ -125,7 +131,7 @@ function pinNote(pod: GuestPod): readonly string[] {
   );
   if (rules === undefined) return [];
   return [
-    `its first release pinned it to the pools with ${rules.join(' and ')}; delete or replace the Pod to let it use others`,
+    `its first release pinned it to the nodes with ${rules.join(' and ')}; delete or replace the Pod to let it use others`,
   ];
 }
 

@@ -1,15 +1,11 @@
 import { parseJobKey } from '../../../common/model/keys.ts';
-import { lazy } from '../../../common/model/memo.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
-import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
-import { fitsPoolLimits } from '../placement/gather/pinToPools.ts';
-import { possiblePools } from '../placement/gather/possibleNodes.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
@@ -18,17 +14,15 @@ import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { taskViewOf } from '../tasks/taskView.ts';
 import { decideDemand, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
-import type { Consumption } from './decideOverruns.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
+import { gatherGangBounds } from './gatherGangBounds.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
-import type { GangPools } from './rules/sameRules.ts';
 import { applySuccession, gatherOwner, type SuccessionOptions } from './successions.ts';
 
 export interface QueueOptions extends SuccessionOptions {
@@ -38,7 +32,6 @@ export interface QueueOptions extends SuccessionOptions {
   readonly preempting: Workloads['preempting'];
   /** Returns the Pods that are being created or released. */
   readonly coming: () => readonly Pod[];
-  readonly consumption: () => Consumption;
   readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
 }
 
@@ -101,6 +94,7 @@ export class PodSetQueues {
       members,
       former,
       promised,
+      parts: partsIn(status, succession),
       vacancies: succession.own,
       releasing: new Set(
         succession.own.length === 0 ? [] : coming().map(({ metadata }) => metadata.uid),
@@ -112,7 +106,7 @@ export class PodSetQueues {
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
     const gang = this.#gangOf(members, status, succession);
-    const policy = gatherJobPolicy(world);
+    const { staying } = members;
     const demand = decideDemand({
       tickets,
       unused,
@@ -120,27 +114,15 @@ export class PodSetQueues {
       gang,
       succession,
       claims,
-      policy,
-      pools: gang && this.#poolsOf(key, members, status),
+      policy: gatherJobPolicy(world),
+      bounds: gang && gatherGangBounds(world, gang, { key, staying, gathering: status.gathering }),
+      staying,
       nowMs,
     });
     const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
     workloads.set(key, this.#viewOf(queue));
     scheduler.sync(key);
     return queue;
-  }
-
-  #poolsOf(key: string, { staying }: Members, { gathering }: PodSetStatus): GangPools | undefined {
-    const { world } = this.#options;
-    if (world.pools.size === 0) return undefined;
-    const tasks = staying.map(taskViewOf);
-    const pools = gatherGangPools(world, { jobKey: key, jobUid: key, tasks, gathering });
-    const consumption = lazy(this.#options.consumption);
-    return {
-      confine: (group) => withGangPools(world, group, pools),
-      possibleFor: (group) => [...possiblePools(world, group).keys()],
-      hasQuota: (group, pool) => fitsPoolLimits(consumption(), group, pool),
-    };
   }
 
   #gangOf(
@@ -227,6 +209,14 @@ const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus) =>
     ...(gathering ? placesOf(gathering) : []).map((place) => [place.instance, undefined] as const),
     ...preemptions.filter(isOpen).map((record) => [record.instance, podNameOf(record)] as const),
   ]);
+
+const partsIn = ({ gathering }: PodSetStatus, { own }: SuccessionPlan) =>
+  new Map(
+    [
+      ...(gathering ? placesOf(gathering) : []),
+      ...own.map(({ instance, old }) => ({ instance, part: old.pod.guest?.gang?.part })),
+    ].flatMap(({ instance, part }) => (part === undefined ? [] : [[instance, part] as const])),
+  );
 
 /** Returns when the kubelets stop the last of the Pods, if those that wait start at `startMs`. */
 const lastEndOf = (pods: readonly GuestPod[], startMs: number): number =>

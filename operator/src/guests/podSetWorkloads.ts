@@ -1,4 +1,5 @@
 import { podSetKeyOf, UNOWNED } from '../../../common/model/guest.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import { rolePath } from '../../../common/model/ids.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
@@ -52,7 +53,7 @@ export class PodSetWorkloads implements WorkloadSource {
   }
 
   set(key: string, view: PodSetView | undefined): void {
-    if (view?.gang?.minCount !== this.#views.get(key)?.gang?.minCount) this.version += 1;
+    if (!equalJson(view?.gang, this.#views.get(key)?.gang)) this.version += 1;
     if (view === undefined) this.#views.delete(key);
     else this.#views.set(key, view);
   }

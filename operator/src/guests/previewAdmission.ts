@@ -131,6 +131,9 @@ async function gatherDemand(
 
 /** The facts of a PodSet for which no room or place is held. */
 const WITHOUT_HISTORY = {
+  parts: new Map(),
+  bounds: undefined,
+  staying: [],
   former: new Map<string, never>(),
   promised: new Map<number, never>(),
   releasing: new Set<never>(),

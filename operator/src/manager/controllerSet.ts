@@ -287,6 +287,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
     delayMs: config.preemptionDelayMs,
+    topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });

@@ -67,6 +67,8 @@ export interface OperatorConfig {
   readonly noticeWebhooks: readonly string[];
   /** Resources that do not count towards a dominant share. */
   readonly fairnessExclude: readonly string[];
+  /** The node labels by which gangs are kept close together, the widest first. */
+  readonly topologyLevels: readonly string[];
   /** If unset, no node autoscaler is asked for room. */
   readonly placeholders?: Omit<PlaceholderSettings, 'namespace'> | undefined;
   readonly stages: StageConfig;
@@ -111,6 +113,7 @@ export const DEFAULT_CONFIG: Omit<OperatorConfig, 'identity' | 'namespace' | 'fr
   updateWebhooks: [],
   noticeWebhooks: [],
   fairnessExclude: [],
+  topologyLevels: [],
   stages: DEFAULT_STAGE_CONFIG,
   deviceResources: {},
   gangsOf: [],

@@ -1,3 +1,4 @@
+import { LABEL_KEY } from '../../../common/schema/crd/fields.ts';
 import { mesosNameOf } from '../../../common/schema/quantity.ts';
 import type { FlagType } from '../../../common/system/flagTypes.ts';
 
@@ -10,6 +11,15 @@ export const RESOURCE_NAMES: FlagType<readonly string[]> = {
   parse: (given) => {
     const names = given.split(',').filter((name) => name !== '');
     return names.every((name) => RESOURCE.test(name)) ? names.map(mesosNameOf) : undefined;
+  },
+};
+
+export const LABEL_KEYS: FlagType<readonly string[]> = {
+  placeholder: 'LABEL',
+  expected: 'keys of node labels, such as example.com/block,example.com/rack',
+  parse: (given) => {
+    const keys = [...new Set(given.split(','))].filter((key) => key !== '');
+    return keys.every((key) => new RegExp(LABEL_KEY).test(key)) ? keys : undefined;
   },
 };
 

@@ -31,7 +31,9 @@ export function withoutWaitingGangs({
     const { group } = tasks[0] as PendingTask;
     const held = new Set(usable.get(jobKey)?.map(({ instance }) => instance));
     const hasBegun = hasStayingTask(group.jobUid);
-    const ready = tasks.filter(({ instance }) => held.has(instance)).length;
+    const ready = tasks.filter(
+      ({ instance, isElastic }) => held.has(instance) && !isElastic,
+    ).length;
     const isCovered = hasBegun || ready >= (group.gang?.minCount ?? 0);
     for (const task of tasks)
       if (!(held.has(task.instance) ? isCovered : hasBegun && isPinned(task.group)))

@@ -1,3 +1,4 @@
+import { isAuxiliary, partMinimumOf } from '../../../common/model/gang.ts';
 import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import {
   amountOf,
@@ -6,14 +7,18 @@ import {
   max,
   type Resources,
   sizeKey,
+  sumOf,
+  times,
 } from '../../../common/model/resources.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 
-/** Tasks that are interchangeable in their role's entitlement. A gang is a class of its own. */
+/** Tasks that are interchangeable in their role's entitlement. Each part of a gang is a class. */
 export interface TaskClass extends Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'resources'> {
   readonly key: string;
-  /** The number of tasks that count only together: 1, or the minimum of a gang. */
+  /** The number of tasks that count only together: 1, or the minimum of a gang's part. */
   readonly minCount: number;
+  /** Equal for the parts of a gang whose minimums a bound covers together or not at all. */
+  readonly jointKey?: string | undefined;
   /** The pools of a *flexible* class, which can run in several, in the order of preference. */
   readonly pools?: readonly string[] | undefined;
   /** The pool in which the tasks run, where that matters. */
@@ -29,7 +34,11 @@ export function classOf(
   { resources, jobUid }: { readonly resources: Resources; readonly jobUid: string | undefined },
 ): TaskClass {
   const key = `${role} ${tier} ${priority} ${gang === undefined ? sizeKey(resources) : jobUid}`;
-  return { key, role, tier, priority, resources, minCount: gang?.minCount ?? 1 };
+  const minCount = partMinimumOf(gang);
+  const taskClass = { key, role, tier, priority, resources, minCount: Math.max(1, minCount) };
+  if (gang?.parts === undefined) return taskClass;
+  const jointKey = minCount > 0 && !isAuxiliary(gang) ? key : undefined;
+  return { ...taskClass, key: `${key} ${gang.part}`, jointKey };
 }
 
 export const flexible = <Class extends TaskClass>(
@@ -43,10 +52,20 @@ export const flexible = <Class extends TaskClass>(
 
 /** Returns a copy of a class with this count, and without any further fields. */
 export const counted = (
-  { key, role, tier, priority, resources, minCount, pools }: TaskClass,
+  { key, role, tier, priority, resources, minCount, jointKey, pools }: TaskClass,
   count: number,
   size = resources,
-): CountedClass => ({ key, role, tier, priority, resources: size, minCount, pools, count });
+): CountedClass => ({
+  key,
+  role,
+  tier,
+  priority,
+  resources: size,
+  minCount,
+  jointKey,
+  pools,
+  count,
+});
 
 /** Adds up the counts of equal classes. In an update, a gang has the size of its larger template. */
 export function mergeClasses(classes: readonly CountedClass[]): CountedClass[] {
@@ -130,7 +149,12 @@ export type Filling = ReadonlyMap<string, number>;
  * greatest counts. So adding a task never lowers it, and removing an uncovered task leaves it as is.
  */
 export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Filling): Filling {
-  const ordered = [...classes].filter(({ count }) => count > 0).sort(byPrecedence);
+  const all = [...classes];
+  const joint = Map.groupBy(
+    all.filter(({ jointKey }) => jointKey),
+    ({ jointKey }) => jointKey,
+  );
+  const ordered = all.filter(({ count }) => count > 0).sort(byPrecedence);
   const first = ({ key, tier, count }: CountedClass): number =>
     tier === 'production' ? count : (inner?.get(key) ?? 0);
   let left = ordered.reduce(
@@ -140,7 +164,16 @@ export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Fill
   const counts = new Map<string, number>();
   for (const taskClass of ordered) {
     const { key, resources, count, minCount } = taskClass;
-    const before = first(taskClass);
+    const parts = joint.get(taskClass.jointKey) ?? [];
+    if (parts.length > 1 && !counts.has(key)) {
+      const lacking = (part: CountedClass) => Math.max(0, part.minCount - first(part));
+      const rest = sumOf(parts.map((part) => times(part.resources, lacking(part))));
+      const isCovered = countCovered(rest, left) > 0;
+      for (const part of parts) counts.set(part.key, first(part) + (isCovered ? lacking(part) : 0));
+      if (isCovered) left = boundAfter(left, rest);
+    }
+    const before = counts.get(key) ?? first(taskClass);
+    if (parts.length > 1 && before < minCount) continue;
     // A gang that has lost a member keeps its standing while it waits for the replacement.
     const fitting = Math.min(Math.max(count, minCount), before + countCovered(resources, left));
     const covered = fitting < minCount ? before : fitting;

@@ -156,7 +156,7 @@ export const FAULTS: readonly Fault[] = [
     name: 'gangsAreNeverVictims',
     bug: 'no gang is ever preempted or reclaimed',
     file: 'placement/preemption/candidates.ts',
-    text: 'gang && task.pod.guest && !this.#mayBreakGuests(task, gang.minCount)',
+    text: 'gang && task.pod.guest && !this.#mayBreakGuests(task, gang)',
     replacement: 'gang !== undefined',
     scenario: 'sharing',
   },
@@ -701,7 +701,7 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'guestGangOneShort',
     bug: 'a gang of guests is released with one member less than its size',
-    file: 'guests/decideGuestGang.ts',
+    file: 'guests/rules/gangParts.ts',
     text: 'size - (childResources',
     replacement: 'size - 1 - (childResources',
     scenario: 'everything',

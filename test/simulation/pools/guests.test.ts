@@ -82,7 +82,7 @@ test('a pinned guest that loses its node waits within its pin, also without the 
   world.apply({ kind: 'delete', of: 'node', name: 't4-1' });
   world.apply({ kind: 'delete', of: 'pool', name: 'h100' });
   world.scheduler.isPaused = false;
-  await world.untilEvent(() => shop.pods[0], /pinned it to the pools with model NotIn h100/, 30);
+  await world.untilEvent(() => shop.pods[0], /pinned it to the nodes with model NotIn h100/, 30);
   world.scheduler.isPaused = true;
   world.apply({ kind: 'node', name: 't4-2', cpus: 1, labels: { model: 't4' } });
   await world.until(() => shop.pods[0]?.status?.nominatedNodeName === 't4-2');

@@ -8,7 +8,7 @@ import { isPinned } from '../../../operator/src/placement/gangStarts.ts';
 import { isGuarded } from '../../../operator/src/placement/heldQuota.ts';
 import type { HoldRequest } from '../../../operator/src/scheduler/holds/holdBook.ts';
 import type { ClusterSources } from '../../../operator/src/scheduler/obstacles/simulate.ts';
-import { inOneGroup } from '../../../operator/src/scheduler/passes/gangs.ts';
+import { inPlanOrder } from '../../../operator/src/scheduler/passes/gangs.ts';
 import { isLeaving, taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import { type Claims, UnclaimedRoom } from './unclaimedRoom.ts';
 
@@ -35,15 +35,17 @@ export function dueTasks(
   const podSlots = allocation.podSlots();
   const claims = { sources, waiting, requests, podSlots, offers: allocation.offers() };
   const lines = Map.groupBy(waiting, ({ group }) => (group.gang ? group.jobKey : group));
-  return [...lines.values()].map(inOneGroup).flatMap((tasks) => {
+  return [...lines.values()].map(inPlanOrder).flatMap((tasks) => {
     const task = tasks.at(-1) as PendingTask;
     const { group } = task;
     // The constraints of a job do not count its launches here.
     if (launches.some(({ jobUid }) => jobUid === group.jobUid)) return [];
     if (group.gang && scheduler.rejectionOf(group.jobKey)) return [];
-    if (tasks.length < quorumOf(sources, group)) return [];
+    const quorum = quorumOf(sources, group);
+    if (quorum > 1 && tasks.filter(({ isElastic }) => !isElastic).length < quorum) return [];
+    const members = group.gang && !hasBegun(sources, group) ? tasks.slice(0, quorum) : [task];
     const own = fixed.filter(({ jobKey }) => jobKey === group.jobKey);
-    const isDue = own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, group);
+    const isDue = own.length > 0 ? fitsHeldRoom(claims, tasks, own) : fitsFreeRoom(claims, members);
     return isDue ? task : [];
   });
 }
@@ -65,18 +67,20 @@ function fitsHeldRoom(
   own: readonly HoldRequest[],
 ): boolean {
   const { group } = tasks[0] as PendingTask;
+  const groups = new Map(tasks.map((task) => [task.instance, task.group]));
   const isReady = (hold: HoldRequest): boolean =>
     (isWhole(hold) || hold.purpose.covers === 'growing') &&
     hold.victims.length === 0 &&
-    fits(hold.resources, group.resources) &&
-    tasks.some(({ instance }) => instance === hold.instance);
+    groups.has(hold.instance) &&
+    fits(hold.resources, groups.get(hold.instance)?.resources ?? {});
   const agents = new Map(own.map(({ instance, agent }) => [instance, agent]));
   if (!own.every(isReady) || agents.size < quorumOf(claims.sources, group)) return false;
   const room = new UnclaimedRoom(claims, group, 'pass');
-  return [...agents.values()].every((agent) => room.take(agent));
+  return [...agents].every(([instance, agent]) => room.take(agent, groups.get(instance) ?? group));
 }
 
-function fitsFreeRoom(claims: Claims, group: TaskGroup): boolean {
+function fitsFreeRoom(claims: Claims, members: readonly PendingTask[]): boolean {
+  const { group } = members[0] as PendingTask;
   const { sources, requests } = claims;
   const { agents } = sources.snapshot().snapshot;
   const isForming = group.gang !== undefined && !hasBegun(sources, group);
@@ -89,8 +93,7 @@ function fitsFreeRoom(claims: Claims, group: TaskGroup): boolean {
   );
   const fitsAmong = (ids: readonly AgentId[]): boolean => {
     const room = new UnclaimedRoom(claims, group, isForming ? 'pass' : 'turn');
-    const length = quorumOf(sources, group);
-    return Array.from({ length }).every(() => ids.some((id) => room.take(id)));
+    return members.every((member) => ids.some((id) => room.take(id, member.group)));
   };
   const key = group.gang?.topologyKey;
   const pools = Map.groupBy(open, (agent) => (isForming ? poolOf(agent).name : 'all'));

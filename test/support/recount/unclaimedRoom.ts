@@ -63,8 +63,7 @@ export class UnclaimedRoom {
   }
 
   /** Places one task on the agent, or returns false if it does not fit there. */
-  take(agent: AgentId): boolean {
-    const group = this.#group;
+  take(agent: AgentId, group: TaskGroup): boolean {
     const fitsIn = (state: Simulation, host = state.hostOn(agent)): boolean =>
       host !== undefined &&
       !failedCheck(host, state.contextOf(group)) &&

@@ -169,6 +169,10 @@ spec:
             - --fairness-exclude
             - {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.operator.topologyLevels }}
+            - --topology-levels
+            - {{ join "," . | quote }}
+            {{- end }}
             {{- with .Values.operator.noticeWebhooks }}
             - --notice-webhooks
             - {{ join "," . | quote }}

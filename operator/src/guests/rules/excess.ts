@@ -1,10 +1,15 @@
+import { type Gang, type MemberBatch, partMinimumOf } from '../../../../common/model/gang.ts';
 import { GUEST_SETTING } from '../../../../common/model/guest.ts';
-import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import {
+  isWritten,
+  type JobFault,
+  type PendingTask,
+  type TaskGroup,
+} from '../../../../common/model/job.ts';
 import { formatQuantity } from '../../../../common/schema/quantity.ts';
 import type { ClaimsVerdict } from '../../jobs/claims/decideClaims.ts';
-import { gangExcess } from '../../jobs/gang/decideGangFault.ts';
+import { exceedsLimit, gangExcess } from '../../jobs/gang/decideGangFault.ts';
 import { type JobPolicy, limitBelowOneTask } from '../../jobs/shared/decideJobFault.ts';
-import { inOneGroup } from '../../scheduler/passes/gangs.ts';
 import type { GuestPod } from './members.ts';
 
 /** Returns the limit that a single Pod exceeds. */
@@ -40,14 +45,74 @@ export function uncheckedLimit(
   );
 }
 
-/** Returns why a gang could not start even if nothing else ran. */
+/** A resource of which the parts of a gang need more together than their nodes have. */
+export interface Shortage {
+  readonly name: string;
+  readonly needed: number;
+  readonly total: number;
+  readonly isInOnePool: boolean;
+}
+
+/** What the cluster allows the members of one gang. */
+export interface GangBounds {
+  /** Keeps a member in the pool and the topology domain of the others. */
+  readonly confine: (group: TaskGroup) => TaskGroup;
+  readonly hasNoPool: (group: TaskGroup) => boolean;
+  readonly shortageOf: (batches: readonly MemberBatch[]) => Shortage | undefined;
+}
+
+/** Returns why a gang, or one of its parts, could not start even if nothing else ran. */
 export function guestGangExcess(
   { guest }: GuestPod,
   members: readonly PendingTask[],
-  policy: JobPolicy,
+  { policy, bounds }: { readonly policy: JobPolicy; readonly bounds: GangBounds },
 ): JobFault | undefined {
-  const [first] = members.length === 0 ? [] : inOneGroup(members);
-  const field = GUEST_SETTING[guest.gang?.childResources ? 'children' : 'gangSize'];
-  const words = { field, count: 'that number', members: 'Pods the size of the largest member' };
-  return first && gangExcess(first.group, policy, words);
+  const { parts, childResources } = guest.gang ?? {};
+  const field = parts
+    ? `${guest.owner.kind} ${guest.owner.name}`
+    : GUEST_SETTING[childResources ? 'children' : 'gangSize'];
+  const words = {
+    field,
+    keyField: GUEST_SETTING.topologyKey,
+    count: 'that number',
+    members: 'Pods',
+  };
+  const samples = Array.from(
+    Map.groupBy(members, ({ group }) => group.gang?.part).values(),
+    ([task]) => task as PendingTask,
+  ).filter(({ group }) => partMinimumOf(group.gang) > 0);
+  const first = samples[0]?.group;
+  if (first?.gang?.parts === undefined) return first && gangExcess(first, policy, words);
+  for (const { group, podName, isExpected } of samples) {
+    const { parts: _all, part, ...gang } = group.gang ?? first.gang;
+    const minCount = partMinimumOf(group.gang);
+    const which = parts || isExpected ? `of part ${part}` : `like ${podName}`;
+    const fault = gangExcess({ ...group, gang: { ...gang, minCount } }, policy, {
+      ...words,
+      members: `${minCount === 1 ? 'Pod' : 'Pods'} ${which}`,
+    });
+    if (fault !== undefined) return fault;
+  }
+  const batches = samples.map(({ group }) => ({
+    group: { ...group, constraints: group.constraints.filter(isWritten) },
+    count: partMinimumOf(group.gang),
+  }));
+  return (
+    exceedsLimit({ ...first, gang: { ...first.gang, choosesPool: undefined } }, policy, words) ??
+    describeShortage(bounds.shortageOf(batches), first.gang, field)
+  );
+}
+
+function describeShortage(
+  shortage: Shortage | undefined,
+  { minCount, topologyKey }: Gang,
+  field: string,
+): JobFault | undefined {
+  if (shortage === undefined) return undefined;
+  const { name, needed, total, isInOnePool } = shortage;
+  const where = `${isInOnePool ? ' in one pool' : ''}${topologyKey ? ` within one value of \`${topologyKey}\`` : ''}`;
+  return {
+    reason: 'GangTooLarge',
+    message: `${field}: ${minCount} Pods need ${name} ${formatQuantity(name, needed)} together, but the agents that match them have at most ${formatQuantity(name, total)}${where}; lower that number or the requests, or add nodes`,
+  };
 }

@@ -1,6 +1,7 @@
+import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import { listedPools } from '../../../../common/model/pools.ts';
-import { amountOf, times } from '../../../../common/model/resources.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../common/schema/quantity.ts';
 import { tierExcesses } from '../../allocator/tierCheck.ts';
@@ -34,13 +35,14 @@ export function decideGangFault(
     };
   return gangExcess(group, policy, {
     field: 'spec.gang.minCount',
+    keyField: 'spec.gang.topologyKey',
     count: 'minCount',
     members: 'instances',
   });
 }
 
 /** The words for the size and the members of a gang in a message. */
-type Words = Readonly<Record<'field' | 'count' | 'members', string>>;
+type Words = Readonly<Record<'field' | 'keyField' | 'count' | 'members', string>>;
 
 /** Returns the limit, or the size of the cluster, that a gang exceeds. */
 export const gangExcess = (
@@ -50,9 +52,14 @@ export const gangExcess = (
 ): JobFault | undefined =>
   group.gang && (exceedsLimit(group, policy, words) ?? exceedsCluster(group, policy, words));
 
-function exceedsLimit(group: TaskGroup, policy: GangPolicy, words: Words): JobFault | undefined {
+/** Returns the limit that the minimum of a gang exceeds, with all its parts. */
+export function exceedsLimit(
+  group: TaskGroup,
+  policy: GangPolicy,
+  words: Words,
+): JobFault | undefined {
   const count = group.gang?.minCount ?? 1;
-  const resources = times(group.resources, count);
+  const resources = minimumSizeOf(group);
   const fault = (name: string, limit: number, owner: string, where = ''): JobFault => {
     const text = (amount: number): string => formatResources({ [name]: amount })[name] ?? '0';
     return {
@@ -82,7 +89,7 @@ function exceedsCluster(group: TaskGroup, policy: GangPolicy, words: Words): Job
   if (room === undefined)
     return {
       reason: 'TopologyKeyNotFound',
-      message: `spec.gang.topologyKey: no agent has the attribute or label \`${topologyKey}\`; correct the key, or label the nodes`,
+      message: `${words.keyField}: no agent has the attribute or label \`${topologyKey}\`; correct the key, or label the nodes`,
     };
   if (room >= minCount) return undefined;
   const where = topologyKey === undefined ? '' : ` within one value of \`${topologyKey}\``;

@@ -23,19 +23,21 @@ export function besideMembers(world: World, group: TaskGroup, job: Job): TaskGro
   const isUpdating = update !== undefined && update.finishedAt === undefined;
   const members = { ...group, tasks, gathering: status.gathering, isUpdating };
   const pools = gatherGangPools(world, members, { remembers: !job.isImagined });
-  return withDomain(withGangPools(world, group, pools), gatherDomain(world, spec, tasks));
+  return withDomain(
+    withGangPools(world, group, pools),
+    gatherDomain(world, spec.gang.topologyKey, tasks),
+  );
 }
 
 /**
  * Returns the constraint that keeps new instances in the topology domain with most of the gang's
  * tasks. Leaving tasks count only if no task stays, as when an update replaces all of them.
  */
-function gatherDomain(
+export function gatherDomain(
   world: Pick<World, 'nodes' | 'agents'>,
-  { gang }: JobObject['spec'],
+  attribute: string | undefined,
   tasks: readonly TaskView[],
 ): PlacementConstraint | undefined {
-  const attribute = gang?.topologyKey;
   if (attribute === undefined) return undefined;
   const live = tasks.filter((task) => !task.terminal);
   const staying = live.filter((task) => !isLeaving(task));

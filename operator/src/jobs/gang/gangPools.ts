@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { partMinimumOf } from '../../../../common/model/gang.ts';
 import type { PlacementConstraint, TaskGroup } from '../../../../common/model/job.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -98,7 +99,7 @@ function needsSeveralPools(world: Sources, group: TaskGroup): boolean {
           : attributesOf(node, world.agents.get(node.metadata))[key];
       const countIn = (some: readonly Node[]) =>
         new Set(some.flatMap((node) => domainOf(node) ?? [])).size;
-      const needed = Math.min(countIn(nodes), Math.ceil((group.gang?.minCount ?? 1) / perDomain));
+      const needed = Math.min(countIn(nodes), Math.ceil(partMinimumOf(group.gang) / perDomain));
       return byPool.every((inPool) => countIn(inPool) < needed);
     })
   );

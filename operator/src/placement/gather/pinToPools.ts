@@ -14,10 +14,11 @@ import { type Pin, pinnedAffinity, withPin } from '../../tasks/pin.ts';
 import { brokenConstraint } from '../constraints.ts';
 import { decidePin, type PinInput } from '../decidePin.ts';
 import type { Placement } from '../matcher.ts';
+import { labelFor } from '../nodeTerms.ts';
 import { readPlacement } from '../podRules/placementOf.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { Spreading } from '../podRules/spreading.ts';
-import { isPossibleNode, poolOfNode, possiblePools } from './possibleNodes.ts';
+import { poolOfNode, possiblePools } from './possibleNodes.ts';
 import { seenNodeOf } from './seenCluster.ts';
 
 // A nomination is only a hint. So a Pod that kube-scheduler binds is pinned: its node affinity
@@ -56,29 +57,27 @@ export function pinPlaced(
 ): Pod {
   const { world, allocation } = sources;
   const node = world.nodes.get({ name: agent });
-  if (world.pools.size === 0 || node === undefined) return pod;
-  const { group, ownGroup } = task;
-  const chosen = poolOfNode(node);
-  const isMoved = ownGroup !== undefined && !isPossibleNode(world, ownGroup, node);
-  const target = isMoved ? possiblePools(world, ownGroup).get(chosen) : node;
-  if (target === undefined) {
-    const own = ownGroup ?? group;
-    const use = allocation.lastTotals().consumption;
-    const fitsIn = (pool: string) => fitsPoolLimits(use, own, pool);
-    return (
-      pinUnplaced(sources, pod, own, fitsIn) ?? pinUnplaced(sources, pod, own, () => true) ?? pod
-    );
-  }
-  const isOpen = (pool: string): boolean =>
-    !group.gang?.choosesPool &&
-    allowsPool(ownGroup ?? group, pool) &&
-    !needsCheck(allocation.roles(), group, pool);
-  const pin = pinFor(sources, pod, {
-    group: ownGroup ?? group,
-    labels: target.metadata.labels ?? {},
-    isSafe: (pool) => pool === chosen || isOpen(pool),
-  });
-  return pin.length === 0 || breaksSpread(sources, pod, pin, target) ? pod : withPin(pod, pin);
+  if (node === undefined) return pod;
+  const { group } = task;
+  const { labels = {} } = node.metadata;
+  const isSafe = (pool: string): boolean =>
+    pool === poolOfNode(node) ||
+    (!group.gang?.choosesPool &&
+      allowsPool(group, pool) &&
+      !needsCheck(allocation.roles(), group, pool));
+  const pin = [
+    ...(world.pools.size === 0 ? [] : pinFor(sources, pod, { group, labels, isSafe })),
+    ...pinToDomain(pod, group, labels),
+  ];
+  return pin.length === 0 || breaksSpread(sources, pod, pin, node) ? pod : withPin(pod, pin);
+}
+
+/** Keeps a guest in the topology domain of its gang. */
+function pinToDomain(pod: Pod, { gang }: TaskGroup, labels: PinInput['labels']): Pin {
+  if (gang?.topologyKey === undefined || !hasAdmissionGate(pod)) return [];
+  const key = labelFor(gang.topologyKey);
+  const value = labels[key];
+  return value === undefined ? [] : [{ key, operator: 'In', values: [value] }];
 }
 
 export const fitsPoolLimits = (

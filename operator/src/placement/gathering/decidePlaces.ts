@@ -1,3 +1,4 @@
+import { type MemberBatch } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { add, amountOf, fits, shortfall, times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
@@ -6,6 +7,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { isReachable } from '../preemption/candidates.ts';
 import type { Forecast, Placed } from '../preemption/forecast.ts';
 import { type Obstacle, obstacleOn } from '../preemption/obstacle.ts';
+import { domainsBeside } from '../preemption/partDomains.ts';
 import { inRounds } from './inRounds.ts';
 
 export interface PlacesInput {
@@ -41,23 +43,59 @@ export interface Places {
   readonly awaitsQuota: boolean;
 }
 
-/** `checkPlaces` gives up when (rejected agents) − (placed instances) exceeds this number. */
+/** `tryPlaces` gives up when (rejected agents) − (placed instances) exceeds this number. */
 const MAX_FAILURES = 32;
 /** Each check of an agent adds this amount to `Forecast.visits`, the work counter of a pass. */
 const CHECK_VISITS = 20;
 
 /**
- * Chooses agents for up to `count` instances, without preemption: the room must be free already, or
+ * Chooses agents for the instances of each batch, without preemption: the room must be free already, or
  * come from tasks that end by themselves. It prefers the agents that will have room soonest, and
- * then those with the smallest shortage of resources.
+ * then those with the smallest shortage of resources. The first batch uses `agents`, and the others the
+ * agents beside it that pass `isOpen`. The result ends with the first batch that is incomplete.
  */
 export function decidePlaces(
   input: PlacesInput,
-  agents: readonly AllocatorAgent[],
-  count: number,
+  batches: readonly MemberBatch[],
+  {
+    agents,
+    isOpen,
+  }: {
+    readonly agents: readonly AllocatorAgent[];
+    readonly isOpen: (agent: AllocatorAgent) => boolean;
+  },
 ): Places {
-  const slots = agents.flatMap((agent) => slotsOn(input, agent, count));
-  return checkPlaces(input, bestFirst(input, slots), count);
+  const { forecast } = input;
+  const trials: Trial[] = [];
+  for (const { group, count } of batches) {
+    const own = { ...input, group };
+    const tryAmong = (some: readonly AllocatorAgent[]): Trial =>
+      tryPlaces(
+        own,
+        bestFirst(
+          own,
+          some.flatMap((agent) => slotsOn(own, agent, count)),
+        ),
+        count,
+      );
+    const placed = trials.flatMap((trial) => trial.placed);
+    const anchor = placed[0]?.agent;
+    const domains = anchor
+      ? domainsBeside(forecast, group, { anchor, placed }).map((all) => all.filter(isOpen))
+      : [agents];
+    const [best = []] =
+      domains.length === 1
+        ? domains
+        : domains
+            .map((domain) => ({ domain, ...endTrials(input, [tryAmong(domain)]) }))
+            .filter((places) => places.agents.length === count)
+            .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs))
+            .map(({ domain }) => domain);
+    const trial = tryAmong(best);
+    trials.push(trial);
+    if (trial.placed.length < count) break;
+  }
+  return endTrials(input, trials);
 }
 
 /**
@@ -93,17 +131,35 @@ function bestFirst({ forecast, group }: PlacesInput, slots: readonly Slot[]): Al
     .map(({ agent }) => agent);
 }
 
-/**
- * Tries to place one instance on each entry of `places`. Returns the first `count` entries that
- * succeed. The instance must pass all fit and quota checks, but may wait for running tasks to end
- * by themselves. The function undoes its changes to the forecast.
- */
+/** Returns those of the chosen places at which room will still come free, and when. */
 export function checkPlaces(
   input: PlacesInput,
-  places: readonly AllocatorAgent[],
-  count = places.length,
-): Places {
-  const { forecast, group, endOf } = input;
+  places: readonly Pick<Placed, 'group' | 'agent'>[],
+): Places & Pick<Trial, 'placed'> {
+  const trials = Array.from(
+    Map.groupBy(places, ({ group }) => group),
+    ([group, own]) =>
+      tryPlaces(
+        { ...input, group },
+        own.map(({ agent }) => agent),
+        own.length,
+      ),
+  );
+  return { ...endTrials(input, trials), placed: trials.flatMap(({ placed }) => placed) };
+}
+
+/** The instances that were placed in the forecast, and the tasks that were removed for them. */
+interface Trial {
+  readonly placed: readonly Placed[];
+  readonly awaited: readonly TaskView[];
+}
+
+/**
+ * Tries to place one instance on each entry of `places`, until `count` have succeeded. The instance
+ * must pass all fit and quota checks, but may wait for running tasks to end by themselves.
+ */
+function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count: number): Trial {
+  const { forecast, group } = input;
   const placed: Placed[] = [];
   const awaited: TaskView[] = [];
   // `inRounds` may try an agent in several rounds. This map has each agent's last failed round.
@@ -117,9 +173,16 @@ export function checkPlaces(
     awaited.push(...(tasks ?? []));
     return tasks !== undefined;
   });
+  forecast.forget(group);
+  return { placed, awaited };
+}
+
+/** Undoes the changes of the trials to the forecast, and returns their places. */
+function endTrials({ forecast, endOf }: PlacesInput, trials: readonly Trial[]): Places {
+  const placed = trials.flatMap((trial) => trial.placed);
+  const awaited = trials.flatMap((trial) => trial.awaited);
   for (const task of placed) forecast.unplace(task);
   for (const task of awaited) forecast.toggle(task);
-  forecast.forget(group);
   const agents = placed.map(({ agent }) => agent);
   const all = [...awaited, ...agents.flatMap(({ id }) => forecast.leavingFrom(id))];
   const ends = all.map((task) => endOf(task) ?? Number.POSITIVE_INFINITY);

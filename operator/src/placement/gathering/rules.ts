@@ -1,5 +1,6 @@
+import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
-import { fits, times } from '../../../../common/model/resources.ts';
+import { fits } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
@@ -23,7 +24,7 @@ export function isOvertaken(
   { sinceMs, pool }: { readonly sinceMs: number; readonly pool: string | undefined },
 ): boolean {
   const { index } = forecast;
-  const needed = times(group.resources, group.gang?.minCount ?? 1);
+  const needed = minimumSizeOf(group);
   // A task of the group's own role counts only if it is newer than all tasks of the group's job.
   const ownTurnMs = index
     .tasksOfJob(group.jobUid)
@@ -115,10 +116,7 @@ function isGuaranteed(quota: RoleConsumption, group: TaskGroup, other: TaskGroup
   return pathAndAncestors(group.role).some((path) => {
     const { guarantees = {} } = guaranteedRoles(quota.roles).specs.get(path) ?? {};
     const left = boundAfter(guarantees, quota.consumed.get(path) ?? {});
-    return (
-      !isWithin(other.role, path) &&
-      countCovered(group.resources, left) >= (group.gang?.minCount ?? 1)
-    );
+    return !isWithin(other.role, path) && countCovered(minimumSizeOf(group), left) > 0;
   });
 }
 

@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { spareAmong } from '../gangParts.ts';
 import { sentenceOf } from '../vetoes.ts';
 import { type Obstacle, obstacleOn } from './obstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
@@ -13,7 +14,7 @@ import { expectEnd, type PreemptionState } from './state.ts';
 function strandedBy({ forecast, order }: PreemptionState, victim: TaskView): readonly TaskView[] {
   const { gang } = order.standingOf(victim);
   const others = gang === undefined ? [] : forecast.stayingOf(victim.jobUid);
-  return others.length < (gang?.minCount ?? 0) ? others : [];
+  return gang !== undefined && spareAmong(gang, others) < 0 ? others : [];
 }
 
 /**
@@ -54,17 +55,17 @@ export function obstacleAfterGangs(
   const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
   const backings = forecast.quota?.backings;
   if (first !== undefined || (anchors ?? backings) === undefined) return first;
-  const members = forecast
+  const stranded = forecast
     .oneVictimPerGang()
     // Skip the waiting task's own job. An update removes the old task from the forecast like a
     // victim, but the successor replaces that task, so the gang does not break.
-    .flatMap((victim) => (victim.jobUid === group.jobUid ? [] : strandedBy(state, victim)))
-    .filter(
-      (task) =>
-        (backings !== undefined && backings.get(task.agent) !== 'untainted') ||
-        anchors?.countsFor(task, group) ||
-        anchors?.has(task, group),
-    );
+    .flatMap((victim) => (victim.jobUid === group.jobUid ? [] : strandedBy(state, victim)));
+  const members = [...new Set(stranded)].filter(
+    (task) =>
+      (backings !== undefined && backings.get(task.agent) !== 'untainted') ||
+      anchors?.countsFor(task, group) ||
+      anchors?.has(task, group),
+  );
   if (members.length === 0) return undefined;
   let losesAnchor = false;
   for (const task of members) {

@@ -1,3 +1,4 @@
+import { type Gang } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -14,6 +15,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { mainDeviceOf } from '../commonSizes.ts';
 import { checksReading, type FitContext, failedCheck } from '../fitChecks.ts';
+import { spareAmong } from '../gangParts.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import { sentenceOf } from '../vetoes.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
@@ -160,7 +162,7 @@ export class Candidates {
   #refusalInGang(task: TaskView): EvictionLimit | undefined {
     const { budgets, order } = this.#state;
     const gang = budgets.hasRefusals ? order.standingOf(task).gang : undefined;
-    if (gang === undefined || order.membersLeft(task) > gang.minCount) return undefined;
+    if (gang === undefined || order.spareMembers(task) > 0) return undefined;
     return this.forecast
       .stayingOf(task.jobUid)
       .map(({ pod }) => budgets.refusalOf(pod))
@@ -319,10 +321,10 @@ export class Candidates {
     if (this.#rights.ruleFor(task) === undefined || this.#isPlannedForOther(task)) return false;
     const { order } = this.#state;
     const { gang } = order.standingOf(task);
-    if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang.minCount)) return false;
+    if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang)) return false;
     const limit = gang && this.limitOf(task);
     if (gang === undefined || limit === undefined) return true;
-    const hasSpare = this.forecast.stayingOf(task.jobUid).length > gang.minCount;
+    const hasSpare = spareAmong(gang, this.forecast.stayingOf(task.jobUid)) > 0;
     return hasSpare || limit.left >= order.membersLeft(task);
   }
 
@@ -333,17 +335,17 @@ export class Candidates {
   }
 
   /**
-   * Whether a guest that belongs to a gang may be evicted. If the gang would fall below `minCount`,
+   * Whether a guest that belongs to a gang may be evicted. If the gang would fall below its minimum,
    * all members stop, so every member must be a possible victim. Checking one member is not enough:
    * the guests of a gang can differ in tier, priority and `isEvictable`.
    */
-  #mayBreakGuests({ jobUid, tier, priority }: TaskView, minCount: number): boolean {
+  #mayBreakGuests({ jobUid, tier, priority }: TaskView, gang: Gang): boolean {
     const members = this.forecast.stayingOf(jobUid);
     const mayStop = (member: TaskView): boolean =>
       member.tier === tier && member.priority === priority
         ? member.pod.guest?.isEvictable === true
         : this.#rights.ruleFor(member) !== undefined;
-    return members.length > minCount || members.every(mayStop);
+    return spareAmong(gang, members) > 0 || members.every(mayStop);
   }
 
   #guess(agent: AllocatorAgent, { victims, needsMore }: Estimate): Damage {

@@ -83,17 +83,17 @@ export function decidePreemption(
   // `planOf` needs a forecast that contains neither the victims nor the waiting task. So remove the
   // waiting tasks here; `planOf` places each one again.
   for (const { placed } of drafts) forecast.unplace(placed);
-  const placed = drafts.map((draft) => planOf(forecast, group, draft, rules));
+  const placed = drafts.map((draft) => planOf(forecast, draft, rules));
   const quotaRole = contestedQuota(forecast, group, placed);
   const plans = placed.map((plan) => ({ ...plan, quotaRole }));
   forecast.forget(group);
+  for (const batch of wanted.whole?.batches ?? []) forecast.forget(batch.group);
   return { plans, noPlan, changesAtMs };
 }
 
 function planOf(
   forecast: Forecast,
-  group: TaskGroup,
-  { placed: { agent }, victims }: Draft,
+  { placed: { agent, group }, victims }: Draft,
   rules: Drafted['rules'],
 ): Omit<PreemptionPlan, 'quotaRole'> {
   const rule = PREEMPTION_RULES.find((name) => victims.some((task) => rules.get(task) === name));

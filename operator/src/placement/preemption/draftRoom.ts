@@ -1,3 +1,4 @@
+import { type MemberBatch } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
@@ -37,6 +38,11 @@ export interface Whole {
    * run all of them.
    */
   readonly waiting?: number;
+  /** The members that need room. The plans have this order. Default: all are of the one group. */
+  readonly batches?: readonly MemberBatch[];
+  /** The attributes by which the members are kept close together, the widest first. */
+  readonly levels?: readonly string[] | undefined;
+  readonly preferredTopologyKey?: string | undefined;
 }
 
 /**

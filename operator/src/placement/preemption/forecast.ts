@@ -215,9 +215,16 @@ export class Forecast {
     return [...this.#gone];
   }
 
-  /** Returns one victim of each gang that loses members in the forecast. */
+  /** Returns one victim of each gang, or declared part, that loses members in the forecast. */
   oneVictimPerGang(): readonly TaskView[] {
-    return [...new Map(Array.from(this.#gangVictims, (task) => [task.jobUid, task])).values()];
+    return [
+      ...new Map(
+        Array.from(this.#gangVictims, (task) => [
+          `${task.jobUid} ${task.pod.guest?.gang?.part}`,
+          task,
+        ]),
+      ).values(),
+    ];
   }
 
   /**
@@ -397,7 +404,8 @@ export class Forecast {
     if (task.deleting) return isGone;
     const taskClass = this.index.classOf(task);
     this.#book(taskClass, isGone ? -1 : 1);
-    if (taskClass.minCount > 1) this.#gangVictims[isGone ? 'add' : 'delete'](task);
+    if (taskClass.minCount > 1 || task.pod.guest?.gang)
+      this.#gangVictims[isGone ? 'add' : 'delete'](task);
     return isGone;
   }
 }

@@ -6,6 +6,7 @@ import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.t
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { ruleForMember } from './ruleForMember.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import type { RunningClass, TaskKind } from './taskIndex.ts';
@@ -243,7 +244,7 @@ export class Rights {
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
-    const rule = this.#ruleForClass(forecast.index.classOf(task));
+    const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     const { minRunMs } = this.taker.sharingWith(task.role);
@@ -260,8 +261,11 @@ export class Rights {
   #awaitsMembers(task: TaskView): boolean {
     const { forecast } = this.#state;
     const taskClass = forecast.index.classOf(task);
-    if (taskClass.minCount === 1) return false;
-    const members = forecast.stayingOf(task.jobUid).length;
+    if (taskClass.minCount === 1 && !task.pod.guest?.gang?.parts) return false;
+    const staying = forecast.stayingOf(task.jobUid);
+    const members = task.pod.guest
+      ? staying.filter((other) => forecast.index.classOf(other).key === taskClass.key).length
+      : staying.length;
     const booked = this.#books?.in(taskClass.pool).countOf(this.#books.classOfRunning(taskClass));
     return members === taskClass.minCount && (booked ?? 0) > members;
   }

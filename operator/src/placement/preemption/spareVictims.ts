@@ -54,8 +54,9 @@ export function spareVictims(
     ...drafts.map(({ placed }) => placed.agent),
     ...(isAnyRemote && group.gang?.topologyKey === undefined ? forecast.agents.values() : []),
   ]);
+  const groups = [...new Set(drafts.map(({ placed }) => placed.group))];
   const hasRoom = (agent: AllocatorAgent): boolean =>
-    obstacleOn(forecast, group, agent)?.reach !== 'agent';
+    groups.some((each) => obstacleOn(forecast, each, agent)?.reach !== 'agent');
   const withRoom = (): readonly AllocatorAgent[] => {
     const found: AllocatorAgent[] = [];
     for (const agent of agents) if (hasRoom(agent) && found.push(agent) === MAX_OTHER_AGENTS) break;
@@ -63,7 +64,9 @@ export function spareVictims(
   };
   let roomy = withRoom();
   for (const { draft, task } of worstFirst) {
-    const affectsAll = forecast.contextOf(group).rules?.conflictsWith(seenPodOf(task.pod)) === true;
+    const affectsAll = groups.some((each) =>
+      forecast.contextOf(each).rules?.conflictsWith(seenPodOf(task.pod)),
+    );
     const affected = drafts.filter(
       (other) => affectsAll || other === draft || other.placed.agent.id === task.agent,
     );
@@ -74,8 +77,7 @@ export function spareVictims(
     draft.victims = draft.victims.filter((victim) => victim !== task);
     roomy = withRoom();
   }
-  if (drafts.flatMap(({ victims }) => victims).length < worstFirst.length)
-    reassign(state, group, drafts);
+  if (drafts.flatMap(({ victims }) => victims).length < worstFirst.length) reassign(state, drafts);
   return rules;
 }
 
@@ -100,7 +102,7 @@ function rulesWithout(
   const reclaimed = drafts
     .flatMap(({ victims }) => victims)
     .filter((task) => rules.get(task)?.startsWith('Reclaim') && depthOf(task) > depthOf(spared));
-  const last = drafts.at(-1);
+  const last = drafts.findLast(({ placed }) => placed.group === group);
   if (reclaimed.length === 0 || last === undefined) return rules;
   const pool = poolOf(last.placed.agent).name;
   // The last task speaks only for the tasks in its own pool.
@@ -123,11 +125,11 @@ function rulesWithout(
  * to other agents. Each waiting task gets only the victims that it needs. The last waiting task
  * gets all the rest.
  */
-function reassign({ forecast }: PreemptionState, group: TaskGroup, drafts: readonly Draft[]): void {
+function reassign({ forecast }: PreemptionState, drafts: readonly Draft[]): void {
   let rest = drafts.flatMap(({ victims }) => victims);
   for (const { placed } of drafts) forecast.unplace(placed);
   for (const draft of drafts) {
-    const { agent } = draft.placed;
+    const { agent, group } = draft.placed;
     const others: TaskView[] = [];
     for (const task of draft === drafts.at(-1) ? [] : rest) {
       forecast.toggle(task);
@@ -174,21 +176,24 @@ function trySparing(
     const agent = [placed.agent, ...roomy].find(
       (candidate) =>
         candidate.pool?.name === placed.agent.pool?.name &&
-        obstacleAfterGangs(state, group, candidate) === undefined,
+        obstacleAfterGangs(state, placed.group, candidate) === undefined,
     );
     if (agent === undefined) break;
-    moved.push(forecast.place(group, agent));
+    moved.push(forecast.place(placed.group, agent));
   }
   // Reserved room needs no quota, so a task that fits there says nothing about the other tasks.
+  // Neither does a task of another size.
+  const areAlike = drafts.every(({ placed }) => placed.group === group);
   const isSpared =
     moved.length === affected.length &&
-    (moved.every(({ allocation }) => isEmpty(allocation.reserved ?? {})) ||
+    ((areAlike && moved.every(({ allocation }) => isEmpty(allocation.reserved ?? {}))) ||
       drafts.every((draft) => affected.includes(draft) || hasQuota(state, draft.placed)));
   if (!isSpared) {
     for (const placed of moved) forecast.unplace(placed);
     expectEnd(state, task);
   }
   for (const [at, draft] of affected.entries())
-    draft.placed = (isSpared ? moved[at] : undefined) ?? forecast.place(group, draft.placed.agent);
+    draft.placed =
+      (isSpared ? moved[at] : undefined) ?? forecast.place(draft.placed.group, draft.placed.agent);
   return isSpared;
 }

@@ -344,6 +344,7 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   left.tier === right.tier &&
   left.priority === right.priority &&
   left.gang?.minCount === right.gang?.minCount &&
+  equalJson(left.gang?.parts, right.gang?.parts) &&
   equalJson(left.rules, right.rules) &&
   Number.isFinite(left.spare) === Number.isFinite(right.spare);
 

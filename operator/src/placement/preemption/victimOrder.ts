@@ -7,6 +7,7 @@ import type { RoleSpec } from '../../allocator/types.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { spareAmong } from '../gangParts.ts';
 import { compareDamage, type Damage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
 import { RoleShares } from './roleShares.ts';
@@ -30,6 +31,8 @@ export class VictimOrder {
   readonly #lost = new Map<string | undefined, number>();
   /** How many members of each gang are victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
+  /** How many more members each gang can lose, by `#quorumKey`. */
+  readonly #spare = new Map<string, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
   /** The number of ready Pods in each PodSet of a Deployment or StatefulSet, by job uid. */
   readonly #replicas = new Map<string | undefined, number>();
@@ -62,6 +65,24 @@ export class VictimOrder {
     return this.#gangOf(task).members - (this.#lostMembers.get(task.jobUid) ?? 0);
   }
 
+  /** Returns how many more members like this one its gang can lose. It is negative once it breaks. */
+  spareMembers(task: TaskView): number {
+    return entryOf(this.#spare, this.#quorumKey(task), () => {
+      const { gang = { minCount: 0 } } = this.standingOf(task);
+      const members = this.#forecast.index.tasksOfJob(task.jobUid);
+      return spareAmong(
+        gang,
+        members.filter(({ deleting }) => !deleting),
+      );
+    });
+  }
+
+  /** Returns a key that is equal for the members that can stand for each other. */
+  #quorumKey(task: TaskView): string {
+    const { gang } = this.standingOf(task);
+    return `${task.jobUid} ${gang?.needsEachPart && gang.part}`;
+  }
+
   #gangOf(task: TaskView) {
     const known = this.#gangs.get(task.jobUid);
     if (known !== undefined) return known;
@@ -84,8 +105,9 @@ export class VictimOrder {
     this.#sharesIn(undefined).noteLoss(task, by);
     const pool = this.#poolAt(task.agent);
     if (pool !== undefined) this.#sharesIn(pool).noteLoss(task, by);
-    if (!task.deleting && this.standingOf(task).gang !== undefined)
-      this.#lostMembers.set(task.jobUid, (this.#lostMembers.get(task.jobUid) ?? 0) + by);
+    if (task.deleting || this.standingOf(task).gang === undefined) return;
+    this.#spare.set(this.#quorumKey(task), this.spareMembers(task) - by);
+    this.#lostMembers.set(task.jobUid, (this.#lostMembers.get(task.jobUid) ?? 0) + by);
   }
 
   /**
@@ -144,9 +166,15 @@ export class VictimOrder {
     if (members.length === 0) return cost;
     for (const ofGang of Map.groupBy(members, ({ jobUid }) => jobUid).values()) {
       const task = ofGang[0] as TaskView;
-      const [left, minCount] = [this.membersLeft(task), this.standingOf(task).gang?.minCount ?? 0];
-      if (left - ofGang.length >= minCount) continue;
-      const isBroken = left < minCount && (this.#lostMembers.get(task.jobUid) ?? 0) > 0;
+      const lost = Map.groupBy(ofGang, (member) => this.#quorumKey(member));
+      if (
+        [...lost.values()].every((alike) => this.spareMembers(alike[0] as TaskView) >= alike.length)
+      )
+        continue;
+      const left = this.membersLeft(task);
+      const isBroken =
+        ofGang.some((member) => this.spareMembers(member) < 0) &&
+        (this.#lostMembers.get(task.jobUid) ?? 0) > 0;
       cost.needed += isBroken ? 0 : left;
       cost.further += (isBroken ? 0 : left) - ofGang.length;
     }

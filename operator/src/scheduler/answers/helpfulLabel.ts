@@ -81,7 +81,7 @@ function bookOf(
   for (const { role, tier, resources, count } of running)
     if (tier === 'production')
       production.set(role, add(production.get(role) ?? {}, times(resources, count)));
-  const demand = [...running, counted(classOf(group, group), group.gang?.minCount ?? 1)];
+  const demand = [...running, counted(classOf(group, group), classOf(group, group).minCount)];
   const { fairnessExclude } = books.in().entitlements.input;
   // The cluster's guarantees promise no kind of node.
   const weighted = roles.map((role) => ({ ...role, guarantees: {} }));

@@ -133,8 +133,14 @@ function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest
     record.phase === 'Starting' && !absent.has(instance)
       ? PURPOSES.startingGang
       : PURPOSES.gathered;
-  const shared = { role, tier, jobKey, resources, victims: [] };
+  const shared = { role, tier, jobKey, victims: [] };
   return placesOf(record)
     .filter(({ instance }) => workload.needs(instance))
-    .map((place) => ({ ...place, ...shared, purpose: purposeOf(place.instance) }));
+    .map(({ agent, instance, resources: own }) => ({
+      ...shared,
+      agent,
+      instance,
+      resources: own ? parseResources(own) : resources,
+      purpose: purposeOf(instance),
+    }));
 }

@@ -19,7 +19,7 @@ import type { Obstacles } from '../obstacles/obstacles.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
-import { encodePlaces } from '../records/gatheringRecords.ts';
+import { recordPlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
@@ -48,6 +48,8 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
+  /** The node labels by which gangs are kept close together, the widest first. */
+  readonly topologyLevels?: readonly string[] | undefined;
   /** The longest time that a pass should run without letting other work run. Default: no limit. */
   readonly sliceMs?: number | undefined;
 }
@@ -102,7 +104,7 @@ export async function applyWhole(
   planned: readonly PlannedTask[],
   { forecast }: PreemptionState,
 ): Promise<string | undefined> {
-  const { jobKey, resources } = (planned[0] as PlannedTask).task.group;
+  const { jobKey } = (planned[0] as PlannedTask).task.group;
   const { agreed, refusal } = await askServer(tools, jobKey, planned);
   const workload = tools.workloads.get(jobKey);
   if (workload === undefined || agreed.length < planned.length) return refusal;
@@ -117,8 +119,10 @@ export async function applyWhole(
   holds.expect(evicting.map((entry) => ({ target: requestFor(tools, entry), state: 'waiting' })));
   const gathering: Gathering = {
     phase: 'Starting',
-    places: encodePlaces(planned.map((each) => requestFor(tools, each))),
-    resources: formatResources(resources),
+    ...recordPlaces(
+      planned.map(({ task }) => task),
+      planned.map(({ plan }) => plan.agent),
+    ),
     since: isoTime(clock.nowMs()),
     until: isoTime(clock.nowMs() + PROGRESS_MS),
   };

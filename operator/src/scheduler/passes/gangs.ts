@@ -1,6 +1,8 @@
+import { largestFirst } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { max } from '../../../../common/model/resources.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { byUrgency } from '../../placement/jobOrder.ts';
 import type { GatheredState } from './gatherPreemption.ts';
 
 /**
@@ -16,14 +18,36 @@ export const membersOf = (
   );
 
 /**
- * Gives all waiting members of a gang the same `TaskGroup`, so that they can be planned together.
- * If the members differ in size, as during an update, the shared group has the largest amount of
- * each resource.
+ * Orders the waiting tasks of one group or gang for a search. The members that make up a gang's
+ * minimum come first, group by group, and the largest first. A group with Pod affinity comes after
+ * the others, because it may have to follow them.
  */
-export function inOneGroup(tasks: readonly PendingTask[]): readonly PendingTask[] {
-  const groups = [...new Set(tasks.map(({ group }) => group))];
-  if (groups.length === 1) return tasks;
-  const resources = groups.map((group) => group.resources).reduce(max);
-  const group = { ...(groups[0] as TaskGroup), resources };
-  return tasks.map((task) => ({ ...task, group }));
+export function inPlanOrder(waiting: readonly PendingTask[]): readonly PendingTask[] {
+  const gang = waiting[0]?.group.gang;
+  if (gang === undefined) return waiting.toSorted(byUrgency);
+  const tasks = withOneRank(waiting).toSorted(byUrgency);
+  const needed = new Set(tasks.filter(({ isElastic }) => !isElastic).slice(0, gang.minCount));
+  const follows = ({ placement }: TaskGroup) => Math.sign(placement?.podAffinity.length ?? 0);
+  const first = [...Map.groupBy(needed, ({ group }) => group)]
+    .sort(
+      ([left], [right]) =>
+        follows(left) - follows(right) || largestFirst(left.resources, right.resources),
+    )
+    .flatMap(([, alike]) => alike);
+  return [...first, ...tasks.filter((task) => !needed.has(task))];
 }
+
+/** A gang preempts with the tier and priority of its first member. */
+function withOneRank(tasks: readonly PendingTask[]): readonly PendingTask[] {
+  const { tier, priority, onlyReclaims = false } = (tasks[0] as PendingTask).group;
+  const ranked = memoize((group: TaskGroup) => ({ ...group, tier, priority, onlyReclaims }));
+  return tasks.map((task) =>
+    task.group.tier === tier && task.group.priority === priority
+      ? task
+      : { ...task, group: ranked(task.group) },
+  );
+}
+
+/** Divides tasks into one list for each group. */
+export const byGroup = (tasks: readonly PendingTask[]) =>
+  [...Map.groupBy(tasks, ({ group }) => group).values()] as [PendingTask, ...PendingTask[]][];

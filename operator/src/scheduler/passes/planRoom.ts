@@ -1,3 +1,4 @@
+import { batchesOf } from '../../../../common/model/gang.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { isPinned } from '../../placement/gangStarts.ts';
@@ -9,7 +10,7 @@ import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts
 import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
-import { membersOf } from './gangs.ts';
+import { byGroup, membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
@@ -45,14 +46,35 @@ export interface Turn extends Omit<Decision, 'plans'> {
 }
 
 /**
- * Finds room for the waiting tasks of one group, and places them in the forecast. It writes nothing
- * to the cluster.
- *
+ * Finds room for the waiting tasks of one group or gang, and places them in the forecast. It writes
+ * nothing to the cluster. Once a gang has its minimum, its groups search one after another.
+ */
+export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+  const { group } = contender.tasks[0];
+  if (group.gang === undefined || wantedOf(tools, state, group, contender.tasks).whole)
+    return planGroup(tools, state, contender);
+  const turns: Turn[] = [];
+  for (const tasks of byGroup(contender.tasks)) {
+    const turn = planGroup(tools, state, { ...contender, tasks });
+    turns.push(turn);
+    if (turn.due.length > 0 || turn.hasChangedState) break;
+  }
+  return joinTurns(turns);
+}
+
+const joinTurns = (turns: readonly Turn[]): Turn => ({
+  ...(turns.at(-1) as Turn),
+  due: turns.flatMap(({ due }) => due),
+  hasPlans: turns.some(({ hasPlans }) => hasPlans),
+  changesAtMs: Math.min(...turns.map(({ changesAtMs }) => changesAtMs)),
+});
+
+/**
  * Each successor that still holds the room of its old task gets a search of its own. In a joint
  * search, one successor could take the room of another. The loser would then have no room even for
  * a rollback.
  */
-export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+function planGroup(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { tasks } = contender;
   const { group } = tasks[0];
   const successors = tasks.flatMap((task) => {
@@ -61,12 +83,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
     return room === undefined ? [] : { task, room };
   });
   if (successors.length === 0 || tasks.length === 1) return planTogether(tools, state, contender);
-  const {
-    whole,
-    maxVictims = 0,
-    maxVisits = 0,
-    ...wanted
-  } = wantedOf(tools, state, group, tasks.length);
+  const { whole, maxVictims = 0, maxVisits = 0, ...wanted } = wantedOf(tools, state, group, tasks);
   if (whole !== undefined || wanted.tasks <= 0) return planTogether(tools, state, contender);
   const turns: Turn[] = [];
   let victims = 0;
@@ -77,12 +94,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
     for (const { plan } of turn.due) victims += plan.victims.length;
     if (victims >= maxVictims || state.forecast.visits >= maxVisits) break;
   }
-  return {
-    ...(turns.at(-1) as Turn),
-    due: turns.flatMap(({ due }) => due),
-    hasPlans: turns.some(({ hasPlans }) => hasPlans),
-    changesAtMs: Math.min(...turns.map(({ changesAtMs }) => changesAtMs)),
-  };
+  return joinTurns(turns);
 }
 
 function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
@@ -99,7 +111,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     fairShareVictims: tools.pace.left(forecast.index.size),
   };
   const tasks = withoutPlace(contender.tasks, gathered.of(group.jobKey));
-  const wanted = { ...terms, ...wantedOf(tools, state, group, tasks.length) };
+  const wanted = { ...terms, ...wantedOf(tools, state, group, tasks) };
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
   const { usable, kept } = splitGatherers(tools, state, group);
@@ -163,15 +175,23 @@ export function wantedOf(
   tools: PlanTools,
   state: GatheredState,
   group: TaskGroup,
-  waiting: number,
+  tasks: readonly PendingTask[],
 ): Wanted {
   const { forecast, gathered } = state;
   const { gang, jobKey, jobUid } = group;
-  if (gang !== undefined && forecast.stayingOf(jobUid).length < gang.minCount) {
+  const waiting = tasks.length;
+  const needed = gang?.needsEachPart
+    ? tasks.filter(({ isElastic }) => !isElastic).length
+    : undefined;
+  if (gang !== undefined && (needed || forecast.stayingOf(jobUid).length < gang.minCount)) {
     const members = membersOf(state, group);
     const { places = [], open = [] } = gathered.of(jobKey) ?? {};
-    const missing = places.length > open.length ? 0 : gang.minCount - members.length;
-    return { tasks: waiting < missing ? 0 : missing, whole: { ...gang, members, waiting } };
+    // A new plan would replace the record, and with it the places that are certain.
+    const isServed = places.length > open.length || open.some(({ isIdle }) => isIdle);
+    const missing = isServed ? 0 : Math.max(needed ?? 0, gang.minCount - members.length);
+    const batches = batchesOf(tasks.slice(0, missing));
+    const whole = { ...gang, members, waiting, batches, levels: tools.topologyLevels };
+    return { tasks: (needed ?? waiting) < missing ? 0 : missing, whole };
   }
   const open = openPreemptions(tools.workloads, jobKey);
   return {

@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { isAuxiliary, minTogetherOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf, poolsToTry, withoutPoolWait } from '../../../../common/model/pools.ts';
@@ -26,6 +27,10 @@ const lasting = memoize((group: TaskGroup): TaskGroup => {
   const constraints = withoutPoolWait(group).constraints.filter(({ ofGang }) => !ofGang);
   return { ...group, constraints };
 });
+
+/** An auxiliary part need not run in the pool of its gang. */
+const routeKey = ({ jobUid, gang }: TaskGroup): string =>
+  isAuxiliary(gang) ? `${jobUid} ${gang?.part}` : jobUid;
 
 const productionIn = memoize(({ entries }: Stock) =>
   sumOf(
@@ -55,11 +60,11 @@ export class PoolRoutes {
   among(groups: readonly TaskGroup[]): RouteOf {
     const gangs = Map.groupBy(
       groups.filter(({ gang }) => gang),
-      ({ jobUid }) => jobUid,
+      routeKey,
     );
     return (group) => {
       const own = this.#routeOf(group);
-      const all = group.gang && gangs.get(group.jobUid)?.map(this.#routeOf);
+      const all = group.gang && gangs.get(routeKey(group))?.map(this.#routeOf);
       if (all?.[0] === undefined) return own;
       const pools = all[0].pools.filter((pool) => all.every((route) => route.pools.includes(pool)));
       const isFlexible = pools.length > 1 && all.every((route) => route.isFlexible);
@@ -110,7 +115,7 @@ export class PoolRoutes {
       .filter((pool) =>
         this.agentsFor(group, pool).some(({ total }) => fits(group.resources, total)),
       );
-    const enough = group.gang?.minCount ?? 1;
+    const enough = minTogetherOf(group);
     const pools = forOne.filter(
       (pool) =>
         enough === 1 || Math.min(allowedIn(pool), this.roomIn(group, pool, { enough })) >= enough,

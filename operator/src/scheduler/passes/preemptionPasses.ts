@@ -1,7 +1,6 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { byUrgency } from '../../placement/jobOrder.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
@@ -13,7 +12,7 @@ import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { VersionWatch } from './clusterVersion.ts';
 import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
-import { inOneGroup } from './gangs.ts';
+import { inPlanOrder } from './gangs.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
@@ -170,7 +169,7 @@ export class PreemptionPasses {
       // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
       // Never skip a gang: it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
-      const tasks = inOneGroup(stopsNothing || group.gang ? all : preempting).toSorted(byUrgency);
+      const tasks = inPlanOrder(stopsNothing || group.gang ? all : preempting);
       const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
       return [
         { queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing, isSuccessor },

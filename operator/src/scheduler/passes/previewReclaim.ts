@@ -19,7 +19,7 @@ import { hasVictims } from '../../placement/preemption/rights.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import type { PlanTools } from './applyPlans.ts';
-import { inOneGroup } from './gangs.ts';
+import { byGroup, inPlanOrder } from './gangs.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, wantedOf, withoutPlace } from './planRoom.ts';
@@ -117,7 +117,7 @@ function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState
   const groups = Map.groupBy(needy.sort(byUrgency), ({ group }) =>
     group.gang ? group.jobKey : group,
   );
-  return Array.from(groups.values(), inOneGroup);
+  return Array.from(groups.values(), inPlanOrder);
 }
 
 function plansFor(
@@ -133,16 +133,19 @@ function plansFor(
     const ownRoom = state.partial.get(key) ?? state.yielding.get(key);
     if (ownRoom !== undefined) state.forecast.unplace(ownRoom);
   }
-  const first = wantedOf(tools, state, group, tasks.length);
+  const first = wantedOf(tools, state, group, tasks);
   return state.gathered.beside(splitGatherers(tools, state, group).kept, () => {
-    const all = { tasks: tasks.length, maxVisits: MAX_GROUP_VISITS };
-    if (first.whole === undefined) return decidePreemption(state, group, all).plans;
+    const singly = (some: readonly PendingTask[], scope = {}) =>
+      byGroup(some).flatMap((alike) => {
+        const wanted = { ...scope, tasks: alike.length, maxVisits: MAX_GROUP_VISITS };
+        return decidePreemption(state, alike[0].group, wanted).plans;
+      });
+    if (first.whole === undefined) return singly(tasks);
     const members = decidePreemption(state, group, first).plans;
     if (members.length === 0) return [];
     const started = { ...first.whole, members: members.map(({ agent }) => agent.id) };
     const [domain = []] = domainsOf(state.forecast, [...state.forecast.agents.values()], started);
     const agents = new Set(domain.map(({ id }) => id));
-    const rest = { ...all, agents, tasks: tasks.length - members.length };
-    return [...members, ...decidePreemption(state, group, rest).plans];
+    return [...members, ...singly(tasks.slice(members.length), { agents })];
   });
 }

@@ -1,3 +1,5 @@
+import { minTogetherOf } from '../../../../common/model/gang.ts';
+import { isPodSetKey } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
@@ -11,6 +13,7 @@ import {
 import { equal } from '../../../../common/model/resources.ts';
 import { poolsAmong, poolsWithQuota } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
+import { partNameOf } from '../../placement/gangParts.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import type { RunningClass, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { decideEntitlements } from '../../sharing/decideEntitlements.ts';
@@ -263,12 +266,17 @@ export class Shares {
    * role's entitlement.
    */
   runnable(group: TaskGroup, waiting: number): number {
+    const { gang } = group;
     const live = this.#options.index
       .tasksOfJob(group.jobUid)
-      .filter(({ resources }) => group.gang || equal(resources, group.resources)).length;
-    const all =
-      group.tier === 'revocable' ? 0 : this.#counts.of(withoutPoolWait(group), live + waiting);
-    return all < (group.gang?.minCount ?? 1) ? 0 : Math.max(0, all - live);
+      .filter(({ pod, resources }) =>
+        gang ? !gang.parts || partNameOf(pod) === gang.part : equal(resources, group.resources),
+      ).length;
+    const together = minTogetherOf(group);
+    // The guests of one part may wait in several groups.
+    const enough = Math.max(live + waiting, isPodSetKey(group.jobKey) ? together : 0);
+    const all = group.tier === 'revocable' ? 0 : this.#counts.of(withoutPoolWait(group), enough);
+    return all < together ? 0 : Math.min(waiting, Math.max(0, all - live));
   }
 }
 

@@ -2,6 +2,7 @@ import { isPodSetKey } from '../../../../common/model/guest.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { gangOfMember } from '../../placement/gangParts.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { isServing } from '../../placement/preemption/victimOrder.ts';
 import type { World } from '../../runtime/world.ts';
@@ -58,7 +59,14 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     }
     // Each guest keeps its own role, tier and priority, because the members of a gang may differ.
     if (pod.guest !== undefined)
-      return { ...job, role, tier, priority, dependants: dependantsOf(world, key) };
+      return {
+        ...job,
+        ...(job.gang && { gang: gangOfMember(job.gang, pod) }),
+        role,
+        tier,
+        priority,
+        dependants: dependantsOf(world, key),
+      };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
     const isLent = tier === 'revocable' || job.tier === 'revocable';
     return isSame ? job : { ...job, role, tier: isLent ? tier : job.tier };

@@ -1,3 +1,4 @@
+import { minTogetherOf } from '../../../../common/model/gang.ts';
 import { isWritten } from '../../../../common/model/job.ts';
 import {
   amountOf,
@@ -38,7 +39,7 @@ export function decideOverhead(
 ): Resources {
   const together =
     labelFor(group.gang?.topologyKey ?? '') === HOSTNAME_LABEL
-      ? Math.min(count, group.gang?.minCount ?? 1)
+      ? Math.min(count, minTogetherOf(group))
       : 1;
   const needed = times(group.resources, together);
   const constraints = group.constraints.filter(isWritten);

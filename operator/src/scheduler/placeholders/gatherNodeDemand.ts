@@ -1,6 +1,7 @@
 import { frameworkId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
+import { sizeKey } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
@@ -13,7 +14,6 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Holds } from '../holds/holds.ts';
-import { inOneGroup } from '../passes/gangs.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
@@ -122,9 +122,12 @@ function workloadApplicants(
       const live = placedTasks(world, jobUid).length;
       return {
         demands: Array.from(
-          Map.groupBy(gang?.choosesPool ? inOneGroup(tasks) : tasks, ({ group }) => group),
-          ([group, own]) => ({
-            group,
+          // The members of a part must ask the same pool.
+          Map.groupBy(tasks, ({ group }) =>
+            gang?.choosesPool ? `${group.gang?.part} ${sizeKey(group.resources)}` : group,
+          ).values(),
+          (own) => ({
+            group: (own[0] as PendingTask).group,
             count: own.length,
             hasLiveTasks: live > 0,
             sinceMs: own[0]?.sinceMs,

@@ -1,3 +1,4 @@
+import { partMinimumOf } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Pool } from '../../../../common/model/pools.ts';
 import { times } from '../../../../common/model/resources.ts';
@@ -45,7 +46,7 @@ interface WaitFacts {
 export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | undefined {
   const { choices, consumption, sinceMs, nowMs, heldIn } = facts;
   if (group.constraints.some(({ perAgent }) => perAgent)) return undefined;
-  const needed = times(group.resources, group.gang?.choosesPool ? group.gang.minCount : 1);
+  const needed = times(group.resources, group.gang?.choosesPool ? partMinimumOf(group.gang) : 1);
   const hasQuota = ({ name }: Pool): boolean =>
     heldIn.includes(name) ||
     limitExcesses(consumptionIn(consumption, name), group.role, needed).length === 0;

@@ -1,7 +1,7 @@
+import { isInMainPart } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { POOL_ATTRIBUTE, poolOf } from '../../../../common/model/pools.ts';
-import { max } from '../../../../common/model/resources.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { type Hold, PURPOSES } from '../../capacity/hold.ts';
@@ -69,7 +69,7 @@ export class PoolWaits {
 
   /** Returns the wait for a report. Holds count only if no task of the workload is without one. */
   waitOf(group: TaskGroup, sinceMs: number): PoolWait | undefined {
-    if (!this.#hasFallback()) return undefined;
+    if (!this.#hasFallback() || !isInMainPart(group.gang)) return undefined;
     const { pending = [] } = this.#applied.get(group.jobKey) ?? {};
     const holds = byWorkload(this.#holds).get(group.jobKey) ?? [];
     return group.gang
@@ -138,25 +138,23 @@ const byWorkload = memoize((holds: LedgerNews['holds']) =>
 const oldestOf = (demands: readonly Demand[]): number =>
   demands.reduce((oldest, { task }) => Math.min(oldest, task.sinceMs), Number.POSITIVE_INFINITY);
 
-/** Divides tasks into those that wait alike. All members of a gang do. */
+/** Divides tasks into those that wait alike. In a gang the main part waits, and the others follow it. */
 const cohortsOf = memoize((pending: readonly Demand[]) =>
-  [...Map.groupBy(pending, ({ task: { group } }) => (group.gang ? 'gang' : group)).values()]
+  [
+    ...Map.groupBy(
+      pending.filter(({ task }) => isInMainPart(task.group.gang)),
+      ({ task: { group } }) => (group.gang ? 'gang' : group),
+    ).values(),
+  ]
     .flatMap((alike) => [
       ...Map.groupBy(alike, ({ task }) => (task.group.gang ? 0 : task.sinceMs)).values(),
     ])
     .map((demands) => ({
-      group: largestOf([...new Set(demands.map(({ task }) => task.group))]),
+      group: (demands[0] as Demand).task.group,
       sinceMs: oldestOf(demands),
       demands,
     })),
 );
-
-/** The members of a gang are planned with the size of the largest. */
-const largestOf = (groups: readonly TaskGroup[]): TaskGroup =>
-  groups.reduce((first, { resources }) => ({
-    ...first,
-    resources: max(first.resources, resources),
-  }));
 
 const NO_HOLDS: readonly Hold[] = [];
 

@@ -1,9 +1,13 @@
+import { stableJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges, encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { type PendingTask } from '../../../../common/model/job.ts';
+import { equal } from '../../../../common/model/resources.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import type { Gathering } from '../workload.ts';
 
 /** The agent on which room is gathered for one instance. */
-export interface Place {
+export interface Place extends Pick<Gathering['places'][number], 'part' | 'resources'> {
   readonly agent: AgentId;
   readonly instance: number;
 }
@@ -13,8 +17,12 @@ const decoded = new WeakMap<Gathering, readonly Place[]>();
 export function placesOf(gathering: Gathering): readonly Place[] {
   const places =
     decoded.get(gathering) ??
-    gathering.places.flatMap(({ agent, instances }) =>
-      Array.from(decodeIndexRanges(instances), (instance) => ({ agent: agentId(agent), instance })),
+    gathering.places.flatMap(({ agent, instances, ...size }) =>
+      Array.from(decodeIndexRanges(instances), (instance) => ({
+        agent: agentId(agent),
+        instance,
+        ...size,
+      })),
     );
   decoded.set(gathering, places);
   return places;
@@ -22,20 +30,40 @@ export function placesOf(gathering: Gathering): readonly Place[] {
 
 export const encodePlaces = (places: readonly Place[]): Gathering['places'] =>
   Array.from(
-    Map.groupBy(places, ({ agent }) => agent),
-    ([agent, here]) => ({
-      agent,
-      instances: encodeIndexRanges(here.map(({ instance }) => instance)),
-    }),
+    Map.groupBy(places, ({ agent, part, resources }) =>
+      stableJson([agent, part ?? '', resources ?? {}]),
+    ).values(),
+    (alike) => {
+      const { instance: _first, ...shared } = alike[0] as Place;
+      return { ...shared, instances: encodeIndexRanges(alike.map(({ instance }) => instance)) };
+    },
   );
+
+/** Returns the fields of a record that holds room for each task on the agent with the same index. */
+export function recordPlaces(
+  tasks: readonly PendingTask[],
+  agents: readonly { readonly id: AgentId }[],
+): Pick<Gathering, 'places' | 'resources'> {
+  const usual = tasks[0]?.group.resources ?? {};
+  const places = agents.map(({ id }, at): Place => {
+    const { instance, group } = tasks[at] as PendingTask;
+    return {
+      agent: id,
+      instance,
+      ...(group.gang?.part !== undefined && { part: group.gang.part }),
+      ...(!equal(group.resources, usual) && { resources: formatResources(group.resources) }),
+    };
+  });
+  return { places: encodePlaces(places), resources: formatResources(usual) };
+}
 
 const MAX_NAMED_AGENTS = 3;
 
 /** Describes the gathered room, for pending reports and events. */
 export function describeGathering({ phase, places, startsBy }: Gathering): string {
-  const names = places.slice(0, MAX_NAMED_AGENTS).map(({ agent }) => agent);
-  const more =
-    places.length > names.length ? ` and ${places.length - names.length} more agents` : '';
+  const all = [...new Set(places.map(({ agent }) => agent))];
+  const names = all.slice(0, MAX_NAMED_AGENTS);
+  const more = all.length > names.length ? ` and ${all.length - names.length} more agents` : '';
   const agents = names.join(', ') + more;
   if (phase === 'Starting') return `room for the gang is held on ${agents}`;
   const when =

@@ -29,6 +29,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('priority flaps failures generation instance epoch', of('0', '1000000')),
   ...each('gang-size gang-timeout-seconds children', of('1', '2')),
   ...each('pools pool', of('default', 'unknown')),
+  ...each('topology-key', of('kubernetes.io/hostname', 'unknown')),
   ...each('child-requests', of('cpu=1m')),
   ...each('resources reserved executor-reserved', of('{"cpus":"8"}', '{"cpus":"-8"}', '{}')),
   ...each('executor-volumes runner-adds judged-processes', of('{"disk":"1Gi"}')),

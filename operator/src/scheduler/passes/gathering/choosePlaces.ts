@@ -1,5 +1,6 @@
+import { batchesOf } from '../../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import type { TaskGroup } from '../../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import {
@@ -28,6 +29,8 @@ export interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
    * `minCount` is used instead.
    */
   readonly tasks: number;
+  /** The waiting tasks, in the order of `inPlanOrder`. */
+  readonly waiting: readonly PendingTask[];
   /** The pool in which to gather. If unset, all agents are examined together. */
   readonly pool: string | undefined;
   /** True if the group's role may not preempt now. */
@@ -162,12 +165,23 @@ function placesBeside(
   const possible = within(wanted.pool, forecast.agentsFor(group));
   const rivals = new Set(possible.flatMap(({ id }) => holders.get(id) ?? []));
   if (gang && [...rivals].some((rival) => isForming(state, rival))) return undefined;
+  // A part may run in another pool, where it displaces no gatherer.
+  const elsewhere = new Set(
+    state.gathered.gatherers
+      .filter(({ pool }) => wanted.pool !== undefined && pool !== wanted.pool)
+      .flatMap(({ places }) => places.map(({ hold }) => hold.agent)),
+  );
+  const isOpen = ({ id }: AllocatorAgent): boolean => !holders.has(id) && !elsewhere.has(id);
   const agents = possible.filter(
     ({ id }) => !holders.has(id) && !wanted.avoided.has(id) && (wanted.shortlist?.has(id) ?? true),
   );
+  // Only an unstarted gang gathers for several groups at once.
+  const { waiting } = wanted;
+  const other = gang ? -1 : waiting.findIndex((task) => task.group !== waiting[0]?.group);
+  const batches = batchesOf(waiting.slice(0, other < 0 ? count : Math.min(count, other)));
   const input = placesInput(state, group, wanted);
   const [best] = domainsOf(forecast, agents, { topologyKey: gang?.topologyKey, members: [] })
-    .map((domain) => decidePlaces(input, domain, count))
+    .map((domain) => decidePlaces(input, batches, { agents: domain, isOpen }))
     .filter((places) => places.agents.length >= (gang?.minCount ?? 1))
     .sort((left, right) => compareTimes(left.freeAtMs, right.freeAtMs));
   return best !== undefined && best.freeAtMs > 0 ? best : undefined;

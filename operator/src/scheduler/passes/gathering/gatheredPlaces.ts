@@ -27,7 +27,7 @@ export interface JudgedPlace {
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
-  /** What one instance needs. If no instance is pending, `status.gathering` gives the size. */
+  /** What the first instance needs. If no instance is pending, `status.gathering` gives the size. */
   readonly group: TaskGroup;
   readonly places: readonly JudgedPlace[];
   /** The pool of the first place. */
@@ -68,8 +68,8 @@ export class GatheredPlaces {
    */
   beside<T>(gatherers: readonly JudgedGatherer[], decide: (held: Resources) => T): T {
     const forecast = this.#forecast;
-    const placed = gatherers.flatMap(({ group, open }) =>
-      open.flatMap(({ hold }) => {
+    const placed = gatherers.flatMap(({ group: first, open }) =>
+      open.flatMap(({ hold, group = first }) => {
         const agent = forecast.agents.get(hold.agent);
         if (agent === undefined) return [];
         const resources = min(hold.resources, forecast.hostFor(agent, group).resources);
@@ -102,17 +102,21 @@ export class GatheredPlaces {
     const places = holds.map(
       (hold): JudgedPlace => ({ hold, group: groups.get(hold.instance), state: 'short' }),
     );
-    inRounds(standIn, [...holds.entries()], ([at, hold]) => {
-      const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
-      if (!group || !agent) return false;
-      const code = obstacleOn(forecast, group, agent)?.veto.code;
-      if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
-      const { awaitsTasks } = delayOn(forecast, group, agent);
-      const isIdle = hasStarted && expected.has(hold.instance);
-      (isIdle ? idle : placed).push(forecast.place(group, agent));
-      places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
-      return true;
-    });
+    inRounds(
+      { ...standIn, ...(workload.gang && { gang: workload.gang }) },
+      [...holds.entries()],
+      ([at, hold]) => {
+        const [group, agent] = [groups.get(hold.instance), forecast.agents.get(hold.agent)];
+        if (!group || !agent) return false;
+        const code = obstacleOn(forecast, group, agent)?.veto.code;
+        if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
+        const { awaitsTasks } = delayOn(forecast, group, agent);
+        const isIdle = hasStarted && expected.has(hold.instance);
+        (isIdle ? idle : placed).push(forecast.place(group, agent));
+        places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
+        return true;
+      },
+    );
     // Show the room of the `idle` members as free, so that more important work can take it. Such
     // work could not get the room by preemption, because these members have no Pod to evict yet.
     for (const task of idle) forecast.unplace(task);

@@ -1,7 +1,6 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
-import type { PendingTask } from '../../../../../common/model/job.ts';
-import { min, sumOf, times } from '../../../../../common/model/resources.ts';
+import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { compareTimes } from '../../../placement/gathering/decidePlaces.ts';
@@ -10,7 +9,7 @@ import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
-import { describeGathering, encodePlaces } from '../../records/gatheringRecords.ts';
+import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -163,7 +162,16 @@ export class GatheringPasses {
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving = isOvertaken(state, group, { sinceMs, pool });
       if (!isStarving && !queues.isFirst(group, pool)) return [];
-      return { tasks: tasks.length, pool, stopsNothing, avoided, endOf, nowMs, isStarving };
+      return {
+        tasks: tasks.length,
+        waiting: tasks,
+        pool,
+        stopsNothing,
+        avoided,
+        endOf,
+        nowMs,
+        isStarving,
+      };
     });
   }
 
@@ -181,6 +189,7 @@ export class GatheringPasses {
     if (waiting === undefined) return false;
     const counted = narrowed.map((search) => ({
       ...search,
+      waiting,
       tasks: this.#count(waiting, search.pool),
     }));
     const state = pass.state();
@@ -244,22 +253,19 @@ export class GatheringPasses {
     const { group } = waiting[0];
     const tasks = waiting.slice(0, places.agents.length);
     const held = Array.from(
-      Map.groupBy(places.agents, (agent) => agent),
+      Map.groupBy(tasks, (_task, at) => places.agents[at] as Choice['agents'][number]),
       ([agent, here]) =>
-        min(times(group.resources, here.length), state.forecast.hostFor(agent, group).resources),
+        min(
+          sumOf(here.map((task) => task.group.resources)),
+          state.forecast.hostFor(agent, group).resources,
+        ),
     );
     const asked = workloads.get(group.jobKey);
     if (!asked || (await scheduler.admittedCount(asked, tasks, 0)) < places.agents.length) return;
     const startsByMs = Math.ceil((places.freeAtMs + START_MARGIN_MS) / 1000) * 1000;
     const gathering: Gathering = {
       phase: 'Gathering',
-      places: encodePlaces(
-        places.agents.map(({ id }, at) => ({
-          agent: id,
-          instance: (tasks[at] as PendingTask).instance,
-        })),
-      ),
-      resources: formatResources(group.resources),
+      ...recordPlaces(tasks, places.agents),
       baseline: formatResources(sumOf(held)),
       since: isoTime(clock.nowMs()),
       until: isoTime(clock.nowMs() + PROGRESS_MS),

@@ -1,3 +1,4 @@
+import { type TaskGroup } from '../../../../../common/model/job.ts';
 import { fits } from '../../../../../common/model/resources.ts';
 import { gangDomainOf } from '../../../placement/gangStarts.ts';
 import { checkPlaces, type PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
@@ -26,25 +27,27 @@ export function reviewGatherer(
   // `awaiting` lists the instances that wait for running tasks to end. The list is empty for a gang
   // in phase Starting, because such a gang waits only for terminating tasks.
   const awaiting = record.phase === 'Starting' ? [] : [...open].filter(isWaiting);
-  const agents = awaiting.flatMap(({ hold }) => forecast.agents.get(hold.agent) ?? []);
+  const chosen = awaiting.flatMap((place) => {
+    const agent = forecast.agents.get(place.hold.agent);
+    return agent ? { agent, group: place.group ?? group } : [];
+  });
   // Skip `checkPlaces` while another instance has a whole hold on one of these agents. The check
   // needs the end time of that instance's task, which is unknown until the task exists.
-  const isLent = state.whole.some((hold) => agents.some(({ id }) => id === hold.agent));
+  const isLent = state.whole.some((hold) => chosen.some(({ agent }) => agent.id === hold.agent));
   const checked = isLent
-    ? { agents, freeAtMs: 0 }
-    : checkPlaces(placesInput(state, group, { nowMs, endOf, pool }), agents);
-  const coming = Map.groupBy(checked.agents, ({ id }) => id);
-  const places = gatherer.places
-    .filter(
-      (place) => isWaiting(place) && (!open.has(place) || coming.get(place.hold.agent)?.pop()),
-    )
-    .map(({ hold }) => hold);
+    ? { placed: chosen, freeAtMs: 0 }
+    : checkPlaces(placesInput(state, group, { nowMs, endOf, pool }), chosen);
+  const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
+  const coming = Map.groupBy(checked.placed, (place) => keyOf(place.agent.id, place.group));
+  const valid = gatherer.places.filter(
+    (place) =>
+      isWaiting(place) &&
+      (!open.has(place) || coming.get(keyOf(place.hold.agent, place.group))?.pop()),
+  );
+  const places = valid.map(({ hold }) => hold);
   const members = membersOf(state, group);
   const isForming = forecast.stayingOf(group.jobUid).length === 0;
-  const domains = new Set(
-    places.map(({ agent }) => gangDomainOf(group.gang, forecast.agents.get(agent)?.attributes)),
-  );
-  if (domains.size > 1) return { kind: 'end' };
+  if (isScattered(state, valid)) return { kind: 'end' };
   const superseded = record.phase === 'Starting' ? gatherer.superseded : [];
   const kept = new Set([...places, ...superseded].map(({ instance }) => instance));
   const elsewhere = members.length - superseded.length;
@@ -58,4 +61,16 @@ export function reviewGatherer(
         ? checked.freeAtMs + START_MARGIN_MS
         : (timeOf(record.startsBy) ?? Number.POSITIVE_INFINITY),
   });
+}
+
+/** True if the places have left their one topology domain, or those of a group their one pool. */
+function isScattered({ forecast }: GatheredState, places: readonly JudgedPlace[]): boolean {
+  const spans = (some: readonly JudgedPlace[], bounds: Parameters<typeof gangDomainOf>[0]) =>
+    new Set(
+      some.map(({ hold }) => gangDomainOf(bounds, forecast.agents.get(hold.agent)?.attributes)),
+    ).size > 1;
+  return (
+    spans(places, { topologyKey: places[0]?.group?.gang?.topologyKey }) ||
+    [...Map.groupBy(places, ({ group }) => group)].some(([group, own]) => spans(own, group?.gang))
+  );
 }

@@ -1,0 +1,104 @@
+import { isAuxiliary, type MemberBatch, sizeOfBatches } from '../../../common/model/gang.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
+import { attributesOf, nodeCapacity } from '../capacity/agents.ts';
+import { gatherDomain, withDomain } from '../jobs/gang/gangDomain.ts';
+import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
+import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
+import { gangDomainOf } from '../placement/gangStarts.ts';
+import { isPossibleNode, possiblePools } from '../placement/gather/possibleNodes.ts';
+import type { World } from '../runtime/world.ts';
+import type { Gathering } from '../scheduler/workload.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
+import type { GuestGangPlan } from './decideGuestGang.ts';
+import type { GangBounds, Shortage } from './rules/excess.ts';
+import type { GuestPod } from './rules/members.ts';
+
+interface Whereabouts {
+  readonly key: string;
+  readonly staying: readonly GuestPod[];
+  readonly gathering: Gathering | undefined;
+}
+
+/** Reads what the nodes, and the places of its released members, allow a gang of guests. */
+export function gatherGangBounds(
+  world: World,
+  plan: GuestGangPlan,
+  where: Whereabouts,
+): GangBounds {
+  const domain = gatherDomain(
+    world,
+    plan.head.guest.gang?.topologyKey,
+    where.staying.map(taskViewOf),
+  );
+  const pools = new Map(
+    plan.parts.map(({ name }) => [plan.gang?.parts && name, poolsOfPart(world, plan, where, name)]),
+  );
+  const inPools = (group: TaskGroup): TaskGroup => {
+    const own = pools.get(group.gang?.part) ?? [];
+    return plan.isForming || own.length > 0 ? withGangPools(world, group, own) : group;
+  };
+  return {
+    confine: (group) => withDomain(inPools(group), domain),
+    hasNoPool: (group) => world.pools.size > 0 && possiblePools(world, group).size === 0,
+    shortageOf: (batches) => (world.canGrow ? undefined : shortageOf(world, batches)),
+  };
+}
+
+/** Returns the pools in which a part runs or has room, or else those of the parts that it follows. */
+function poolsOfPart(
+  world: World,
+  { gang }: GuestGangPlan,
+  { key, staying, gathering }: Whereabouts,
+  part: string,
+): readonly string[] {
+  if (world.pools.size === 0) return [];
+  const ids = { jobKey: key, jobUid: key };
+  if (gang?.parts === undefined)
+    return gatherGangPools(world, { ...ids, tasks: staying.map(taskViewOf), gathering });
+  const places = gathering?.places.filter((place) => place.part === part) ?? [];
+  const tasks = staying.filter((pod) => partNameOf(pod) === part).map(taskViewOf);
+  const own = gatherGangPools(world, {
+    ...ids,
+    jobUid: part,
+    tasks,
+    gathering: gathering && { ...gathering, places },
+  });
+  // Members with held room start in it, so they need no rule.
+  if (own.length > 0 || places.length > 0 || isAuxiliary({ ...gang, part })) return own;
+  const leading = staying.filter((pod) => !isAuxiliary(gangOfMember(gang, pod)));
+  return gatherGangPools(world, { ...ids, tasks: leading.map(taskViewOf) }, { remembers: false });
+}
+
+function shortageOf(world: World, batches: readonly MemberBatch[]): Shortage | undefined {
+  const nodes = batches.map(({ group }) =>
+    world.nodes.list().filter((node) => isPossibleNode(world, group, node)),
+  );
+  // The pending report explains a part without nodes. Nodes do not show the devices of claims.
+  if (nodes.some(({ length }) => length === 0) || batches.some(({ group }) => group.devices))
+    return undefined;
+  const pools = new Set(
+    batches.map(({ group }) => [...possiblePools(world, group).keys()].sort().join()),
+  );
+  const isInOnePool =
+    pools.size === 1 &&
+    batches.every(({ group: { gang } }) => gang?.choosesPool && !isAuxiliary(gang));
+  const bounds = {
+    topologyKey: batches[0]?.group.gang?.topologyKey,
+    choosesPool: isInOnePool || undefined,
+  };
+  const domains = Map.groupBy(new Set(nodes.flat()), (node) =>
+    gangDomainOf(bounds, attributesOf(node, world.agents.get(node.metadata))),
+  );
+  const totals: readonly Resources[] = Array.from(domains.values(), (some) =>
+    sumOf(some.map(nodeCapacity)),
+  );
+  return Object.entries(sizeOfBatches(batches))
+    .map(([name, needed]) => ({
+      name,
+      needed,
+      isInOnePool,
+      total: Math.max(...totals.map((total) => amountOf(total, name))),
+    }))
+    .find(({ needed, total }) => needed > total);
+}

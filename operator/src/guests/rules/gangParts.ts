@@ -1,0 +1,128 @@
+import { largestFirst } from '../../../../common/model/gang.ts';
+import type { GuestGang, GuestGangPart } from '../../../../common/model/guest.ts';
+import type { GangPart, TaskGroup } from '../../../../common/model/job.ts';
+import { times } from '../../../../common/model/resources.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { partNameOf } from '../../placement/gangParts.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import type { GuestPod, Members } from './members.ts';
+import { needsOf } from './needs.ts';
+import { readSettings } from './settings.ts';
+
+/** A part of a gang of guests. Finished members are already subtracted from its minimum. */
+export interface GuestPart extends GangPart {
+  /** The number of members that do not exist yet. */
+  readonly expected: number;
+  /** What each of these members will need. */
+  readonly like: TaskGroup;
+  readonly startsLater?: boolean | undefined;
+}
+
+export const countIn = (pods: readonly Pod[], part: string): number =>
+  pods.filter((pod) => partNameOf(pod) === part).length;
+
+/** Returns the parts of a gang, the one with the largest minimum first. */
+export function decideParts(
+  head: GuestPod,
+  gang: GuestGang,
+  members: Members,
+): readonly GuestPart[] {
+  const parts = gang.parts ? declaredParts(head, gang.parts, members) : shapes(head, gang, members);
+  const sizeOf = ({ resources, minCount }: GuestPart) => times(resources, minCount);
+  return parts.sort(
+    (left, right) =>
+      largestFirst(sizeOf(left), sizeOf(right)) || comparePaths(left.name, right.name),
+  );
+}
+
+function declaredParts(
+  head: GuestPod,
+  parts: readonly GuestGangPart[],
+  members: Members,
+): GuestPart[] {
+  const finished = finishedOf(members);
+  const live = Map.groupBy([...members.gated, ...members.staying], partNameOf);
+  return parts.map((part) => {
+    const { name, startsLater } = part;
+    const pods = live.get(name) ?? [];
+    const minCount = Math.max(0, part.minCount - countIn(finished, name));
+    const { group: like } = needsOf(pods[0] ?? podFrom(part, head));
+    const expected = Math.max(0, minCount - pods.length);
+    return { name, minCount, resources: like.resources, expected, like, startsLater };
+  });
+}
+
+/** Returns the Pod that the owner of `head` will create for a part. */
+function podFrom({ name, template }: GuestGangPart, head: GuestPod): GuestPod {
+  const { namespace = '', ownerReferences = [] } = head.metadata;
+  const spec = template.spec as Pod['spec'];
+  // The admission plugin ExtendedResourceToleration adds these, which no template shows.
+  const added = spec.containers
+    .flatMap(({ resources }) => Object.keys(resources?.limits ?? {}))
+    .filter((key) => key.includes('/'))
+    .map((key) => ({ key, operator: 'Exists', effect: 'NoSchedule' }) as const);
+  const pod = {
+    ...head,
+    metadata: { ...template.metadata, namespace, name, ownerReferences },
+    spec: { ...spec, tolerations: [...(spec.tolerations ?? []), ...added] },
+    status: {},
+  };
+  return { ...pod, guest: { ...head.guest, pools: readSettings(pod).pools } };
+}
+
+/**
+ * Divides the oldest Pods that make up the minimum by their shapes. Children are a part of their own.
+ * The shape of other missing members is unknown, so they get that of the largest Pod.
+ */
+function shapes(
+  head: GuestPod,
+  { size, childResources }: GuestGang,
+  members: Members,
+): GuestPart[] {
+  const total = Math.max(0, size - (childResources ? 0 : finishedOf(members).length));
+  const live = [...members.gated, ...members.staying].sort(
+    ({ metadata: left }, { metadata: right }) =>
+      comparePaths(left.creationTimestamp ?? '', right.creationTimestamp ?? '') ||
+      comparePaths(left.name, right.name),
+  );
+  const needed = Map.groupBy(live.slice(0, total), partNameOf);
+  const parts = Array.from(Map.groupBy(live, partNameOf), ([name, pods]) => {
+    const { group: like } = needsOf(pods.at(-1) as GuestPod);
+    return {
+      name,
+      minCount: needed.get(name)?.length ?? 0,
+      resources: like.resources,
+      expected: 0,
+      like,
+    };
+  }).sort((left, right) => largestFirst(left.resources, right.resources));
+  const expected = total - live.length;
+  if (expected <= 0) return parts;
+  if (childResources === undefined)
+    return parts.map((part, at) =>
+      at > 0 ? part : { ...part, minCount: part.minCount + expected, expected },
+    );
+  const like = { ...needsOf(head).group, resources: childResources };
+  return [
+    ...parts,
+    { name: 'children', minCount: expected, resources: childResources, expected, like },
+  ];
+}
+
+/** Pods of an earlier run may have the gang's name. They ended before this run had a Pod. */
+function finishedOf({ gated, staying, ended }: Members): readonly GuestPod[] {
+  const live = [...gated, ...staying];
+  const controllers = new Set(live.flatMap((pod) => controllerOf(pod)?.uid ?? []));
+  const firstMs = live.reduce(
+    (ms, pod) => Math.min(ms, timeOf(pod.metadata.creationTimestamp) ?? 0),
+    Number.POSITIVE_INFINITY,
+  );
+  return ended.filter((pod) => {
+    const { state, deleting, terminalAtMs = 0 } = taskViewOf(pod);
+    const isOfRun = controllers.has(controllerOf(pod)?.uid ?? '') || terminalAtMs > firstMs;
+    return state.state === 'FINISHED' && !deleting && isOfRun;
+  });
+}

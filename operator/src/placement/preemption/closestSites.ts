@@ -1,0 +1,118 @@
+import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { roomWhenEmpty } from '../roomWhenEmpty.ts';
+import type { Domain } from './draftFreeRoom.ts';
+import type { Whole } from './draftRoom.ts';
+import type { Forecast } from './forecast.ts';
+import { obstacleOn } from './obstacle.ts';
+
+/** A place at which a gang may start. */
+export interface Site {
+  /** The agents for the first batch of members. */
+  readonly agents: Domain;
+  /** If set, the other members use only these agents where their rules allow it. */
+  readonly isNear?: (agent: AllocatorAgent) => boolean;
+}
+
+/** The number of domains of one level that are tried, the fullest and the emptiest in equal parts. */
+const MAX_TRIED = 32;
+const MAX_COUNTED = 1_000_000;
+
+type Levels = readonly string[];
+/** Returns how many members fit in the free room of some agents. */
+type RoomIn = (agents: Domain) => number;
+
+/**
+ * Returns the topology levels of an unstarted gang that any agent has, the widest first. The gang's
+ * preferred key goes before the first level that has more domains.
+ */
+export function levelsOf(whole: Whole | undefined, domains: readonly Domain[]): Levels {
+  if (whole === undefined || whole.members.length > 0) return [];
+  const { levels: shared = [], preferredTopologyKey: own } = whole;
+  const exists = (key: string) => domains.flat().some(({ attributes }) => key in attributes);
+  const levels = shared.filter(exists);
+  if (own === undefined || levels.includes(own) || !exists(own)) return levels;
+  const countOf = (keys: Levels) => divide(domains.flat(), keys).length;
+  const wider = levels.filter((_key, at) => countOf(levels.slice(0, at + 1)) <= countOf([own]));
+  return levels.toSpliced(wider.length, 0, own);
+}
+
+/** Racks of two blocks may have one name. An agent without a label is a domain of its own. */
+const pathOf = ({ id, attributes }: AllocatorAgent, levels: Levels): string =>
+  JSON.stringify(levels.map((key, at) => attributes[key] ?? (at === levels.length - 1 && [id])));
+
+const divide = (agents: Domain, levels: Levels): Domain[] =>
+  [...Map.groupBy(agents, (agent) => pathOf(agent, levels))]
+    .sort(([left], [right]) => comparePaths(left, right))
+    .map(([, inDomain]) => inDomain);
+
+/**
+ * Yields the sites that seem to have free room for a gang: those of the narrowest level first, and
+ * within a level the fullest. Last come the undivided `domains`. Each is first cut down to the fewest
+ * domains of the levels below it.
+ *
+ * Example: a gang of 5 finds racks with room for 4, 3 and 1. It takes the first and the last.
+ */
+export function* closestSites(
+  forecast: Forecast,
+  batches: readonly MemberBatch[],
+  { domains, levels }: { readonly domains: readonly Domain[]; readonly levels: Levels },
+): Generator<Site> {
+  const { group, count } = batches[0] as MemberBatch;
+  const freeOn = memoize((agent: AllocatorAgent) => {
+    const leaving = sumOf(forecast.leavingFrom(agent.id).map(({ resources }) => resources));
+    return { ...agent, total: subtract(forecast.hostFor(agent, group).resources, leaving) };
+  });
+  const counting = { cluster: forecast.cluster, enough: MAX_COUNTED };
+  const rooms = new Map<Domain, number>();
+  const roomIn: RoomIn = (agents) =>
+    entryOf(rooms, agents, () => roomWhenEmpty(agents.map(freeOn), group, counting));
+  const isOpen = (agent: AllocatorAgent): boolean =>
+    fits(group.resources, freeOn(agent).total) && obstacleOn(forecast, group, agent) === undefined;
+  const open = domains.map((agents) => agents.filter(isOpen));
+  const all = batches.reduce(
+    (sum, batch) => sum + (isAuxiliary(batch.group.gang) ? 0 : batch.count),
+    0,
+  );
+  for (let depth = levels.length; depth >= 0; depth--) {
+    const [outer, inner] = [levels.slice(0, depth), levels.slice(depth)];
+    const roomy = open
+      .flatMap((agents) => divide(agents, outer))
+      .filter((agents) => roomIn(agents) >= count)
+      .sort((left, right) => roomIn(left) - roomIn(right));
+    forecast.visits += open.flat().length;
+    for (const agents of roomy.toSpliced(MAX_TRIED / 2, roomy.length - MAX_TRIED)) {
+      // Smaller members may fit in the gaps. Otherwise they need as much room as the first ones.
+      for (const members of inner.length === 0 ? [] : new Set([count, all]))
+        yield siteOn(fewestDomains(agents, members, { levels: inner, roomIn }), levels);
+      yield siteOn(agents, outer);
+    }
+  }
+}
+
+function siteOn(agents: Domain, levels: Levels): Site {
+  const paths = new Set(agents.map((agent) => pathOf(agent, levels)));
+  return { agents, isNear: (agent) => paths.has(pathOf(agent, levels)) };
+}
+
+/** Takes the emptiest domains until one holds the remaining members, and then the fullest that does. */
+function fewestDomains(
+  agents: Domain,
+  members: number,
+  { levels: [level, ...levels], roomIn }: { readonly levels: Levels; readonly roomIn: RoomIn },
+): Domain {
+  if (level === undefined) return agents;
+  const unused = divide(agents, [level]).sort((left, right) => roomIn(left) - roomIn(right));
+  const taken: AllocatorAgent[] = [];
+  for (let left = members; unused.length > 0; ) {
+    const last = unused.find((domain) => roomIn(domain) >= left);
+    if (last !== undefined) return [...taken, ...fewestDomains(last, left, { levels, roomIn })];
+    const emptiest = unused.pop() as Domain;
+    taken.push(...emptiest);
+    left -= roomIn(emptiest);
+  }
+  return taken;
+}

@@ -1,0 +1,110 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { byOrder, poolOf } from '../../../../common/model/pools.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import type { AllocatorAgent } from '../../allocator/types.ts';
+import { leftOver } from '../jobPlaces.ts';
+import { stepRank } from '../poolSteps.ts';
+import type { Forecast } from './forecast.ts';
+import { type Obstacle, obstacleOn } from './obstacle.ts';
+import type { Draft } from './spareVictims.ts';
+import { compareDamage } from './victimOrder.ts';
+
+export type Domain = readonly AllocatorAgent[];
+
+export const stepOf = (group: TaskGroup, agent: AllocatorAgent | undefined): number =>
+  stepRank(poolOf(agent), group);
+
+export const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) => [
+  stepOf(group, agent),
+  -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
+  forecast.unusedDevicesOn(agent.id, group),
+];
+
+/** Sorts domains by the order of their pools. Among equals, the best agent of each decides. */
+export function inPoolOrder(
+  forecast: Forecast,
+  group: TaskGroup,
+  domains: readonly Domain[],
+): Domain[] {
+  const rankOf = (agents: Domain) =>
+    agents
+      .map((agent) => preferenceFor(forecast, group, agent))
+      .reduce((best, rank) => (compareDamage(rank, best) < 0 ? rank : best));
+  return domains
+    .map((agents) => ({ agents, rank: rankOf(agents), pool: poolOf(agents[0]) }))
+    .sort((left, right) => compareDamage(left.rank, right.rank) || byOrder(left.pool, right.pool))
+    .map(({ agents }) => agents);
+}
+
+export interface FreeRoom {
+  readonly drafts: readonly Draft[];
+  /** For each agent, the reason why another task does not fit there. */
+  readonly obstacles: ReadonlyMap<AllocatorAgent, Obstacle>;
+}
+
+/**
+ * Places up to `count` tasks without preempting. The agents are ranked only once, because a new
+ * search for each task would cost far more.
+ */
+export function draftFreeRoom(
+  forecast: Forecast,
+  group: TaskGroup,
+  count: number,
+  agents: readonly AllocatorAgent[],
+): FreeRoom {
+  const rankOf = (agent: AllocatorAgent): readonly number[] => [
+    ...preferenceFor(forecast, group, agent),
+    Number(forecast.leavingFrom(agent.id).length > 0),
+    ...forecast.deviceFitOn(agent, group),
+    leftOver(forecast.hostFor(agent, group), group),
+  ];
+  const ranked = agents
+    .map((agent) => ({ agent, rank: rankOf(agent) }))
+    .sort(
+      (left, right) =>
+        compareDamage(left.rank, right.rank) || comparePaths(left.agent.id, right.agent.id),
+    )
+    .map(({ agent }) => agent);
+  // An agent is *plain* unless the gang would leave its scarce devices, such as GPUs, unused. The
+  // first round fills the plain agents, and any agent that ranks above all of them.
+  const isPlain = (agent: AllocatorAgent): boolean =>
+    forecast.unusedDevicesOn(agent.id, group) === 0;
+  const firstPlain = ranked.findIndex(isPlain);
+  const best = ranked.filter((agent, at) => at < firstPlain || isPlain(agent));
+  const first = fill(forecast, group, count, best);
+  if (best.length === ranked.length) return first;
+  const { drafts, obstacles } = fill(forecast, group, count - first.drafts.length, ranked);
+  return { drafts: [...first.drafts, ...drafts], obstacles };
+}
+
+function fill(
+  forecast: Forecast,
+  group: TaskGroup,
+  count: number,
+  agents: readonly AllocatorAgent[],
+): FreeRoom {
+  let open = agents;
+  const obstacles = new Map<AllocatorAgent, Obstacle>();
+  const drafts: Draft[] = [];
+  // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
+  // repeats while it makes progress.
+  for (let before = -1; drafts.length > before && drafts.length < count; ) {
+    before = drafts.length;
+    forecast.visits += 4 * open.length;
+    open = open.filter((agent) => {
+      while (drafts.length < count) {
+        const obstacle = obstacleOn(forecast, group, agent);
+        if (obstacle !== undefined) {
+          obstacles.set(agent, obstacle);
+          return typeof obstacle.reach === 'object';
+        }
+        drafts.push({ placed: forecast.place(group, agent), victims: [] });
+        // A packed service leaves an agent with room only to give its last task a second agent.
+        const mayLeave = drafts.length === count - 1 || !forecast.isPackedService(group);
+        if (mayLeave && forecast.crowdingOn(group, agent.id) > 0) break;
+      }
+      return true;
+    });
+  }
+  return { drafts, obstacles };
+}

@@ -1,0 +1,190 @@
+import { isAuxiliary, type MemberBatch } from '../../../../common/model/gang.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
+import { fits, sumOf } from '../../../../common/model/resources.ts';
+import { closestSites, levelsOf, type Site } from './closestSites.ts';
+import { type Domain, draftFreeRoom, type FreeRoom, preferenceFor } from './draftFreeRoom.ts';
+import { draftMembers } from './draftMembers.ts';
+import { type Drafted, undraft, type Wanted } from './draftRoom.ts';
+import type { Forecast, Placed } from './forecast.ts';
+import { domainsBeside } from './partDomains.ts';
+import { Rights } from './rights.ts';
+import type { Draft } from './spareVictims.ts';
+import { expectEnd, type PreemptionState } from './state.ts';
+import { compareDamage } from './victimOrder.ts';
+
+/** The number of orders in which the batches are tried at one site. */
+const MAX_ORDERS = 3;
+
+const NOTHING: Drafted = {
+  drafts: [],
+  rules: new Map(),
+  noPlan: undefined,
+  changesAtMs: Number.POSITIVE_INFINITY,
+};
+
+const join = (all: readonly Drafted[]): Drafted => ({
+  drafts: all.flatMap(({ drafts }) => drafts),
+  rules: new Map(all.flatMap(({ rules }) => [...rules])),
+  noPlan: all.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan,
+  changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
+});
+
+/** Places the members of a gang at one site, each with its own size and rules. */
+export class PartSearch {
+  /** The batch that found no free room when the most members had found some. */
+  nearest: (Pick<FreeRoom, 'obstacles'> & { group: TaskGroup; fitted: number }) | undefined;
+  readonly #state: PreemptionState;
+  readonly #batches: readonly MemberBatch[];
+  readonly #wanted: Wanted;
+
+  constructor(state: PreemptionState, batches: readonly MemberBatch[], wanted: Wanted) {
+    this.#state = state;
+    this.#batches = batches;
+    this.#wanted = wanted;
+  }
+
+  /**
+   * Returns drafts for all members, in the order of the batches, or for none. An earlier batch may take
+   * the only agents of a later one, so a batch that fails goes first in the next attempt.
+   */
+  draft(site: Site, preempts: boolean): Drafted {
+    let order = this.#batches;
+    const failures: Drafted[] = [];
+    while (failures.length < Math.min(MAX_ORDERS, order.length)) {
+      const { failed, ...drafted } = this.#draftInOrder(order, site, preempts);
+      if (failed === undefined && mayReclaimAsWhole(this.#state, drafted, this.#wanted)) {
+        const byGroup = Map.groupBy(drafted.drafts, ({ placed }) => placed.group);
+        return {
+          ...drafted,
+          drafts: this.#batches.flatMap(({ group }) => byGroup.get(group) ?? []),
+        };
+      }
+      failures.push(this.#undo(drafted));
+      if (failed === undefined || failed === order[0]) break;
+      order = [failed, ...order.filter((batch) => batch !== failed)];
+    }
+    return join(failures);
+  }
+
+  /**
+   * Replaces drafts in free room by drafts that are closer together, if `domains` have such room now.
+   * The first batch gets no agent that it likes less, for example by its node affinity.
+   */
+  moveCloser(drafted: Drafted, domains: readonly Domain[]): Drafted {
+    const { forecast } = this.#state;
+    const levels = levelsOf(this.#wanted.whole, domains);
+    if (levels.length === 0) return drafted;
+    undraft(this.#state, drafted.drafts);
+    const { group, count } = this.#batches[0] as MemberBatch;
+    const worst = drafted.drafts
+      .slice(0, count)
+      .map(({ placed }) => preferenceFor(forecast, group, placed.agent))
+      .reduce((left, right) => (compareDamage(left, right) > 0 ? left : right));
+    const liked = domains.map((agents) =>
+      agents.filter((agent) => compareDamage(preferenceFor(forecast, group, agent), worst) <= 0),
+    );
+    for (const site of closestSites(forecast, this.#batches, { domains: liked, levels })) {
+      const closer = this.draft(site, false);
+      if (closer.drafts.length > 0 && closer.drafts.every((draft) => isFreeNow(forecast, draft)))
+        return closer;
+      this.#undo(closer);
+    }
+    for (const draft of drafted.drafts)
+      draft.placed = forecast.place(draft.placed.group, draft.placed.agent);
+    return drafted;
+  }
+
+  #undo(drafted: Drafted): Drafted {
+    undraft(this.#state, drafted.drafts);
+    return { ...drafted, drafts: [], rules: new Map() };
+  }
+
+  #draftInOrder(
+    order: readonly MemberBatch[],
+    site: Site,
+    preempts: boolean,
+  ): Drafted & { readonly failed?: MemberBatch } {
+    const [results, placed]: [Drafted[], Placed[]] = [[], []];
+    for (const batch of order) {
+      const domains = this.#domainsFor(batch, site, placed);
+      const drafted = this.#draftBatch(batch, domains, { preempts, fitted: placed.length });
+      results.push(drafted);
+      if (drafted.drafts.length === 0) return { ...join(results), failed: batch };
+      placed.push(...drafted.drafts.map((draft) => draft.placed));
+    }
+    return join(results);
+  }
+
+  #domainsFor(
+    batch: MemberBatch,
+    { agents, isNear }: Site,
+    placed: readonly Placed[],
+  ): readonly Domain[] {
+    const [anchor] = agents;
+    if (batch === this.#batches[0] || anchor === undefined) return [agents];
+    const domains = domainsBeside(this.#state.forecast, batch.group, { anchor, placed });
+    const near = isNear ? domains.map((all) => all.filter(isNear)) : [];
+    const mustBeNear = near.some(({ length }) => length > 0) && !isAuxiliary(batch.group.gang);
+    return (mustBeNear ? near : [...near, ...domains]).filter(({ length }) => length > 0);
+  }
+
+  /** Places the whole batch in the first domain that has free room, or else in the first with victims. */
+  #draftBatch(
+    { group, count }: MemberBatch,
+    domains: readonly Domain[],
+    { preempts, fitted }: { readonly preempts: boolean; readonly fitted: number },
+  ): Drafted {
+    const failures: Drafted[] = [];
+    for (const evicts of preempts && domains.length > 1 ? [false, true] : [preempts])
+      for (const agents of domains) {
+        const { drafts, obstacles } = draftFreeRoom(this.#state.forecast, group, count, agents);
+        const tasks = count - drafts.length;
+        if (tasks === 0) return { ...NOTHING, drafts };
+        if (!preempts && fitted + drafts.length > (this.nearest?.fitted ?? 0))
+          this.nearest = { group, obstacles, fitted: fitted + drafts.length };
+        const rest = evicts
+          ? draftMembers(this.#state, group, { ...this.#wanted, tasks }, agents)
+          : NOTHING;
+        const drafted = { ...rest, drafts: [...drafts, ...rest.drafts] };
+        if (rest.drafts.length === tasks) return drafted;
+        failures.push(this.#undo(drafted));
+      }
+    return join(failures);
+  }
+}
+
+/** True if a placed member needs none of the room of the tasks that are still ending on its agent. */
+function isFreeNow(forecast: Forecast, { placed: { agent, group } }: Draft): boolean {
+  const leaving = sumOf(forecast.leavingFrom(agent.id).map(({ resources }) => resources));
+  return fits(leaving, forecast.hostFor(agent, group).resources);
+}
+
+/**
+ * Each batch has reclaimed by its own right. But a gang is owed room only as a whole (ADR 21), so every
+ * part except the auxiliary ones must have the right to all victims, beside the other parts.
+ */
+function mayReclaimAsWhole(
+  state: PreemptionState,
+  { drafts, rules }: Drafted,
+  terms: Wanted,
+): boolean {
+  const reclaimed = [...rules].flatMap(([task, rule]) => (rule?.startsWith('Reclaim') ? task : []));
+  const lastOfPart = new Map(drafts.map((draft) => [draft.placed.group.gang?.part, draft]));
+  if (reclaimed.length === 0 || lastOfPart.size < 2) return true;
+  return [...lastOfPart.values()].every((draft) => {
+    const { group, agent } = draft.placed;
+    if (isAuxiliary(group.gang)) return true;
+    state.forecast.unplace(draft.placed);
+    for (const task of reclaimed) expectEnd(state, task, -1);
+    const rights = new Rights(state, group, {
+      ...terms,
+      pool: poolOf(agent).name,
+      isLastResort: true,
+    });
+    const isOwed = reclaimed.every((task) => rights.ruleFor(task) !== undefined);
+    for (const task of reclaimed) expectEnd(state, task);
+    draft.placed = state.forecast.place(group, agent);
+    return isOwed;
+  });
+}
