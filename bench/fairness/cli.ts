@@ -2,6 +2,7 @@
 
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
+import { GANG_ROWS } from './gangRows.ts';
 import { PACKING_ROWS } from './packingRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
@@ -14,6 +15,7 @@ const ROWS = [
   ...SHARE_ROWS,
   ...QUEUE_ROWS,
   ...PACKING_ROWS,
+  ...GANG_ROWS,
   ...DEVICE_ROWS,
   ...POOL_ROWS,
 ].toSorted((left, right) => left.row - right.row);

@@ -50,7 +50,7 @@ function askedModel(trial: Trial): string | undefined {
 }
 
 /** Returns a row that is right if `see` returns the text of `right`. */
-const exactly = ({
+export const exactly = ({
   see,
   ...row
 }: Omit<Row, 'measure'> & { readonly see: (trial: Trial) => Promise<string> }): Row => ({

@@ -106,7 +106,11 @@ test.each([on('cpu'), { pools: ['cpu'] }])(
     const annotations = { 'mezzo.dev/gang': 'mpi', 'mezzo.dev/gang-size': '3' };
     world.run(BatchJob, 'web/launcher', 1, { annotations, ...plan });
     const workers = world.run(BatchJob, 'web/workers', 2, { annotations, cpus: 2, ...on('h100') });
-    await world.untilEvent(() => workers.gated[0], /member launcher.* a limit in pool cpu/, 15);
+    await world.untilEvent(
+      () => workers.gated[0],
+      /Quota of role web leaves too little cpus in pool cpu/,
+      15,
+    );
     other.remove();
     await world.untilOn('workers', 'h100 h100');
     await world.untilOn('launcher', 'cpu');

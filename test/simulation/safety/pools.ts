@@ -32,25 +32,22 @@ export function pools({ facts, quotas }: Books): Check {
       if (isLaunch(change)) {
         if (before && isGated(before.pod))
           released.set(metadata.uid, { record: after, quotas: quotas.certain });
-        if (!isListed(facts, after) && !hasOwnRules(facts, after))
-          yield fault('a task starts outside its list of pools');
+        if (!isListed(facts, after)) yield fault('a task starts outside its list of pools');
         if (leavesItsGang(facts, after)) yield fault('a gang spans several pools');
       }
       const release = spec.nodeName ? released.get(metadata.uid) : undefined;
       if (release === undefined) return;
       released.delete(metadata.uid);
-      if (hasOwnRules(facts, after) && !isListed(facts, after))
-        yield fault('a task starts outside its list of pools');
       if (!mayShareAPool(facts, release.record, after) && !mayMoveTo(facts, release, after))
         yield fault('a guest is bound outside the pool of its release');
     },
   };
 }
 
-/** Mezzo chooses no pool for a Pod of another scheduler, or for a member with rules of its own. */
+/** Mezzo chooses no pool for a Pod of another scheduler. */
 function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean {
   if (!isListed(facts, bound)) return false;
-  if (hasOtherScheduler(bound.pod) || hasOwnRules(facts, bound)) return true;
+  if (hasOtherScheduler(bound.pod)) return true;
   const concerns = ({ role, limits, guarantees }: Quota): boolean =>
     namesIn(bound.amounts).some(
       (name) => (isWithin(bound.role, role) ? limits : guarantees)[name] !== undefined,
@@ -59,7 +56,7 @@ function mayMoveTo(facts: Facts, { quotas }: Release, bound: PodRecord): boolean
   return !leavesItsGang(facts, bound) && facts.poolsOf(bound.node).some(isOpen);
 }
 
-/** Whether a guest's gang has members that may need other nodes. kube-scheduler moves them. */
+/** Whether a guest's gang has members that may need other nodes. */
 function hasOwnRules(facts: Facts, record: PodRecord): boolean {
   if (record.kind === 'guest' && settingOf(record.pod, 'child-requests') !== undefined) return true;
   if (record.kind !== 'guest' || readGang(facts, record) === undefined) return false;
@@ -101,6 +98,8 @@ function leavesItsGang(facts: Facts, launched: PodRecord): boolean {
   const others = gang.members.filter(
     (member) =>
       member !== launched &&
+      // A launcher without GPUs need not run in the pool of its workers. Source: docs/concepts/gangs.md, "Parts".
+      (launched.kind !== 'guest' || !member.amounts.gpus === !launched.amounts.gpus) &&
       isActive(member) &&
       isListed(facts, { ...launched, node: member.node }) &&
       facts.knownTo(launched.placed?.by ?? '').includes(member),

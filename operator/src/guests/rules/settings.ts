@@ -9,6 +9,7 @@ import { resembles } from '../../../../common/model/nearestNames.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import { LABEL_KEY } from '../../../../common/schema/crd/fields.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import { JobPools } from '../../../../common/schema/crd/pool.ts';
@@ -64,8 +65,8 @@ const POOLS: Format<readonly string[]> = {
   expected: `up to ${MAX_POOLS} names of pools with commas between them, such as reserved,gpu/Tesla-T4`,
 };
 
-const LABEL_KEY: Format<string> = {
-  parse: (text) => /^([a-z\d.-]{1,253}\/)?[a-zA-Z\d]([\w.-]{0,61}[a-zA-Z\d])?$/.exec(text)?.[0],
+const NODE_LABEL: Format<string> = {
+  parse: (text) => (text.length <= 317 && new RegExp(LABEL_KEY).test(text) ? text : undefined),
   expected: 'the key of a node label, such as topology.kubernetes.io/zone',
 };
 
@@ -114,9 +115,9 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
   const { gangName, gang } = member ? ownedGang(member, errors) : statedGang(pod, { read, errors });
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
   const topologyKey =
-    read(GUEST_SETTING.topologyKey, LABEL_KEY) ??
-    (gang && read(KUEUE_SETTING.requiredTopology, LABEL_KEY));
-  const preferredTopologyKey = gang && read(KUEUE_SETTING.preferredTopology, LABEL_KEY);
+    read(GUEST_SETTING.topologyKey, NODE_LABEL) ??
+    (gang && read(KUEUE_SETTING.requiredTopology, NODE_LABEL));
+  const preferredTopologyKey = gang && read(KUEUE_SETTING.preferredTopology, NODE_LABEL);
   return {
     role: textOf(GUEST_SETTING.role),
     tier,

@@ -2,6 +2,7 @@ import { type MemberBatch, sizeOfBatches } from '../../../../common/model/gang.t
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { quotaVeto } from '../quotaChecks.ts';
@@ -142,6 +143,10 @@ function describeLimits(
       );
       return { ...group, resources: sizeOfBatches(there), pool };
     }),
+    ...batches.slice(1).flatMap((batch) => {
+      const [only, other] = poolsAmong(forecast.agentsFor(batch.group));
+      return only && !other ? { ...group, resources: sizeOfBatches([batch]), pool: only.name } : [];
+    }),
   ];
   const veto = requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
   const where = veto?.pool === undefined ? '' : ` in pool ${veto.pool}`;
@@ -167,7 +172,9 @@ function describeLack(forecast: Forecast, nearest: PartSearch['nearest']): strin
     )
     .map(([, alike]) => alike);
   if (same[0] === undefined) return '';
-  return `: beside the instances that fit, ${countedSentence(same[0].veto, same[0].sentence, same.length)}`;
+  const size = Object.entries(formatResources(group.resources)).map((pair) => pair.join(' '));
+  const member = group.gang?.parts ? ` for a member of ${size.join(', ') || 'no requests'}` : '';
+  return `: beside the instances that fit, ${countedSentence(same[0].veto, same[0].sentence, same.length)}${member}`;
 }
 
 /**
@@ -177,7 +184,8 @@ function describeLack(forecast: Forecast, nearest: PartSearch['nearest']): strin
 function whyNoGang({ tasks, whole }: Wanted, tried: readonly Drafted[], lack: string): NoPlan {
   const blocked = tried.find(({ noPlan }) => noPlan?.kind === 'blocked')?.noPlan;
   const instances = `${tasks}${whole?.members.length ? ' more' : ''} ${tasks === 1 ? 'instance' : 'instances'}`;
-  const bounds = [whole?.choosesPool ? 'pool' : [], whole?.topologyKey ?? []].flat();
+  const pool = whole?.batches?.[0]?.group.gang?.parts ? 'pool per part' : 'pool';
+  const bounds = [whole?.choosesPool ? pool : [], whole?.topologyKey ?? []].flat();
   const where = bounds.length === 0 ? '' : ` within one ${bounds.join(' and one ')}`;
   const why = `the gang waits until there is room and quota for ${instances}${where}${lack}`;
   return blocked === undefined
