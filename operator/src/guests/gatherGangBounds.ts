@@ -6,7 +6,7 @@ import { gatherDomain, withDomain } from '../jobs/gang/gangDomain.ts';
 import { gatherGangPools, withGangPools } from '../jobs/gang/gangPools.ts';
 import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import { gangDomainOf } from '../placement/gangStarts.ts';
-import { isPossibleNode, possiblePools } from '../placement/gather/possibleNodes.ts';
+import { isPossibleNode, poolOfAgent, possiblePools } from '../placement/gather/possibleNodes.ts';
 import type { World } from '../runtime/world.ts';
 import type { Gathering } from '../scheduler/workload.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -56,16 +56,14 @@ function poolsOfPart(
   const ids = { jobKey: key, jobUid: key };
   if (gang?.parts === undefined)
     return gatherGangPools(world, { ...ids, tasks: staying.map(taskViewOf), gathering });
-  const places = gathering?.places.filter((place) => place.part === part) ?? [];
   const tasks = staying.filter((pod) => partNameOf(pod) === part).map(taskViewOf);
-  const own = gatherGangPools(world, {
-    ...ids,
-    jobUid: part,
-    tasks,
-    gathering: gathering && { ...gathering, places },
-  });
-  // Members with held room start in it, so they need no rule.
-  if (own.length > 0 || places.length > 0 || isAuxiliary({ ...gang, part })) return own;
+  const running = gatherGangPools(world, { ...ids, jobUid: part, tasks });
+  const places = gathering?.phase === 'Starting' && staying.length > 0 ? gathering.places : [];
+  const held = places.flatMap(
+    (place) => (place.part === part && poolOfAgent(world, place.agent)) || [],
+  );
+  const own = [...new Set([...running, ...held])];
+  if (own.length > 0 || isAuxiliary({ ...gang, part })) return own;
   const leading = staying.filter((pod) => !isAuxiliary(gangOfMember(gang, pod)));
   return gatherGangPools(world, { ...ids, tasks: leading.map(taskViewOf) }, { remembers: false });
 }

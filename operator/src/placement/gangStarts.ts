@@ -1,6 +1,6 @@
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
-import { type Hold, isUsable } from '../capacity/hold.ts';
+import { type Hold, holdKey, isUsable, PURPOSES } from '../capacity/hold.ts';
 
 export interface GangInput {
   readonly pending: readonly PendingTask[];
@@ -16,6 +16,7 @@ export interface GangInput {
  *   so two gangs could both start with too few members.
  * - Once a gang has started, further members start like any other task. But if the gang must stay
  *   in one topology domain, members without a hold wait until that domain is known (`isPinned`).
+ * - A member of a declared part waits for its planned place, which is close to the other members.
  * - A task marked `isExpected` never starts. It stands for a Pod that another controller has not
  *   created yet.
  */
@@ -26,6 +27,11 @@ export function withoutWaitingGangs({
 }: GangInput): readonly PendingTask[] {
   const members = pending.filter(({ group }) => group.gang !== undefined);
   const usable = Map.groupBy(holds.filter(isUsable), ({ jobKey }) => jobKey);
+  const planned = new Set(
+    holds.filter(({ purpose }) => purpose === PURPOSES.startingGang).map(holdKey),
+  );
+  const mayUseFreeRoom = ({ group, instance }: PendingTask): boolean =>
+    isPinned(group) && !(group.gang?.needsEachPart && planned.has(holdKey({ ...group, instance })));
   const waiting = new Set<PendingTask>();
   for (const [jobKey, tasks] of Map.groupBy(members, ({ group }) => group.jobKey)) {
     const { group } = tasks[0] as PendingTask;
@@ -36,7 +42,7 @@ export function withoutWaitingGangs({
     ).length;
     const isCovered = hasBegun || ready >= (group.gang?.minCount ?? 0);
     for (const task of tasks)
-      if (!(held.has(task.instance) ? isCovered : hasBegun && isPinned(task.group)))
+      if (!(held.has(task.instance) ? isCovered : hasBegun && mayUseFreeRoom(task)))
         waiting.add(task);
   }
   return pending.filter((task) => !waiting.has(task) && !task.isExpected);

@@ -114,13 +114,18 @@ export class Taker {
   /** Whether the victim's branch keeps at least the weighted share that the instance's branch gets. */
   #staysAhead(victim: TaskClass): boolean {
     const book = this.#bookOf(victim);
-    const shareOf = (path: string, change: typeof add, { resources, minCount }: TaskClass) => {
-      const held = change(book.heldBy(path), times(resources, minCount));
+    const shareOf = (path: string, change: typeof add, { resources }: TaskClass, count: number) => {
+      const held = change(book.heldBy(path), times(resources, count));
       const { weightMilli = 1000 } = guaranteedRoles(book.roles).specs.get(path) ?? {};
       return dominantShare(held, book.entitlements.input.capacity).share / weightMilli;
     };
     const [own, other] = [this.levelTo(victim.role).branch, this.pathsTo(victim.role).at(-1)];
-    return shareOf(other as string, subtract, victim) >= shareOf(own, add, this.#class);
+    // The book already shows the members of a gang that this search has taken or placed.
+    const lost = Math.min(victim.minCount, book.countOf(victim));
+    const gained = Math.max(1, this.#class.minCount - book.countOf(this.#class));
+    return (
+      shareOf(other as string, subtract, victim, lost) >= shareOf(own, add, this.#class, gained)
+    );
   }
 
   #mayTakeForBaseShare(victim: TaskClass): boolean {

@@ -51,7 +51,8 @@ export interface Turn extends Omit<Decision, 'plans'> {
  */
 export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
   const { group } = contender.tasks[0];
-  if (group.gang === undefined || wantedOf(tools, state, group, contender.tasks).whole)
+  const needy = withoutPlace(contender.tasks, state.gathered.of(group.jobKey));
+  if (group.gang === undefined || wantedOf(tools, state, group, needy).whole)
     return planGroup(tools, state, contender);
   const turns: Turn[] = [];
   for (const tasks of byGroup(contender.tasks)) {
