@@ -3,6 +3,7 @@
 import { COUNT, report, runBenchmark } from '../harness.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
 import { GANG_ROWS } from './gangRows.ts';
+import { MOVE_ROWS } from './moveRows.ts';
 import { PACKING_ROWS } from './packingRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
@@ -12,6 +13,7 @@ import { Trial } from './trial.ts';
 
 const ROWS = [
   ...PREEMPTION_ROWS,
+  ...MOVE_ROWS,
   ...SHARE_ROWS,
   ...QUEUE_ROWS,
   ...PACKING_ROWS,

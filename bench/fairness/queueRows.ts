@@ -1,3 +1,4 @@
+import { ALLOWS_EXTRA } from '../../test/simulation/training/moveFixtures.ts';
 import { after, job, nodes, type Row, role, TWO_ROLES } from './trial.ts';
 
 export const QUEUE_ROWS: readonly Row[] = [
@@ -21,11 +22,16 @@ export const QUEUE_ROWS: readonly Row[] = [
   {
     row: 17,
     situation: 'a whole-node task comes after one spread service of 6 CPUs on 48',
-    right: 'one task is moved',
+    right: 'one task is moved (with moves on)',
+    config: { move: true },
     async measure(trial) {
-      await trial.play([...TWO_ROLES, job('a', 6)]);
+      await trial.play([...TWO_ROLES, job('a', 6, { spec: ALLOWS_EXTRA })]);
       const seconds = await trial.timeToRun(job('b', 1, { cpus: 8 }));
-      return { seen: `start ${after(seconds)}`, isRight: seconds < Infinity };
+      const moved = trial.started('a') - 6;
+      return {
+        seen: `start ${after(seconds)}; ${moved} task moved`,
+        isRight: seconds < Infinity && moved === 1 && trial.running('a') === 6,
+      };
     },
   },
   {

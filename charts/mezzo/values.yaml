@@ -95,10 +95,12 @@ operator:
     # Never: no task is stopped for a share, and unused guarantees stay free. Guarantee: unused guarantees are lent to preemptible
     # tasks, and taken back. FairShare: fair shares are taken back too. `mezzo what-if --reclaim` lists what a change would stop.
     reclaim: Never
-    # How long an instance must be pending before it reclaims.
+    # How long an instance must be pending before it reclaims, or before tasks move for it.
     afterSeconds: 30
     # How long a task runs before it can be reclaimed.
     minRunSeconds: 300
+    # Whether tasks move to other agents if that lets a waiting task start. `mezzo what-if` then lists the moves for a job.
+    move: false
   # PriorityClass of the Pods of each tier, by which kube-scheduler and kubelets choose which Pods to evict. A class named here
   # must exist. Tasks get it when they start.
   priorityClasses:

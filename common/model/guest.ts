@@ -18,6 +18,7 @@ export const GUEST_SETTING = {
   tier: 'mezzo.dev/tier',
   priority: 'mezzo.dev/priority',
   pools: 'mezzo.dev/pools',
+  movable: 'mezzo.dev/movable',
   gang: 'mezzo.dev/gang',
   gangSize: 'mezzo.dev/gang-size',
   gangTimeout: 'mezzo.dev/gang-timeout-seconds',

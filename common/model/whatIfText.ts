@@ -6,6 +6,7 @@ export interface WhatIfAnswer {
   readonly unjudged?: string;
   readonly starts: readonly { readonly agent: string; readonly instances: number }[];
   readonly why?: string;
+  readonly moves?: PredictedMoves;
   readonly preempts?: {
     readonly agent: string;
     readonly afterSeconds: number;
@@ -14,6 +15,28 @@ export interface WhatIfAnswer {
     readonly hiddenVictims?: number;
     readonly offers: number;
     readonly inAll?: { readonly instances: number; readonly victims: number };
+  };
+}
+
+/** The tasks that would move to other agents, so that `instances` pending instances start. */
+export interface PredictedMoves {
+  readonly afterSeconds: number;
+  readonly instances: number;
+  readonly tasks: readonly Readonly<Record<'pod' | 'job' | 'from' | 'to', string>>[];
+  /** Number of further tasks that the caller is not allowed to list. */
+  readonly hiddenTasks?: number;
+}
+
+/** Replaces the moved tasks that a caller may not see with their number. */
+export function withSeenMoves(
+  moves: PredictedMoves,
+  seesPod: (pod: string) => boolean,
+): PredictedMoves {
+  const tasks = moves.tasks.filter(({ pod }) => seesPod(pod));
+  return {
+    ...moves,
+    tasks,
+    hiddenTasks: (moves.hiddenTasks ?? 0) + moves.tasks.length - tasks.length,
   };
 }
 
@@ -40,7 +63,9 @@ export function describeAnswer(
         (places.length > MAX_AGENTS ? ` and ${places.length - MAX_AGENTS} other agents` : ''),
     );
   if (why !== undefined) lines.push(`${started === 0 ? 'it waits' : 'the others wait'}: ${why}`);
-  if (preempts !== undefined) lines.push(preemptionText(preempts, caller));
+  if (answer.moves !== undefined) lines.push(movesText(answer.moves, caller));
+  if (preempts !== undefined)
+    lines.push((answer.moves ? 'without moves, ' : '') + preemptionText(preempts, caller));
   const { instances = 0, victims = 0 } = preempts?.inAll ?? {};
   if (instances > 1)
     lines.push(
@@ -48,6 +73,21 @@ export function describeAnswer(
     );
   if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
   return lines.join('\n  ');
+}
+
+const hiddenText = (count: number, caller: string): readonly string[] =>
+  count === 0 ? [] : [`${count} ${count === 1 ? 'task' : 'tasks'} that ${caller} may not list`];
+
+function movesText(
+  { afterSeconds, instances, tasks, hiddenTasks = 0 }: PredictedMoves,
+  caller: string,
+): string {
+  const when = afterSeconds === 0 ? '' : `, after a wait of ${afterSeconds} s`;
+  const moved = [
+    ...tasks.map(({ pod, from, to }) => `${pod} from ${from} to ${to}`),
+    ...hiddenText(hiddenTasks, caller),
+  ];
+  return `to fit ${instances} ${instances === 1 ? 'instance' : 'instances'}${when}: these tasks would move: ${moved.join(', ')}`;
 }
 
 function preemptionText(
@@ -61,10 +101,9 @@ function preemptionText(
   caller: string,
 ): string {
   const when = afterSeconds === 0 ? '' : `, once it has waited ${afterSeconds} s`;
-  const hidden = `${hiddenVictims} ${hiddenVictims === 1 ? 'task' : 'tasks'} that ${caller} may not list`;
   const stopped = [
     ...victims.map(({ pod, job }) => `${pod} of ${job}`),
-    ...(hiddenVictims === 0 ? [] : [hidden]),
+    ...hiddenText(hiddenVictims, caller),
   ].join(', ');
   return stopped === ''
     ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`

@@ -74,6 +74,7 @@ export const OPERATOR_METRICS = {
     [],
   ),
   mezzo_preemptions_total: counter('Preemptions by phase reached.', ['phase']),
+  mezzo_moves_total: counter('Moves by phase reached, one for each waiting instance.', ['phase']),
   mezzo_node_refusals_total: counter('Pods a kubelet refused to admit, by reason.', ['reason']),
   mezzo_illegal_transitions_total: counter('Illegal task transitions; each is a bug.', [
     'from',

@@ -28,6 +28,7 @@ export interface Metrics {
   /** kube-scheduler preempted a Pod for a guest that Mezzo had released. */
   kubeSchedulerPreemption(): void;
   preemption(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
+  move(phase: 'Intended' | 'Completed' | 'Abandoned'): void;
   /** A notice left the queue of one receiver. It is cancelled if the receiver was removed. */
   notice(event: string, outcome: 'delivered' | 'dropped' | 'cancelled'): void;
   noticeAttempt(format: string, outcome: 'ok' | 'error'): void;

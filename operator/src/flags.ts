@@ -1,6 +1,5 @@
 import { type PriorityClasses, TIERS } from '../../common/model/job.ts';
 import { ok, type Result, refuse } from '../../common/model/result.ts';
-import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../common/model/sharing.ts';
 import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
 import { type Command, type FlagValues, parserOf } from '../../common/system/commandLine.ts';
 import {
@@ -31,6 +30,7 @@ import {
 import { GATE_FLAGS } from './manager/gateFlags.ts';
 import { PLACEHOLDER_FLAGS } from './manager/placeholderFlags.ts';
 import { LABEL_KEYS, RESOURCE_NAMES, RESOURCES_BY_CLASS } from './manager/resourceFlags.ts';
+import { SHARING_FLAGS } from './manager/sharingFlags.ts';
 import { STAGE_FLAGS } from './manager/stageFlags.ts';
 
 const DAY = 86_400;
@@ -221,21 +221,7 @@ const FLAGS = {
     default: 120,
     help: 'How long the Pod of an ended task is kept.',
   },
-  reclaim: {
-    type: oneOf('POLICY', RECLAIM_POLICIES),
-    default: DEFAULT_SHARING.reclaim,
-    help: 'What top-level roles take back from each other by stopping preemptible tasks. Below them, spec.sharing of each Role applies.',
-  },
-  'reclaim-after-seconds': {
-    type: integer(0, DAY),
-    default: DEFAULT_SHARING.afterMs / 1000,
-    help: 'How long an instance must be pending before it reclaims from another top-level role.',
-  },
-  'reclaim-min-run-seconds': {
-    type: integer(0, 30 * DAY),
-    default: DEFAULT_SHARING.minRunMs / 1000,
-    help: 'How long a task runs before another top-level role can reclaim it.',
-  },
+  ...SHARING_FLAGS,
   'lost-after-seconds': {
     type: integer(10, DAY),
     default: 300,

@@ -203,6 +203,7 @@ function configOf(flags: Flags, identity: string): OperatorConfig {
       afterMs: flags.reclaimAfterSeconds * 1000,
       minRunMs: flags.reclaimMinRunSeconds * 1000,
     },
+    move: flags.move,
     lostAfterMs: flags.lostAfterSeconds * 1000,
     labelNodes: flags.labelNodes,
     expectsReports: !flags.withoutAgents,

@@ -239,6 +239,7 @@ export const NO_METRICS: Metrics = {
   taskAssigned() {},
   taskRunning() {},
   preemption() {},
+  move() {},
   notice() {},
   noticeAttempt() {},
   reconcile() {},

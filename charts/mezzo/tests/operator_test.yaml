@@ -79,6 +79,14 @@ tests:
       - contains: {path: 'spec.template.spec.containers[0].args', content: FairShare}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '0'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: '2592000'}
+  - it: moves no tasks by default
+    asserts:
+      - notContains: {path: 'spec.template.spec.containers[0].args', content: --move}
+  - it: passes the wait before a move although reclaim is off
+    set: {operator.sharing: {move: true, afterSeconds: 77}}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].args', content: --move}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: '77'}
   - it: takes further flags and environment
     set:
       operator.extraArgs: [--placement, bind]

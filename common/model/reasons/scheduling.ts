@@ -36,6 +36,15 @@ export const SCHEDULING_REASONS = [
       PreemptionBlocked:
         'The victims cannot be evicted, for example because of a PodDisruptionBudget.',
       TaskPreempted: 'A task was evicted for other work. See `status.preempted`.',
+      MoveStarted: 'Other tasks are being moved to make room for this work.',
+      MoveCompleted: 'The instance got its room.',
+      MoveAbandoned: 'The move was given up. The message says why.',
+      MoveBlocked: 'The API server refuses to evict a task that should move. Mezzo tries again.',
+      ReplacementFailed:
+        'Only in `status.preemptions`: a move was given up because a task could not be replaced in time. Examine the job of that task.',
+      TaskMoving:
+        'A new place is held for a task that is in the way of other work. See `status.moves`.',
+      TaskMoved: 'A task is stopped because it moves to another agent. This is no failure.',
       TaskRevoked: 'A revocable task was evicted because its node needs the CPU or memory.',
       RevocationBlocked:
         'Also on the Agent: a revocable task cannot be evicted. Remove the obstacle that the message names.',

@@ -29,6 +29,7 @@ import {
   templateRules,
 } from './jobFields.ts';
 import { type CelRule, immutable, kube } from './kubeMeta.ts';
+import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
 import { JobPools } from './pool.ts';
 import { InstanceCounts } from './serviceJob.ts';
@@ -85,6 +86,7 @@ export const AdhocJobSpec = z
     ),
     constraints: Constraints,
     pools: JobPools,
+    movable: Movable,
     gang: Gang.optional(),
     discovery: AdhocJobDiscovery.optional(),
     notify: Notify,
@@ -151,6 +153,7 @@ export const AdhocJobStatus = StatusBase.extend({
   preemptions: Preemptions,
   gathering: GatheringRecord.optional(),
   preempted: Preempted,
+  moves: RecentMoves,
   recentFailures: RecentFailures,
   gang: GangStatus.optional(),
   pending: PendingExplanation.optional(),

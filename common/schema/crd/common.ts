@@ -3,6 +3,7 @@ import { agentAmounts, ResourceAmounts } from './amounts.ts';
 import { count, labels, objectName, patterned, seconds, text, time } from './fields.ts';
 import { imageReference } from './image.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
+import { TaskMoves } from './moves.ts';
 import { Processes, processRules, Runner } from './processes.ts';
 import { PullSecrets, TaskEnv, TaskEnvFrom, TaskVolumes } from './taskInputs.ts';
 
@@ -307,6 +308,8 @@ export const PreemptionRecord = z.object({
     .meta(
       kube({ description: 'Pods that are evicted. They may be on other agents.', list: 'atomic' }),
     ),
+  moves: TaskMoves,
+  readyBy: time('When a move is abandoned, unless all its tasks are being stopped.').optional(),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
   quotaRole: text(
     253,
@@ -319,7 +322,7 @@ export const PreemptionRecord = z.object({
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
   reason: text(
     64,
-    'VictimStuck if the preemption was abandoned because a victim does not terminate. Otherwise unset.',
+    'VictimStuck if the preemption was abandoned because a victim does not terminate. ReplacementFailed if a move was abandoned because a task could not be replaced. Otherwise unset.',
   ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });

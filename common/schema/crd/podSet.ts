@@ -11,6 +11,7 @@ import {
 import { count, text, time } from './fields.ts';
 import { GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
+import { RecentMoves } from './moves.ts';
 import { Outbox } from './notices.ts';
 
 const PodSetSpec = z
@@ -51,6 +52,7 @@ const PodSetStatus = StatusBase.extend({
   pending: PendingExplanation.optional(),
   preemptions: Preemptions,
   preempted: Preempted,
+  moves: RecentMoves,
   notices: Outbox.optional(),
   gathering: GatheringRecord.optional().describe(
     'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',

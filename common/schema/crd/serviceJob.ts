@@ -22,6 +22,7 @@ import {
   templateRules,
 } from './jobFields.ts';
 import { kube } from './kubeMeta.ts';
+import { Movable, RecentMoves } from './moves.ts';
 import { Notify, Outbox, Receivers } from './notices.ts';
 import { JobPools } from './pool.ts';
 import { Update } from './serviceJobUpdate.ts';
@@ -67,6 +68,7 @@ export const ServiceJobSpec = z
     ),
     constraints: Constraints,
     pools: JobPools,
+    movable: Movable,
     gang: Gang.optional(),
     spread: z
       .boolean()
@@ -215,6 +217,7 @@ export const ServiceJobStatus = StatusBase.extend({
   preemptions: Preemptions,
   gathering: GatheringRecord.optional(),
   preempted: Preempted,
+  moves: RecentMoves,
   recentFailures: RecentFailures,
   gang: GangStatus.optional(),
   pending: PendingExplanation.optional(),

@@ -1,5 +1,5 @@
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
-import type { WhatIfAnswer } from '../../../common/model/whatIfText.ts';
+import { type WhatIfAnswer, withSeenMoves } from '../../../common/model/whatIfText.ts';
 import {
   IMAGINED_KINDS,
   ImaginedHead,
@@ -49,6 +49,7 @@ export function answerForUser(
   return {
     ...answer,
     ...(unjudged && { unjudged: unjudged.replace('you may not', 'the console may not') }),
+    ...(answer.moves && { moves: withSeenMoves(answer.moves, seesPod) }),
     ...(preempts && {
       preempts: {
         ...preempts,

@@ -35,6 +35,10 @@ export interface HoldTarget {
   readonly instance: number;
   /** Set if the room is held for an offer to this external framework. */
   readonly framework?: FrameworkId;
+  /** The uid of the Pod that moves here. It may have the same instance, and does not end the hold. */
+  readonly movedPod?: string;
+  /** The waiting instance for which that Pod moves. */
+  readonly movesFor?: { readonly jobKey: string; readonly instance: number };
   /** If set, the held amounts also count against this tier's limit. */
   readonly tier?: Tier;
   /**
@@ -81,6 +85,10 @@ export const PURPOSES = {
   plannedPreemption: { source: 'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** A preemption has begun to evict. Giving up its room would waste the evictions. */
   preemption:        { source: 'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
+  /** A running task will move here, to make room for a waiting one. */
+  plannedMove:       { source: 'move',       covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
+  /** A move has begun to stop its tasks, which would have no room without this one. */
+  move:              { source: 'move',       covers: 'whole',   unchecked: 'waiting', yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
   /** The room comes from tasks that end by themselves, or from rescinded offers. */
   comingRoom:        { source: 'comingRoom', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** An update replaces a task. It checked the quota before it stopped the old task. */

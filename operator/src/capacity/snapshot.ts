@@ -53,9 +53,13 @@ export function openHolds<Target extends HoldTarget>(
   return holds.filter((hold) => !byJob.get(hold.jobKey)?.some((task) => endsHold(task, hold)));
 }
 
-const endsHold = (task: TaskView | undefined, { instance, purpose }: HoldTarget): boolean =>
+const endsHold = (
+  task: TaskView | undefined,
+  { instance, purpose, movedPod }: HoldTarget,
+): boolean =>
   task?.instance === instance &&
   task.state.state !== 'RESTARTING' &&
+  (movedPod === undefined || movedPod !== task.pod.metadata.uid) &&
   (purpose.endsWith === 'anyTask' || !isLeaving(task));
 
 /**

@@ -44,7 +44,7 @@ export function neededUntilMs(status: PodSetStatus): number {
   if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [
     ...preemptions.map((record) => record.finishedAt ?? record.startedAt),
-    ...preempted.map(({ at }) => at),
+    ...[...preempted, ...(status.moves ?? [])].map(({ at }) => at),
   ];
   return Math.max(...times.map(parseTime)) + RECORDS_KEPT_MS;
 }

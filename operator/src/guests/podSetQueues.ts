@@ -11,6 +11,7 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
 import { podNameOf } from '../scheduler/records/decidePause.ts';
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
+import { oldTaskOf, openMoves } from '../scheduler/records/moveRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -86,7 +87,8 @@ export class PodSetQueues {
     const claims = await this.#claimsOf(key, members);
     const nowMs = clock.nowMs();
     const status = workloads.objectOf(key)?.status ?? {};
-    const promised = promisedIn(status);
+    const moved = status.moves === undefined ? [] : this.#movedNumbers(key);
+    const promised = promisedIn(status, moved);
     const succession = applySuccession(this.#options, key, owner);
     const former = this.#tickets.get(key) ?? new Map();
     const places = this.#vacated.get(key)?.sort((left, right) => left - right) ?? [];
@@ -105,7 +107,7 @@ export class PodSetQueues {
     places.splice(0, places.length - vacated.length);
     if (tickets.size === 0) this.#tickets.delete(key);
     else this.#tickets.set(key, tickets);
-    const gang = this.#gangOf(members, status, succession);
+    const gang = this.#gangOf(members, status, succession, moved);
     const { staying } = members;
     const demand = decideDemand({
       tickets,
@@ -125,17 +127,30 @@ export class PodSetQueues {
     return queue;
   }
 
+  /** Returns the numbers by which room is held for the replacements of Pods that a move has evicted. */
+  #movedNumbers(key: string): readonly number[] {
+    return openMoves(this.#options)
+      .filter(
+        ({ move }) => move.job === key && oldTaskOf(this.#options.world, move)?.deleting !== false,
+      )
+      .map(({ move }) => move.instance);
+  }
+
   #gangOf(
     members: Members,
     { gang, gathering, preemptions }: PodSetStatus,
     { own }: SuccessionPlan,
+    moved: readonly number[],
   ) {
     const { world, clock, preempting } = this.#options;
     const nowMs = clock.nowMs();
-    const certain = promisedIn({
-      preemptions,
-      gathering: gathering?.phase === 'Starting' ? gathering : undefined,
-    });
+    const certain = promisedIn(
+      {
+        preemptions,
+        gathering: gathering?.phase === 'Starting' ? gathering : undefined,
+      },
+      moved,
+    );
     for (const { guest } of members.staying) certain.delete(guest.instance);
     this.#firstUpdateMs ??= nowMs;
     return decideGuestGang({
@@ -204,8 +219,9 @@ export class PodSetQueues {
   }
 }
 
-const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus) =>
+const promisedIn = ({ gathering, preemptions = [] }: PodSetStatus, moved: readonly number[]) =>
   new Map<number, string | undefined>([
+    ...moved.map((instance) => [instance, undefined] as const),
     ...(gathering ? placesOf(gathering) : []).map((place) => [place.instance, undefined] as const),
     ...preemptions.filter(isOpen).map((record) => [record.instance, podNameOf(record)] as const),
   ]);

@@ -12,6 +12,7 @@ import type { World } from '../runtime/world.ts';
 import { isOpen } from '../scheduler/records/preemptionRecords.ts';
 import type { Workload, WorkloadSource } from '../scheduler/workload.ts';
 import type { GuestDemand } from './decideDemand.ts';
+import { decideGuestMobility } from './decideGuestMobility.ts';
 import { savePodSet } from './podSetObjects.ts';
 import { releasedPod } from './rules/needs.ts';
 
@@ -83,7 +84,7 @@ export class PodSetWorkloads implements WorkloadSource {
     const key = keyOfPodSet(object);
     const view = this.#views.get(key);
     const { role, tier, priority } = (view?.object ?? object).spec;
-    const { preemptions = [], preempted = [], gathering } = object.status ?? {};
+    const { preemptions = [], preempted = [], gathering, moves } = object.status ?? {};
     return {
       key,
       titleOf: (instance) => titleOf(object, view, instance),
@@ -95,12 +96,13 @@ export class PodSetWorkloads implements WorkloadSource {
       gang: view?.gang,
       deadlineMs: view?.deadlineMs,
       createdAtMs: view?.createdAtMs,
+      mobilityOf: (task) => view && decideGuestMobility(task, view.gang),
       isPendingKnown: view !== undefined,
       pending: view?.pending ?? [],
       buildPod: ({ pod, task }) => releasedPod(pod, task, clock.nowMs()),
       requestReport: () => this.changes.send(key),
       needs: (instance) => view?.needed.has(instance) ?? true,
-      records: { preemptions, preempted, gathering },
+      records: { preemptions, preempted, gathering, moves },
       saveRecords: (records) => savePodSet(kube, object, records),
     };
   }

@@ -12,6 +12,7 @@ import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { previewAdmission } from '../guests/previewAdmission.ts';
+import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
@@ -232,7 +233,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   // Frameworks preempt like other workloads, but the scheduler launches no tasks for them.
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings(options, takers);
-  const sources = { world, clock, workloads: takers, allocation };
+  const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const holds = new Holds(sources, [new VolumeHolds(sources)]);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop = new AllocationLoop({
@@ -286,6 +287,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
       frameworks.watch(),
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
+    moves: config.move ? { ...config.sharing, readClaims: readMovedClaims(options) } : undefined,
     delayMs: config.preemptionDelayMs,
     topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,

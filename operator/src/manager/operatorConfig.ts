@@ -45,6 +45,8 @@ export interface OperatorConfig {
   readonly preemptionDelayMs: number;
   /** How the top-level roles share occupied capacity. */
   readonly sharing: Sharing;
+  /** Whether tasks are moved to other agents to make room. */
+  readonly move?: boolean | undefined;
   /** No task is killed for this long after the API server was restored from a backup. */
   readonly quarantineMs: number;
   /**

@@ -4,7 +4,9 @@ import type { PendingTask, TaskGroup, Tier } from '../../../common/model/job.ts'
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/crd/common.ts';
 import type { GatheringRecord } from '../../../common/schema/crd/gathering.ts';
+import type { RecentMoveRecord, TaskMoveRecord } from '../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { TaskView } from '../tasks/taskView.ts';
 
 /**
  * An object whose tasks the scheduler manages: the scheduler places them, explains why they wait,
@@ -51,6 +53,8 @@ export interface Workload<Task extends Demand = Demand> {
    * tasks never end by themselves, as in a service.
    */
   readonly deadlineMs?: ((startMs: number) => number) | undefined;
+  /** Returns how a running task would move to another agent, or undefined if it may not move. */
+  readonly mobilityOf?: (task: TaskView) => Mobility | undefined;
 
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
@@ -80,6 +84,16 @@ export interface Workload<Task extends Demand = Demand> {
    * Errors: `conflict` if the Kubernetes object has changed since this `Workload` was read.
    */
   saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
+}
+
+export interface Mobility {
+  /** The needs of the task's replacement, apart from its claims. */
+  readonly group: TaskGroup;
+  readonly order: TaskMove['order'];
+  /** True if the replacement has the instance number of the task. */
+  readonly keepsNumber: boolean;
+  /** True if the task is removed from its Services before it is stopped. */
+  readonly leavesFirst?: boolean;
 }
 
 /** Looks up the current version of workloads. */
@@ -131,6 +145,8 @@ export interface Demand {
 
 export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Gathering = z.infer<typeof GatheringRecord>;
+export type TaskMove = z.infer<typeof TaskMoveRecord>;
+export type RecentMove = z.infer<typeof RecentMoveRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
 
 export interface PreemptionRecords {
@@ -141,5 +157,7 @@ export interface PreemptionRecords {
   readonly preemptions: Preemption[];
   /** The preemptions in which the workload's own tasks were the victims. */
   readonly preempted: Preempted[];
+  /** The moves of the workload's own tasks. */
+  readonly moves?: RecentMove[] | undefined;
   readonly gathering?: Gathering | undefined;
 }

@@ -145,6 +145,7 @@ function countEverything(): void {
   metrics.noticeAttempt('Slack', 'ok');
   metrics.taskRunning('production', 9_000);
   metrics.preemption('Intended');
+  metrics.move('Intended');
   metrics.reconcile('role', 'error', 5);
   metrics.kubeRequest('get', 'pods', '200', 7);
   metrics.watchRestart('Pod', 'closed');

@@ -134,6 +134,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
   const assigned = histogram('mezzo_task_assigned_seconds', START_BUCKETS);
   const running = histogram('mezzo_task_running_seconds', START_BUCKETS);
   const preemptions = counter('mezzo_preemptions_total');
+  const moves = counter('mezzo_moves_total');
   const reconciles = histogram('mezzo_reconcile_duration_seconds');
   const failures = counter('mezzo_reconcile_errors_total');
   const requests = counter('mezzo_kube_requests_total');
@@ -166,6 +167,7 @@ export function createMetrics(figures = processFigures): PromMetrics {
     taskAssigned: (tier, tookMs) => assigned.observe({ tier }, tookMs / 1000),
     taskRunning: (tier, tookMs) => running.observe({ tier }, tookMs / 1000),
     preemption: (phase) => preemptions.inc({ phase }),
+    move: (phase) => moves.inc({ phase }),
     reconcile(controller, outcome, durationMs) {
       reconciles.observe({ controller }, durationMs / 1000);
       if (outcome === 'error') failures.inc({ controller });

@@ -372,8 +372,8 @@ export const FAULTS: readonly Fault[] = [
     name: 'inheritedHoldIsUsable',
     bug: "a new leader uses a preemption's hold before it has checked the quota",
     file: 'capacity/hold.ts',
-    text: "unchecked: 'waiting', yieldsTo: 'nothing'",
-    replacement: "unchecked: 'usable', yieldsTo: 'nothing'",
+    text: "'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'nothing'",
+    replacement: "'preemption', covers: 'whole',   unchecked: 'usable', yieldsTo: 'nothing'",
     scenario: 'everything',
   },
   {

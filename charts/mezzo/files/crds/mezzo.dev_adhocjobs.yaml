@@ -1609,6 +1609,13 @@ spec:
                           must be default, the name of a Pool, or for a Pool with byLabel its name and a
                           value, such as gpu/Tesla-T4
                   x-kubernetes-list-type: atomic
+                movable:
+                  description: >-
+                    Whether tasks may be moved to other agents to make room, if the operator has moves on.
+                    Unset: only a service without claims or a gang moves, and its new instance is ready before
+                    the old one stops. True: batch tasks, members of a gang and tasks with claims move too,
+                    and may stop first. False: no task moves.
+                  type: boolean
                 gang:
                   description: Runs at least minCount instances together, or none.
                   type: object
@@ -2218,6 +2225,89 @@ spec:
                               maxLength: 253
                           x-kubernetes-preserve-unknown-fields: true
                         x-kubernetes-list-type: atomic
+                      moves:
+                        description: 'Under the rule Move: the tasks that move.'
+                        type: array
+                        maxItems: 8
+                        items:
+                          type: object
+                          required:
+                            - pod
+                            - from
+                            - to
+                            - instance
+                            - uid
+                            - job
+                            - role
+                            - generation
+                            - resources
+                            - order
+                          properties:
+                            pod:
+                              description: 'Pod that moves: namespace/name.'
+                              type: string
+                              maxLength: 512
+                            from:
+                              description: Agent of that Pod.
+                              type: string
+                              maxLength: 253
+                            to:
+                              description: Agent on which room is held for its replacement.
+                              type: string
+                              maxLength: 253
+                            instance:
+                              description: Instance number of the replacement.
+                              type: integer
+                              minimum: 0
+                              maximum: 2147483647
+                            uid:
+                              description: Uid of the Pod that moves.
+                              type: string
+                              maxLength: 64
+                            job:
+                              description: 'Job of that Pod: kind/namespace/name.'
+                              type: string
+                              maxLength: 512
+                            role:
+                              description: Role of that job.
+                              type: string
+                              maxLength: 253
+                            generation:
+                              description: Ended tasks of a lower generation are no replacement.
+                              type: integer
+                              minimum: 0
+                              maximum: 2147483647
+                            resources:
+                              description: Capacity that is held for the replacement.
+                              type: object
+                              maxProperties: 32
+                              additionalProperties:
+                                description: 'Quantity: 500m, 2, 1Gi.'
+                                type: string
+                                maxLength: 32
+                            revocable:
+                              description: Revocable capacity that is held for it.
+                              type: object
+                              maxProperties: 32
+                              additionalProperties:
+                                description: 'Quantity: 500m, 2, 1Gi.'
+                                type: string
+                                maxLength: 32
+                            order:
+                              description: >-
+                                StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
+                                first, while all other Pods of its owner are ready. StopFirst: it stops first.
+                              type: string
+                              enum:
+                                - StartFirst
+                                - OneByOne
+                                - StopFirst
+                          x-kubernetes-preserve-unknown-fields: true
+                        x-kubernetes-list-type: atomic
+                      readyBy:
+                        description: When a move is abandoned, unless all its tasks are being stopped.
+                        type: string
+                        maxLength: 64
                       resources:
                         description: Capacity that is freed and held.
                         type: object
@@ -2255,6 +2345,7 @@ spec:
                       reason:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
+                          ReplacementFailed if a move was abandoned because a task could not be replaced.
                           Otherwise unset.
                         type: string
                         maxLength: 64
@@ -2300,6 +2391,18 @@ spec:
                             description: 'Instances that will run there, as ranges: 0-3,5.'
                             type: string
                             maxLength: 8192
+                          part:
+                            description: Part of the gang that these instances belong to.
+                            type: string
+                            maxLength: 253
+                          resources:
+                            description: 'Resources that each of these instances needs. Default: those of the record.'
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                     resources:
@@ -2375,6 +2478,54 @@ spec:
                         description: Human-readable details.
                         type: string
                         maxLength: 1024
+                    x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-list-type: atomic
+                moves:
+                  description: >-
+                    The latest moves of its tasks, including abandoned ones. Such a task does not move again
+                    for an hour.
+                  type: array
+                  maxItems: 64
+                  items:
+                    type: object
+                    required:
+                      - pod
+                      - from
+                      - to
+                      - instance
+                      - id
+                      - by
+                      - at
+                    properties:
+                      pod:
+                        description: 'Pod that moves: namespace/name.'
+                        type: string
+                        maxLength: 512
+                      from:
+                        description: Agent of that Pod.
+                        type: string
+                        maxLength: 253
+                      to:
+                        description: Agent on which room is held for its replacement.
+                        type: string
+                        maxLength: 253
+                      instance:
+                        description: Instance number of the replacement.
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                      id:
+                        description: Id of the record in status.preemptions of the waiting job, which has the outcome.
+                        type: string
+                        maxLength: 253
+                      by:
+                        description: 'Job for which the Pod moves: kind/namespace/name.'
+                        type: string
+                        maxLength: 512
+                      at:
+                        description: When the move began.
+                        type: string
+                        maxLength: 64
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: atomic
                 recentFailures:

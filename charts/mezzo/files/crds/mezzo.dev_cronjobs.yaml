@@ -1954,6 +1954,13 @@ spec:
                                   must be default, the name of a Pool, or for a Pool with byLabel its name and
                                   a value, such as gpu/Tesla-T4
                           x-kubernetes-list-type: atomic
+                        movable:
+                          description: >-
+                            Whether tasks may be moved to other agents to make room, if the operator has moves
+                            on. Unset: only a service without claims or a gang moves, and its new instance is
+                            ready before the old one stops. True: batch tasks, members of a gang and tasks
+                            with claims move too, and may stop first. False: no task moves.
+                          type: boolean
                         gang:
                           description: Runs at least minCount instances together, or none.
                           type: object

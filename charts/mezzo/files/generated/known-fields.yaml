@@ -57,8 +57,8 @@ variables:
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
       'instances', 'perAgent', 'strictNumbers', 'tier', 'priority', 'template', 'podTemplate',
       'volumeClaimTemplates', 'persistentVolumeClaimRetentionPolicy', 'podManagementPolicy', 'after',
-      'constraints', 'pools', 'gang', 'spread', 'update', 'sla', 'discovery', 'notify']), 'spec.' + k +
-      '\n').join(), 'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image', 'command', 'args',
+      'constraints', 'pools', 'movable', 'gang', 'spread', 'update', 'sla', 'discovery', 'notify']), 'spec.' +
+      k + '\n').join(), 'template' in o.spec ? [o.spec['template'].map(k, !(k in ['image', 'command', 'args',
       'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health',
       'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets',
       'killGraceSeconds']), 'spec.template.' + k + '\n').join(), 'processes' in o.spec['template'] ?
@@ -148,14 +148,14 @@ variables:
       'longWaitSeconds']), 'spec.notify[].' + k + '\n').join()).join() : '', 'jobTemplate' in o.spec ?
       [o.spec['jobTemplate'].map(k, !(k in ['labels', 'spec']), 'spec.jobTemplate.' + k + '\n').join(), 'spec'
       in o.spec['jobTemplate'] ? [o.spec['jobTemplate']['spec'].map(k, !(k in ['role', 'instances',
-      'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints', 'pools', 'gang',
-      'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds', 'ttlSecondsAfterFinished']),
-      'spec.jobTemplate.spec.' + k + '\n').join(), 'template' in o.spec['jobTemplate']['spec'] ?
-      [o.spec['jobTemplate']['spec']['template'].map(k, !(k in ['image', 'command', 'args', 'processes',
-      'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes',
-      'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy', 'imagePullSecrets',
-      'killGraceSeconds']), 'spec.jobTemplate.spec.template.' + k + '\n').join(), 'processes' in
-      o.spec['jobTemplate']['spec']['template'] ?
+      'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints', 'pools',
+      'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
+      'ttlSecondsAfterFinished']), 'spec.jobTemplate.spec.' + k + '\n').join(), 'template' in
+      o.spec['jobTemplate']['spec'] ? [o.spec['jobTemplate']['spec']['template'].map(k, !(k in ['image',
+      'command', 'args', 'processes', 'runner', 'env', 'envFrom', 'ports', 'resources', 'borrowsMemory',
+      'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName', 'runAsUser', 'imagePullPolicy',
+      'imagePullSecrets', 'killGraceSeconds']), 'spec.jobTemplate.spec.template.' + k + '\n').join(),
+      'processes' in o.spec['jobTemplate']['spec']['template'] ?
       o.spec['jobTemplate']['spec']['template']['processes'].map(e0, e0.map(k, !(k in ['name', 'command',
       'shell', 'after', 'daemon', 'ephemeral', 'final', 'maxFailures', 'minDurationSeconds']),
       'spec.jobTemplate.spec.template.processes[].' + k + '\n').join()).join() : '', 'runner' in
@@ -230,7 +230,7 @@ variables:
     expression: >-
       [dyn(object), dyn(oldObject)].map(o, (o != null && has(o.spec) ? [o.spec.map(k, !(k in ['role',
       'instances', 'parallelism', 'tier', 'priority', 'template', 'podTemplate', 'after', 'constraints',
-      'pools', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
+      'pools', 'movable', 'gang', 'discovery', 'notify', 'maxRetries', 'parameters', 'maxRunSeconds',
       'ttlSecondsAfterFinished']), 'spec.' + k + '\n').join(), 'template' in o.spec ?
       [o.spec['template'].map(k, !(k in ['image', 'command', 'args', 'processes', 'runner', 'env', 'envFrom',
       'ports', 'resources', 'borrowsMemory', 'labels', 'health', 'volumes', 'fsGroup', 'serviceAccountName',

@@ -191,9 +191,12 @@ spec:
             - --priority-classes
             - {{ include "mezzo.priorityClasses" . | quote }}
             {{- end }}
-            {{- if ne ($sharing.reclaim | default "Never") "Never" }}
+            {{- if $sharing.move }}
+            - --move
+            {{- end }}
+            {{- if or $sharing.move (ne ($sharing.reclaim | default "Never") "Never") }}
             - --reclaim
-            - {{ $sharing.reclaim | quote }}
+            - {{ $sharing.reclaim | default "Never" | quote }}
             {{- if hasKey $sharing "afterSeconds" }}
             - --reclaim-after-seconds
             - {{ $sharing.afterSeconds | int64 | quote }}

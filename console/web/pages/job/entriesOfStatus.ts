@@ -65,16 +65,26 @@ export function entriesOfStatus(job: string, status: StatusHistory): readonly Ac
         message: message ?? `Update to revision ${revision ?? '?'}: ${updateShown(state).label}`,
       }),
     ),
-    ...(status.preemptions ?? []).map(({ id, startedAt, agent, rule, victims }) =>
-      entry(
-        startedAt,
-        {
-          kind: 'preemption',
-          status: 'Preempts',
-          message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${ruleText(rule)}`,
-        },
-        { id },
-      ),
+    ...(status.preemptions ?? []).map(({ id, startedAt, agent, rule, victims, moves }) =>
+      moves
+        ? entry(
+            startedAt,
+            {
+              kind: 'job',
+              status: 'MoveStarted',
+              message: `began to move ${moves.map(({ pod }) => pod).join(', ')} to make room on ${agent}`,
+            },
+            { id },
+          )
+        : entry(
+            startedAt,
+            {
+              kind: 'preemption',
+              status: 'Preempts',
+              message: `preempted ${[...new Set(victims.map((victim) => victim.job))].join(', ')} on ${agent}: ${ruleText(rule)}`,
+            },
+            { id },
+          ),
     ),
     ...(status.preempted ?? []).map(({ id, at, pod, by, rule }) =>
       entry(

@@ -1,6 +1,7 @@
 import { type Request, type Response, Router } from 'express';
 import { parseJson, readBody } from '../../../../common/http/jsonBody.ts';
 import { limitOf } from '../../../../common/http/rateLimit.ts';
+import { withSeenMoves } from '../../../../common/model/whatIfText.ts';
 import type { AccessScope } from '../../../../common/ports/access.ts';
 import {
   IMAGINED_KINDS,
@@ -116,27 +117,34 @@ async function withPermissions(
 }
 
 /**
- * Removes the victims that the caller may not see, and reports only how many there are. Returns
- * undefined if an error response was sent.
+ * Removes the victims and moved tasks that the caller may not see, and reports only their number.
+ * Returns undefined if an error response was sent.
  */
 async function withSeenVictims(
   context: RouteContext,
   caller: Caller,
   answer: WhatIf,
 ): Promise<object | undefined> {
-  const { preempts } = answer;
-  if (preempts === undefined) return answer;
+  const { preempts, moves } = answer;
+  if (preempts === undefined && moves === undefined) return answer;
   const { views } = context;
   const frameworks = views.frameworkAccesses();
   const accessOf = ({ pod }: { readonly pod: string }): AccessScope =>
     podAccess(views.podScope(podKeyOf(pod)), frameworks);
-  const found = await seenRows(context, caller, { rows: preempts.victims, accessOf });
+  const rows = [...(preempts?.victims ?? []), ...(moves?.tasks ?? [])];
+  const found = await seenRows(context, caller, { rows, accessOf });
   if (found === undefined) return undefined;
-  const hiddenVictims = preempts.victims.length - found.seen.length;
-  if (hiddenVictims === 0) return answer;
+  if (found.seen.length === rows.length) return answer;
+  const seen = new Set(found.seen.map(({ pod }) => pod));
+  const victims = preempts?.victims.filter(({ pod }) => seen.has(pod)) ?? [];
   return {
     ...answer,
-    preempts: { ...preempts, victims: found.seen, hiddenVictims },
+    preempts: preempts && {
+      ...preempts,
+      victims,
+      hiddenVictims: preempts.victims.length - victims.length,
+    },
+    moves: moves && withSeenMoves(moves, (pod) => seen.has(pod)),
     ...found.note,
   };
 }

@@ -25,6 +25,7 @@ export interface Settings {
   readonly tier: Tier | undefined;
   readonly priority: number | undefined;
   readonly pools: readonly string[] | undefined;
+  readonly movable: boolean | undefined;
   readonly gangName: string | undefined;
   readonly gang: GuestGang | undefined;
   /** Describes the first setting that is invalid. */
@@ -44,6 +45,11 @@ const wholeNumber = (min: number, max: number): Format<number> => ({
 const TIER: Format<Tier> = {
   parse: (text) => TIERS.find((tier) => tier === text),
   expected: `one of ${TIERS.join(', ')}`,
+};
+
+const BOOLEAN: Format<boolean> = {
+  parse: (text) => [true, false].find((value) => String(value) === text),
+  expected: 'true or false',
 };
 
 const REQUESTS: Format<Resources> = {
@@ -123,6 +129,7 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
     tier,
     priority,
     pools,
+    movable: read(GUEST_SETTING.movable, BOOLEAN),
     gangName,
     gang: gang && {
       ...gang,

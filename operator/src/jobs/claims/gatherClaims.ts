@@ -34,9 +34,11 @@ interface GatherClaimsOptions {
   readonly world: World;
   /** True for a guest, whose extended resources kube-scheduler can turn into a claim. */
   readonly isGuest?: boolean;
+  /** The name of a Pod that does not count as a user of its volumes. */
+  readonly leavingPod?: string;
 }
 
-interface ReadClaimsOptions {
+interface ReadClaimsOptions extends Pick<GatherClaimsOptions, 'leavingPod'> {
   readonly kube: Pick<KubeApi, 'get' | 'list'>;
   readonly world: World;
   readonly isStarting: boolean;
@@ -111,7 +113,9 @@ async function gatherClaim(
   const claim = await findObject(
     options.kube.get<PersistentVolumeClaim>(PERSISTENT_VOLUME_CLAIMS, { namespace, name }),
   );
-  const users = usersOf(options.world, `${namespace}/${name}`);
+  const users = usersOf(options.world, `${namespace}/${name}`).filter(
+    ({ pod }) => pod !== options.leavingPod,
+  );
   if (claim === undefined) return { name, claim, users, volume: undefined, reachedFrom: undefined };
   return { name, claim, users, ...(await gatherReach(options, claim)) };
 }

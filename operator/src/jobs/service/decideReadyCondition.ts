@@ -6,6 +6,7 @@ import { faultCondition, findProblemTask, unreadyReason } from '../shared/decide
 import { describeUnready } from '../shared/describeTask.ts';
 import { isQueued, VACATING, type WaitingInstances, whyWaiting } from '../shared/whyWaiting.ts';
 import { isPinned, isUnderWay, watchMsOf } from './currentUpdate.ts';
+import { extraForMoves } from './extraInstances.ts';
 import { troubleOf } from './lostImage.ts';
 import type { ServiceJobFacts } from './types.ts';
 import {
@@ -97,7 +98,9 @@ export function decideReadyCondition(
 }
 
 function describeExtra(facts: ServiceJobFacts, { forDrain, waiting }: ReadinessInput): string {
-  if (forDrain === 0) return '';
+  const { length: forMoves } = extraForMoves(facts);
+  if (forDrain === 0)
+    return forMoves === 0 ? '' : `; ${forMoves} extra for a move to another agent`;
   return waiting.slots.length === 0
     ? `; ${forDrain} extra while an agent is cordoned or drained`
     : `; an agent is cordoned or drained, and ${waiting.slots.length} extra cannot start yet: ${whyWaiting(facts, waiting)}`;

@@ -14,7 +14,7 @@ import { decideReadyCondition } from './decideReadyCondition.ts';
 import { decideRolling, type RollingPlan } from './decideRolling.ts';
 import { decideSteady } from './decideSteady.ts';
 import { decideUnmoved } from './decideUnmoved.ts';
-import { extraForDrain } from './extraInstances.ts';
+import { extraForDrain, extraForMoves } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
 import { overdueAtMs } from './progressDeadline.ts';
 import { factsForRolling, withRefusal } from './refusedUpdate.ts';
@@ -97,7 +97,10 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     upcoming: rolling.upcoming,
     spared: common.spared,
     releases: common.releases,
-    demand: startable(forRolling, withProbation(forRolling, common.demand), { numbers, rolling }),
+    demand: startable(forRolling, withProbation(forRolling, withMoveExtras(facts, common.demand)), {
+      numbers,
+      rolling,
+    }),
     successors: rolling.successors,
     steady: decideSteady(facts, status, instances),
     condition,
@@ -135,6 +138,21 @@ function dueTimes(facts: ServiceJobFacts): readonly (number | undefined)[] {
     facts.budget?.retryAtMs,
     facts.config?.nextCheckMs,
   ];
+}
+
+/** The extra instance of a move must not preempt, even in the moment after its hold has ended. */
+function withMoveExtras(
+  facts: ServiceJobFacts,
+  demand: readonly DemandSlot[],
+): readonly DemandSlot[] {
+  const extras = extraForMoves(facts);
+  if (extras.length === 0) return demand;
+  const neverPreempts = 'the extra instance of a move uses only free room';
+  return demand.map((slot) =>
+    extras.includes(slot.task.instance)
+      ? { ...slot, task: { ...slot.task, group: { ...slot.task.group, neverPreempts } } }
+      : slot,
+  );
 }
 
 const areAllSurge = ({ slots }: WaitingInstances, { own, surge }: JobNumbers): boolean =>

@@ -8,8 +8,8 @@ import type { ServiceJobFacts } from './types.ts';
 import { isWorking } from './updateAttempts.ts';
 
 /**
- * A job is steady if none of its instances depends on another: no update, drain or scaling is under
- * way, and no rule ties its instances together. Returns undefined for any other job.
+ * A job is steady if none of its instances depends on another: no update, drain, move or scaling is
+ * under way, and no rule ties its instances together. Returns undefined for any other job.
  */
 export function decideSteady(
   facts: ServiceJobFacts,
@@ -23,6 +23,7 @@ export function decideSteady(
     numbers === next.numbers;
   const isTied = (spec.gang ?? perAgent ?? state ?? closure ?? refusal) !== undefined;
   if (isTied || facts.stopping || !isAtRest(status) || !isAtRest(next)) return undefined;
+  if (facts.moves?.length) return undefined;
   const [sample] = tasks.filter(isWorking).sort((a, b) => progressMs(b) - progressMs(a));
   if (sample === undefined || tasksToMove(facts).length + givenUp(facts).size > 0) return undefined;
   const wanted = new Set(instances);

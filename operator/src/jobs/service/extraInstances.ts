@@ -34,6 +34,15 @@ export const mayStopFirst = ({ spec }: ServiceJobFacts): boolean =>
 export const extraForDrain = (facts: ServiceJobFacts): number =>
   needsExtraToDrain(facts) ? Math.min(maxExtraInstances(facts), tasksToMove(facts).length) : 0;
 
+/** Returns the numbers of the extra instances of moves. Each is extra until its old Pod is deleted. */
+export const extraForMoves = ({ moves = [], tasks, spec }: ServiceJobFacts): readonly number[] =>
+  moves
+    .filter(({ order }) => order === 'StartFirst' && spec.instances !== 0)
+    .filter(({ uid }) =>
+      tasks.some((task) => task.pod.metadata.uid === uid && !task.terminal && !task.deleting),
+    )
+    .map(({ instance }) => instance);
+
 /** Whether the task counts towards `sla.minAvailable` when a Pod is evicted. */
 export const isServing = ({ terminal, deleting, readySinceMs }: TaskView): boolean =>
   !terminal && !deleting && readySinceMs !== undefined;

@@ -58,6 +58,7 @@ export function gatherServiceJob(
     ...(strictNumbersField(spec) === undefined ? {} : { spec: { ...spec, strictNumbers: true } }),
     ...(claims?.exclusive === undefined ? {} : { exclusiveClaim: claims.exclusive }),
     drainingAgents: drainingAgentsOf(world, spec, facts.tasks),
+    moves: preemption.moves?.of(facts.key),
     ...agentFacts(world),
     isGangRestored,
     isTargetBlocked:

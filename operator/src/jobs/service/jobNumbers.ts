@@ -2,7 +2,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { firstNumbers } from '../shared/rules/slots.ts';
 import { hasWorked, isStopped, ownUpdate } from './currentUpdate.ts';
-import { maxExtraInstances } from './extraInstances.ts';
+import { extraForMoves, maxExtraInstances } from './extraInstances.ts';
 import { decideInstanceNumbers, type NumberedPod } from './rules/instanceNumbers.ts';
 import { givenUp } from './slowStops.ts';
 import type { JobNumbers, ServiceJobFacts } from './types.ts';
@@ -28,10 +28,13 @@ export function decideJobNumbers(facts: ServiceJobFacts, forDrain: number): JobN
   const kept = keptNumbers(facts);
   if (kept !== undefined || live.some((task) => task.templateHash !== templateHash))
     return duringUpdate(facts, { live, before, kept, forDrain });
-  const input = { before, givenUp: givenUp(facts), live: live.map((task) => numbered(task)) };
+  const forMoves = extraForMoves(facts);
+  const excluded = new Set([...givenUp(facts), ...forMoves]);
+  const input = { before, givenUp: excluded, live: live.map((task) => numbered(task)) };
   const instances = decideInstanceNumbers({ ...input, count: desired + forDrain });
   const own = forDrain === 0 ? instances : decideInstanceNumbers({ ...input, count: desired });
-  return { own: new Set(own), instances, surge: 0 };
+  const all = [...instances, ...forMoves].sort((left, right) => left - right);
+  return { own: new Set(own), instances: all, surge: 0 };
 }
 
 interface UpdateNumbers {

@@ -7,6 +7,7 @@ import type {
   UnplacedSuccessor,
 } from '../../placement/decideReplaceable.ts';
 import type { ConditionValue } from '../../runtime/rules/conditions.ts';
+import type { TaskMove } from '../../scheduler/workload.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { BudgetOutcome } from '../budget/budgetReconciler.ts';
 import type { PerAgentFacts } from '../perAgent/gatherPerAgent.ts';
@@ -67,6 +68,8 @@ export interface ServiceJobFacts extends UpdateFacts, PerAgentFacts {
   readonly exclusiveClaim?: string;
   /** Agents that are being drained: see `drainingAgentsOf`. */
   readonly drainingAgents: ReadonlySet<string>;
+  /** The unfinished moves of the job's tasks. */
+  readonly moves?: readonly TaskMove[] | undefined;
   readonly isAgentDown: IsAgentDown;
   /** Returns the attributes of an agent; undefined if they are not known. */
   readonly attributesOf: (agent: string) => Readonly<Record<string, string>> | undefined;

@@ -1,4 +1,5 @@
 import type { JobFault } from '../../../../common/model/job.ts';
+import type { NextTask } from './decideMobility.ts';
 import type { expectedChanges } from './expectedChanges.ts';
 import type { OpenSlots } from './openSlots.ts';
 
@@ -8,6 +9,8 @@ export interface JobMemory {
   readonly uid: string | undefined;
   /** Set if the last reconcile failed because a permission was missing. */
   forbidden?: JobFault | undefined;
+  /** Set while moves are on, and the job could replace a task. */
+  next?: NextTask | undefined;
   slots?: OpenSlots | undefined;
   isExpected?: ReturnType<typeof expectedChanges> | undefined;
   /** True if the stored status reports instances that only wait for their turn. */

@@ -23,6 +23,7 @@ import { type RunnerSource, withRunnerImage } from '../../tasks/runnerPod.ts';
 import { withScaleDownHints } from '../../tasks/scaleDownHints.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { gangOf } from '../gang/gangOf.ts';
+import { decideMobility } from './decideMobility.ts';
 import { deadlineOf } from './decideRunTime.ts';
 import { rulesOf } from './groupOf.ts';
 import type { JobMemory } from './jobMemory.ts';
@@ -151,6 +152,7 @@ export class JobWorkloads implements WorkloadSource {
       rules: rulesOf(spec),
       isUpdating: isUpdating(job),
       deadlineMs: kind === 'AdhocJob' ? (nowMs) => deadlineIn(world, job, nowMs) : undefined,
+      mobilityOf: (task) => decideMobility({ kind, job, next: this.memory.get(key)?.next }, task),
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
@@ -165,6 +167,7 @@ export class JobWorkloads implements WorkloadSource {
         preemptions: status?.preemptions ?? [],
         preempted: status?.preempted ?? [],
         gathering: status?.gathering,
+        moves: status?.moves,
       },
       async saveRecords(records) {
         const { gathering, ...rest } = { ...status, ...records };

@@ -102,6 +102,7 @@ export async function reconcileJob<T extends JobObject>(
     facts.key,
     plan.demand.map((slot) => demandOf(options, job, slot)),
   );
+  if (options.preemption.moves) memory.next = nextTaskOf(facts);
   memory.isExpected = expectedChanges(facts, plan);
   memory.slots = plan.steady && (slots ?? new OpenSlots(facts));
   const slotsMs = plan.steady && memory.slots?.record(facts, plan.steady);
@@ -116,6 +117,15 @@ export async function reconcileJob<T extends JobObject>(
   setTimer(options, job, { ...plan, wakeAtMs: earliest([plan.wakeAtMs, slotsMs, writeMs]) }, run);
   return true;
 }
+
+const nextTaskOf = ({
+  group,
+  templateHash,
+  fault,
+  rejection,
+  closure,
+}: JobFacts<unknown, unknown>) =>
+  (fault ?? rejection ?? closure) === undefined ? { group, templateHash } : undefined;
 
 /** Enqueues the job again when the first thing is due that no event reports. */
 function setTimer<T extends JobObject>(

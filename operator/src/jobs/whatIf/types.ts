@@ -1,4 +1,5 @@
 import type { JobKind } from '../../../../common/model/job.ts';
+import type { PredictedMoves } from '../../../../common/model/whatIfText.ts';
 import type { AdhocJobObject, ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 
@@ -36,6 +37,7 @@ export interface WhatIf {
    */
   readonly why?: string;
   readonly heldBack?: PendingReport['heldBack'];
+  readonly moves?: PredictedMoves;
   /** The preemption that would make room for the first pending instance. */
   readonly preempts?: {
     readonly agent: string;

@@ -26,6 +26,7 @@ import type { World } from '../../runtime/world.ts';
 import { preemptsFromMs } from '../../scheduler/mayPreempt.ts';
 import type { PreemptionController } from '../../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../../scheduler/queue/poolWaits.ts';
+import { hasClaims } from '../../tasks/hasClaims.ts';
 import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
 import type { RunnerSource } from '../../tasks/runnerPod.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../claims/decideClaims.ts';
@@ -44,6 +45,7 @@ import { hostnameOf } from '../shared/hostnameOf.ts';
 import { refusalText, tryImagined } from './tryImagined.ts';
 import type { ImaginedJob, WhatIf } from './types.ts';
 import { allOrNone, inBestPlace } from './whatIfGang.ts';
+import { withMoves } from './whatIfMoves.ts';
 
 export interface WhatIfOptions {
   readonly world: World;
@@ -51,7 +53,7 @@ export interface WhatIfOptions {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly allocation: Pick<AllocationState, 'snapshot' | 'podSlots' | 'cluster'>;
-  readonly preemption: Pick<PreemptionController, 'propose' | 'poolWaits'>;
+  readonly preemption: Pick<PreemptionController, 'propose' | 'poolWaits' | 'moves'>;
   readonly priorityClasses: PriorityClasses;
   readonly runner?: RunnerSource | undefined;
   readonly clusterPicksUser?: boolean | undefined;
@@ -110,7 +112,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     ...(hasInstanceClaims(job.spec)
       ? { unjudged: 'which agents can mount the claims of spec.volumeClaimTemplates' }
       : {}),
-    ...(mayReadClaims || !hasClaims(job.spec)
+    ...(mayReadClaims || !hasClaims(podTemplateOf(job.spec))
       ? {}
       : {
           unjudged: `which agents can mount the job's volume claims, because you may not get persistentvolumeclaims in namespace ${namespace}`,
@@ -159,7 +161,8 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     claims,
   };
   const steps = startOrPreempt(options, simulation, { ...request, hidesOtherNamespaces });
-  return allOrNone({ ...counts, ...(await inSlices(steps, { clock, sliceMs })) }, together);
+  const answer = allOrNone({ ...counts, ...(await inSlices(steps, { clock, sliceMs })) }, together);
+  return await withMoves(options, answer, { group: open, together });
 }
 
 /** Explains why the claims keep a gang from starting `together` instances. */
@@ -223,16 +226,6 @@ function concurrentInstances(spec: ImaginedJob['job']['spec']): number {
   const { instances = 1 } = spec;
   const { parallelism = instances } = 'parallelism' in spec ? spec : {};
   return Math.min(instances, parallelism);
-}
-
-function hasClaims(job: ImaginedJob['job']['spec']): boolean {
-  const { volumes = [], resourceClaims = [] } = podTemplateOf(job).spec;
-  return (
-    resourceClaims.length > 0 ||
-    volumes.some(
-      (volume) => volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined,
-    )
-  );
 }
 
 interface StartResult {

@@ -107,7 +107,13 @@ function explainFrom(
       ? undefined
       : explainShare(sources, group, { figures, noPlan, shares: () => preemption.shares() });
   const first = report.fits ? undefined : report.summary;
-  const sentences = [first, ofGang && first?.includes(ofGang) ? undefined : ofGang, held, owed];
+  const sentences = [
+    first,
+    ofGang && first?.includes(ofGang) ? undefined : ofGang,
+    held,
+    owed,
+    isServed ? undefined : preemption.moves?.whyNot(group.jobKey),
+  ];
   const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
   return { ...report, fits: false, summary: summary.slice(0, MAX_SUMMARY) };
 }

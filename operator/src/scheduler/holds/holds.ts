@@ -37,6 +37,7 @@ import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
+import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
@@ -45,6 +46,8 @@ export interface HoldsOptions {
   readonly world: World;
   readonly clock: Clock;
   readonly workloads: Workloads;
+  /** Whether tasks are moved to make room. */
+  readonly move?: boolean | undefined;
   readonly allocation: () => Pick<
     AllocationState,
     'agent' | 'followAgents' | 'lastFigures' | 'snapshot' | 'unspent'
@@ -83,7 +86,13 @@ export class Holds {
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
-    this.#sources = [preemptionHolds(options), this.comingRoom, this.successors, ...laterSources];
+    this.#sources = [
+      ...(options.move ? [moveHolds(options)] : []),
+      preemptionHolds(options),
+      this.comingRoom,
+      this.successors,
+      ...laterSources,
+    ];
     options.world.nodes.track((before, now) => {
       if (now === undefined) this.#moved.delete(before?.metadata.name ?? '');
       else if (before !== undefined && isInOtherPool(before, now)) {

@@ -57,6 +57,11 @@ export interface PlanTools extends PreemptionSources, RecordTools {
 export interface PlannedTask {
   readonly task: PendingTask;
   readonly plan: PreemptionPlan;
+  /** Set if the victims move: the fields in which the record differs from a preemption's. */
+  readonly move?: Pick<
+    Preemption,
+    'rule' | 'victims' | 'moves' | 'readyBy' | 'graceDeadline' | 'message'
+  >;
 }
 
 /**
@@ -208,13 +213,19 @@ export async function record(
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
     ...newRecord(workload, entry, forecast, nowMs),
+    ...entry.move,
     shareBefore,
   }));
   await tools.holds.gathered.save(workload, {
     ...(records.length > 0 && { preemptions: withRecords(workload.records.preemptions, records) }),
     ...(gathering && { gathering }),
   });
-  for (const { id, preemptor, agent, victims, rule } of records) {
+  for (const { id, preemptor, agent, victims, rule, moves, message = '' } of records) {
+    if (moves !== undefined) {
+      tools.metrics.move('Intended');
+      tools.recorder.event(workload.object, 'Normal', 'MoveStarted', message);
+      continue;
+    }
     if (rule === 'ReclaimFairShare') tools.pace.note(victims.length);
     tools.metrics.preemption('Intended');
     const pods = victims.map(({ pod }) => pod);

@@ -144,7 +144,7 @@ function enterWhole(
   // already subtracted from their own hold (`holdOf`).
   const victims = requests.flatMap((request) => request.victims);
   const verdicts = requests.map((request): CheckedHold => {
-    const pending = pendingGroupOf(workloads, request);
+    const pending = request.group ?? pendingGroupOf(workloads, request);
     const { replaces } = request;
     const needs = pending
       ? fillingHold(pending, request)

@@ -40,7 +40,9 @@ export type GatheredState = PreemptionState & EnteredHolds;
  * gone. Each hold counts as a running task, unless the hold can no longer be used.
  */
 export function gatherPreemption(
-  sources: PreemptionSources,
+  sources: Omit<PreemptionSources, 'holds'> & {
+    readonly holds: Pick<Holds, 'requests' | 'gathered'>;
+  },
   refusals: Refusals,
   imagined?: Parameters<Shares['read']>[1],
   imaginedRoles?: readonly RoleSpec[],
@@ -92,7 +94,7 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
   forecast.tasksOn(task.agent).includes(task);
 
 function forecastOf(
-  { world, allocation, clock, index, possibleAgents }: PreemptionSources,
+  { world, allocation, clock, index, possibleAgents }: Omit<PreemptionSources, 'holds'>,
   roles: readonly RoleSpec[],
   shares: (() => ShareBooks) | undefined,
 ): Forecast {

@@ -45,7 +45,10 @@ export class HoldChecks {
     const errors: unknown[] = [];
     const note = (error: unknown) => void errors.push(error);
     const broken = verdicts.filter(({ whyBroken }) => whyBroken !== undefined);
-    for (const [jobKey, ofJob] of Map.groupBy(broken, ({ target }) => target.jobKey))
+    for (const [jobKey, ofJob] of Map.groupBy(
+      broken,
+      ({ target }) => (target.movesFor ?? target).jobKey,
+    ))
       await this.#giveUp(jobKey, ofJob).catch(note);
     if (broken.length > 0) pass.dropState();
     const isCurrent =
@@ -70,9 +73,13 @@ export class HoldChecks {
 
   async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {
     for (const { target } of broken) this.#tools.holds.comingRoom.release(target);
-    const causes = broken.map(
-      ({ target, whyBroken = '', reason }) =>
-        [target.instance, { why: whyBroken, reason }] as const,
+    const causes = broken.map(({ target, whyBroken = '', reason }) =>
+      target.movesFor
+        ? ([
+            target.movesFor.instance,
+            { why: `gets no room, because a moved task of ${target.jobKey} ${whyBroken}`, reason },
+          ] as const)
+        : ([target.instance, { why: whyBroken, reason }] as const),
     );
     await abandon(this.#tools, jobKey, new Map(causes));
   }

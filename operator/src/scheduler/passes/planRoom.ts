@@ -33,6 +33,8 @@ export interface Turn extends Omit<Decision, 'plans'> {
   /** True if the plans are those of a gang, and must be applied together or not at all. */
   readonly isWhole: boolean;
   readonly hasPlans: boolean;
+  /** The agent of each plan. */
+  readonly agents: readonly string[];
   /**
    * True if the search was skipped, because the group has no possible victim and no offer can be
    * rescinded. The group then waits for free room.
@@ -66,6 +68,7 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
 const joinTurns = (turns: readonly Turn[]): Turn => ({
   ...(turns.at(-1) as Turn),
   due: turns.flatMap(({ due }) => due),
+  agents: turns.flatMap(({ agents }) => agents),
   hasPlans: turns.some(({ hasPlans }) => hasPlans),
   changesAtMs: Math.min(...turns.map(({ changesAtMs }) => changesAtMs)),
 });
@@ -151,6 +154,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   return {
     due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
     isWhole,
+    agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,
     noPlan: isExplained ? noPlan : withoutVictims(group, terms, victims),
     changesAtMs: Math.min(changesAtMs, victims.changesAtMs),

@@ -28,6 +28,8 @@ import type { Preemption, Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
+import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
+import { stepMove } from './moves/stepMove.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim, previewSupposed } from './previewReclaim.ts';
 import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
@@ -56,6 +58,8 @@ export interface PreemptionOptions
    * awaits this call before it evicts victims.
    */
   readonly protectHolds?: (agent: string) => Promise<void>;
+  /** If omitted, no task is moved. */
+  readonly moves?: MoveOptions | undefined;
   /** These watches enqueue each workload that has an unfinished preemption. */
   readonly watches: readonly Watch[];
 }
@@ -64,6 +68,8 @@ export interface PreemptionOptions
 export interface PreemptionController extends Controller {
   readonly obstacles: Obstacles;
   readonly poolWaits: PlanTools['scheduler']['poolWaits'];
+  /** Unset if moves are off. */
+  readonly moves?: Pick<MovePasses, 'whyNot' | 'of' | 'proposer'> | undefined;
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
   /** Returns why the last pass found no preemption for a workload, if it found none. */
@@ -100,6 +106,7 @@ export type PreemptionAnswers = Pick<
   | 'shares'
   | 'obstacles'
   | 'poolWaits'
+  | 'moves'
 >;
 
 const CHECK_MS = 1_000;
@@ -125,7 +132,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     pace: new ReclaimPace(options.clock),
     refusedEvictions: new RefusedEvictions(options.clock),
   };
-  const passes = new PreemptionPasses(tools);
+  const moves = options.moves && new MovePasses(tools, options.moves);
+  const passes = new PreemptionPasses(tools, moves);
   const frameworkPasses = options.frameworks && new FrameworkPasses(tools, options.frameworks);
   const inherited = lazy(() => droppableRecords(options.world, options.workloads));
   let isConsidering = false;
@@ -134,6 +142,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     watches: options.watches,
     obstacles: tools.obstacles,
     poolWaits: scheduler.poolWaits,
+    moves,
     async consider() {
       if (isConsidering) return;
       isConsidering = true;
@@ -188,7 +197,7 @@ function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
  * in one write.
  */
 async function drive(
-  tools: PlanTools & Pick<PreemptionOptions, 'frameworks' | 'protectHolds'>,
+  tools: PlanTools & Pick<PreemptionOptions, 'frameworks' | 'protectHolds' | 'moves'>,
   key: string,
   inherited: ReadonlySet<string>,
 ): Promise<WorkResult> {
@@ -201,7 +210,7 @@ async function drive(
     tasks.filter((task) => !task.terminal).map((task) => [task.instance, task.agent]),
   );
   const first = decideFirstVictims(
-    open.flatMap((record) => liveVictims(world, record)),
+    open.flatMap(({ victims }) => liveVictims(world, { victims })),
     {
       roles: roleTableOf(world.roles.list(), world.quotas.list()).specs,
       preemptor: workload.role,
@@ -217,9 +226,12 @@ async function drive(
       // evicting the victims of earlier records.
       const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
       if (stored === undefined || !isOpen(stored)) return;
+      const placedOn = agents.get(record.instance) ?? ranOn(world, record);
+      if (stored.moves)
+        return void steps.push(...(await stepMove(tools, workload, stored, placedOn)));
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
-        placedOn: agents.get(record.instance) ?? ranOn(world, record),
+        placedOn,
         // The victims in the set `first` must end before other victims are evicted. A Pending Pod
         // is evicted without this wait: once it runs, its disruption budget could forbid the
         // eviction.

@@ -16,6 +16,8 @@ import { inPlanOrder } from './gangs.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
+import type { MovePasses } from './moves/movePasses.ts';
+import { yieldMoves } from './moves/yieldMoves.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type Turn } from './planRoom.ts';
 
@@ -58,6 +60,7 @@ interface Outcome {
  * 3. Give each waiting group a *turn*, unless nothing has changed since its last one. A turn
  *    searches for room and victims (`planRoom`). `BUDGETS` and `decideTurns` set the order of the
  *    turns. A group that no eviction can help *sleeps*, and does not search (`Obstacles`).
+ *    If moves are on, each tier tries them before its turns (`MovePasses`).
  * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
  *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
  *    (`applyPlans`).
@@ -87,9 +90,11 @@ export class PreemptionPasses {
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
   readonly #holdChecks: HoldChecks;
+  readonly #moves: MovePasses | undefined;
   #pass = 0;
 
-  constructor(tools: PlanTools) {
+  constructor(tools: PlanTools, moves?: MovePasses) {
+    this.#moves = moves;
     this.#tools = tools;
     this.#versions = new VersionWatch(tools);
     this.#gathering = new GatheringPasses(tools);
@@ -115,6 +120,7 @@ export class PreemptionPasses {
       obstacles.refresh(index);
       if (pass.isSliceOver) await pass.yield();
       this.#errors.push(...(await this.#holdChecks.run(pass, version)));
+      if (this.#moves) await this.#tolerate(this.#moves.review(pass));
       if (pass.isSliceOver) await pass.yield();
       await pass.run(this.#findHopeless(pass, version));
       this.#noteHolds();
@@ -127,6 +133,7 @@ export class PreemptionPasses {
       holds.judge([]);
       scheduler.nextInLine.set([]);
     }
+    this.#moves?.finish(pass);
     this.#publishOutcomes();
     const errors = this.#errors.splice(0);
     if (errors.length > 0) throw errors[0];
@@ -234,6 +241,7 @@ export class PreemptionPasses {
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
     this.#pass += 1;
     for (const { tier, maxVisits } of BUDGETS) {
+      if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
       const before = pass.visits;
       for (const next of this.#inOrder(inTier.get(tier) ?? [])) {
         if (pass.visits - before >= maxVisits) break;
@@ -297,6 +305,12 @@ export class PreemptionPasses {
       if (turn.hasChangedState) pass.dropState();
       return;
     }
+    if (
+      this.#moves &&
+      !turn.hasPlans &&
+      (await this.#tolerate(yieldMoves(this.#tools, state, contender)))
+    )
+      return pass.dropState();
     if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
       pass.dropState();
       if (pass.isSliceOver) await pass.yield();

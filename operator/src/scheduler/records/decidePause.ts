@@ -28,7 +28,7 @@ export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastInde
  * preemptions keep being abandoned, because each further attempt might stop tasks for nothing.
  */
 export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
-  const last = records.at(-1);
+  const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
   if (last.reason === VICTIM_STUCK || last.message?.endsWith(RELEASED_STUCK_MESSAGE))
     return undefined;

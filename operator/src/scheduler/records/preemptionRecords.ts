@@ -40,12 +40,12 @@ export function ranOn(world: World, record: Preemption): string | undefined {
   return hasRun && task?.terminal === true ? task.agent : undefined;
 }
 
-/** Returns the record's victims that still hold resources. */
+/** Returns the record's victims, or the tasks that it moves, that still hold resources. */
 export function liveVictims(
   world: World,
-  record: Pick<Preemption, 'victims'>,
+  record: Pick<Preemption, 'victims' | 'moves'>,
 ): readonly TaskView[] {
-  return record.victims.flatMap((victim) => {
+  return (record.moves ?? record.victims).flatMap((victim) => {
     const { namespace, name } = parseKey(victim.pod);
     const pod = world.pods.get({ namespace, name });
     if (pod === undefined || pod.metadata.uid !== victim.uid) return [];
@@ -92,7 +92,15 @@ export async function saveChanges(
   const changed = records.filter(({ id, phase }) => phases.has(id) && phases.get(id) !== phase);
   if (workload === undefined || changed.length === 0) return;
   await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, changed) });
-  for (const { phase, victims, agent, instance, rule, message = '' } of changed) {
+  for (const { phase, victims, agent, instance, rule, moves, message = '' } of changed) {
+    if (moves !== undefined) {
+      if (phase === 'Completed' || phase === 'Abandoned') metrics.move(phase);
+      if (phase === 'Completed')
+        recorder.event(workload.object, 'Normal', 'MoveCompleted', message);
+      if (phase === 'Abandoned')
+        recorder.event(workload.object, 'Warning', 'MoveAbandoned', message);
+      continue;
+    }
     const pods = victims.slice(0, 8).map(({ pod }) => pod);
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
     if (phase === 'Evicting') {

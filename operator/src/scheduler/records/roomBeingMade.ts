@@ -1,5 +1,5 @@
 import { parseTime } from '../../../../common/model/timestamps.ts';
-import type { Preemption } from '../workload.ts';
+import type { Preemption, TaskMove } from '../workload.ts';
 
 /** Phases in which victims are being stopped. */
 const LEAVING: ReadonlySet<Preemption['phase']> = new Set(['Intended', 'Evicting']);
@@ -14,11 +14,12 @@ const USUAL_GRACE_MS = 60_000;
 export function roomBeingMade(
   preemptions: readonly Pick<
     Preemption,
-    'phase' | 'agent' | 'victims' | 'startedAt' | 'graceDeadline'
+    'phase' | 'agent' | 'victims' | 'moves' | 'startedAt' | 'graceDeadline'
   >[],
 ): string | undefined {
-  const open = preemptions.filter(({ phase }) => LEAVING.has(phase));
-  if (open.length === 0) return undefined;
+  const leaving = preemptions.filter(({ phase }) => LEAVING.has(phase));
+  const open = leaving.filter(({ moves }) => moves === undefined);
+  if (open.length === 0) return tasksBeingMoved(leaving.flatMap(({ moves = [] }) => moves));
   const count = open.flatMap(({ victims }) => victims).length;
   const agents = [...new Set(open.map(({ agent }) => agent))].join(', ');
   const deadline = open
@@ -32,3 +33,12 @@ export function roomBeingMade(
   const until = deadline === undefined ? '' : `, with a grace period until ${deadline}`;
   return `${count} ${count === 1 ? 'task is' : 'tasks are'} being stopped to make room on ${agents}${until}`;
 }
+
+function tasksBeingMoved(moves: readonly TaskMove[]): string | undefined {
+  if (moves.length === 0) return undefined;
+  const agents = [...new Set(moves.map(({ from }) => from))].join(', ');
+  return `${moves.length} ${moves.length === 1 ? 'task is' : 'tasks are'} being moved to make room on ${agents}`;
+}
+
+export const describeMoves = (moves: readonly TaskMove[]): string =>
+  moves.map(({ pod, to }) => `${pod} to ${to}`).join(', ');

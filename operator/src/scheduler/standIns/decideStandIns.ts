@@ -14,6 +14,7 @@ import {
   RESTRICTED_CONTAINER,
   RESTRICTED_POD,
 } from '../../tasks/buildTaskPod.ts';
+import { hasClaims } from '../../tasks/hasClaims.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 
@@ -128,9 +129,7 @@ function pairUp(standIns: readonly Pod[], arriving: readonly string[]): Readonly
  * a Pod itself.
  */
 export const needsClaims = (pod: Pod, node: Node): boolean =>
-  (pod.spec.resourceClaims ?? []).length > 0 ||
-  (pod.spec.volumes ?? []).some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral) ||
-  !fits(podRequests(pod), advertisedCapacity(node));
+  hasClaims(pod) || !fits(podRequests(pod), advertisedCapacity(node));
 
 export interface StandInSettings {
   readonly namespace: string;

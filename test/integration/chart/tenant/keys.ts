@@ -27,6 +27,7 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('role role-path', of('other', '*', 'default', 'unknown')),
   ...each('tier', of('production', 'revocable')),
   ...each('priority flaps failures generation instance epoch', of('0', '1000000')),
+  ...each('movable', of('true', 'false')),
   ...each('gang-size gang-timeout-seconds children', of('1', '2')),
   ...each('pools pool', of('default', 'unknown')),
   ...each('topology-key', of('kubernetes.io/hostname', 'unknown')),

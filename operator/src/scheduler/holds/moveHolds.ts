@@ -1,0 +1,50 @@
+import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
+import type { World } from '../../runtime/world.ts';
+import { newTaskOf, type OpenMove, oldTaskOf, openMoves } from '../records/moveRecords.ts';
+import { pendingGroupOf, type Workloads } from '../workload.ts';
+import type { HoldRequest, HoldSource } from './holdBook.ts';
+
+interface Options {
+  readonly world: World;
+  readonly workloads: Workloads;
+}
+
+/** Holds the new place of each task that moves. `preemptionHolds` holds the room that it leaves. */
+export const moveHolds = (options: Options): HoldSource => ({
+  addTo(book) {
+    for (const open of openMoves(options.workloads))
+      if (newTaskOf(options.world, open.move) === undefined) book.add(requestOf(options, open));
+  },
+});
+
+/** A forecast has no revocable capacity, so it checks only the other needs of a task. */
+export const withoutRevocable = (group: TaskGroup): TaskGroup => ({
+  ...group,
+  revocable: NO_RESOURCES,
+});
+
+function requestOf({ world, workloads }: Options, { waiter, record, move }: OpenMove): HoldRequest {
+  const target = { jobKey: move.job, instance: move.instance };
+  const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
+  const group = pendingGroupOf(workloads, target) ?? (old && workload?.mobilityOf?.(old)?.group);
+  const tier = (workload ?? old)?.tier;
+  return {
+    ...target,
+    purpose: record.phase === 'Intended' ? PURPOSES.plannedMove : PURPOSES.move,
+    agent: agentId(move.to),
+    role: rolePath(move.role),
+    ...(tier && { tier }),
+    resources: parseResources(move.resources),
+    ...(move.revocable && { revocable: parseResources(move.revocable) }),
+    victims: [],
+    movedPod: move.uid,
+    movesFor: { jobKey: waiter.key, instance: record.instance },
+    // The claims were checked before the move. They may tie the replacement to the old agent for now.
+    group:
+      group && withoutRevocable({ ...group, constraints: group.constraints.filter(isWritten) }),
+  };
+}

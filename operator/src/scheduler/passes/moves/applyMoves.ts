@@ -1,0 +1,112 @@
+import type { PendingTask, TaskGroup } from '../../../../../common/model/job.ts';
+import { isEmpty } from '../../../../../common/model/resources.ts';
+import { isoTime } from '../../../../../common/model/timestamps.ts';
+import { formatResources } from '../../../../../common/schema/quantity.ts';
+import type { AllocatorAgent } from '../../../allocator/types.ts';
+import { delayOn, offersUnderQuota } from '../../../placement/preemption/delay.ts';
+import type { Forecast } from '../../../placement/preemption/forecast.ts';
+import type { PreemptionState } from '../../../placement/preemption/state.ts';
+import { taskViewOf } from '../../../tasks/taskView.ts';
+import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
+import { subjectOf } from '../../records/decideStep.ts';
+import { describeMoves } from '../../records/roomBeingMade.ts';
+import type { TaskMove } from '../../workload.ts';
+import { applyPlans, applyWhole, type PlannedTask, type PlanTools } from '../applyPlans.ts';
+import type { MovePlan, PlannedMove } from './decideMoves.ts';
+
+/** The replacements of guests get numbers from here on, which no other Pod of a PodSet reaches. */
+const FIRST_MOVED_GUEST = Math.floor(FIRST_SUCCESSOR / 2);
+
+interface Moves {
+  readonly tasks: readonly PendingTask[];
+  readonly plans: readonly MovePlan[];
+  readonly isWhole: boolean;
+  readonly readyByMs: number;
+}
+
+/**
+ * Stores moves like preemptions, after the same dry runs. It changes no Pod, and leaves the forecast
+ * outdated. Output: the reason, if the API server would refuse an eviction.
+ */
+export async function applyMoves(
+  tools: PlanTools,
+  state: PreemptionState,
+  { tasks, plans, isWhole, readyByMs }: Moves,
+): Promise<string | undefined> {
+  const { forecast } = state;
+  const numberOf = numbering(tools);
+  const planned = plans.map(({ group, agent, moves }, at): PlannedTask => {
+    const task = tasks[at] as PendingTask;
+    const victims = moves.map((move) => move.task);
+    for (const victim of victims) forecast.toggle(victim);
+    const rescind = moves.flatMap((move) => occupy(forecast, move.group, move.to));
+    rescind.push(...occupy(forecast, group, agent));
+    const stored = moves.map((move) => storedMove(move, numberOf(move)));
+    const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
+    return {
+      task,
+      plan: { ...delay, agent, victims, rule: undefined, quotaRole: undefined },
+      move: {
+        rule: 'Move',
+        victims: [],
+        moves: stored,
+        readyBy: isoTime(readyByMs),
+        graceDeadline: isoTime(readyByMs + Math.max(0, ...moves.map(graceMsOf))),
+        message:
+          `moves ${describeMoves(stored)} to make room on ${agent.id} for ${subjectOf(group.jobKey, task.instance)}`.slice(
+            0,
+            1024,
+          ),
+      },
+    };
+  });
+  return await (isWhole ? applyWhole : applyPlans)(tools, planned, state);
+}
+
+const graceMsOf = ({ task }: PlannedMove): number =>
+  (task.pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
+
+/** Places a task in the forecast, and returns the offers that must be rescinded for it. */
+function occupy(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent) {
+  const { rescind } = delayOn(forecast, group, agent);
+  const offers = [...rescind, ...offersUnderQuota(forecast, group, agent, rescind)];
+  forecast.rescind(offers);
+  forecast.place(group, agent);
+  return offers;
+}
+
+/**
+ * Returns a function that numbers replacements. An extra instance gets the highest number of its
+ * job, because the job stops that one if the move is abandoned.
+ */
+function numbering({ world, workloads }: PlanTools): (move: PlannedMove) => number {
+  const last = new Map<string, number>();
+  return ({ task, keepsNumber, group: { jobKey } }) => {
+    if (keepsNumber) return task.instance;
+    const used = [
+      ...world.pods.byIndex('job', jobKey).map(taskViewOf),
+      ...(workloads.get(jobKey)?.records.moves ?? []),
+    ].filter(({ instance }) => task.pod.guest === undefined || instance < FIRST_SUCCESSOR);
+    const least = last.get(jobKey) ?? (task.pod.guest ? FIRST_MOVED_GUEST : 0);
+    const next = used.reduce((highest, { instance }) => Math.max(highest, instance), least) + 1;
+    last.set(jobKey, next);
+    return next;
+  };
+}
+
+const storedMove = (
+  { task, group, to, order, keepsNumber }: PlannedMove,
+  instance: number,
+): TaskMove => ({
+  pod: task.key,
+  uid: task.pod.metadata.uid ?? '',
+  job: group.jobKey,
+  role: group.role,
+  from: task.agent,
+  to: to.id,
+  instance,
+  generation: keepsNumber ? task.generation + 1 : 0,
+  resources: formatResources(group.resources),
+  ...(!isEmpty(task.revocable) && { revocable: formatResources(task.revocable) }),
+  order,
+});

@@ -1,0 +1,42 @@
+import { isoTime } from '../../../../../common/model/timestamps.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
+import type { Preemption } from '../../workload.ts';
+
+/** The `reason` of a move that was abandoned because a replacement did not become ready. */
+export const REPLACEMENT_FAILED = 'ReplacementFailed';
+const PAUSE_MS = 60_000;
+const MAX_ATTEMPTS = 3;
+/** An abandoned move counts for this long. */
+const REMEMBERED_MS = 3_600_000;
+
+interface MovePause {
+  /** Set while no task moves for the workload. */
+  readonly why?: string | undefined;
+  /** The workloads whose replacements have failed. */
+  readonly spared: readonly string[];
+}
+
+/** Limits the attempts of a workload. One that may preempt has a single attempt, and then preempts. */
+export function decideMovePause(
+  records: readonly Preemption[],
+  { nowMs, mayPreempt }: { readonly nowMs: number; readonly mayPreempt: boolean },
+): MovePause {
+  const endOf = ({ finishedAt }: Preemption): number => timeOf(finishedAt) ?? 0;
+  const failed = records
+    .filter(
+      (each) => each.moves && each.phase === 'Abandoned' && nowMs - endOf(each) < REMEMBERED_MS,
+    )
+    .sort((left, right) => endOf(right) - endOf(left));
+  const spared = failed.flatMap(({ reason, moves = [] }) =>
+    reason === REPLACEMENT_FAILED ? moves.map(({ job }) => job) : [],
+  );
+  const [last] = failed;
+  if (last === undefined) return { spared };
+  const limiting = failed[mayPreempt ? 0 : MAX_ATTEMPTS - 1];
+  const untilMs = Math.max(endOf(last) + PAUSE_MS, limiting ? endOf(limiting) + REMEMBERED_MS : 0);
+  if (nowMs >= untilMs) return { spared };
+  return {
+    spared,
+    why: `moves pause until ${isoTime(untilMs)}; the last one ended because ${last.message}`,
+  };
+}

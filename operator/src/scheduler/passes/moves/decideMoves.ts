@@ -1,0 +1,285 @@
+import type { AgentId } from '../../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { poolOf } from '../../../../../common/model/pools.ts';
+import { amountOf, fits, sumOf } from '../../../../../common/model/resources.ts';
+import { comparePaths } from '../../../../../common/model/rolePaths.ts';
+import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
+import type { AllocatorAgent } from '../../../allocator/types.ts';
+import { stepRank } from '../../../placement/poolSteps.ts';
+import { domainsOf } from '../../../placement/preemption/draftGang.ts';
+import type { Whole } from '../../../placement/preemption/draftRoom.ts';
+import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
+import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
+import { domainsBeside } from '../../../placement/preemption/partDomains.ts';
+import { COUNT, isAllowed, searchVictims } from '../../../placement/preemption/searchVictims.ts';
+import type { PreemptionState } from '../../../placement/preemption/state.ts';
+import { compareDamage, type Damage } from '../../../placement/preemption/victimOrder.ts';
+import type { TaskView } from '../../../tasks/taskView.ts';
+import { decideDestination, type Mover, mayFitElsewhere } from './decideDestination.ts';
+
+/** Maximum number of tasks that move for one workload at a time. */
+export const MAX_MOVED = 32;
+/** Once the search has found moves for an instance, it compares at most this many further agents. */
+const MAX_AGENTS_COMPARED = 16;
+/** Maximum number of `Forecast.visits` of one search. */
+export const MAX_MOVE_VISITS = 150_000;
+
+export interface MoveQuestion {
+  /** The needs of each waiting instance. */
+  readonly groups: readonly TaskGroup[];
+  /** Set for a gang, whose instances get room together or not at all. */
+  readonly whole?: Whole | undefined;
+  /** Returns undefined for a task that may not move. */
+  readonly moverOf: (task: TaskView) => Mover | undefined;
+  /** The agents to which no task may move. */
+  readonly closed: ReadonlySet<AgentId>;
+}
+
+export interface PlannedMove extends Mover {
+  readonly to: AllocatorAgent;
+}
+
+/** The agent of one waiting instance, and the tasks that leave it. */
+export interface MovePlan {
+  readonly group: TaskGroup;
+  readonly agent: AllocatorAgent;
+  readonly moves: readonly PlannedMove[];
+}
+
+/** Why no move helps, in the order in which the search meets these obstacles. */
+const HINDRANCES = ['fixed', 'budget', 'tooMany', 'noPlace', 'tooLong'] as const;
+export type Hindrance = (typeof HINDRANCES)[number];
+
+export interface MoveDecision {
+  /** The plans of the first instances, in the order of `groups`. Empty if no task would move. */
+  readonly plans: readonly MovePlan[];
+  /** Unset if there are plans, or if the instances do not wait because of other tasks. */
+  readonly hindrance?: Hindrance | undefined;
+}
+
+/**
+ * Chooses the fewest tasks whose move lets waiting instances start, and a new agent for each.
+ * Guarantees: with all moves made, the instances and the moved tasks pass every fit and quota check.
+ * The forecast ends up unchanged.
+ * Does not: move a task to make room for another moved task.
+ */
+export function decideMoves(state: PreemptionState, question: MoveQuestion): MoveDecision {
+  const { forecast } = state;
+  const { groups, whole } = question;
+  const search = new MoveSearch(state, question);
+  const agents = groups[0] === undefined ? [] : forecast.agentsFor(groups[0]);
+  const domains = whole === undefined ? [agents] : domainsOf(forecast, agents, whole);
+  const [best] = domains
+    .flatMap((domain) => search.planIn(domain) ?? [])
+    .sort((left, right) => compareDamage(left.damage, right.damage));
+  for (const group of groups) forecast.forget(group);
+  if (best === undefined) return { plans: [], hindrance: search.hindrance };
+  return { plans: best.plans.some(({ moves }) => moves.length > 0) ? best.plans : [] };
+}
+
+/** Fewer tasks do less damage. Among equals, tasks that lose no work or availability do. */
+const damageOf = (movers: readonly Mover[]): Damage => [
+  ...Array.from({ length: COUNT }, () => 0),
+  movers.length,
+  0,
+  movers.filter(({ order }) => order === 'StopFirst').length,
+  movers.filter(({ order }) => order === 'OneByOne').length,
+];
+
+/** Enters a plan in the forecast, and returns a function that takes it out again. */
+function enter(forecast: Forecast, { group, agent, moves }: MovePlan): () => void {
+  for (const { task } of moves) forecast.toggle(task);
+  const placed = moves.map((move) => forecast.place(move.group, move.to));
+  placed.push(forecast.place(group, agent));
+  return () => {
+    for (const task of placed) forecast.unplace(task);
+    for (const { task } of moves) forecast.toggle(task);
+  };
+}
+
+class MoveSearch {
+  readonly #state: PreemptionState;
+  readonly #question: MoveQuestion;
+  readonly #maxVisits: number;
+  readonly #mayFitElsewhere: (mover: Mover) => boolean;
+  readonly #met = new Set<Hindrance>();
+  /** The plans in the present domain, which the forecast includes. */
+  #plans: MovePlan[] = [];
+
+  constructor(state: PreemptionState, question: MoveQuestion) {
+    this.#state = state;
+    this.#question = question;
+    this.#maxVisits = state.forecast.visits + MAX_MOVE_VISITS;
+    this.#mayFitElsewhere = mayFitElsewhere(state.forecast);
+  }
+
+  get hindrance(): Hindrance | undefined {
+    return HINDRANCES.findLast((hindrance) => this.#met.has(hindrance));
+  }
+
+  get #moves(): readonly PlannedMove[] {
+    return this.#plans.flatMap(({ moves }) => moves);
+  }
+
+  planIn(domain: readonly AllocatorAgent[]) {
+    const { groups, whole } = this.#question;
+    const undo: (() => void)[] = [];
+    this.#plans = [];
+    for (const group of groups) {
+      const plan = this.#planAmong(group, domain);
+      if (plan === undefined || (whole === undefined && plan.moves.length === 0)) break;
+      this.#plans.push(plan);
+      undo.unshift(enter(this.#state.forecast, plan));
+    }
+    for (const step of undo) step();
+    const [first] = this.#plans;
+    if (first === undefined || (whole && this.#plans.length < groups.length)) return undefined;
+    const damage = [...damageOf(this.#moves), stepRank(poolOf(first.agent), first.group)];
+    return { plans: this.#plans, damage };
+  }
+
+  /** The first part of a gang chooses the domain, and decides where the other parts may run. */
+  #planAmong(group: TaskGroup, domain: readonly AllocatorAgent[]): MovePlan | undefined {
+    const [first] = this.#plans;
+    const domains =
+      first === undefined || first.group === group
+        ? [domain]
+        : domainsBeside(this.#state.forecast, group, { anchor: first.agent, placed: this.#plans });
+    for (const agents of domains) {
+      const plan = this.#planFor(group, new Set(agents));
+      if (plan !== undefined) return plan;
+    }
+    return undefined;
+  }
+
+  #planFor(group: TaskGroup, domain: ReadonlySet<AllocatorAgent>): MovePlan | undefined {
+    const { forecast } = this.#state;
+    const agents = this.#mostFreeFirst(group, domain);
+    const free = agents.find((agent) => obstacleOn(forecast, group, agent) === undefined);
+    if (free !== undefined) return { group, agent: free, moves: [] };
+    const targets = new Set(this.#moves.map(({ to }) => to));
+    let best: MovePlan | undefined;
+    let compared = 0;
+    for (const agent of agents.filter((each) => !targets.has(each))) {
+      if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
+      if (forecast.visits >= this.#maxVisits) {
+        this.#met.add('tooLong');
+        break;
+      }
+      const moves = this.#clear(agent, group, best && damageOf(best.moves));
+      if (moves !== undefined) best = { group, agent, moves };
+    }
+    return best;
+  }
+
+  #mostFreeFirst(group: TaskGroup, domain: ReadonlySet<AllocatorAgent>): readonly AllocatorAgent[] {
+    const { forecast } = this.#state;
+    const rankOf = (agent: AllocatorAgent) => {
+      const { resources } = forecast.hostFor(agent, group);
+      const parts = Object.entries(group.resources).map(
+        ([name, needed]) => amountOf(resources, name) / needed,
+      );
+      return [stepRank(poolOf(agent), group), -Math.min(1, ...parts)];
+    };
+    forecast.visits += domain.size;
+    return forecast
+      .agentsFor(group)
+      .flatMap((agent) => (domain.has(agent) ? { agent, rank: rankOf(agent) } : []))
+      .sort((a, b) => compareDamage(a.rank, b.rank) || comparePaths(a.agent.id, b.agent.id))
+      .map(({ agent }) => agent);
+  }
+
+  /** Returns moves that make room for the group on the agent, if they do less damage than `bound`. */
+  #clear(agent: AllocatorAgent, group: TaskGroup, bound: Damage | undefined) {
+    const { forecast } = this.#state;
+    const movers = new Map(this.#moversOn(agent, group).map((mover) => [mover.task, mover]));
+    const among = (tasks: readonly TaskView[]) => tasks.flatMap((task) => movers.get(task) ?? []);
+    while (movers.size > 0) {
+      const { best } = searchVictims({
+        forecast,
+        obstacle: () => obstacleOn(forecast, group, agent),
+        // A move frees no quota.
+        candidates: ({ reach, isEasedBy }) =>
+          reach === 'cluster'
+            ? []
+            : [...movers.keys()].filter((task) => !forecast.isGone(task) && isEasedBy(task)),
+        limitOf: this.#limitOf,
+        damageOf: (tasks) => damageOf(among(tasks)),
+        bound,
+      });
+      if (best === undefined) return undefined;
+      const excess = this.#excessOf(best.victims);
+      if (excess !== undefined) return void this.#met.add(excess);
+      const { moves, stuck } = this.#relocate(among(best.victims), agent, group);
+      if (stuck === undefined) return moves;
+      this.#met.add('noPlace');
+      movers.delete(stuck.task);
+    }
+    return undefined;
+  }
+
+  /** Tasks that stop one by one each use the same allowance of their budget. */
+  readonly #limitOf = (task: TaskView) =>
+    this.#question.moverOf(task)?.order === 'OneByOne'
+      ? undefined
+      : this.#state.budgets.limitOf(task.pod);
+
+  #excessOf(tasks: readonly TaskView[]): Hindrance | undefined {
+    const all = [...this.#moves.map(({ task }) => task), ...tasks];
+    if (tasks.length > MAX_MOVED_PER_INSTANCE || all.length > MAX_MOVED) return 'tooMany';
+    const limits = { limitOf: this.#limitOf };
+    return all.every((task, at) => isAllowed(limits, all.slice(0, at), task))
+      ? undefined
+      : 'budget';
+  }
+
+  /** Returns the tasks that could leave the agent, or none if they would free too little. */
+  #moversOn(agent: AllocatorAgent, group: TaskGroup): readonly Mover[] {
+    const { forecast, budgets, plannedVictims } = this.#state;
+    const filters: readonly (readonly [Hindrance, (mover: Mover) => boolean])[] = [
+      [
+        'fixed',
+        ({ task }) => !plannedVictims?.has(task.key) && !forecast.anchors?.has(task, group),
+      ],
+      ['budget', ({ task }) => budgets.limitOf(task.pod)?.left !== 0],
+      ['noPlace', this.#mayFitElsewhere],
+    ];
+    const tasks = forecast.tasksOn(agent.id);
+    const { resources: free } = forecast.hostFor(agent, group);
+    forecast.visits += tasks.length;
+    let movers = tasks.flatMap((task) => this.#question.moverOf(task) ?? []);
+    for (const [hindrance, isKept] of filters) {
+      movers = movers.filter(isKept);
+      if (fits(group.resources, sumOf([free, ...movers.map(({ task }) => task.resources)])))
+        continue;
+      this.#met.add(hindrance);
+      return [];
+    }
+    return movers;
+  }
+
+  /**
+   * Finds a new agent for each task, or names one that has none. Returns neither if the moved tasks
+   * still keep the group from starting, as under a limit or an anti-affinity in their zone.
+   */
+  #relocate(movers: readonly Mover[], agent: AllocatorAgent, group: TaskGroup) {
+    const { forecast } = this.#state;
+    const taken = this.#plans.flatMap((plan) => (plan.moves.length > 0 ? plan.agent.id : []));
+    const closed = new Set([...this.#question.closed, ...taken, agent.id]);
+    const moves: PlannedMove[] = [];
+    const placed: Placed[] = [];
+    let stuck: Mover | undefined;
+    for (const { task } of movers) forecast.toggle(task);
+    for (const mover of movers) {
+      const to = decideDestination(forecast, mover, closed, [...this.#moves, ...moves]);
+      if (to === undefined) stuck = mover;
+      if (to === undefined) break;
+      moves.push({ ...mover, to });
+      placed.push(forecast.place(mover.group, to));
+    }
+    const helps = stuck === undefined && obstacleOn(forecast, group, agent) === undefined;
+    for (const task of placed) forecast.unplace(task);
+    for (const { task } of movers) forecast.toggle(task);
+    return { moves: helps ? moves : undefined, stuck };
+  }
+}

@@ -1,0 +1,135 @@
+import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { memoize } from '../../../../../common/model/memo.ts';
+import { parseTime } from '../../../../../common/model/timestamps.ts';
+import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
+import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../../capacity/ledger.ts';
+import type { World } from '../../../runtime/world.ts';
+import { hasClaims } from '../../../tasks/hasClaims.ts';
+import { ownerKeyOfPod } from '../../../tasks/shownJob.ts';
+import { chargedTaskOf, isLeaving, type TaskView, taskViewOf } from '../../../tasks/taskView.ts';
+import { withoutRevocable } from '../../holds/moveHolds.ts';
+import { revisionOf } from '../../holds/storedReplacements.ts';
+import { openMoves } from '../../records/moveRecords.ts';
+import type { RecentMove, Workload } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import type { Mover } from './decideDestination.ts';
+import { MAX_MOVED } from './decideMoves.ts';
+
+/** A task moves at most once in this time. */
+const REST_MS = 3_600_000;
+/** Claims are not watched, so one search reads those of at most this many tasks. */
+const MAX_CLAIM_READS = 32;
+
+/** The limits that a Pod's claims put on its replacement. */
+export interface MovedClaims extends Pick<TaskGroup, 'constraints'> {
+  /** True if the replacement cannot use a claim while the Pod runs. */
+  readonly isExclusive: boolean;
+}
+
+/** Resolves to undefined if the claims let no replacement start. */
+export type ClaimReader = (pod: Pod) => Promise<MovedClaims | undefined>;
+export type ClaimsByTask = ReadonlyMap<string, MovedClaims | undefined>;
+
+type Sources = Pick<PlanTools, 'world' | 'workloads' | 'clock'>;
+
+export const isReady = (task: TaskView | undefined): task is TaskView =>
+  task?.readySinceMs !== undefined && !task.terminal && !isLeaving(task);
+
+export const recentMovesOf = ({ records }: Workload, nowMs: number): readonly RecentMove[] =>
+  records.moves?.filter(({ at }) => nowMs - parseTime(at) < REST_MS) ?? [];
+
+/** Returns the live Pods of the task's job, gang or owner, including the task and gated Pods. */
+function peersOf({ pods }: World, { pod, jobKey = '', jobUid = '' }: TaskView): readonly Pod[] {
+  if (pod.guest === undefined) return pods.byIndex('jobUid', jobUid);
+  return pod.guest.gang
+    ? pods.byIndex('podSet', jobKey)
+    : pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '');
+}
+
+/** True if the workload keeps its `minAvailable` without one of its ready tasks. */
+export const hasSpare = (world: World, { minAvailable = 0 }: Workload, task: TaskView): boolean =>
+  peersOf(world, task).map(taskViewOf).filter(isReady).length > minAvailable;
+
+/** True if the task's owner is complete and at rest, and can do without one task for a while. */
+export function mayStopOne(world: World, workload: Workload, task: TaskView): boolean {
+  const peers = peersOf(world, task).filter((pod) => !hasEnded(pod));
+  const isAlike = (pod: Pod) =>
+    workload.gang !== undefined || revisionOf(pod) === revisionOf(task.pod);
+  return (
+    workload.pending.length === 0 &&
+    peers.every((pod) => isReady(taskViewOf(pod)) && isAlike(pod)) &&
+    peers.length > (task.pod.guest ? 1 : (workload.minAvailable ?? 0))
+  );
+}
+
+/** Reads the claims of the tasks that have some and may move. Lightly used agents come first. */
+export async function gatherMovedClaims(
+  { world, workloads }: Sources,
+  read: ClaimReader,
+): Promise<ClaimsByTask> {
+  const load = ({ agent }: TaskView) => world.pods.byIndex('node', agent).length;
+  const tasks = world.pods
+    .list()
+    .flatMap((pod) => (hasClaims(pod) && chargedTaskOf(pod)) || [])
+    .filter((task) => isReady(task) && workloads.get(task.jobKey ?? '')?.mobilityOf?.(task))
+    .sort((left, right) => load(left) - load(right))
+    .slice(0, MAX_CLAIM_READS);
+  return new Map(
+    await Promise.all(tasks.map(async ({ key, pod }) => [key, await read(pod)] as const)),
+  );
+}
+
+/**
+ * Returns a function that says how a task would move for `waiting`, or undefined if it may not move
+ * now. The workloads in `spared`, and those that are part of another move, keep their tasks.
+ */
+export function gatherMovers(
+  { world, workloads, clock }: Sources,
+  waiting: TaskGroup,
+  { claims, spared = [] }: { readonly claims: ClaimsByTask; readonly spared?: readonly string[] },
+): (task: TaskView) => Mover | undefined {
+  const busy = new Set([waiting.jobKey, ...spared]);
+  for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
+  const stoppable = new Map<string, boolean>();
+  const allows = (workload: Workload, { task, order }: Mover): boolean => {
+    if (order !== 'OneByOne') return order === 'StopFirst' || workload.pending.length === 0;
+    if (!stoppable.has(workload.key))
+      stoppable.set(workload.key, mayStopOne(world, workload, task));
+    return stoppable.get(workload.key) === true;
+  };
+  const read = (task: TaskView): Mover | undefined => {
+    const { jobKey = '' } = task;
+    const workload = busy.has(jobKey) || !isReady(task) ? undefined : workloads.get(jobKey);
+    if (workload === undefined || mustRest(workload, task, clock.nowMs())) return undefined;
+    const mover = moverOf(workload, task, claims);
+    return mover && allows(workload, mover) ? mover : undefined;
+  };
+  const known = memoize((task: TaskView) => ({ mover: read(task) }));
+  return (task) => known(task).mover;
+}
+
+/** A workload also rests while its status could not record the moves of one more search. */
+function mustRest(workload: Workload, task: TaskView, nowMs: number): boolean {
+  const recent = recentMovesOf(workload, nowMs);
+  return (
+    recent.length + MAX_MOVED > MAX_RECENT_MOVES ||
+    recent.some(({ pod, instance }) => pod === task.key || instance === task.instance)
+  );
+}
+
+function moverOf(workload: Workload, task: TaskView, claims: ClaimsByTask): Mover | undefined {
+  const mobility = workload.mobilityOf?.(task);
+  if (mobility === undefined) return undefined;
+  const group = withoutRevocable(mobility.group);
+  if (!hasClaims(task.pod)) return { ...mobility, task, group };
+  const own = claims.get(task.key);
+  if (own === undefined) return undefined;
+  return {
+    ...mobility,
+    ...(own.isExclusive &&
+      mobility.order === 'StartFirst' && { order: 'OneByOne', keepsNumber: true }),
+    task,
+    group: { ...group, constraints: [...group.constraints, ...own.constraints] },
+  };
+}

@@ -1,0 +1,242 @@
+import type { AgentId } from '../../../../../common/model/ids.ts';
+import type { TaskGroup, Tier } from '../../../../../common/model/job.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
+import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
+import { byUrgency } from '../../../placement/jobOrder.ts';
+import { hasVictims } from '../../../placement/preemption/rights.ts';
+import { quotaVeto } from '../../../placement/quotaChecks.ts';
+import { tryEach } from '../../../runtime/tryEach.ts';
+import { openMoves } from '../../records/moveRecords.ts';
+import type { TaskMove } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import type { Contender } from '../decideTurns.ts';
+import { splitGatherers } from '../gathering/splitGatherers.ts';
+import { type GatheredState, gatherPreemption } from '../gatherPreemption.ts';
+import type { Pass } from '../pass.ts';
+import { wantedOf, withoutPlace } from '../planRoom.ts';
+import { applyMoves } from './applyMoves.ts';
+import { decideMovePause } from './decideMovePause.ts';
+import {
+  decideMoves,
+  type Hindrance,
+  MAX_MOVE_VISITS,
+  MAX_MOVED,
+  type MoveDecision,
+  type MovePlan,
+  type MoveQuestion,
+} from './decideMoves.ts';
+import {
+  type ClaimReader,
+  type ClaimsByTask,
+  gatherMovedClaims,
+  gatherMovers,
+} from './gatherMovers.ts';
+import { reviewMoves } from './reviewMoves.ts';
+
+export interface MoveOptions {
+  /** How long an instance waits before tasks move for it, unless it may preempt earlier. */
+  readonly afterMs: number;
+  readonly readClaims: ClaimReader;
+}
+
+/** The time in which all tasks of a move must be stopped. It is short if a preemption may follow. */
+const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
+/** The time between two searches of a workload. Without a change, only a task's rest can end. */
+const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
+
+const NO_HELP = 'moving tasks would not help';
+const SENTENCES = {
+  fixed: `${NO_HELP}: the tasks in its way may not move now`,
+  budget:
+    'moving tasks is blocked: a PodDisruptionBudget or a refused eviction protects the tasks in its way',
+  tooMany: `${NO_HELP}: at most ${MAX_MOVED_PER_INSTANCE} tasks move for one instance, and ${MAX_MOVED} for a gang`,
+  noPlace: `${NO_HELP}: no other agent of their pool has room and quota for the tasks in its way`,
+  tooLong: 'the search for tasks to move has reached its limit, and found none',
+} as const satisfies Record<Hindrance, string>;
+
+interface Search {
+  readonly version: number;
+  readonly atMs: number;
+  readonly mayPreempt: boolean;
+  why?: string | undefined;
+}
+
+/** Returns the moves for `tasks` instances, if one more starts on each agent in `besides`. */
+type MoveProposer = (
+  group: TaskGroup,
+  besides: readonly AgentId[],
+  tasks: number,
+) => {
+  readonly plans: readonly MovePlan[];
+  readonly afterMs: number;
+  readonly why: string | undefined;
+};
+
+/**
+ * Makes room by moving tasks to other agents.
+ *
+ * 1. `begin` chooses the tasks and their new agents (`decideMoves`), and stores a record in the phase
+ *    Intended. The record holds the room of the waiting instance, and each new place.
+ * 2. A ServiceJob starts an extra instance in the new place.
+ * 3. `review` advances the record to Evicting once these are ready, or abandons it.
+ * 4. The preemption controller stops the old tasks (`stepMove`), and the waiting instance starts.
+ *
+ * Holds and extra instances follow from the record alone, so they end with it or with its workload.
+ */
+export class MovePasses {
+  readonly #tools: PlanTools;
+  readonly #options: MoveOptions;
+  /** The last search of each waiting workload. */
+  readonly #searches = new Map<string, Search>();
+  /** Maps the uid of each Pod in an open move to its workload, as of the last pass. */
+  #moving: ReadonlyMap<string, string> = new Map();
+
+  constructor(tools: PlanTools, options: MoveOptions) {
+    this.#tools = tools;
+    this.#options = options;
+  }
+
+  /** Returns why no task moves for a waiting workload. */
+  whyNot(key: string): string | undefined {
+    return this.#searches.get(key)?.why;
+  }
+
+  /** Returns the unfinished moves of a workload's own tasks. */
+  of(key: string): readonly TaskMove[] {
+    return openMoves(this.#tools.workloads).flatMap(({ move }) => (move.job === key ? move : []));
+  }
+
+  async review(pass: Pass): Promise<void> {
+    const waiters = new Set(openMoves(this.#tools.workloads).map(({ waiter }) => waiter));
+    await tryEach(waiters, (waiter) => reviewMoves(this.#tools, pass, waiter));
+  }
+
+  /** Searches for moves for the waiting workloads of a tier, before these may preempt. */
+  async begin(pass: Pass, tier: Tier, version: number): Promise<void> {
+    const due = this.#due(pass, tier, version);
+    const claims = lazy(() => gatherMovedClaims(this.#tools, this.#options.readClaims));
+    const maxVisits = pass.visits + MAX_MOVE_VISITS;
+    await tryEach(due, async (next) => {
+      if (pass.visits >= maxVisits) return;
+      if (pass.isSliceOver) await pass.yield();
+      const { group, sinceMs } = next.tasks[0];
+      const nowMs = this.#tools.clock.nowMs();
+      const mayPreempt = hasVictims(pass.state(), group, { times: { sinceMs, nowMs } }).now;
+      const before = this.whyNot(group.jobKey);
+      const search: Search = { version, atMs: nowMs, mayPreempt, why: before };
+      this.#searches.set(group.jobKey, search);
+      if (!mayPreempt && nowMs < sinceMs + this.#options.afterMs) return;
+      search.why = await this.#tryToMove(pass, next, search, await claims());
+      if (search.why !== before) this.#tools.workloads.get(group.jobKey)?.requestReport();
+    });
+  }
+
+  /** Ends a pass: wakes the workloads whose tasks have begun or ceased to move. */
+  finish(pass: Pass): void {
+    const { workloads } = this.#tools;
+    const moving = new Map(openMoves(workloads).map(({ move }) => [move.uid, move.job]));
+    for (const [uid, key] of [...this.#moving, ...moving])
+      if (moving.has(uid) !== this.#moving.has(uid)) workloads.get(key)?.requestReport();
+    this.#moving = moving;
+    const waiting = new Set(pass.contenders().map(({ tasks }) => tasks[0].group.jobKey));
+    for (const key of this.#searches.keys()) if (!waiting.has(key)) this.#searches.delete(key);
+  }
+
+  /** Returns a function that predicts moves, and changes nothing. */
+  async proposer(): Promise<MoveProposer> {
+    const tools = this.#tools;
+    const claims = await gatherMovedClaims(tools, this.#options.readClaims);
+    return (group, besides, tasks) => {
+      const imagined = { group, tasks: besides.length + tasks };
+      const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
+      const { forecast } = state;
+      for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
+        forecast.place(group, agent);
+      const { plans, hindrance } = this.#decide(state, group, {
+        groups: Array.from({ length: tasks }, () => group),
+        whole: group.gang && { ...group.gang, members: besides },
+        moverOf: gatherMovers(tools, group, { claims }),
+      });
+      const times = { sinceMs: tools.clock.nowMs(), nowMs: tools.clock.nowMs() };
+      const afterMs = hasVictims(state, group, { times }).now ? 0 : this.#options.afterMs;
+      return { plans, afterMs, why: hindrance && SENTENCES[hindrance] };
+    };
+  }
+
+  /** Returns the contenders that should search now. The one that has not for longest comes first. */
+  #due(pass: Pass, tier: Tier, version: number): readonly Contender[] {
+    const { clock, holds, scheduler } = this.#tools;
+    const nowMs = clock.nowMs();
+    const served = new Set(holds.requests().map(({ jobKey }) => jobKey));
+    const lastOf = ({ tasks }: Contender) => this.#searches.get(tasks[0].group.jobKey);
+    const isDue = (contender: Contender): boolean => {
+      const { group, sinceMs } = contender.tasks[0];
+      if (group.tier !== tier || contender.stopsNothing || served.has(group.jobKey)) return false;
+      if ((scheduler.rejectionOf(group.jobKey)?.retryAtMs ?? 0) > nowMs) return false;
+      const [last, fromMs] = [lastOf(contender), sinceMs + this.#options.afterMs];
+      if (last === undefined || (last.atMs < fromMs && fromMs <= nowMs)) return true;
+      // A workload that is still too young searches as soon as it may preempt.
+      if (nowMs < fromMs && !last.mayPreempt) return true;
+      return (
+        Math.abs(nowMs - last.atMs) >= RETRY_MS[last.version === version ? 'unchanged' : 'changed']
+      );
+    };
+    return pass
+      .contenders()
+      .filter(isDue)
+      .sort(
+        (a, b) =>
+          (lastOf(a)?.atMs ?? 0) - (lastOf(b)?.atMs ?? 0) || byUrgency(a.tasks[0], b.tasks[0]),
+      );
+  }
+
+  /** Returns the reason, if no move is made although other tasks are in the way. */
+  async #tryToMove(
+    pass: Pass,
+    next: Contender,
+    { mayPreempt, atMs: nowMs }: Search,
+    claims: ClaimsByTask,
+  ) {
+    const tools = this.#tools;
+    const { group } = next.tasks[0];
+    const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
+    const { why, spared } = decideMovePause(records, { nowMs, mayPreempt });
+    if (why !== undefined) return why;
+    const search = () => {
+      const state = pass.state();
+      const waiting = withoutPlace(pass.latest(next)?.tasks ?? [], state.gathered.of(group.jobKey));
+      const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
+      const tasks = waiting.slice(0, Math.max(0, count));
+      const moverOf = gatherMovers(tools, group, { claims, spared });
+      const groups = tasks.map((task) => task.group);
+      const decision = this.#decide(state, group, { groups, whole, moverOf });
+      return { ...decision, state, tasks, isWhole: whole !== undefined };
+    };
+    const { plans, hindrance } = search();
+    if (plans.length === 0) return hindrance && SENTENCES[hindrance];
+    // Other work may have run since the pass read the cluster.
+    pass.dropState();
+    pass.dropContenders();
+    const found = search();
+    if (found.plans.length === 0) return undefined;
+    pass.dropState();
+    pass.dropContenders();
+    const readyByMs = nowMs + PATIENCE_MS[mayPreempt ? 'beforePreemption' : 'usual'];
+    const refusal = await applyMoves(tools, found.state, { ...found, readyByMs });
+    return refusal && `moving tasks is blocked ${refusal}`;
+  }
+
+  #decide(
+    state: GatheredState,
+    group: TaskGroup,
+    question: Omit<MoveQuestion, 'closed'>,
+  ): MoveDecision {
+    const { gathered, forecast } = state;
+    const isAtLimit = quotaVeto(forecast.quota, group)?.limitOf !== undefined;
+    if (isAtLimit || group.tier === 'revocable') return { plans: [] };
+    const others = gathered.gatherers.filter(({ workload }) => workload.key !== group.jobKey);
+    const closed = new Set(others.flatMap(({ open }) => open.map(({ hold }) => hold.agent)));
+    const { kept } = splitGatherers(this.#tools, state, group);
+    return gathered.beside(kept, () => decideMoves(state, { ...question, closed }));
+  }
+}

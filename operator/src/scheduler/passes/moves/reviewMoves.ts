@@ -1,0 +1,166 @@
+import { parseTime } from '../../../../../common/model/timestamps.ts';
+import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
+import { holdKey } from '../../../capacity/hold.ts';
+import { timeOf } from '../../../tasks/podTimes.ts';
+import { isLeaving } from '../../../tasks/taskView.ts';
+import { evictionRefusal } from '../../../tasks/taskWrites.ts';
+import { newTaskOf, oldTaskOf } from '../../records/moveRecords.ts';
+import {
+  abandon,
+  liveVictims,
+  openPreemptions,
+  saveChanges,
+} from '../../records/preemptionRecords.ts';
+import type { Preemption, TaskMove, Workload } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import type { Pass } from '../pass.ts';
+import { REPLACEMENT_FAILED } from './decideMovePause.ts';
+import { hasSpare, isReady, mayStopOne, recentMovesOf } from './gatherMovers.ts';
+
+/** An extra instance must have been ready for this long, so that a crash at its start is seen. */
+const STEADY_MS = 10_000;
+
+interface Failure {
+  readonly why: string;
+  readonly reason?: string;
+}
+
+/**
+ * Abandons a workload's moves if they have failed, and lets their tasks be stopped once everything is
+ * prepared. The moves for a gang take each of these steps together.
+ */
+export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload): Promise<void> {
+  const open = openPreemptions(tools.workloads, waiter.key).filter(({ moves }) => moves);
+  for (const records of waiter.gang ? [open] : open.map((record) => [record])) {
+    const failure = records
+      .flatMap((record) => record.moves?.map((move) => whyFailed(tools, record, move)))
+      .find(Boolean);
+    const intended = records.filter(({ phase }) => phase === 'Intended');
+    if (failure === undefined) for (const record of intended) await announce(tools, waiter, record);
+    const cause = failure ?? (await maybeCommit(tools, pass, waiter, intended));
+    if (cause === undefined) continue;
+    await abandon(tools, waiter.key, new Map(records.map(({ instance }) => [instance, cause])));
+    pass.dropState();
+  }
+}
+
+function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
+  const { world, workloads, scheduler, clock } = tools;
+  const [old, next] = [oldTaskOf(world, move), newTaskOf(world, move)];
+  if (old === undefined || isLeaving(old)) return undefined;
+  const because = (cause: string) => `gets no room on ${record.agent}, because ${cause}`;
+  const failed = (how: string) => ({
+    why: because(`the replacement of ${move.pod} ${how}`),
+    reason: REPLACEMENT_FAILED,
+  });
+  if (scheduler.rejectionOf(move.job) !== undefined) return failed('is refused by the API server');
+  const workload = workloads.get(move.job);
+  if (workload && workload.isPendingKnown !== false && !workload.mobilityOf?.(old))
+    return { why: because(`${move.pod} may no longer move`) };
+  if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
+  if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
+  return move.order === 'StartFirst' && !isReady(next)
+    ? failed(`was not ready by ${record.readyBy}`)
+    : {
+        why: because(`${move.pod} could not be stopped safely by ${record.readyBy}`),
+        reason: REPLACEMENT_FAILED,
+      };
+}
+
+/** Records a move on the workloads whose tasks move. */
+async function announce(
+  { workloads, recorder, clock }: PlanTools,
+  waiter: Workload,
+  { id, moves = [], startedAt: at, instance: waiting }: Preemption,
+): Promise<void> {
+  for (const [key, own] of Map.groupBy(moves, ({ job }) => job)) {
+    const workload = workloads.get(key);
+    const recent = workload ? recentMovesOf(workload, clock.nowMs()) : [];
+    if (!workload || recent.some((entry) => entry.id === id && entry.at === at)) continue;
+    const added = own.map(({ pod, from, to, instance }) => ({
+      id,
+      pod,
+      by: waiter.key,
+      from,
+      to,
+      instance,
+      at,
+    }));
+    await workload.saveRecords({ moves: [...recent, ...added].slice(-MAX_RECENT_MOVES) });
+    for (const { pod, from, to } of own) {
+      const note = `${pod} is about to move from ${from} to ${to}, to make room for ${waiter.titleOf?.(waiting) ?? waiter.key}`;
+      recorder.event(workloads.get(key)?.object ?? workload.object, 'Normal', 'TaskMoving', note);
+    }
+  }
+}
+
+/** Advances the records to Evicting, if the tasks may stop and the waiting ones would then start. */
+async function maybeCommit(
+  tools: PlanTools,
+  pass: Pass,
+  waiter: Workload,
+  records: readonly Preemption[],
+): Promise<Failure | undefined> {
+  const { world, kube, scheduler } = tools;
+  const tasks = records.flatMap(
+    ({ instance }) => waiter.pending.find(({ task }) => task.instance === instance)?.task ?? [],
+  );
+  if (tasks.length === 0 || tasks.length < records.length) return undefined;
+  if (!records.every((record) => record.moves?.every((move) => isPrepared(tools, record, move))))
+    return undefined;
+  if ((await scheduler.admittedCount(waiter, tasks, 0)) < tasks.length)
+    return scheduler.rejectionOf(waiter.key) && { why: 'would be refused by the API server' };
+  for (const task of records.flatMap((record) => liveVictims(world, record))) {
+    const refusal = await evictionRefusal(kube, task);
+    if (refusal !== undefined)
+      return { why: `gets no room, because ${task.key} cannot be evicted: ${refusal}` };
+  }
+  pass.dropState();
+  if (hasAllHolds(pass, waiter, records))
+    await saveChanges(
+      tools,
+      waiter.key,
+      records.map((record) => ({ ...record, phase: 'Evicting' })),
+    );
+  return undefined;
+}
+
+function isPrepared(tools: PlanTools, { startedAt }: Preemption, move: TaskMove): boolean {
+  const old = oldTaskOf(tools.world, move);
+  if (old === undefined || isLeaving(old)) return true;
+  if (!maySafelyStop(tools, move)) return false;
+  if (move.order !== 'StartFirst') return true;
+  // The clock of the new task's node may be behind.
+  const sinceMs = Math.max(newTaskOf(tools.world, move)?.readySinceMs ?? 0, parseTime(startedAt));
+  return tools.clock.nowMs() - sinceMs >= STEADY_MS;
+}
+
+/** True if the task's workload stays as available as the order of the move promises. */
+export function maySafelyStop({ world, workloads }: PlanTools, move: TaskMove): boolean {
+  const [old, workload] = [oldTaskOf(world, move), workloads.get(move.job)];
+  if (old === undefined || workload?.mobilityOf?.(old) === undefined) return false;
+  switch (move.order) {
+    case 'StartFirst':
+      return isReady(newTaskOf(world, move)) && hasSpare(world, workload, old);
+    case 'OneByOne':
+      return mayStopOne(world, workload, old);
+    case 'StopFirst':
+      return true;
+  }
+}
+
+/** True if the waiting instances, the rest of their gang and the moved tasks can use their room. */
+function hasAllHolds(pass: Pass, waiter: Workload, records: readonly Preemption[]): boolean {
+  const { verdicts, gathered, forecast } = pass.state();
+  const own = verdicts.filter(({ target }) => (target.movesFor ?? target).jobKey === waiter.key);
+  const held = new Set(own.flatMap(({ target }) => (target.movesFor ? [] : holdKey(target))));
+  const members = held.size + forecast.stayingOf(waiter.uid).length;
+  const isGangShort =
+    waiter.gang !== undefined &&
+    (members < waiter.gang.minCount || Boolean(gathered.of(waiter.key)?.open.length));
+  return (
+    !isGangShort &&
+    own.every(({ whyBroken }) => whyBroken === undefined) &&
+    records.every(({ instance }) => held.has(holdKey({ jobKey: waiter.key, instance })))
+  );
+}

@@ -1,0 +1,111 @@
+import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
+import { isLeaving, type TaskView } from '../../../tasks/taskView.ts';
+import { killTask } from '../../../tasks/taskWrites.ts';
+import { decideStep, finished } from '../../records/decideStep.ts';
+import { newTaskOf, type OpenMove, oldTaskOf } from '../../records/moveRecords.ts';
+import { isOpen, liveVictims } from '../../records/preemptionRecords.ts';
+import type { Preemption, TaskMove, Workload } from '../../workload.ts';
+import type { PlanTools } from '../applyPlans.ts';
+import { isReady } from './gatherMovers.ts';
+import { maySafelyStop } from './reviewMoves.ts';
+
+/** How long the new place stays held for a replacement after all moved tasks have ended. */
+const REPLACEMENT_MS = 60_000;
+
+type Tools = PlanTools & {
+  readonly protectHolds?: (agent: string) => Promise<void>;
+  readonly moves?: object | undefined;
+};
+
+/**
+ * Takes the next step of a move, and returns its record if that has changed. The steps are those of a preemption,
+ * except that only `reviewMoves` ends the phase Intended.
+ */
+export async function stepMove(
+  tools: Tools,
+  waiter: Workload,
+  record: Preemption,
+  placedOn: string | undefined,
+): Promise<readonly Preemption[]> {
+  const next = tools.moves
+    ? await advance(tools, waiter, record, placedOn)
+    : finished(
+        record,
+        'Abandoned',
+        'gets no room by a move, because moves are off',
+        tools.clock.nowMs(),
+      );
+  // To store an unchanged record could undo a step that a pass has taken meanwhile.
+  return next.phase === record.phase ? [] : [next];
+}
+
+async function advance(
+  tools: Tools,
+  waiter: Workload,
+  record: Preemption,
+  placedOn: string | undefined,
+): Promise<Preemption> {
+  const { world, clock } = tools;
+  const { moves = [], phase } = record;
+  const nowMs = clock.nowMs();
+  const victims = liveVictims(world, record);
+  if (placedOn !== undefined && phase === 'Intended')
+    return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
+  const isNeeded = waiter.needs(record.instance);
+  const { next } = decideStep(record, { nowMs, placedOn, isNeeded, victims, isDue: () => false });
+  if (phase === 'Intended') return isOpen(next) ? record : next;
+  const held: Preemption =
+    phase === 'Held' ? record : { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) };
+  const isUnreplaced = (move: TaskMove): boolean =>
+    move.order !== 'StartFirst' &&
+    oldTaskOf(world, move)?.deleting !== false &&
+    newTaskOf(world, move) === undefined;
+  // The record holds the new places, so it stays open for them even if its instance needs it no more.
+  const kept = victims.length === 0 ? held : record;
+  const awaitsReplacement =
+    moves.some(isUnreplaced) && nowMs < parseTime(kept.graceDeadline) + REPLACEMENT_MS;
+  if (next.phase === 'Held' || (!isOpen(next) && awaitsReplacement)) return kept;
+  for (const move of isOpen(next) ? moves : []) {
+    const old = oldTaskOf(world, move);
+    if (old && !isLeaving(old) && hasTurn(tools, waiter, move) && maySafelyStop(tools, move))
+      await stopTask(tools, { waiter, record, move }, old);
+  }
+  return next;
+}
+
+/** Of the tasks that stop one by one, each waits until the one before it has a ready replacement. */
+function hasTurn({ world }: Tools, { records }: Workload, move: TaskMove): boolean {
+  if (move.order !== 'OneByOne') return true;
+  const first = records.preemptions
+    .flatMap((record) => (isOpen(record) && record.moves) || [])
+    .find((other) => other.job === move.job && !isReady(newTaskOf(world, other)));
+  return first?.uid === move.uid;
+}
+
+/** Evicts a task as a drain does, so every budget applies. A refused eviction is tried again. */
+async function stopTask(tools: Tools, { waiter, record, move }: OpenMove, task: TaskView) {
+  const { kube, clock, workloads, recorder, protectHolds } = tools;
+  const workload = workloads.get(move.job);
+  const to = newTaskOf(tools.world, move)?.agent ?? move.to;
+  const why = `moved to ${to} to make room for ${waiter.titleOf?.(record.instance) ?? waiter.key} (record ${record.id})`;
+  const [object, subject] = task.pod.guest
+    ? [task.pod, `Pod ${task.pod.metadata.name}`]
+    : [workload?.object, `instance ${task.instance}`];
+  for (const agent of [record.agent, move.to]) await protectHolds?.(agent);
+  const outcome = await killTask(kube, task, {
+    intent: 'drain',
+    why,
+    nowMs: clock.nowMs(),
+    leavesFirst: workload?.mobilityOf?.(task)?.leavesFirst === true,
+    onAllowed: () =>
+      object &&
+      recorder.event(object, 'Normal', 'TaskMoved', `${subject} on ${task.agent} is ${why}`),
+  });
+  if (outcome.kind === 'blocked')
+    recorder.event(
+      waiter.object,
+      'Warning',
+      'MoveBlocked',
+      `${task.key} cannot be evicted now: ${outcome.message}`,
+    );
+}

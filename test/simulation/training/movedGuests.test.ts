@@ -1,0 +1,129 @@
+import { expect, test } from '@jest/globals';
+import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../common/schema/kubeKinds.ts';
+import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
+import type { GuestPlan } from '../guests/guestPlan.ts';
+import type { OwnerOptions, PodOwner } from '../guests/podOwner.ts';
+import {
+  breakNewPods,
+  heldRoom,
+  recordsOf,
+  startWithMoves,
+  uidsOf,
+  untilRuns,
+  watchFewest,
+} from './moveFixtures.ts';
+
+interface Scene {
+  readonly name?: string;
+  readonly Owner?: new (options: OwnerOptions) => PodOwner;
+  readonly replicas?: number;
+  readonly plan?: GuestPlan;
+  readonly isCounted?: true;
+  /** The nodes that can mount the claim `data`. */
+  readonly volumeOn?: readonly string[];
+}
+
+const MOVABLE = { annotations: { 'mezzo.dev/movable': 'true' } };
+const GANG = { labels: { 'mezzo.dev/gang-size': '2' } };
+const CLAIM = {
+  podSpec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+};
+
+/** The guests run on the only node that is large enough for `big`. */
+async function inTheWay({ Owner = Deployment, replicas = 2, plan, isCounted, volumeOn }: Scene) {
+  const world = await startWithMoves([4]);
+  if (isCounted) world.namespace('web', 'web', 'counted');
+  if (volumeOn) {
+    const accessModes = [replicas === 1 ? 'ReadWriteOnce' : 'ReadWriteMany'];
+    const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: volumeOn }];
+    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+    const volume = { metadata: { name: 'disk' }, spec: { accessModes, nodeAffinity } };
+    const claim = {
+      metadata: { namespace: 'web', name: 'data' },
+      spec: { accessModes, volumeName: 'disk' },
+      status: { phase: 'Bound' },
+    };
+    world.api.create(PERSISTENT_VOLUMES, volume);
+    world.api.create(PERSISTENT_VOLUME_CLAIMS, claim);
+  }
+  const owner = world.run(Owner, 'web/web', replicas, plan);
+  await world.until(() => owner.running.length === replicas, 30);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+  world.quota('web', { limits: { cpus: replicas } });
+  world.service('big', 'batch', 1, { cpus: 4 });
+  return { world, owner, before: uidsOf(world.api, 'web'), fewest: watchFewest(world.api, 'web') };
+}
+
+test.each<Scene>([
+  { name: 'a Deployment' },
+  { name: 'a production Deployment', plan: { tier: 'production' } },
+  { name: 'a StatefulSet', Owner: StatefulSet },
+  { name: 'a movable gang', Owner: BatchJob, plan: { ...GANG, ...MOVABLE } },
+  {
+    name: 'a movable Job with a claim',
+    Owner: BatchJob,
+    replicas: 1,
+    plan: { ...CLAIM, ...MOVABLE },
+    volumeOn: ['node-1', 'node-2'],
+  },
+])('$name at its limit moves one Pod at a time, into held room', async (scene) => {
+  const { world, owner, before, fewest } = await inTheWay(scene);
+  await world.until(() => recordsOf(world).length > 0, 20);
+  world.service('rival', 'batch', 4);
+  await untilRuns(world, 'big');
+  await world.pass(20);
+  expect(owner.running.map(({ spec }) => spec.nodeName)).toEqual(before.map(() => 'node-2'));
+  expect([fewest(), recordsOf(world), heldRoom(world)]).toEqual([
+    before.length - 1,
+    ['Move Completed'],
+    [],
+  ]);
+});
+
+test.each<Scene>([
+  { name: 'the only replica', replicas: 1, plan: MOVABLE },
+  { name: 'a Pod that is only counted', isCounted: true, plan: MOVABLE },
+  { name: 'a Pod that is not movable', plan: { labels: { 'mezzo.dev/movable': 'false' } } },
+  { name: 'a Job', Owner: BatchJob },
+  { name: 'a gang', plan: GANG },
+  { name: 'a Pod with a claim', plan: CLAIM, volumeOn: ['node-1', 'node-2'] },
+  {
+    name: 'a movable Pod with a local volume',
+    plan: { ...CLAIM, ...MOVABLE },
+    volumeOn: ['node-1'],
+  },
+])('$name stays', async (scene) => {
+  const { world, before } = await inTheWay(scene);
+  await world.pass(25);
+  expect(uidsOf(world.api, 'web')).toEqual(before);
+  expect(world.serviceStatus('big').pending?.summary).toContain('moving tasks would not help');
+});
+
+test('the second Pod stays if the replacement of the first does not start', async () => {
+  const { world, fewest } = await inTheWay({});
+  breakNewPods(world, 'web');
+  await world.pass(620);
+  expect([fewest(), recordsOf(world), heldRoom(world)]).toEqual([1, ['Move Abandoned'], []]);
+});
+
+test('the new place stays held if the waiting job is scaled to 0 after the eviction', async () => {
+  const { world, owner, fewest } = await inTheWay({ plan: { stopSeconds: 10 } });
+  await world.until(() => fewest() === 1, 20);
+  world.apply({ kind: 'edit', of: 'service', name: 'big', spec: { instances: 0 } });
+  await world.pass(5);
+  expect(heldRoom(world).map(({ agent }) => agent)).toContain('node-2');
+  await world.pass(25);
+  expect(owner.running.map(({ spec }) => spec.nodeName ?? '').sort()).toEqual(['node-1', 'node-2']);
+  expect([recordsOf(world), heldRoom(world)]).toEqual([['Move Abandoned'], []]);
+});
+
+test('tasks move for a gang of guests of two sizes', async () => {
+  const world = await startWithMoves();
+  await world.deploy('web/web', 3);
+  const fewest = watchFewest(world.api, 'web');
+  const labels = { 'mezzo.dev/gang': 'train', 'mezzo.dev/gang-size': '3' };
+  const head = world.run(BatchJob, 'batch/head', 1, { labels });
+  const workers = world.run(BatchJob, 'batch/workers', 2, { labels, cpus: 4 });
+  await world.until(() => head.running.length + workers.running.length === 3, 120);
+  expect(fewest()).toBe(2);
+});

@@ -1,0 +1,282 @@
+import { describe, expect, test } from '@jest/globals';
+import { describeAnswer } from '../../../common/model/whatIfText.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import type { GuestWorld } from '../guests/guestWorld.ts';
+import { NAMESPACE } from '../jobs.ts';
+import type { Change, JobPlan } from '../untidy/changes.ts';
+import {
+  ALLOWS_EXTRA,
+  breakNewPods,
+  heldRoom,
+  livePods,
+  recordsOf,
+  startWithMoves,
+  uidsOf,
+  untilRuns,
+  watchFewest,
+} from './moveFixtures.ts';
+
+const jobOf = ({ api }: GuestWorld, name: string) =>
+  api.get(SERVICE_JOBS, { namespace: NAMESPACE, name }) as ServiceJobObject;
+const whyOf = (world: GuestWorld, name = 'big') => world.serviceStatus(name).pending?.summary;
+const edit = (name: string, spec: object): Change => ({ kind: 'edit', of: 'service', name, spec });
+
+/** Three nodes of 4 CPUs each run one instance of `web`. */
+async function fragmented(plan: Partial<JobPlan> = {}, move = true) {
+  const world = await startWithMoves([4, 4, 4], move);
+  world.service('web', 'web', 3, { ...plan, spec: { ...ALLOWS_EXTRA, ...plan.spec } });
+  await untilRuns(world, 'web', 3);
+  await world.pass(15);
+  const submit = (more: Partial<JobPlan> = {}) =>
+    world.service('big', 'batch', 1, { cpus: 4, ...more });
+  const untilExtra = () => world.until(() => livePods(world.api, 'web').length > 3, 30);
+  return {
+    world,
+    submit,
+    untilExtra,
+    before: uidsOf(world.api, 'web'),
+    fewest: watchFewest(world.api, 'web'),
+  };
+}
+
+test.each(['production', 'preemptible'] as const)(
+  'a %s service moves one instance and stays complete',
+  async (tier) => {
+    const { world, submit, untilExtra, before, fewest } = await fragmented({
+      tier,
+      minAvailable: 3,
+    });
+    submit();
+    await untilExtra();
+    await world.pass(6);
+    expect(whyOf(world)).toContain('1 task is being moved to make room on node-1');
+    expect(JSON.stringify(world.serviceStatus('web').conditions)).toContain('1 extra for a move');
+    await untilRuns(world, 'big');
+    await world.pass(5);
+    const kept = uidsOf(world.api, 'web').map((uid) => before.includes(uid));
+    expect([fewest(), kept.length, kept.filter(Boolean).length]).toEqual([3, 3, 2]);
+    // A release without moves would evict the victims of the record.
+    expect(world.serviceStatus('big').preemptions).toMatchObject([
+      { rule: 'Move', phase: 'Completed', victims: [] },
+    ]);
+    const { moves, preempted, recentFailures } = world.serviceStatus('web');
+    expect([moves, preempted, recentFailures]).toMatchObject([
+      [{ from: 'node-1' }],
+      undefined,
+      undefined,
+    ]);
+    expect(world.events(jobOf(world, 'big'))).toMatch(/MoveStarted.*MoveCompleted/s);
+    expect(world.events(jobOf(world, 'web'))).toMatch(/TaskMoving.*TaskMoved/s);
+    expect(heldRoom(world)).toEqual([]);
+  },
+);
+
+test('a gang gets two nodes by two moves', async () => {
+  const { world, submit, fewest } = await fragmented();
+  submit({ instances: 2, spec: { gang: { minCount: 2 } } });
+  await untilRuns(world, 'big', 2);
+  expect([fewest(), world.serviceStatus('web').moves?.length]).toEqual([3, 2]);
+});
+
+const limit = (role: string): Change => ({
+  kind: 'create',
+  of: 'quota',
+  name: role,
+  spec: { role, limits: { cpus: 3 } },
+});
+const BUDGET: Change = {
+  kind: 'create',
+  of: 'budget',
+  name: 'web',
+  spec: { maxUnavailable: 0, selector: { matchLabels: { app: 'web' } } },
+};
+const POOLS: Change = {
+  kind: 'create',
+  of: 'pool',
+  name: 'host',
+  spec: { byLabel: 'kubernetes.io/hostname' },
+};
+
+test.each<{
+  name: string;
+  web?: Partial<JobPlan>;
+  big?: Partial<JobPlan>;
+  change?: Change;
+  move?: boolean;
+  why: RegExp;
+}>([
+  { name: 'moves are off', move: false, why: /^(?!.*moving)/ },
+  { name: 'no other node has room', web: { cpus: 3 }, why: /no other agent/ },
+  { name: 'the instances need the same port', web: { hostPort: 80 }, why: /no other agent/ },
+  { name: 'the extra instance has no quota', change: limit('web'), why: /no other agent/ },
+  { name: 'the other nodes are in other pools', change: POOLS, why: /no other agent/ },
+  { name: 'the waiting job has no quota', change: limit('batch'), why: /^(?!.*moving)/ },
+  { name: 'a budget forbids it', change: BUDGET, why: /blocked: a PodDisruptionBudget/ },
+  { name: 'the service is not movable', web: { spec: { movable: false } }, why: /may not move/ },
+  {
+    name: 'the service allows no extra instance',
+    web: { spec: { strictNumbers: true, movable: true } },
+    why: /may not move/,
+  },
+  {
+    name: 'a stop would break sla.minAvailable',
+    web: { minAvailable: 3, spec: { gang: { minCount: 3 }, movable: true } },
+    why: /may not move/,
+  },
+  {
+    name: 'only a part of a gang would get room',
+    big: { instances: 3, spec: { gang: { minCount: 3 } } },
+    why: /the gang waits/,
+  },
+])('nothing moves if $name', async ({ web, big, change, move, why }) => {
+  const { world, submit, before } = await fragmented(web, move);
+  if (change) world.apply(change);
+  submit(big);
+  await world.pass(25);
+  expect([uidsOf(world.api, 'web'), recordsOf(world)]).toEqual([before, []]);
+  expect(whyOf(world) ?? '').toMatch(why);
+});
+
+test('a member of a movable gang stops first, and the others stay', async () => {
+  const { world, submit, fewest } = await fragmented({
+    spec: { gang: { minCount: 3 }, movable: true },
+  });
+  submit();
+  await untilRuns(world, 'big');
+  await untilRuns(world, 'web', 3);
+  expect([fewest(), world.serviceStatus('web').numbers]).toEqual([2, '0-2']);
+});
+
+test('a batch task moves once it is movable, and not again within an hour', async () => {
+  const world = await startWithMoves([4]);
+  world.service('work', 'web', 1, { isAdhoc: true, spec: { maxRetries: 0 } });
+  await untilRuns(world, 'work');
+  world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+  world.service('big', 'batch', 1, { cpus: 4 });
+  await world.pass(20);
+  expect(whyOf(world)).toContain('may not move');
+  world.apply({ kind: 'edit', of: 'adhoc', name: 'work', spec: { movable: true } });
+  await untilRuns(world, 'big');
+  await untilRuns(world, 'work');
+  world.apply({ kind: 'node', name: 'node-3', cpus: 1 });
+  await world.pass(3_500);
+  world.service('next', 'batch', 1, { cpus: 2 });
+  await world.pass(20);
+  expect(whyOf(world, 'next')).toContain('may not move');
+  await untilRuns(world, 'next', 1, 400);
+});
+
+describe('a production task', () => {
+  test('moves a task instead of preempting it', async () => {
+    const { world, submit, fewest } = await fragmented();
+    submit({ tier: 'production' });
+    await untilRuns(world, 'big');
+    await world.pass(2);
+    expect([fewest(), recordsOf(world)]).toEqual([3, ['Move Completed']]);
+  });
+
+  test('preempts after two minutes if the extra instance is not ready', async () => {
+    const { world, submit } = await fragmented();
+    breakNewPods(world, 'web');
+    submit({ tier: 'production' });
+    await untilRuns(world, 'big', 1, 170);
+    await world.pass(2);
+    expect(recordsOf(world)).toEqual(['Move Abandoned', 'TierAboveVictims Completed']);
+  });
+
+  test('takes the room that a move holds for a lower tier', async () => {
+    const { world, submit, untilExtra } = await fragmented();
+    breakNewPods(world, 'web');
+    submit();
+    await untilExtra();
+    world.service('urgent', 'batch', 1, {
+      tier: 'production',
+      cpus: 3,
+      nodeSelector: { 'kubernetes.io/hostname': 'node-1' },
+    });
+    await untilRuns(world, 'urgent', 1, 10);
+    expect(recordsOf(world)).toEqual(['Move Abandoned']);
+  });
+});
+
+test('a move is abandoned if the extra instance never becomes ready', async () => {
+  const { world, submit, before } = await fragmented();
+  breakNewPods(world, 'web');
+  submit();
+  await world.pass(750);
+  expect(world.serviceStatus('big').preemptions).toMatchObject([{ reason: 'ReplacementFailed' }]);
+  expect([uidsOf(world.api, 'web'), heldRoom(world)]).toEqual([before, []]);
+});
+
+test.each<{ name: string; change: Change; instances?: number; keepsAll?: true }>([
+  {
+    name: 'the waiting job is deleted',
+    change: { kind: 'delete', of: 'service', name: 'big' },
+    keepsAll: true,
+  },
+  { name: 'a node joins', change: { kind: 'node', name: 'node-4', cpus: 4 }, keepsAll: true },
+  {
+    name: 'the node is cordoned',
+    change: { kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable: true } },
+  },
+  { name: 'the service is restarted', change: { kind: 'restart', name: 'web' } },
+  { name: 'the service grows', change: edit('web', { instances: 5 }), instances: 5 },
+  { name: 'the service shrinks', change: edit('web', { instances: 1 }), instances: 1 },
+])(
+  'no extra instance or hold remains if $name during a move',
+  async ({ change, instances = 3, keepsAll }) => {
+    const { world, submit, untilExtra, before, fewest } = await fragmented();
+    submit();
+    await untilExtra();
+    await world.pass(4);
+    world.apply(change);
+    await world.pass(150);
+    const after = uidsOf(world.api, 'web');
+    expect([after.length, fewest(), heldRoom(world)]).toEqual([
+      instances,
+      Math.min(3, instances),
+      [],
+    ]);
+    if (keepsAll) expect(after).toEqual(before);
+  },
+);
+
+test.each([
+  '"phase":"Intended"',
+  '"numbers":"0-3"',
+  '"phase":"Evicting"',
+  '"mezzo.dev/intent":"drain"',
+])('a new leader finishes a move after the write of %s', async (text) => {
+  const { world, submit, fewest } = await fragmented();
+  const { clock } = world.leader;
+  world.api.onCommit(({ change }) => {
+    if (JSON.stringify(change.object).includes(text)) clock.kill();
+  });
+  submit();
+  await world.until(() => clock.state === 'killed', 90);
+  world.startOperator();
+  await world.pass(90);
+  expect([recordsOf(world), livePods(world.api, 'web').length, fewest(), heldRoom(world)]).toEqual([
+    ['Move Completed'],
+    3,
+    3,
+    [],
+  ]);
+});
+
+test('what-if predicts the move that the job then causes', async () => {
+  const { world, submit } = await fragmented();
+  submit({ instances: 0 });
+  const stored = jobOf(world, 'big');
+  const job = { ...stored, spec: { ...stored.spec, instances: 1 } };
+  const [answer] = await Promise.all([
+    world.leader.operator.whatIf({ kind: 'ServiceJob', job, mayReadClaims: true }),
+    world.pass(1),
+  ]);
+  world.apply(edit('big', { instances: 1 }));
+  await untilRuns(world, 'big');
+  const { pod, from, to } = world.serviceStatus('web').moves?.[0] ?? {};
+  expect(describeAnswer('big', answer)).toContain(
+    `to fit 1 instance, after a wait of 5 s: these tasks would move: ${pod} from ${from} to ${to}`,
+  );
+});
