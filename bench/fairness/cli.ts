@@ -4,6 +4,7 @@ import { COUNT, report, runBenchmark } from '../harness.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
 import { GANG_ROWS } from './gangRows.ts';
 import { MOVE_ROWS } from './moveRows.ts';
+import { OWNER_ROWS } from './ownerRows.ts';
 import { PACKING_ROWS } from './packingRows.ts';
 import { POOL_ROWS } from './poolRows.ts';
 import { PREEMPTION_ROWS } from './preemptionRows.ts';
@@ -18,6 +19,7 @@ const ROWS = [
   ...QUEUE_ROWS,
   ...PACKING_ROWS,
   ...GANG_ROWS,
+  ...OWNER_ROWS,
   ...DEVICE_ROWS,
   ...POOL_ROWS,
 ].toSorted((left, right) => left.row - right.row);

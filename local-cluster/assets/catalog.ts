@@ -225,6 +225,14 @@ const karpenter: Unit = {
   build: go('karpenter', { karpenter: 'sigs.k8s.io/karpenter/kwok' }),
 };
 
+/** Only the drill `training` uses these controllers, which are released only as images. */
+const trainingController = (name: string, version: string, main: string): Unit => ({
+  name,
+  version,
+  files: [name],
+  build: { ...go(name, { [name]: main }), inlines: false },
+});
+
 const kubeconform: Unit = {
   name: 'kubeconform',
   version: KUBECONFORM,
@@ -318,6 +326,10 @@ const UNITS = [
   kwok,
   kueue,
   karpenter,
+  trainingController('jobset', '0.12.0', 'sigs.k8s.io/jobset'),
+  trainingController('lws', '0.10.0', 'sigs.k8s.io/lws/cmd'),
+  trainingController('kuberay', '1.5.0', 'github.com/ray-project/kuberay/ray-operator'),
+  trainingController('mpi-operator', '0.8.2', 'github.com/kubeflow/mpi-operator/cmd/mpi-operator'),
   helm('helm', HELM),
   helm('helm3', HELM3),
   kubeconform,
@@ -348,6 +360,10 @@ export const ASSETS = {
   kwok: ['kwok', 'kwok'],
   kueue: ['kueue', 'kueue'],
   karpenter: ['karpenter', 'karpenter'],
+  jobset: ['jobset', 'jobset'],
+  lws: ['lws', 'lws'],
+  kuberay: ['kuberay', 'kuberay'],
+  'mpi-operator': ['mpi-operator', 'mpi-operator'],
   helm: ['helm', 'helm'],
   helm3: ['helm3', 'helm'],
   kubeconform: ['kubeconform', 'kubeconform'],
@@ -373,7 +389,14 @@ export type AssetName = keyof typeof ASSETS;
 export const ASSET_NAMES = Object.keys(ASSETS) as readonly AssetName[];
 
 /** Each takes minutes to build, and no test uses it. */
-const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set(['kueue', 'karpenter']);
+const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set([
+  'kueue',
+  'karpenter',
+  'jobset',
+  'lws',
+  'kuberay',
+  'mpi-operator',
+]);
 
 /** The assets that the tests use. */
 export const TEST_ASSETS = ASSET_NAMES.filter((name) => !FOR_BENCHMARKS_AND_DRILLS.has(name));

@@ -24,6 +24,7 @@ import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
 import { CASSANDRA, KAFKA } from './stores/stores.ts';
 import { isWorker, supervise } from './supervise.ts';
+import { training } from './training/training.ts';
 import { unchanged } from './unchanged/unchanged.ts';
 import { waste } from './waste.ts';
 import { webhook } from './webhook.ts';
@@ -52,6 +53,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   soak,
   spark,
   stage,
+  training,
   unchanged,
   waste,
   webhook,

@@ -112,6 +112,10 @@ describe('the steps of npm test', () => {
     expect(ASSET_NAMES.filter((name) => !lists.flat().includes(name))).toEqual([
       'kueue',
       'karpenter',
+      'jobset',
+      'lws',
+      'kuberay',
+      'mpi-operator',
     ]);
   });
 

@@ -1,0 +1,161 @@
+import { expect, test } from '@jest/globals';
+import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
+import { NAMESPACES, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
+import { jobSet, objectOf } from '../../support/trainingManifests.ts';
+import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
+import { GuestWorld } from '../guests/guestWorld.ts';
+import type { PodOwner } from '../guests/podOwner.ts';
+import {
+  inKueueGroup,
+  installOwnerCrds,
+  JobSet,
+  LeaderWorkerSet,
+  RayCluster,
+} from './gangOwners.ts';
+
+async function start(nodes: readonly number[], gangsOf: readonly string[] = GANG_OWNER_KINDS) {
+  const world = await GuestWorld.start({ nodes, config: { gangsOf } });
+  installOwnerCrds(world.api);
+  return world;
+}
+
+const running = (...owners: readonly PodOwner[]) => owners.map((owner) => owner.running.length);
+
+test.each([
+  { gangsOf: ['JobSet'], runs: 0 },
+  { gangsOf: ['MPIJob'], runs: 3 },
+])(
+  'with gangs of $gangsOf, $runs Pods of a JobSet that does not fit start',
+  async ({ gangsOf, runs }) => {
+    const world = await start([3], gangsOf);
+    const set = world.run(JobSet, 'batch/a', 4);
+    await world.pass(10);
+    expect(running(set)).toEqual([runs]);
+  },
+);
+
+test("Kueue's groups start whole, and Mezzo's own size wins over Kueue's and the owner's", async () => {
+  const world = await start([3, 3]);
+  const groups = ['web', 'batch'].map((name) =>
+    world.run(BatchJob, `${name}/a`, 4, inKueueGroup('a', 4)),
+  );
+  await world.pass(10);
+  expect(running(...groups).sort((left, right) => left - right)).toEqual([0, 4]);
+  for (const group of groups) group.remove();
+  const { labels, annotations } = inKueueGroup('b', 8);
+  const own = world.run(JobSet, 'batch/b', 8, {
+    annotations,
+    labels: { ...labels, 'mezzo.dev/gang-size': '2' },
+  });
+  await world.until(() => own.running.length === 6, 60);
+});
+
+test.each([
+  { Owner: JobSet, replicas: 4, isKilled: false },
+  { Owner: JobSet, replicas: 4, isKilled: true },
+  { Owner: LeaderWorkerSet, replicas: 1, isKilled: false },
+  { Owner: LeaderWorkerSet, replicas: 1, isKilled: true },
+])(
+  'a restart of a $Owner.name keeps its room (operator killed: $isKilled)',
+  async ({ Owner, replicas, isKilled }) => {
+    const world = await start([2, 2]);
+    const set = world.run<JobSet | LeaderWorkerSet>(Owner, 'batch/a', replicas);
+    await world.until(() => set.running.length === 4, 20);
+    const rival = world.run(Deployment, 'web/rival', 4);
+    await world.pass(5);
+    set.restart();
+    if (isKilled) {
+      await world.killAfter(() => world.podSets('batch')[0]?.successors?.length === 4);
+      world.startOperator();
+    }
+    await world.until(() => set.created === 8 && set.running.length === 4, 40);
+    expect(running(rival)).toEqual([0]);
+  },
+);
+
+test('an updated group keeps its room while its leader takes minutes to become ready', async () => {
+  const world = await start([2, 2]);
+  const set = world.run(LeaderWorkerSet, 'batch/a', 1);
+  await world.until(() => set.running.length === 4, 20);
+  const rival = world.run(Deployment, 'web/rival', 4);
+  set.template = { ...set.template, metadata: { labels: { 'controller-revision-hash': 'new' } } };
+  set.hasLoaded = false;
+  set.restart();
+  await world.pass(130);
+  expect(running(set, rival)).toEqual([1, 0]);
+  set.hasLoaded = true;
+  set.scale(1);
+  await world.until(() => set.running.length === 4);
+});
+
+test('a leader starts only with room for its workers, and a scale-down frees that room', async () => {
+  const world = await start([5, 5]);
+  const set = world.run(LeaderWorkerSet, 'batch/a', 3);
+  await world.pass(20);
+  expect([set.running.length, set.gated.length]).toEqual([8, 1]);
+  set.scale(1);
+  const rival = world.run(Deployment, 'web/rival', 6);
+  await world.until(() => running(set, rival).join() === '4,6', 30);
+});
+
+test('a RayCluster starts with its minimum, and loses its elastic workers first', async () => {
+  const world = await start([4, 5]);
+  const ray = world.run(RayCluster, 'batch/a', 10, { cpus: 2 });
+  await world.until(() => ray.running.length === 5, 20);
+  const urgent = world.run(Deployment, 'web/urgent', 4, { tier: 'production' });
+  await world.until(() => urgent.running.length === 4, 90);
+  expect([ray.running.length, ray.running[0]?.metadata.name, ray.created]).toEqual([
+    3,
+    'a-head',
+    13,
+  ]);
+});
+
+test('a new leader releases no member before it has read the owner', async () => {
+  const world = await start([3]);
+  const set = world.run(JobSet, 'batch/a', 4);
+  await world.pass(5);
+  world.leader.clock.kill();
+  world.network.faultOf = (call) => (call.startsWith('get jobsets') ? 'forbidden' : undefined);
+  world.startOperator();
+  await world.untilEvent(() => set.pods[0], /JobSet a: the operator may not read it/, 40);
+  await world.pass(60);
+  expect(running(set)).toEqual([0]);
+  await world.untilEvent(() => set.running[0], /OwnerUnreadable.*guests.gangsOf/, 120);
+});
+
+test('the replacement of a Pod that started outside a gang does not wait for one', async () => {
+  const world = await start([4]);
+  world.namespace('batch', 'batch', 'counted');
+  const set = world.run(JobSet, 'batch/a', 4);
+  await world.until(() => set.running.length === 4);
+  world.namespace('batch', 'batch', 'admitted');
+  for (const pod of set.pods.slice(0, 1)) set.deletePod(pod);
+  await world.until(() => set.created === 5 && set.running.length === 4, 40);
+});
+
+test("the owner's queue label chooses the role", async () => {
+  const world = await start([4]);
+  const annotations = { 'mezzo.dev/queues': 'fast=web' };
+  world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
+  const [manifest, labels] = [jobSet([]), { 'kueue.x-k8s.io/queue-name': 'fast' }];
+  world.api.create(manifest.ref, objectOf(manifest, { name: 'a', namespace: 'batch', labels }));
+  world.run(JobSet, 'batch/a', 2);
+  await world.untilAllocated('web', 2);
+});
+
+test("the Pods of a parent's StatefulSet get the room that is held for its children", async () => {
+  const world = await start([2]);
+  const { pods } = await world.deploy('batch/leader', 1, { labels: { 'mezzo.dev/children': '1' } });
+  const ownerReferences = pods.map(({ metadata: { name, uid = '' } }) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    name,
+    uid,
+  }));
+  world.api.create(STATEFUL_SETS, {
+    metadata: { name: 'worker', namespace: 'batch', ownerReferences },
+  });
+  const workers = world.run(StatefulSet, 'batch/worker', 1);
+  await world.until(() => workers.running.length === 1);
+});
