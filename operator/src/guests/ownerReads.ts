@@ -3,6 +3,7 @@ import type { OwnerReading } from '../../../common/model/guest.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../capacity/ledger.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from '../runtime/workQueue.ts';
@@ -103,7 +104,7 @@ export class OwnerReads {
     const { reading, fault, isWaiting } = pod.guest ?? {};
     if (reading === undefined) return false;
     if (!this.#hasGangOwner(pod)) return !reading.isRead || Boolean(fault && isWaiting);
-    return isLive(pod) && (awaitsOwner(pod) || isInGang(pod));
+    return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
   };
 
   readonly #read = async (key: string): Promise<WorkResult> => {

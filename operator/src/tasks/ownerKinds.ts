@@ -3,7 +3,7 @@
  * kind. A kind without a row gets `UNKNOWN`, which promises nothing about its Pods.
  * Source: Kueue, `pkg/controller/jobframework/interface.go`; the controllers in Kubernetes.
  */
-import type { GuestOwner } from '../../../common/model/guest.ts';
+import type { Guest, GuestOwner } from '../../../common/model/guest.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -156,8 +156,13 @@ export const ownerKindOf = (owner: GuestOwner | undefined): OwnerKind =>
     ? (OWNER_KINDS[owner.kind] as OwnerKind)
     : UNKNOWN;
 
+/** Until its LeaderWorkerSet is read, for example, a member looks like any Pod of a StatefulSet. */
+const mayChangeOwner = ({ reading, owner }: Guest): boolean =>
+  reading?.isRead === false && reading.of.kind !== owner.kind;
+
 /** True if a guest's room is held for a successor. The room of an evicted Pod is meant for others. */
 export const leavesRoom = (pod: Pod): boolean =>
   (pod.guest?.isEvictable === true || pod.guest?.isProtected === true) &&
   disruptionTargetOf(pod) === undefined &&
+  !mayChangeOwner(pod.guest) &&
   ownerKindOf(pod.guest.owner).succession?.leavesRoom(pod) === true;
