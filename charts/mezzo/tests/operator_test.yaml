@@ -35,6 +35,11 @@ tests:
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].args', content: 'fpga=example.com/fpga,gpu=gpus'}
       - contains: {path: 'spec.template.spec.containers[0].args', content: 'gpus,disk'}
+  - it: passes the kinds whose Pods form gangs
+    set: {guests.gangsOf: [JobSet, RayCluster]}
+    asserts:
+      - contains: {path: 'spec.template.spec.containers[0].args', content: --gangs-of}
+      - contains: {path: 'spec.template.spec.containers[0].args', content: 'JobSet,RayCluster'}
   - it: asks those that are listed
     set: {operator.updateWebhooks: ['https://gate.example.com/web', 'http://checks.ops:8080']}
     asserts:

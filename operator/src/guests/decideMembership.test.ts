@@ -60,6 +60,7 @@ test.each<Case & { readonly when: string; readonly parts: string | undefined }>(
   { when: 'other jobs wait for its completion', owner: STEPS, pod: ofJob('x'), parts: '1 x' },
   { when: 'a job waits for its readiness', owner: STEPS, pod: ofJob('y'), parts: '6 y, 1 z later' },
   { when: 'a job has succeeded', owner: STEPS, pod: ofJob('z'), more: { status: { replicatedJobsStatus: [{ name: 'y', succeeded: 3 }] } }, parts: '0 y, 1 z later' },
+  { when: 'one of three Jobs has succeeded', owner: STEPS, pod: ofJob('z'), more: { status: { replicatedJobsStatus: [{ name: 'y', succeeded: 1 }] } }, parts: '6 y later, 1 z later' },
   { when: 'jobs start in order', owner: jobSet([X, replicatedJob('y', 2, template)], { startupPolicy: { startupPolicyOrder: 'InOrder' } }), pod: ofJob('x'), parts: '1 x, 2 y later' },
   { when: 'completions are below parallelism', owner: jobSet([{ name: 'x', template: { spec: { parallelism: 4, completions: 2, template } } }]), pod: ofJob('x'), parts: '2 x' },
   { when: 'another job has its own gang', owner: jobSet([X, replicatedJob('y', 2, having({ 'mezzo.dev/gang-size': '2' }))]), pod: ofJob('x'), parts: '1 x' },

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
-import { NAMESPACES, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import { jobSet, objectOf } from '../../support/trainingManifests.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
@@ -86,6 +86,54 @@ test('an updated group keeps its room while its leader takes minutes to become r
   set.hasLoaded = true;
   set.scale(1);
   await world.until(() => set.running.length === 4);
+});
+
+test('a gang that starts again does not wait for the Pods of a Job that has succeeded', async () => {
+  const world = await start([3]);
+  const set = world.run(JobSet, 'batch/a', 3);
+  await world.until(() => set.running.length === 3);
+  const key = { name: 'a-train-0-0', namespace: 'batch' };
+  world.api.patch(
+    PODS,
+    key,
+    'merge',
+    { status: { phase: 'Succeeded' } },
+    { subresource: 'status' },
+  );
+  await world.pass(5);
+  for (const pod of set.running) set.evictPod(pod);
+  await world.until(() => set.created === 5 && set.running.length === 2, 40);
+});
+
+test('a restart keeps its room in a pool and a domain', async () => {
+  const world = await start([]);
+  for (const name of ['x', 'y']) {
+    world.apply({ kind: 'node', name, cpus: 4, labels: { rack: name } });
+    world.apply({ kind: 'create', of: 'pool', name, spec: { selector: { rack: name } } });
+  }
+  const annotations = { 'kueue.x-k8s.io/podset-required-topology': 'rack' };
+  const set = world.run(LeaderWorkerSet, 'batch/a', 1, { annotations });
+  await world.until(() => set.running.length === 4, 20);
+  world.run(Deployment, 'web/rival', 8);
+  await world.pass(5);
+  set.restart();
+  await world.until(() => set.created === 8 && set.running.length === 4, 40);
+});
+
+test('a gang whose workers are protected keeps its head, and its room in a restart', async () => {
+  const world = await start([3]);
+  const labels = { 'mezzo.dev/protect-stateful': 'true' };
+  world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { labels } });
+  const containers = [{ name: 'main', image: 'redis', resources: { requests: { cpu: '1' } } }];
+  const ray = world.run(RayCluster, 'batch/a', 2, { podSpec: { containers } });
+  await world.until(() => ray.running.length === 3);
+  const urgent = world.run(Deployment, 'web/urgent', 1, { tier: 'production' });
+  await world.pass(60);
+  expect(running(ray, urgent)).toEqual([3, 0]);
+  urgent.remove();
+  world.run(Deployment, 'web/rival', 3);
+  ray.restart();
+  await world.until(() => ray.created === 6 && ray.running.length === 3, 40);
 });
 
 test('a leader starts only with room for its workers, and a scale-down frees that room', async () => {

@@ -51,16 +51,16 @@ abstract class GangOwner extends PodOwner {
   }
 }
 
-/** Has one Job of `replicas` Pods. */
+/** Has `replicas` Jobs of one Pod. */
 export class JobSet extends GangOwner {
   protected manifest(): Manifest {
-    return jobSet([replicatedJob('train', this.replicas, this.template)]);
+    return jobSet([replicatedJob('train', 1, this.template, { replicas: this.replicas })]);
   }
 
   protected wanted(): readonly WantedPod[] {
     return range(this.replicas).map((index) => ({
-      name: `${this.name}-train-0-${index}`,
-      controller: [BATCH_JOBS, `${this.name}-train-0`],
+      name: `${this.name}-train-${index}-0`,
+      controller: [BATCH_JOBS, `${this.name}-train-${index}`],
       labels: {
         'jobset.sigs.k8s.io/jobset-name': this.name,
         'jobset.sigs.k8s.io/replicatedjob-name': 'train',

@@ -43,7 +43,8 @@ function declaredParts(
   parts: readonly GuestGangPart[],
   members: Members,
 ): GuestPart[] {
-  const finished = finishedOf(members);
+  // An owner deletes the Pods of its earlier runs, so all that remain count.
+  const finished = members.ended.filter(hasSucceeded);
   const live = Map.groupBy([...members.gated, ...members.staying], partNameOf);
   return parts.map((part) => {
     const { name, startsLater } = part;
@@ -112,6 +113,11 @@ function shapes(
   ];
 }
 
+function hasSucceeded(pod: Pod): boolean {
+  const { state, deleting } = taskViewOf(pod);
+  return state.state === 'FINISHED' && !deleting;
+}
+
 /** Pods of an earlier run may have the gang's name. They ended before this run had a Pod. */
 function finishedOf({ gated, staying, ended }: Members): readonly GuestPod[] {
   const live = [...gated, ...staying];
@@ -121,8 +127,8 @@ function finishedOf({ gated, staying, ended }: Members): readonly GuestPod[] {
     Number.POSITIVE_INFINITY,
   );
   return ended.filter((pod) => {
-    const { state, deleting, terminalAtMs = 0 } = taskViewOf(pod);
+    const { terminalAtMs = 0 } = taskViewOf(pod);
     const isOfRun = controllers.has(controllerOf(pod)?.uid ?? '') || terminalAtMs > firstMs;
-    return state.state === 'FINISHED' && !deleting && isOfRun;
+    return hasSucceeded(pod) && isOfRun;
   });
 }

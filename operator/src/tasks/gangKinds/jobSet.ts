@@ -36,8 +36,11 @@ const EXCLUSIVE = 'alpha.jobset.sigs.k8s.io/exclusive-topology';
 const exclusiveKeyOf = ({ metadata }: JobSet, { template }: ReplicatedJob): string | undefined =>
   template.metadata?.annotations?.[EXCLUSIVE] ?? metadata.annotations?.[EXCLUSIVE];
 
-const isComplete = ({ status }: JobSet, { name, replicas = 1 }: ReplicatedJob): boolean =>
-  (status?.replicatedJobsStatus?.find((each) => each.name === name)?.succeeded ?? 0) >= replicas;
+const succeededOf = ({ status }: JobSet, { name }: ReplicatedJob): number =>
+  status?.replicatedJobsStatus?.find((each) => each.name === name)?.succeeded ?? 0;
+
+const isComplete = (owner: JobSet, job: ReplicatedJob): boolean =>
+  succeededOf(owner, job) >= (job.replicas ?? 1);
 
 /** Returns, by name, the jobs that must complete before a job starts. A job names only earlier ones. */
 function prerequisitesOf(jobs: readonly ReplicatedJob[]): ReadonlyMap<string, readonly string[]> {
@@ -59,7 +62,9 @@ function partOf(owner: JobSet, job: ReplicatedJob, index: number): OwnedPart {
   const startsLater =
     dependsOn.some(({ status }) => status === 'Ready') ||
     (index > 0 && owner.spec?.startupPolicy?.startupPolicyOrder === 'InOrder') ||
-    exclusiveKeyOf(owner, job) !== undefined;
+    exclusiveKeyOf(owner, job) !== undefined ||
+    // The Pods of a Job that has succeeded may be gone, and the gang must not wait for them.
+    (succeededOf(owner, job) > 0 && !isComplete(owner, job));
   return { name, template, count, minCount: isComplete(owner, job) ? 0 : count, startsLater };
 }
 
