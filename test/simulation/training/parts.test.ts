@@ -1,4 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { PLACEHOLDER_LABEL } from '../../../common/model/labels.ts';
+import { sumOf } from '../../../common/model/resources.ts';
+import { PRIORITY_CLASSES } from '../../../common/schema/kubeKinds.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import { BatchJob, Deployment, SparkApplication } from '../guests/controllers.ts';
 import { type GuestPlan, guestTemplate } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
@@ -152,4 +156,15 @@ test('a launcher beyond the share of CPUs is not reclaimed while its GPU worker 
   world.run(Deployment, 'batch/rival', 8, { tier: 'preemptible' });
   await world.pass(30);
   expect(gang.created()).toBe(2);
+});
+
+test('placeholders ask for the size of each part', async () => {
+  const placeholders = { priorityClass: 'low', image: 'pause', maxPods: 10 };
+  const world = await GuestWorld.start({ nodes: [], config: { placeholders } });
+  world.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
+  world.apply({ kind: 'create', of: 'pool', name: 'big', spec: { selector: { model: 'big' } } });
+  gangOf(world, [1, {}], [2, { cpus: 4 }]);
+  const asked = () => world.pods.filter(({ metadata }) => metadata.labels?.[PLACEHOLDER_LABEL]);
+  await world.until(() => asked().length === 3, 40);
+  expect(sumOf(asked().map(podRequests))['cpus']).toBe(9000);
 });

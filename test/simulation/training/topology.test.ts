@@ -2,10 +2,14 @@ import { expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
+import { installOwnerCrds, LeaderWorkerSet } from './gangOwners.ts';
 
 /** `racks` has the number of nodes of 1 CPU in each rack. `a1` is rack 1 of block a. */
 async function start(racks: Record<string, number>, topologyLevels = ['block', 'rack']) {
-  const world = await GuestWorld.start({ nodes: [], config: { topologyLevels } });
+  const world = await GuestWorld.start({
+    nodes: [],
+    config: { topologyLevels, gangsOf: ['LeaderWorkerSet'] },
+  });
   for (const [name, nodes] of Object.entries(racks))
     for (let at = 0; at < nodes; at++) {
       const labels = { block: name.charAt(0), rack: name.charAt(1) };
@@ -40,6 +44,15 @@ test('a gang evicts nothing to get one rack', async () => {
     annotations: { 'mezzo.dev/gang-size': '2' },
   });
   expect(filler.created).toBe(1);
+});
+
+test('workers that appear later join their leader in the domain that the gang prefers', async () => {
+  const world = await start({ a1: 3, a2: 4 }, []);
+  installOwnerCrds(world.api);
+  const annotations = { 'kueue.x-k8s.io/podset-preferred-topology': 'rack' };
+  const set = world.run(LeaderWorkerSet, 'web/llm', 1, { annotations });
+  await world.until(() => set.running.length === 4);
+  expect(racksOf(set.running)).toBe('a2');
 });
 
 const within = (key: string) => ({
