@@ -168,3 +168,13 @@ test('placeholders ask for the size of each part', async () => {
   await world.until(() => asked().length === 3, 40);
   expect(sumOf(asked().map(podRequests))['cpus']).toBe(9000);
 });
+
+test('a gang reclaims nothing for a part that fits its guarantee, if the whole does not', async () => {
+  const config = { sharing: { ...FAIR.sharing, reclaim: 'Guarantee' } } as const;
+  const world = await GuestWorld.start({ nodes: [4, 3], config });
+  world.quota('web', { guarantees: { cpus: '4' } });
+  const filler = await world.deploy('batch/filler', 1, { tier: 'preemptible', cpus: 4 });
+  gangOf(world, [1, { cpus: 4 }], [1, { cpus: 3 }]);
+  await world.pass(15);
+  expect(filler.created).toBe(1);
+});
