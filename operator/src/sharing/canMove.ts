@@ -1,10 +1,17 @@
-import { isEmpty, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
+import {
+  capTo,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
+import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { ownPath } from './decideEntitlements.ts';
 import { guaranteesOf } from './levels.ts';
 import type { ShareBook } from './shareBook.ts';
-import { countWithin, mapBound, type TaskClass } from './taskClasses.ts';
+import { boundAfter, countWithin, mapBound, type TaskClass } from './taskClasses.ts';
 
 /**
  * Whether a misplaced task could start again in another pool than that of `book`, behind the
@@ -43,5 +50,6 @@ function obtainable(book: ShareBook, role: string): Resources {
       subtract(subtract(held, book.heldBy(branch)), subtract(entitled, book.entitlementOf(branch))),
     );
   }
-  return sumOf(parts);
+  const { limits = {} } = guaranteedRoles(book.roles).specs.get(role) ?? {};
+  return capTo(sumOf(parts), boundAfter(limits, book.heldBy(role)));
 }
