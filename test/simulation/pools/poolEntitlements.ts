@@ -77,10 +77,12 @@ function workIn(scene: Scene): readonly Work[] {
       task?.job === job.name ? poolAt(scene, node).name : [],
     );
     const fixed = places.filter((pool) => job.tier === 'production' || !pools.includes(pool));
-    // The further members of a gang can run only in its pool.
-    const agents = job.gang && places[0] ? agentsIn(scene.agents, places[0]) : scene.agents;
-    const left =
-      pools.length === 0 || isBackingOff(scene, job) ? 0 : placesOn(agents, job) - places.length;
+    // A gang wants no more than its largest pool holds, wherever it has started.
+    const areas = job.gang
+      ? poolsIn(scene).map(({ name }) => agentsIn(scene.agents, name))
+      : [scene.agents];
+    const most = Math.max(...areas.map((agents) => placesOn(agents, job)));
+    const left = pools.length === 0 || isBackingOff(scene, job) ? 0 : most - places.length;
     const waiting = Math.max(0, Math.min(waitingCount(scene, job), left));
     const roomIn = (pool: string): number =>
       isFlexible(job) ? placesOn(agentsIn(scene.agents, pool), job, production) : Infinity;
