@@ -68,8 +68,8 @@ export const POOL_FAULTS = [
     name: 'fallbackNeverComes',
     bug: 'the fallback time is read in the wrong unit, so later pools stay closed',
     file: 'scheduler/queue/decidePoolWait.ts',
-    text: 'untilMs += fallbackMsOf(awaited);',
-    replacement: 'untilMs += 1000 * fallbackMsOf(awaited);',
+    text: '({ fallbackMs }) => fallbackMs)',
+    replacement: '({ fallbackMs }) => 1000 * fallbackMs)',
   },
   {
     name: 'poolListIgnored',
