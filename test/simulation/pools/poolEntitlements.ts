@@ -123,19 +123,16 @@ function divider(whole: Scene, works: readonly Work[]): (pool: string) => Entitl
         ...scene,
         agents: scene.agents.filter(({ taints }) => taints.length === 0),
       });
-      const tolerant = works.filter(({ job }) => job.tolerates.length > 0);
-      // Tainted nodes count only as far as tolerant tasks want them. The stories have one taint.
-      const capacity = sized((name) =>
-        Math.min(
-          all[name],
-          open[name] +
-            sum(
-              tolerant,
-              ({ job, count, room }) =>
-                Math.min(count, room.get(pool) ?? 0) * (job.amounts[name] ?? 0),
-            ),
-        ),
+      const here = works.filter(({ room }) => room.has(pool));
+      const tolerant = here.filter(({ job }) => job.tolerates.length > 0);
+      // Beside other tasks, tainted nodes count only as far as tolerant ones want them. The stories have one taint.
+      const wanted = sized((name) =>
+        sum(tolerant, ({ job, count }) => count * (job.amounts[name] ?? 0)),
       );
+      const capacity =
+        tolerant.length === here.length
+          ? all
+          : sized((name) => Math.min(all[name], open[name] + wanted[name]));
       const classes = new Map(
         [...scene.roles.keys()].map((role) => [role, classesIn(works, pool, role)]),
       );
@@ -210,12 +207,14 @@ function divideAll(scene: Scene, works: readonly Work[]): ReadonlyMap<string, Di
 
 /** The states that the reference does not model. `judgeShares.ts` and `judgeDue.ts` still bound them. */
 const UNMODELLED: readonly ((scene: Scene, works: readonly Work[]) => boolean)[] = [
+  (scene) => poolsIn(scene).every(({ name }) => name === 'default'),
   // Quotas of the whole cluster are apportioned to the pools.
   ({ quotas }) =>
     quotas.some(({ guarantees, limits }) => Object.keys({ ...guarantees, ...limits }).length > 0),
   (scene) => scene.jobs.some((job) => job.update !== undefined || isSplit(scene, job)),
   ({ jobs }) => jobs.some(({ gang, finished, instances }) => gang && finished > 0 && instances > 0),
-  (scene) => scene.pods.some((pod) => ownerOf(scene, pod) === undefined),
+  // A task belongs to a deleted job, or to a former template.
+  (scene) => scene.pods.some((pod) => ownerOf(scene, pod)?.amounts.cpus !== pod.amounts.cpus),
   (_scene, works) => works.some(({ job }) => job.tier === 'production' && isFlexible(job)),
   // The rule leaves open which of two flexible classes with equal precedence is covered first.
   (_scene, works) => {

@@ -64,12 +64,17 @@ function hasOwnRules(facts: Facts, record: PodRecord): boolean {
   return facts.podsOf(record.owner ?? '').some((other) => rulesOf(other) !== rulesOf(record));
 }
 
-function isListed(facts: Facts, { pod, kind, node, owner = '' }: PodRecord): boolean {
+/** Whether the task's list has the pool of its node, in some or in every state that the operator can have seen. */
+function isListed(
+  facts: Facts,
+  { pod, kind, node, owner = '' }: PodRecord,
+  states: 'some' | 'every' = 'some',
+): boolean {
   const jobs = facts.jobs.get(owner)?.since(facts.nowMs - facts.lagMs - REACTION_MS) ?? [];
   const lists = kind === 'guest' ? [listedPools(pod)] : jobs.map(({ spec }) => spec.pools);
   return (
     lists.length === 0 ||
-    lists.some((list) => list?.some((pool) => facts.poolsOf(node).includes(pool)) ?? true)
+    lists[states]((list) => facts.poolsOf(node)[states]((pool) => list?.includes(pool) ?? true))
   );
 }
 
@@ -101,7 +106,7 @@ function leavesItsGang(facts: Facts, launched: PodRecord): boolean {
       // A launcher without GPUs need not run in the pool of its workers. Source: docs/concepts/gangs.md, "Parts".
       (launched.kind !== 'guest' || !member.amounts.gpus === !launched.amounts.gpus) &&
       isActive(member) &&
-      isListed(facts, { ...launched, node: member.node }) &&
+      isListed(facts, { ...launched, node: member.node }, 'every') &&
       facts.knownTo(launched.placed?.by ?? '').includes(member),
   );
   return others.length > 0 && !others.some((member) => mayShareAPool(facts, member, launched));

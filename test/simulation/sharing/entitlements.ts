@@ -296,7 +296,10 @@ function compute(scene: Scene, wanted = demandIn(scene)): Entitlements {
     handDown(root, capacity, (budget, claims) =>
       divide(
         budget,
-        claims.map((claim) => ({ ...claim, demand: capacity })),
+        claims.map((claim) => ({
+          ...claim,
+          demand: sized((name) => (claim.demand[name] > 0 ? capacity[name] : 0)),
+        })),
       ),
     ).map(([path, part]) => [path, combine(part, entitled.get(path) ?? {}, Math.min)]),
   );

@@ -43,7 +43,7 @@ export const idleClasses = (
 export function gatherSupply(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
-  { demand, staying }: Tasks,
+  { demand, staying, isPool = false }: Tasks & { readonly isPool?: boolean },
 ): PoolSupply {
   const production = new Map<string, Resources>();
   for (const taskClass of staying.filter(({ tier }) => tier === 'production'))
@@ -52,7 +52,7 @@ export function gatherSupply(
   for (const { reservations } of splitAgents(agents).reserving)
     for (const { role, resources } of reservations) reserved.add(role, resources);
   return {
-    capacity: capacityOf(agents, index, demand),
+    capacity: capacityOf(agents, index, { demand, isPool }),
     production,
     reserved: reserved.withSubRoles(),
   };
@@ -64,16 +64,20 @@ export function gatherSupply(
  * - An unschedulable agent contributes only what its running tasks use.
  * - A tainted agent contributes what its running tasks use, plus the demand of other tasks that
  *   tolerate its taints. It never contributes more than its size.
+ * - In a pool in which all tasks tolerate them, taints do not matter. Otherwise a plentiful resource
+ *   would be cut to the demand, and would seem to be the dominant one.
  */
 function capacityOf(
   agents: readonly AllocatorAgent[],
   index: TaskIndex,
-  demand: readonly ClassDemand[],
+  { demand, isPool }: Pick<Tasks, 'demand'> & { readonly isPool: boolean },
 ): Resources {
   const { closed, openTotal } = splitAgents(agents);
   const parts = Array.from(closed.values(), (sameTaints) => {
     const taints = sameTaints[0]?.taints;
     const tolerant = demand.filter(({ tolerations }) => taints && tolerates(tolerations, taints));
+    if (isPool && tolerant.length > 0 && tolerant.length === demand.length)
+      return totalOf(sameTaints);
     const stranded = sameTaints
       .flatMap(({ id }) => index.stockOn(id).tasks)
       .filter(({ pod }) => !taints || !tolerates(pod.spec.tolerations ?? [], taints));

@@ -196,6 +196,7 @@ export class Shares {
       gatherSupply(agentsByPool(agents).get(name) ?? [], index, {
         demand: tasks.demand.filter((taskClass) => isIn(name, taskClass)),
         staying: tasks.staying.filter(({ pool }) => pool === name),
+        isPool: true,
       });
     const pools = new Map(poolsAmong(agents).map(({ name }) => [name, supplyOf(name)]));
     const located = tasks.demand.filter(({ pool }) => pool === undefined || pools.has(pool));
