@@ -163,12 +163,52 @@ const NEW_FIELD_RULES: Findings = Object.fromEntries(
   ),
 );
 
+const passes = (name: string, amount: string, test: string): string =>
+  `!('${name}' in self) || [self['${name}']].${PASSES}.compareTo(quantity('${amount}')) ${test})`;
+const boundedBy = (most: Readonly<Record<string, string>>): readonly string[] => [
+  ...Object.entries(most).map(([name, amount]) => passes(name, amount, '<= 0')),
+  ...['mem', 'disk'].map(
+    (name) => `${passes(name, '0', '== 0')} || ${passes(name, '1Mi', '>= 0')}`,
+  ),
+];
+const AGENT_BOUNDS = boundedBy({ cpus: '100000', mem: '1Pi', disk: '1Pi', gpus: '10000' });
+const ROLE_BOUNDS = boundedBy({ cpus: '100000000', mem: '4Pi', disk: '4Pi', gpus: '10000000' });
+
+/** The rules on amounts, in a form whose estimated cost allows them in a Quota's list of pools. */
+const POOL_RULES: Findings = {
+  'quotas.mezzo.dev: spec: there is a new rule, has(self.guarantees) || has(self.limits) || has(self.tierLimits) || has(self.pools)':
+    'it takes all that the released rule took, and more',
+  ...rewritten('adhocjobs.mezzo.dev: spec.template.resources', AGENT_BOUNDS),
+  ...rewritten('cronjobs.mezzo.dev: spec.jobTemplate.spec.template.resources', AGENT_BOUNDS),
+  ...rewritten('servicejobs.mezzo.dev: spec.template.resources', AGENT_BOUNDS),
+  ...rewritten('reservations.mezzo.dev: spec.resources', AGENT_BOUNDS),
+  ...rewritten('quotas.mezzo.dev: spec.guarantees', ROLE_BOUNDS),
+  ...rewritten('quotas.mezzo.dev: spec.limits', ROLE_BOUNDS),
+  ...rewritten('quotas.mezzo.dev: spec.tierLimits[].limits', ROLE_BOUNDS),
+  ...rewritten(
+    'quotas.mezzo.dev: spec',
+    ['cpus', 'mem', 'disk', 'gpus'].map(
+      (name) =>
+        `!has(self.guarantees) || !has(self.limits) || !('${name}' in self.guarantees) || ` +
+        `!('${name}' in self.limits) || [self.limits['${name}']].all(limit, !isQuantity(string(limit)) || ` +
+        `[self.guarantees['${name}']].${PASSES}.compareTo(quantity(string(limit))) <= 0))`,
+    ),
+  ),
+};
+
 const HARMLESS: Readonly<Record<Release, Findings>> = {
-  '2b77a2c': { ...HARMLESS_SINCE_2B77A2C, ...REWRITTEN_RULES, ...CLAIM_RULES, ...NEW_FIELD_RULES },
+  '2b77a2c': {
+    ...HARMLESS_SINCE_2B77A2C,
+    ...REWRITTEN_RULES,
+    ...CLAIM_RULES,
+    ...NEW_FIELD_RULES,
+    ...POOL_RULES,
+  },
   d61e1363: {
     ...REWRITTEN_RULES,
     ...CLAIM_RULES,
     ...NEW_FIELD_RULES,
+    ...POOL_RULES,
     [`adhocjobs.mezzo.dev: spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,
     [`cronjobs.mezzo.dev: spec.jobTemplate.spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,
     [`servicejobs.mezzo.dev: spec.${AT_MOST_ONE_SOURCE}`]: HAD_ONE_SOURCE,
@@ -184,7 +224,7 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
       "!has(self.instances) || [self.instances].all(v, type(v) == int || v.matches('^([1-9][0-9]?|100)%$'))",
     ]),
   },
-  '8c42a8d9': {},
+  '8c42a8d9': POOL_RULES,
 };
 
 test.each(RELEASES)(
