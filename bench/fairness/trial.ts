@@ -98,8 +98,11 @@ export class Trial extends Stage {
 
   /** Returns why the instances of a service wait. */
   why(name: string): string {
-    const job = this.api.get(SERVICE_JOBS, { namespace: NAMESPACE, name }) as ServiceJobObject;
-    return job.status?.pending?.summary ?? '';
+    const { status } = this.api.get(SERVICE_JOBS, {
+      namespace: NAMESPACE,
+      name,
+    }) as ServiceJobObject;
+    return status?.pending?.summary ?? '';
   }
 
   started(name: string): number {

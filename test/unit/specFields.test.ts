@@ -59,6 +59,7 @@ function readsOf(programs: readonly string[]): ReadonlySet<unknown> {
 /** Some fields are read through these files, which define no schema. */
 const ACCESSORS = [
   'common/schema/instanceClaims.ts',
+  'common/schema/poolTable.ts',
   'common/model/runParameters.ts',
   'common/model/processes/plan.ts',
   'common/model/stages/planStage.ts',

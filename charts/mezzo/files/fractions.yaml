@@ -21,9 +21,11 @@ matchConditions:
         object.spec.?tierLimits[?0].?limits,
         object.spec.?tierLimits[?1].?limits,
         object.spec.?tierLimits[?2].?limits
-      ].exists(one, one.orValue({}).exists(name, type(one.value()[name]) == double))
+      ].exists(one, one.orValue({}).exists(name, type(one.value()[name]) == double)) ||
+      object.spec.?pools.orValue([]).exists(pool, type(pool) != string &&
+        [pool.?guarantees, pool.?limits].exists(one, one.orValue({}).exists(name, type(one.value()[name]) == double)))
 variables:
-  # Every map of amounts that users write, by its path.
+  # Every map of amounts that users write, by its path. Those of a Quota's pools follow below.
   - name: amounts
     expression: >-
       {
@@ -44,4 +46,20 @@ mutations:
           op: 'replace',
           path: place,
           value: one.value().transformMap(name, amount, type(amount) == double ? string(amount) : amount)
+        })
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: >-
+        object.spec.?pools.orValue([]).transformList(index, pool, type(pool) != string && has(pool.guarantees), JSONPatch{
+          op: 'replace',
+          path: '/spec/pools/' + string(index) + '/guarantees',
+          value: pool.guarantees.transformMap(name, amount, type(amount) == double ? string(amount) : amount)
+        })
+  - patchType: JSONPatch
+    jsonPatch:
+      expression: >-
+        object.spec.?pools.orValue([]).transformList(index, pool, type(pool) != string && has(pool.limits), JSONPatch{
+          op: 'replace',
+          path: '/spec/pools/' + string(index) + '/limits',
+          value: pool.limits.transformMap(name, amount, type(amount) == double ? string(amount) : amount)
         })

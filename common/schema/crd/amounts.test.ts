@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
+import { MAX_POOLS } from '../../model/pools.ts';
 import { KIND_TABLE, type KindEntry } from '../kindTable.ts';
 
 const POLICY = join(import.meta.dirname, '../../../charts/mezzo/files/fractions.yaml');
@@ -29,7 +30,16 @@ test('the admission policy for fractional amounts covers every spec field that h
   });
   const policy = readFileSync(POLICY, 'utf8');
   const [, resources = ''] = /resources: \[(.*)\]/.exec(policy) ?? [];
-  const places = [...policy.matchAll(/'(\/spec\/[^']+)': ([^,\n]+)/g)];
+  const inPools = [
+    ...policy.matchAll(/'\/spec\/pools\/' \+ string\(index\) \+ '\/(\w+)'/g),
+  ].flatMap(([text, field]) =>
+    Array.from({ length: MAX_POOLS }, (_, index) => [
+      text,
+      `/spec/pools/${index}/${field}`,
+      `pool.?${field}`,
+    ]),
+  );
+  const places = [...policy.matchAll(/'(\/spec\/[^']+)': ([^,\n]+)/g), ...inPools];
   const untaken = wanted.filter((entry) => {
     const [plural = '', at] = entry.split(' ');
     return !resources.split(', ').includes(plural) || !places.some(([, place]) => place === at);

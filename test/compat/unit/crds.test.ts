@@ -163,8 +163,8 @@ const NEW_FIELD_RULES: Findings = Object.fromEntries(
   ),
 );
 
-const passes = (name: string, amount: string, test: string): string =>
-  `!('${name}' in self) || [self['${name}']].${PASSES}.compareTo(quantity('${amount}')) ${test})`;
+const passes = (name: string, amount: string, sign: string): string =>
+  `!('${name}' in self) || [self['${name}']].${PASSES}.compareTo(quantity('${amount}')) ${sign})`;
 const boundedBy = (most: Readonly<Record<string, string>>): readonly string[] => [
   ...Object.entries(most).map(([name, amount]) => passes(name, amount, '<= 0')),
   ...['mem', 'disk'].map(

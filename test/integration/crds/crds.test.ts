@@ -143,7 +143,17 @@ describe('fractional amounts', () => {
   const resources = { cpus: 0.5, mem: '16Mi', gpus: 2 };
 
   test.each([
-    ['ServiceJob', { role: 'eng', template: { image: 'a', resources } }],
+    ['ServiceJob', { role: 'eng', pools: ['spot'], template: { image: 'a', resources } }],
+    [
+      'Quota',
+      {
+        role: 'eng',
+        pools: [
+          { name: 'spot', limits: resources },
+          { name: 'h100', guarantees: resources },
+        ],
+      },
+    ],
     [
       'CronJob',
       {
