@@ -9,7 +9,7 @@ import { sceneOf } from './poolScene.ts';
 // The share of a pool as a user would work it out, from weights alone and without entitlements.
 
 /** A pool in which only weights decide. */
-export interface Contest {
+interface Contest {
   readonly scene: Scene;
   /** The jobs that run in the pool, or could. */
   readonly rivals: readonly SharedJob[];
