@@ -137,7 +137,7 @@ test('the report names the listed pools that do not exist or have no nodes', asy
   await run(world, 'train', 'a', 1, onlyIn('fsat', 'spot', 'other/amr'));
   expect(world.pendingOf('train')?.summary?.split('; ').slice(1, 5)).toEqual([
     '3 agents are outside the pools that the job lists (fsat, spot, other/amr)',
-    'pool fsat does not exist: create the Pool fsat, or correct the name (nearest: fast',
+    'pool fsat does not exist: create the Pool fsat, or correct the name (nearest: fast, spot, slow)',
     'pool spot has no nodes',
     'pool other/amr has no nodes (the nearest name is other/arm)',
   ]);
