@@ -1,3 +1,4 @@
+import type { TaskGroup } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
@@ -11,6 +12,8 @@ import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
+import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
+import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -33,6 +36,7 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly successors: Pick<SuccessorHolds, 'expect' | 'release' | 'storedFor'>;
+  readonly preemption: Pick<PreemptionAnswers, 'poolWaits'>;
   readonly protectHolds: (agent: string) => Promise<void>;
 }
 
@@ -126,7 +130,12 @@ export class StuckRollouts {
     if (step.kind === 'wait') return step.note;
     if (this.#served.get(pod.metadata.uid ?? '') || !facts.ofOwner.gated.includes(pod))
       return undefined;
-    const found = this.#findPredecessor(step.candidates, demand);
+    const { group, sinceMs } = demand.task;
+    const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
+    // The pools that `fallbackSeconds` leaves open come first.
+    const found =
+      (wait && this.#findPredecessor(step.candidates, withPoolWait(group, wait), sinceMs)) ??
+      this.#findPredecessor(step.candidates, group, sinceMs);
     return found && (await this.#evict(rollout, pod, found));
   }
 
@@ -189,7 +198,7 @@ export class StuckRollouts {
   }
 
   /** Returns an old Pod in whose room or quota the new Pod can start, unless it can start anyway. */
-  #findPredecessor(old: readonly GuestPod[], { task: { group, sinceMs } }: GuestDemand) {
+  #findPredecessor(old: readonly GuestPod[], group: TaskGroup, sinceMs: number) {
     const cluster = { ...this.#options, preemption: undefined, nowMs: this.#options.clock.nowMs() };
     if (explainWaiting(cluster, { group, sinceMs, preemptions: [] }).fits) return undefined;
     const isEvictable = (task: TaskView): boolean =>

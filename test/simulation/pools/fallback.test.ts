@@ -104,6 +104,28 @@ test('the successor of an update starts in its held room at once', async () => {
   expect(world.runningTasks('shop')[0]?.metadata.uid).not.toBe(old?.metadata.uid);
 });
 
+test.each([2, 4])('a rollout of %i replicas uses the room of its old Pods', async (replicas) => {
+  const world = await start([replicas]);
+  const cart = await world.deploy('a/cart', replicas, { pools: ['spot', 'dear'], stopSeconds: 2 });
+  const old = new Set(cart.running.map(({ metadata }) => metadata.uid));
+  cart.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
+  cart.rollOut();
+  await world.pass(28);
+  const renewed = cart.running.filter(({ metadata }) => !old.has(metadata.uid));
+  expect(renewed.map(({ spec }) => spec.nodeName)).toEqual(Array(replicas).fill('spot-1'));
+});
+
+test('a rollout in a full later pool does not wait for the first pool', async () => {
+  const world = await start();
+  const cart = world.run(Deployment, 'a/cart', 2, { cpus: 2, stopSeconds: 2 });
+  await world.until(() => cart.running.length === 2, 40);
+  const old = new Set(cart.running.map(({ metadata }) => metadata.uid));
+  cart.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
+  cart.rollOut();
+  await world.pass(28);
+  expect(cart.running.filter(({ metadata }) => !old.has(metadata.uid))).toHaveLength(2);
+});
+
 test('a changed fallback time holds for the tasks that already wait', async () => {
   const world = await start();
   world.service('shop', 'a', 1);

@@ -1,8 +1,10 @@
 import { isInMainPart } from '../../../../common/model/gang.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { POOL_ATTRIBUTE, poolOf } from '../../../../common/model/pools.ts';
 import type { CancelTimer, Clock } from '../../../../common/ports/clock.ts';
+import { POD_SETS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { type Hold, PURPOSES } from '../../capacity/hold.ts';
 import type { LedgerNews } from '../../offers/ownScheduler.ts';
@@ -99,8 +101,10 @@ export class PoolWaits {
 
   #waitOf(group: TaskGroup, sinceMs: number, holds: readonly Hold[]): PoolWait | undefined {
     const { world, clock, consumption } = this.#options;
-    // The instance of a successor is down, and its update has planned with all pools.
-    if (holds.some(({ purpose }) => purpose.source === PURPOSES.successor.source)) return undefined;
+    // The instance of a job's successor is down, and its update has planned with all pools. A guest's
+    // successor exists while the old Pod still stops, and would leave its held room for a later pool.
+    const isSuccessor = holds.some(({ purpose }) => purpose.source === PURPOSES.successor.source);
+    if (isSuccessor && parseJobKey(group.jobKey).kind !== POD_SETS.kind) return undefined;
     return decidePoolWait(group, {
       choices: this.catalog.choicesOf(group),
       consumption: consumption(),
