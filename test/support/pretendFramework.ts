@@ -12,6 +12,8 @@ export class PretendFramework extends RecordingSink {
   cpus = 1;
   /** The filters of its declines. */
   filters: { readonly refuse_seconds: number } | undefined;
+  /** It declines the offers of agents with other names. */
+  agents = /./;
   /** True while it answers no offer. */
   isSilent = false;
   call: (body: object) => void = () => undefined;
@@ -69,7 +71,8 @@ export class PretendFramework extends RecordingSink {
       Math.floor((scalars.find((it) => it.name === name)?.scalar.value ?? 0) / value),
     );
     const resources = needs.map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }));
-    const tasks = Array.from({ length: Math.min(this.wanted, ...fitting) }, () => {
+    const wanted = this.agents.test(agent_id.value) ? this.wanted : 0;
+    const tasks = Array.from({ length: Math.min(wanted, ...fitting) }, () => {
       const taskId = `task-${this.taskIds.size}`;
       this.taskIds.add(taskId);
       return taskInfo(taskId, { resources }, agent_id.value);

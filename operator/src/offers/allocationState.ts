@@ -87,7 +87,7 @@ export class AllocationState {
     return this.#parts.members([framework])[0];
   }
 
-  get answers(): Pick<OfferAnswers, 'of' | 'expectHold'> {
+  get answers(): Pick<OfferAnswers, 'of' | 'expectHold' | 'unusedIn'> {
     return this.#parts.answers;
   }
 

@@ -7,6 +7,7 @@ import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts
 import { poolsAmong, rolesIn } from '../../../allocator/poolRoles.ts';
 import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../../allocator/types.ts';
+import { poolOfAgent } from '../../../capacity/poolBook.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
 import type { AllocationState } from '../../../offers/allocationState.ts';
 import type { World } from '../../../runtime/world.ts';
@@ -30,7 +31,7 @@ export interface Want {
   readonly reach: Reach;
   readonly tolerations: readonly Toleration[];
   /**
-   * The sizes of the offers that the framework has not answered yet, or has recently left unused.
+   * The sizes of the pool's offers that the framework has not answered, or has recently left unused.
    */
   readonly unused: readonly Resources[];
   /** The minimum offer sizes that the framework has asked for in this role. */
@@ -102,22 +103,27 @@ export class FrameworkWants {
   }
 
   #wantsOf(object: FrameworkObject, member: AllocatorFramework, role: RolePath): readonly Want[] {
-    const { allocation, clock } = this.#options;
+    const { world, allocation, clock } = this.#options;
     const { id } = member;
     if (member.suppressedRoles.includes(role)) return [];
-    const { unused, revivedAtMs } = allocation.answers.of(id, role);
+    const { revivedAtMs } = allocation.answers.of(id, role);
     const backOff = object.status?.reclaim?.backOffs.find((entry) => entry.role === role);
     if (clock.nowMs() < backOffEndMs(backOff, revivedAtMs)) return [];
     // Count unanswered offers as unused: a framework that ignores an offer probably has enough
     // room. Do not count them while Mezzo preempts for the framework. An unanswered offer may then
     // contain the room that the preemption has just freed.
-    for (const offer of openRecordOf(object) ? [] : allocation.offersOf(id))
-      if (offer.role === role) unused.push(offer.resources);
+    const unanswered = Map.groupBy(
+      openRecordOf(object) ? [] : allocation.offersOf(id),
+      ({ agent }) => poolOfAgent(world.nodes, agent),
+    );
     const minimums = member.minAllocatableByRole?.[role] ?? [];
     return poolsAmong(allocation.snapshot().snapshot.agents).flatMap(({ name: pool }) => {
       const rules = this.#rulesOf(member, role, pool);
       if (rules.guaranteed.length === 0 && !hasReclaim(allocation.roles())) return [];
       const reach = this.#reachOf(rules, pool);
+      const unused = [...allocation.answers.unusedIn(id, role, pool)];
+      for (const offer of unanswered.get(pool) ?? [])
+        if (offer.role === role) unused.push(offer.resources);
       if (isEmpty(reach.unit) || unused.some((offer) => fits(reach.unit, offer))) return [];
       return { id, object, role, pool, reach, tolerations: rules.tolerations, unused, minimums };
     });
