@@ -45,6 +45,7 @@ export const CHECK_TEXTS = {
   RoleLimit: 'Outside the reservations, and the role is at its limit',
   KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
   PoolLimit: 'At the limit for pool %',
+  PoolTooSmall: 'In a pool too small for the gang',
   PoolNotListed: 'Outside the listed pools (%)',
   HeldForGuarantee: 'Kept for the guarantee of %',
   Constraint: 'Constraint on %',

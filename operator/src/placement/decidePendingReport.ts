@@ -19,6 +19,7 @@ import {
   NODE_RULES,
   whyNotSelected,
 } from './fitChecks.ts';
+import { poolsTooSmall } from './poolsTooSmall.ts';
 import { poolVeto, type QuotaVeto, quotaVeto, requestOn } from './quotaChecks.ts';
 import { fitsWhenEmpty, isAllowedWhenEmpty } from './roomWhenEmpty.ts';
 import { capacityOf, type Shortage, shortageOn } from './shortages.ts';
@@ -151,7 +152,10 @@ export function countAgents(simulation: Simulation, group: TaskGroup): AgentCoun
   const isAtLimit = limitOnAllAgents(simulation, group) !== undefined;
   const pools = usablePools(simulation, group);
   const poolLimits = describePoolLimits(simulation, group, pools);
-  const verdicts = verdictsOn(simulation, group, { isAtLimit, poolLimits });
+  const verdicts = withSmallPools(
+    verdictsOn(simulation, group, { isAtLimit, poolLimits }),
+    poolsTooSmall(simulation.hosts, group),
+  );
   const hasPlace = !isAtLimit && verdicts.length < simulation.hosts.length;
   return {
     fits: hasPlace,
@@ -203,6 +207,15 @@ function poolRemark(
     ? `free capacity is also guaranteed to role ${veto.detail}`
     : undefined;
 }
+
+/** More free room would not help in a pool that is too small, so no agent there is the nearest. */
+const withSmallPools = (verdicts: readonly Verdict[], tooSmall: ReadonlySet<string>) =>
+  verdicts.map((verdict): Verdict => {
+    const { host, passed, lacks, veto, check = veto } = verdict;
+    return lacks && tooSmall.has(poolOf(host.agent).name)
+      ? { host, passed, check, veto: { code: 'PoolTooSmall' } }
+      : verdict;
+  });
 
 interface ReachedLimits {
   /** True if a limit of the whole cluster refuses the task on all agents. */

@@ -108,6 +108,10 @@ export const SENTENCES = {
     'has free capacity that is guaranteed to role %',
     'have free capacity that is guaranteed to role %',
   ],
+  PoolTooSmall: [
+    'is in a pool that is too small for the gang',
+    'are in a pool that is too small for the gang',
+  ],
   // The pending report uses this code if a pool's limit refuses the task on all agents of the pool.
   PoolLimit: [
     'is in pool %, where the role has reached a limit',

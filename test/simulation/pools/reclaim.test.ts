@@ -73,6 +73,25 @@ describe('two roles that need the same pool get half of it each', () => {
     );
     expect(world.outcome('a')).toEqual([{ dear: 2 }, 2]);
   });
+
+  test('a framework that declines the offers of the other pool', async () => {
+    const world = await World.with([12]);
+    await world.add('a', 4, DEAR);
+    const framework = new PretendFramework(world.clock, 'b');
+    Object.assign(framework, { wanted: 4, agents: /^dear/ });
+    await framework.subscribe(world.leader.operator);
+    await world.pass(60);
+    expect([framework.wanted, ...world.outcome('a')]).toEqual([2, { dear: 2 }, 2]);
+  });
+});
+
+test('an idle framework gets one attempt in a full pool, and its victims start again', async () => {
+  const world = await World.with([12]);
+  await world.add('a', 4, DEAR);
+  await new PretendFramework(world.clock, 'b').subscribe(world.leader.operator);
+  await world.pass(120);
+  expect(world.kindsOf('a')).toEqual({ dear: 4 });
+  expect(world.victims.size).toBeLessThanOrEqual(2);
 });
 
 test.each([
@@ -250,6 +269,27 @@ describe('the pending summary', () => {
     world.pool('by', { byLabel: 'kind' });
     await world.pass(40);
     expect(world.why('b')).toContain('below its fair share in pool by/dear while role a borrows');
+  });
+
+  test('says that a role has its share of the only pool, soon after it has got it', async () => {
+    const world = await World.with([12]);
+    await world.deploy('a/first', 4, DEAR);
+    const second = world.run(Deployment, 'b/second', 4, DEAR);
+    const why = () => world.podSets('b')[0]?.pending?.summary ?? '';
+    await world.until(() => why().includes('below its fair share'));
+    await world.until(() => second.running.length === 2, 40);
+    await world.pass(6);
+    expect(why()).not.toContain('below its fair share');
+    expect(why()).toContain('role b already has its share of pool dear, the only pool');
+  });
+
+  test('names no nearest agent in a pool that is too small for the gang', async () => {
+    const world = await World.with([2], 'Never');
+    await world.add('a', 6, { tier: 'production' });
+    await world.add('b-one', 1);
+    await world.add('b', 3, { spec: { gang: { minCount: 3 } } });
+    expect(world.why('b')).toMatch(/nearest: dear-.*1 agent is in a pool that is too small for/);
+    expect(world.why('b-one')).toContain('nearest: cheap-1');
   });
 
   test('names no borrower on nodes that the task cannot use', async () => {

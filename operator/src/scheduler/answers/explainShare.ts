@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
+import { amountOf } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
@@ -17,7 +18,10 @@ interface Findings {
   readonly shares: () => ShareBooks;
 }
 
-/** Names the roles that borrow the room of a waiting group, or else the Pool that would help. */
+/**
+ * Names the roles that borrow the room of a waiting group, or else the Pool that would help, or else
+ * the share that the role has used up.
+ */
 export function explainShare(
   sources: ClusterSources,
   group: TaskGroup,
@@ -37,7 +41,29 @@ export function explainShare(
   // A blocked search has found its victims without a Pool.
   if (noPlan?.kind === 'blocked') return undefined;
   figures.helpfulLabel ??= helpfulLabel(sources, group, books) ?? '';
-  return figures.helpfulLabel === '' ? undefined : suggestPool(figures.helpfulLabel);
+  if (figures.helpfulLabel !== '') return suggestPool(figures.helpfulLabel);
+  return books.hasPools ? describeUsedShare(books, group, figures) : undefined;
+}
+
+/** Applies if the group's only pool lacks a resource that the role shares with other roles. */
+function describeUsedShare(
+  books: ShareBooks,
+  group: TaskGroup,
+  { heldBack }: Figures,
+): string | undefined {
+  const [pool, ...others] = books.poolsOf(group);
+  if (pool === undefined || others.length > 0) return undefined;
+  const { role, resources } = group;
+  const book = books.in(pool);
+  const held = (name: string) => amountOf(book.heldBy(role), name);
+  const left = (name: string) => amountOf(book.entitlementOf(role), name) - held(name);
+  const usedUp = heldBack
+    .flatMap(({ shortfall = {} }) => Object.keys(shortfall))
+    .filter((name) => held(name) > 0 && held(name) < amountOf(book.heldByAll(), name))
+    .filter((name) => left(name) < amountOf(resources, name));
+  if (usedUp.length === 0) return undefined;
+  const has = usedUp.some((name) => left(name) <= 0) ? 'already has' : 'has too little left of';
+  return `role ${role} ${has} its share of pool ${pool}, the only pool that the task can use (see mezzo role tree)`;
 }
 
 /**
