@@ -1,4 +1,4 @@
-import { childrenOf } from '../safety/facts/quotaRules.ts';
+import { childrenOf, poolsNamedBy } from '../safety/facts/quotaRules.ts';
 import { consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
 import {
   type Agent,
@@ -199,7 +199,36 @@ const poolQuotaFaults: Rule = (cluster, job, agent) => {
   return pool === undefined ? [] : QUOTA_RULES.flatMap((rule) => rule(pool, job, agent));
 };
 
-const RULES: readonly Rule[] = [...AGENT_RULES, ...QUOTA_RULES, poolQuotaFaults];
+/** Raises the guarantees of other roles by the free room that pools keep for them. */
+function withPoolDues(cluster: Cluster, job: Job, name: Resource): Cluster {
+  const pools = poolsNamedBy(cluster.quotas).map((pool) => onlyPool(cluster, pool));
+  const quotas = cluster.quotas.map((quota) => {
+    const due = sum(pools, (pool) =>
+      Math.min(
+        unmet(pool, quota.role, name),
+        sum(pool.agents, (agent) => freeOn(pool, agent, name).unreserved),
+      ),
+    );
+    if (due === 0 || isWithin(job.role, quota.role)) return quota;
+    const least = Math.max(quota.guarantees[name] ?? 0, consumed(cluster, quota.role, name) + due);
+    return { ...quota, guarantees: { ...quota.guarantees, [name]: least } };
+  });
+  return { ...cluster, quotas };
+}
+
+/** The room that a pool keeps for a role also stays free below the cluster limits of its ancestors. */
+const poolDueFaults: Rule = (cluster, job, agent) =>
+  requested(job).flatMap((name) => {
+    if (poolsNamedBy(cluster.quotas).length === 0) return [];
+    const extra = unreservedPart(cluster, job, agent, name);
+    const raised = claimOf(withPoolDues(cluster, job, name), job, name, extra);
+    if (extra === 0 || raised.isCovered || !raised.isCrowded) return [];
+    const pool = poolAround(cluster, agent);
+    if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
+    return raised.others.map((role) => `HeldForGuarantee:${role}`);
+  });
+
+const RULES: readonly Rule[] = [...AGENT_RULES, ...QUOTA_RULES, poolQuotaFaults, poolDueFaults];
 
 /** Returns every reason why one more task of the job may not start on the agent. */
 export const faultsOn: Rule = (cluster, job, agent) =>
