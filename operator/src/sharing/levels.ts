@@ -6,6 +6,7 @@ import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { COVERS, ownPath } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
+import { wouldStandIn } from './standIns.ts';
 import {
   type Bound,
   boundAfter,
@@ -49,7 +50,10 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const { role, pools } = taskClass;
   const own = ownPath(role);
   const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
-  const { staysWithin, fitsSum, fitsGuarantee, fitsClusterGuarantee } = testsFor(book, taskClass);
+  const { staysWithin, fitsSum, fitsGuarantee, fitsPoolGuarantee, fitsClusterGuarantee } = testsFor(
+    book,
+    taskClass,
+  );
   const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
     (cover) =>
       staysWithin(own, ofTasks[cover].get(own)) &&
@@ -58,13 +62,15 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
   const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
   const mayMove = fitsClusterLimits(book, taskClass);
-  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere] = [false, false, false];
+  const isStandIn = wouldStandIn(book, taskClass);
+  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere, standsIn] = [false, false, false, false];
   return pathAndAncestors(own).map((branch) => {
     const parent = parentPath(branch);
     const sharing = sharingAt(book.roles, parent);
     hasGuarantee ||= isGuaranteed && fitsGuarantee(branch, book.heldBy(branch));
     hasOnceMoved ||= mayMove && isGuaranteed && fitsGuarantee(branch, book.keptBy(branch, pools));
     isGuaranteedAnywhere ||= hasGuarantee && fitsClusterGuarantee(branch);
+    standsIn ||= isStandIn && fitsPoolGuarantee(branch, book.heldBy(branch));
     const isEntitled =
       isRoleEntitled &&
       staysWithin(branch, ofBranch.entitled.get(branch)) &&
@@ -75,7 +81,7 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
       parent,
       branch,
       sharing,
-      isGuaranteed: hasGuarantee,
+      isGuaranteed: hasGuarantee || standsIn,
       isGuaranteedAnywhere,
       isEntitled,
       isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),
@@ -108,8 +114,11 @@ function testsFor(book: ShareBook, taskClass: TaskClass) {
   const fitsClusterGuarantee = (path: string): boolean =>
     scope !== undefined &&
     fits(guaranteesOf(scope.cluster.roles, path), scope.cluster.heldBy(path));
+  const fitsPoolGuarantee = (path: string, heldInPool: Resources): boolean =>
+    scope !== undefined && fits(guaranteesOf(scope.written, path), heldInPool);
   return {
     staysWithin,
+    fitsPoolGuarantee,
     fitsClusterGuarantee,
     /** Roles that have their shares in sum would only swap pools. */
     fitsSum: (path: string, bounds: 'ofTasks' | 'ofBranch'): boolean => {
@@ -123,8 +132,6 @@ function testsFor(book: ShareBook, taskClass: TaskClass) {
     /** The pool's part of a guarantee is not owed while tasks in other pools use that guarantee. */
     fitsGuarantee: (path: string, heldInPool: Resources): boolean =>
       staysWithin(path, guaranteesOf(book.roles, path)) &&
-      (scope === undefined ||
-        fits(guaranteesOf(scope.written, path), heldInPool) ||
-        fitsClusterGuarantee(path)),
+      (scope === undefined || fitsPoolGuarantee(path, heldInPool) || fitsClusterGuarantee(path)),
   };
 }

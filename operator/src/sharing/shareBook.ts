@@ -139,6 +139,11 @@ export class ShareBook {
     return this.#classes.get(role)?.get(key)?.count ?? 0;
   }
 
+  classesOf(role: string): Iterable<CountedClass> {
+    this.#read(role);
+    return this.#classes.get(role)?.values() ?? [];
+  }
+
   *classes(): Generator<CountedClass> {
     for (const top of this.#unread.keys()) this.#read(top);
     for (const ofRole of this.#classes.values())
@@ -173,7 +178,7 @@ export class ShareBook {
     const inner = COVERS[COVERS.indexOf(cover) - 1];
     return (fillings[cover] ??= fill(
       this.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
-      Array.from(this.#classes.get(role)?.values() ?? [], (all) =>
+      Array.from(this.classesOf(role), (all) =>
         all.pools ? counted(all, all.count - this.misplacedOf(all)) : all,
       ),
       inner && this.covered(role, inner),

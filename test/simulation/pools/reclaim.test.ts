@@ -106,6 +106,15 @@ test.each([
   expect(world.outcome('b-old', 'b-new')).toEqual([{ cheap: 2 }, { dear: 2 }, 2]);
 });
 
+test("a flexible job leaves a pool's guarantee to a job of its role that has no other pool", async () => {
+  const world = await World.with([4]);
+  world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '2' } }] });
+  await world.add('a', 8);
+  world.service('b-any', 'b', 2, { pools: ['dear', 'cheap'] });
+  await world.add('b-dear', 2, DEAR);
+  expect(world.outcome('b-any', 'b-dear')).toEqual([{ cheap: 2 }, { dear: 2 }, 4]);
+});
+
 describe('flexible tasks outside the pool in which they are entitled', () => {
   test('stay until another role needs the room', async () => {
     const world = await World.with([]);

@@ -2,7 +2,9 @@ import { expect, test } from '@jest/globals';
 import { SCENARIOS } from '../scenarios.ts';
 
 /** These seeds have found faults. */
-const REGRESSIONS = [96_000_255, 96_000_364, 96_000_554, 96_000_683, 96_000_924, 96_001_403];
+const REGRESSIONS = [
+  96_000_255, 96_000_364, 96_000_554, 96_000_683, 96_000_924, 96_001_403, 96_001_539, 98_000_150,
+];
 const SEEDS = [...Array(40).keys(), ...REGRESSIONS];
 
 // `npm run sim -- --scenario pools --seed S` prints the story of a seed that fails.
