@@ -5,6 +5,7 @@ import {
   capTo,
   equal,
   fits,
+  isEmpty,
   max,
   min,
   type Resources,
@@ -236,14 +237,16 @@ const childrenAbove = (roles: readonly string[]): Tree['childrenOf'] =>
   Map.groupBy([...new Set(roles.flatMap(pathAndAncestors))].sort(comparePaths), parentPath);
 
 function ownBranch(input: EntitlementInput, role: string, wanted: readonly CountedClass[]): Branch {
-  const above = pathAndAncestors(role).flatMap((path) => specsByPath(input.roles).get(path) ?? []);
+  const above = pathAndAncestors(role)
+    .map((path) => specsByPath(input.roles).get(path))
+    .filter((spec) => spec !== undefined);
   const classes = wanted.map((taskClass) => withinLimits(taskClass, above, input));
   const fixed = input.production.get(role) ?? {};
   const ofTiers = Array.from(
     Map.groupBy(classes, ({ tier }) => tier),
     ([tier, inTier]) =>
       above.reduce(
-        (sum, { tierLimits }) => capTo(sum, tierLimits?.[tier] ?? {}),
+        (sum, { tierLimits }) => (tierLimits ? capTo(sum, tierLimits[tier] ?? {}) : sum),
         sumOf(inTier.map((taskClass) => times(taskClass.resources, taskClass.count))),
       ),
   );
@@ -319,9 +322,11 @@ function inWholeTasks({ branches }: Tree, bounds: Bounds): Bounds {
   function leavesOf({ path, classes, children }: Branch): readonly Leaf[] {
     const bound = bounds.get(path) ?? {};
     if (classes !== undefined) return [{ path, classes, bound, used: usedOf(bound, classes) }];
+    if (children.length === 1) return leavesOf(children[0] as Branch);
     const leaves = children.flatMap(leavesOf);
     let left = boundAfter(bound, sumOf(leaves.map(({ used }) => used)));
-    for (const leaf of children.length > 1 ? leaves : []) {
+    for (const leaf of leaves) {
+      if (isEmpty(left)) break;
       // One more task for each role spreads the rest.
       const size = leaf.classes
         .map((taskClass) => times(taskClass.resources, taskClass.minCount))

@@ -86,7 +86,7 @@ export const areSameClasses = (left: readonly CountedClass[], right: readonly Co
       key === other.key &&
       count === other.count &&
       minCount === other.minCount &&
-      equal(resources, other.resources)
+      (resources === other.resources || equal(resources, other.resources))
     );
   });
 
@@ -157,10 +157,9 @@ export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Fill
   const ordered = all.filter(({ count }) => count > 0).sort(byPrecedence);
   const first = ({ key, tier, count }: CountedClass): number =>
     tier === 'production' ? count : (inner?.get(key) ?? 0);
-  let left = ordered.reduce(
-    (rest, taskClass) => boundAfter(rest, taskClass.resources, first(taskClass)),
-    bound,
-  );
+  let left = bound;
+  for (const taskClass of ordered)
+    if (first(taskClass) > 0) left = boundAfter(left, taskClass.resources, first(taskClass));
   const counts = new Map<string, number>();
   for (const taskClass of ordered) {
     const { key, resources, count, minCount } = taskClass;
@@ -178,7 +177,7 @@ export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Fill
     const fitting = Math.min(Math.max(count, minCount), before + countCovered(resources, left));
     const covered = fitting < minCount ? before : fitting;
     counts.set(key, covered);
-    left = boundAfter(left, resources, covered - before);
+    if (covered !== before) left = boundAfter(left, resources, covered - before);
   }
   return counts;
 }

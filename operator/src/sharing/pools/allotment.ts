@@ -29,31 +29,31 @@ export type Counts = (demand: PoolDemand) => number;
 
 /** The number of tasks of each class that are allotted to each pool. */
 export class Allotment {
-  readonly #counts = new Map<PoolDemand, Map<string, number>>();
+  readonly #byPool = new Map<string, Map<PoolDemand, number>>();
+  readonly #totals: Map<PoolDemand, number>;
 
   constructor(source?: Allotment) {
-    for (const [demand, byPool] of source ? source.#counts : [])
-      this.#counts.set(demand, new Map(byPool));
+    this.#totals = new Map(source ? source.#totals : []);
+    for (const [pool, counts] of source ? source.#byPool : [])
+      this.#byPool.set(pool, new Map(counts));
   }
 
   of(demand: PoolDemand, pool: string): number {
-    return this.#counts.get(demand)?.get(pool) ?? 0;
+    return this.#byPool.get(pool)?.get(demand) ?? 0;
   }
 
   set(demand: PoolDemand, pool: string, count: number): void {
-    if (count !== this.of(demand, pool))
-      entryOf(this.#counts, demand, () => new Map()).set(pool, count);
+    const added = count - this.of(demand, pool);
+    if (added === 0) return;
+    entryOf(this.#byPool, pool, () => new Map()).set(demand, count);
+    this.#totals.set(demand, this.total(demand) + added);
   }
 
-  readonly total: Counts = (demand) => {
-    let sum = 0;
-    for (const count of this.#counts.get(demand)?.values() ?? []) sum += count;
-    return sum;
-  };
+  readonly total: Counts = (demand) => this.#totals.get(demand) ?? 0;
 
   isWithin(other: Allotment): boolean {
-    return [...this.#counts].every(([demand, byPool]) =>
-      [...byPool].every(([pool, count]) => count <= other.of(demand, pool)),
+    return [...this.#byPool].every(([pool, counts]) =>
+      [...counts].every(([demand, count]) => count <= other.of(demand, pool)),
     );
   }
 
@@ -87,16 +87,23 @@ export function wholeTasks(
   all: readonly PoolDemand[],
   { first, wanted }: { readonly first: Counts; readonly wanted: Counts },
 ): Counts {
+  const rows = all
+    .map((demand) => ({ demand, least: first(demand), most: wanted(demand) }))
+    .filter(({ least, most }) => least > 0 || most > 0);
   const counts = new Map<PoolDemand, number>();
-  const countOf: Counts = (demand) => Math.max(first(demand), wanted(demand));
-  for (const [role, own] of Map.groupBy(all.filter(countOf), (demand) => demand.role)) {
-    const filling = fill(
-      bounds.get(ownPath(role)) ?? {},
-      own.map((demand) => counted(rankedClassOf(demand), countOf(demand))),
-      new Map(own.map((demand) => [rankedClassOf(demand).key, first(demand)])),
-    );
-    for (const demand of own)
-      counts.set(demand, Math.min(countOf(demand), filling.get(rankedClassOf(demand).key) ?? 0));
+  for (const [role, own] of Map.groupBy(rows, ({ demand }) => demand.role)) {
+    const inner = new Map<string, number>();
+    const classes = own.map(({ demand, least, most }) => {
+      const ranked = rankedClassOf(demand);
+      if (least > 0) inner.set(ranked.key, least);
+      return counted(ranked, Math.max(least, most));
+    });
+    const wantsMore = own.some(({ least, most }) => most > least);
+    const filling = wantsMore ? fill(bounds.get(ownPath(role)) ?? {}, classes, inner) : inner;
+    for (const [at, { demand }] of own.entries()) {
+      const { key, count } = classes[at] as CountedClass;
+      counts.set(demand, Math.min(count, filling.get(key) ?? 0));
+    }
   }
   return (demand) => counts.get(demand) ?? 0;
 }

@@ -1,3 +1,4 @@
+import { lazy } from '../../../../common/model/memo.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
@@ -49,13 +50,13 @@ export type PoolEntitlements = ReadonlyMap<string, PoolShare>;
 export function decidePoolEntitlements(unsorted: PoolsInput): PoolEntitlements {
   const input = { ...unsorted, demand: unsorted.demand.toSorted(byRank) };
   const pools = new Divider(input, (pool) => rolesIn(input.roles, pool));
-  const unlimited = pools.divideAll(({ count }) => count);
+  const unlimited = lazy(() => pools.divideAll(({ count }) => count));
   const counts = cutToLimits(input, {
-    guaranteed: unlimited.guaranteed.total,
-    entitled: unlimited.entitled.total,
+    guaranteed: (demand) => unlimited().guaranteed.total(demand),
+    entitled: (demand) => unlimited().entitled.total(demand),
   });
   const isCut = input.demand.some((demand) => counts(demand) < demand.count);
-  const division = isCut ? pools.divideAll(counts) : unlimited;
+  const division = isCut ? pools.divideAll(counts) : unlimited();
   if (guaranteedRoles(input.roles).resourceNames.size === 0) return pools.finish(division);
   const guaranteed = placeGuarantees(input, division);
   const roles = apportionGuarantees(input, division.guaranteed, guaranteed);
@@ -88,13 +89,17 @@ class Divider {
    * tasks remain demand in the pool. So the demand of each pool only grows, and the walk ends.
    */
   walk(cover: Cover, first: Allotment, counts: Counts): Allotment {
+    if (![...this.#input.pools.keys()].some((pool) => this.#has(cover, pool))) return first;
+    const open = this.#input.demand.filter((demand) => counts(demand) > first.total(demand));
     const copy = () => new Allotment(first);
     const [asked, covered] = [copy(), copy()];
     const due = new Set<string>();
     let result: Allotment;
     const ask = (demand: PoolDemand): void => {
+      const all = counts(demand);
       for (const [pool, room] of demand.room) {
-        const count = Math.min(room, result.leftFor(demand, pool, counts(demand)));
+        if (result.total(demand) >= all) return;
+        const count = Math.min(room, result.leftFor(demand, pool, all));
         if (count <= first.of(demand, pool) || !this.#has(cover, pool)) continue;
         if (count > asked.of(demand, pool)) {
           asked.set(demand, pool, count);
@@ -109,7 +114,7 @@ class Divider {
         this.#divide(pool, (demand) => asked.of(demand, pool), { cover, first, into: covered });
       due.clear();
       result = copy();
-      for (const demand of this.#input.demand) ask(demand);
+      for (const demand of open) ask(demand);
     } while (due.size > 0);
     return result;
   }
