@@ -69,6 +69,7 @@ export class Stage {
     this.history = new History(clock, options);
     this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
     this.#safety.books.facts.gangOwners.kinds = config.gangsOf ?? [];
+    this.#safety.books.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
       const lines = describeCommit(commit);
       if (lines.length > 0 || commit.ref.plural === PODS.plural)

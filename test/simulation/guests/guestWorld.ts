@@ -62,6 +62,7 @@ export class GuestWorld {
   constructor(plan: WorldPlan) {
     this.#plan = plan;
     this.books.facts.gangOwners.kinds = plan.config?.gangsOf ?? [];
+    this.books.facts.topLevelReclaim = plan.config?.sharing?.reclaim ?? 'Never';
     void new GarbageCollector(this.api, this.clock, () => 200);
     startDisruptionController(this.api);
     watchGuestWrites(this.books, this.#forbid);

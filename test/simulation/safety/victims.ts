@@ -25,6 +25,7 @@ import {
 } from './facts/demand.ts';
 import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
+import { mayBeMisplaced } from './facts/misplaced.ts';
 import { deploymentOf, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
@@ -63,11 +64,11 @@ export const victims = (books: Books): Check => ({
     if (makesWayForRollout(facts, victim)) return;
     const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
     const ranks = ranksOf(facts, victim, sinceMs);
-    const hasPools = facts.pools.since(sinceMs).some(({ length }) => length > 0);
+    const isMovable = mayBeMisplaced(facts, victim, sinceMs);
     const mayTake = (taker: Rank): boolean =>
       ranks.some(
         (rank) =>
-          outranks(taker, rank) || mayReclaim(taker, rank) || (hasPools && mayMove(taker, rank)),
+          outranks(taker, rank) || mayReclaim(taker, rank) || (isMovable && mayMove(taker, rank)),
       );
     if (frameworkRanks(facts).some(mayTake)) return;
     const waiters = waitersSince(facts, sinceMs).filter((waiter) => !isTooLarge(facts, waiter));
@@ -103,7 +104,7 @@ const hasOwnBudget = ({ jobs }: Facts, { owner = '' }: PodRecord): boolean =>
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
 
-/** A task may move a misplaced task of its own role. The reference of `sharing/` knows which these are. */
+/** A task may move a misplaced task of its own role. It needs no higher priority for that. */
 const mayMove = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
 

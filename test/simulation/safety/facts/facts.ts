@@ -2,7 +2,13 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
-import { type JobObject, POOLS, type PoolObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  type JobObject,
+  POOLS,
+  type PoolObject,
+  ROLES,
+  type RoleObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
 import { GangOwners } from './gangOwners.ts';
@@ -62,7 +68,11 @@ export class Facts {
   readonly pools = new Versions<readonly PoolObject[]>();
   readonly gangOwners = new GangOwners();
   readonly moves = new MoveClaims();
+  /** The versions of the list of all Roles. */
+  readonly roles = new Versions<readonly RoleObject[]>();
   readonly edits: Edit[] = [];
+  /** The operator's policy of reclaim between top-level roles. No object shows it. */
+  topLevelReclaim = 'Never';
   /** When a Secret last changed, which begins a new update of the jobs that follow it. */
   secretChangedMs = 0;
   /** When the network failed the creation of a Pod, by the name of that Pod. */
@@ -262,6 +272,8 @@ export class Facts {
       this.#addVersion(this.jobs, uid, isGone ? undefined : (written as JobObject));
     if (plural === POOLS.plural)
       this.pools.add(this.nowMs, [...this.api.all(POOLS)] as PoolObject[]);
+    if (plural === ROLES.plural)
+      this.roles.add(this.nowMs, [...this.api.all(ROLES)] as RoleObject[]);
     if (!isOperator(by)) this.edits.push(edit);
     return edit;
   }
