@@ -11,7 +11,7 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
-import type { PoolShare } from './pools/decidePoolEntitlements.ts';
+import type { PoolShare, Totals } from './pools/decidePoolEntitlements.ts';
 import { type CountedClass, counted, type Filling, fill, type TaskClass } from './taskClasses.ts';
 
 /** Whether a class is beyond each bound, for the takers whose paths part from its own at `parent`. */
@@ -98,9 +98,9 @@ export class ShareBook {
     return belonging === undefined ? 0 : Math.max(0, this.countOf(taskClass) - belonging);
   }
 
-  /** Returns the tasks of a flexible class in all pools, less the number that are entitled. */
-  surplusOf(taskClass: TaskClass): number {
-    let surplus = -(this.scope?.totals.get(taskClass.key) ?? 0);
+  /** Returns the tasks of a flexible class in all pools, less the number that are covered. */
+  surplusOf(taskClass: TaskClass, cover: keyof Totals = 'entitled'): number {
+    let surplus = -(this.scope?.totals.get(taskClass.key)?.[cover] ?? 0);
     for (const book of this.scope?.cluster.pools.values() ?? []) surplus += book.countOf(taskClass);
     return surplus;
   }

@@ -2,6 +2,7 @@ import { dominantShare } from '../../../common/model/dominantShare.ts';
 import { add, amountOf, isEmpty, subtract, times } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
+import { sharingAt } from '../allocator/sharingAt.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
@@ -78,6 +79,24 @@ export class Taker {
     const { isGuaranteedAnywhere, isEntitled, sharing } = this.levelTo(victim.role);
     if (isGuaranteedAnywhere) return 'ReclaimGuarantee';
     return isEntitled && sharing.reclaim === 'FairShare' ? 'ReclaimFairShare' : undefined;
+  }
+
+  /**
+   * Like `ruleForDetour`, but a cluster guarantee may also take entitled tasks beyond their own
+   * guarantees. It spares the roles under `FairShare`, which could reclaim the room again.
+   */
+  ruleForLastDetour(victim: TaskClass): ReclaimRule | undefined {
+    const book = this.#book;
+    const isDue =
+      victim.role !== this.#class.role &&
+      this.levelTo(victim.role).isGuaranteedAnywhere &&
+      book.scope?.mayDetour.has(this.#class.key) === true &&
+      book.surplusOf(this.#class, 'guaranteed') < 0 &&
+      book.surplusOf(victim, 'guaranteed') > 0 &&
+      [...pathAndAncestors(victim.role), undefined].every(
+        (path) => sharingAt(book.roles, path).reclaim !== 'FairShare',
+      );
+    return isDue ? this.ruleFor(victim) : this.ruleForDetour(victim);
   }
 
   /** Whether a higher priority lets the instance preempt a task of this class in its own role. */

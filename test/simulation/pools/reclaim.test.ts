@@ -184,6 +184,41 @@ test('a task takes a detour if it may not reclaim from the holders of its first 
   expect(world.outcome('x')).toEqual([{ dear: 1 }, 1]);
 });
 
+describe('a cluster guarantee whose pool a disruption budget protects', () => {
+  async function blocked(policy: ReclaimPolicy, guarantee: number, plan = {}): Promise<World> {
+    const world = await World.with([4], policy);
+    world.role('c');
+    const spec = { selector: { matchLabels: { [LABEL.role]: 'c' } }, minAvailable: 4 };
+    world.apply({ kind: 'create', of: 'budget', name: 'c', spec });
+    await world.add('c', 4, CHEAP);
+    await world.add('b', 4, plan);
+    world.quota('a', { guarantees: { cpus: '2' } });
+    world.quota('b', { guarantees: { cpus: `${guarantee}` } });
+    await world.add('a', 2);
+    await world.pass(30);
+    return world;
+  }
+
+  test.each([
+    { holders: 'need that pool', plan: DEAR, guarantee: 1, taken: 2 },
+    { holders: 'need that pool and are guaranteed', plan: DEAR, guarantee: 3, taken: 1 },
+    {
+      holders: 'are flexible and guaranteed',
+      plan: { pools: ['dear', 'cheap'] },
+      guarantee: 3,
+      taken: 1,
+    },
+  ])('takes $taken in another pool whose holders $holders', async ({ plan, guarantee, taken }) => {
+    const world = await blocked('Guarantee', guarantee, plan);
+    expect(world.outcome('a', 'b')).toEqual([{ dear: taken }, { dear: 4 - taken }, taken]);
+  });
+
+  test('takes no task that would reclaim the room again for its fair share', async () => {
+    const world = await blocked('FairShare', 1, DEAR);
+    expect(world.outcome('a', 'b')).toEqual([{}, { dear: 4 }, 0]);
+  });
+});
+
 test('misplaced tasks that cannot move keep their weighted share', async () => {
   const world = await World.with([12], 'Never');
   world.role('a', { sharing: { reclaim: 'FairShare', afterSeconds: 2, minRunSeconds: 0 } });

@@ -123,13 +123,14 @@ function draftOneByOne(
     const rightsNow = () => new Rights(state, group, { ...wanted, ...terms, fairShareVictims });
     let rights = rightsNow();
     if (terms.isLastResort && !rights.hasLastResort(changesAtMs)) return 'next';
+    if (terms.detour === 'last' && !rights.isGuaranteed) return 'next';
     if (terms.isLastResort) lastResortFrom = Math.min(lastResortFrom, drafts.length);
     const candidates = new Candidates(state, group, { agents: scope, tasksLeft, rights });
     while (tasksLeft() > 0 && rules.size < maxVictims) {
       const found = searchAgents(candidates);
       changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
       if (found instanceof Map) {
-        if (!terms.stopsNothing && !terms.isDetour)
+        if (!terms.stopsNothing && !terms.detour)
           failed.set(scope, { candidates, failures: found });
         return 'next';
       }

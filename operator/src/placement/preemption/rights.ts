@@ -5,6 +5,7 @@ import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
+import type { TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ruleForMember } from './ruleForMember.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
@@ -30,8 +31,11 @@ export interface Terms {
    * enough, it asks `hasLastResort` whether to try the others.
    */
   readonly isLastResort?: boolean;
-  /** True if the instance starts outside of the pool that owes it room (`Taker.ruleForDetour`). */
-  readonly isDetour?: boolean;
+  /**
+   * Set if the instance starts outside of the pool that owes it room. `Taker.ruleForDetour` judges
+   * the first such search, and `Taker.ruleForLastDetour` the last.
+   */
+  readonly detour?: 'first' | 'last';
 }
 
 /** If the rate limit on reclaim rules out a victim, the search is repeated after this time. */
@@ -273,8 +277,8 @@ export class Rights {
   #ruleForClass(running: RunningClass): PreemptionRule | undefined {
     const victim = (this.#books as ShareBooks).classOfRunning(running);
     const taker = this.taker as Taker;
-    const { times, fairShareVictims = 1, isLastResort = false, isDetour = false } = this.#terms;
-    const isOwn = victim.role === this.#group.role && !isDetour;
+    const { times, fairShareVictims = 1, isLastResort = false, detour } = this.#terms;
+    const isOwn = victim.role === this.#group.role && detour === undefined;
     if (isOwn) {
       const rule = ruleFor(this.#group, victim);
       if (rule !== undefined && taker.outranks(victim)) return rule;
@@ -284,11 +288,7 @@ export class Rights {
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
     // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
-    const rule = isOwn
-      ? taker.ruleInOwnRole(victim)
-      : isDetour
-        ? taker.ruleForDetour(victim)
-        : taker.ruleFor(victim);
+    const rule = isOwn ? taker.ruleInOwnRole(victim) : ruleInOtherRole(taker, victim, detour);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
     if (rule === 'ReclaimGuarantee' || fairShareVictims > 0) return rule;
@@ -303,6 +303,11 @@ export class Rights {
     this.changesAtMs = Math.min(this.changesAtMs, atMs);
     return false;
   }
+}
+
+function ruleInOtherRole(taker: Taker, victim: TaskClass, detour: Terms['detour']) {
+  if (detour === undefined) return taker.ruleFor(victim);
+  return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
 }
 
 const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGroup): boolean =>

@@ -10,12 +10,12 @@ import type { PreemptionState } from './state.ts';
 /** Agents that are searched together, and the terms that are special to this search. */
 export interface SearchStep {
   readonly agents: readonly AllocatorAgent[];
-  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort' | 'isDetour'>;
+  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort' | 'detour'>;
 }
 
 /**
  * Returns the order of a search for room: free room in all pools, then victims pool by pool, then
- * the last resort pool by pool, then a detour. Pools of equal order are searched together, unless
+ * the last resort pool by pool, then detours. Pools of equal order are searched together, unless
  * shares decide about victims, because these differ by pool.
  */
 export function searchSteps(
@@ -50,8 +50,8 @@ export function searchSteps(
   return [
     ...free.map((step) => withTerms(step, { stopsNothing: true })),
     ...withLastResort(steps),
-    ...detours.map((step) =>
-      withTerms(step, { pool: undefined, isLastResort: true, isDetour: true }),
+    ...(['first', 'last'] as const).flatMap((detour) =>
+      detours.map((step) => withTerms(step, { pool: undefined, isLastResort: true, detour })),
     ),
   ];
 }

@@ -1,11 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { fits, sumOf } from '../../../../common/model/resources.ts';
-import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { RECLAIM_POLICIES } from '../../../../common/model/sharing.ts';
 import * as fc from '../../../../test/support/fastCheck.ts';
 import { roleWith } from '../../../../test/support/preemptionState.ts';
 import { reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
+import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { type Cover, ownPath } from '../decideEntitlements.ts';
 import { ShareBooks } from '../shareBooks.ts';
@@ -183,7 +184,7 @@ describe('the proof of ADR 21, with pools', () => {
   });
 
   /** For each part of the state and each role, the covered counts by class and then by pool. */
-  function potentialOf({ pools }: ShareBooks, demand: readonly PoolDemand[]) {
+  function potentialOf({ pools, roles: specs }: ShareBooks, demand: readonly PoolDemand[]) {
     const [books, classes] = [[...pools.values()], demand.toSorted(byPrecedence)];
     const partOf = (cover: Cover, roles = PATHS) =>
       roles.map((role) =>
@@ -191,18 +192,23 @@ describe('the proof of ADR 21, with pools', () => {
           .flatMap(({ key }) => books.map((book) => book.covered(role, cover).get(key) ?? 0))
           .join(''),
       );
-    const withCut = PATHS.filter((role) =>
-      books.some((book) => book.entitlements.hasCutBase(role)),
+    const fair = PATHS.filter((role) =>
+      [...pathAndAncestors(role), undefined].some(
+        (path) => sharingAt(specs, path).reclaim === 'FairShare',
+      ),
     );
-    const totals = classes
-      .filter(({ key }) => books[0]?.scope?.mayDetour.has(key))
-      .map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks) ?? 0)}`);
+    const withCut = fair.filter((role) => books.some((book) => book.entitlements.hasCutBase(role)));
+    const totals = (cover: 'guaranteed' | 'entitled') =>
+      classes
+        .filter(({ key }) => books[0]?.scope?.mayDetour.has(key))
+        .map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks, cover) ?? 0)}`);
     return [
       partOf('guaranteed'),
-      partOf('base'),
+      partOf('base', fair),
       partOf('entitled', withCut),
-      partOf('entitled'),
-      totals,
+      partOf('entitled', fair),
+      totals('guaranteed'),
+      totals('entitled'),
     ];
   }
 
@@ -218,7 +224,7 @@ describe('the proof of ADR 21, with pools', () => {
     for (const [pool, book] of books.pools)
       for (const victim of demand.map((tasks) => ({ ...tasks, pool }))) {
         const reason = () => {
-          if (start !== at) return taker.ruleForDetour(victim) && 'detour';
+          if (start !== at) return taker.ruleForLastDetour(victim) && 'detour';
           if (victim.role === instance.role) return taker.ruleInOwnRole(victim) && 'own';
           return taker.ruleFor(victim) && (pool === at ? 'here' : 'remote');
         };

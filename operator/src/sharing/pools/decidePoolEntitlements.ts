@@ -18,6 +18,8 @@ import { apportionGuarantees } from './apportionGuarantees.ts';
 import { cutToLimits } from './cutToLimits.ts';
 import { type Division, placeGuarantees } from './placeGuarantees.ts';
 
+export type Totals = Readonly<Record<'guaranteed' | 'entitled', number>>;
+
 export interface PoolShare {
   readonly entitlements: Entitlements;
   /**
@@ -25,8 +27,8 @@ export interface PoolShare {
    * pool have an entry. Further tasks that run here are *misplaced*.
    */
   readonly belonging: ReadonlyMap<string, number>;
-  /** How many tasks of each flexible class are entitled in all pools together, by key. */
-  readonly totals: ReadonlyMap<string, number>;
+  /** How many tasks of each flexible class the bounds of all pools cover together, by key. */
+  readonly totals: ReadonlyMap<string, Totals>;
   /** The flexible classes with their role's highest priority. No priority can undo their detours. */
   readonly mayDetour: ReadonlySet<string>;
 }
@@ -126,7 +128,7 @@ class Divider {
         Math.min(demand.room.get(pool) ?? 0, into.leftFor(demand, pool, counts(demand)));
       return [pool, this.#divide(pool, wanted, { cover: 'entitled', first, into })] as const;
     });
-    const totals = totalsOf(this.#input.demand, into);
+    const totals = totalsOf(this.#input.demand, first, into);
     return new Map(
       divided.map(([pool, entitlements]) => {
         const belonging = new Map<string, number>();
@@ -175,6 +177,7 @@ class Divider {
 /** Input: `all` is sorted by `byRank`. */
 function totalsOf(
   all: readonly PoolDemand[],
+  guaranteed: Allotment,
   entitled: Allotment,
 ): Pick<PoolShare, 'totals' | 'mayDetour'> {
   const preemptible = all.filter(({ tier }) => tier === 'preemptible');
@@ -183,7 +186,12 @@ function totalsOf(
   );
   const flexible = all.filter(({ pools }) => pools !== undefined);
   return {
-    totals: new Map(flexible.map((demand) => [demand.key, entitled.total(demand)])),
+    totals: new Map(
+      flexible.map((demand) => [
+        demand.key,
+        { guaranteed: guaranteed.total(demand), entitled: entitled.total(demand) },
+      ]),
+    ),
     mayDetour: new Set(highest.map(({ key }) => key)),
   };
 }
