@@ -30,7 +30,6 @@ import {
   mergeClasses,
 } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { inOneGroup } from './gangs.ts';
 import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
 import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gatherSupply.ts';
 import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
@@ -153,14 +152,8 @@ export class Shares {
   }
 
   #waiting(imagined: Imagined | undefined): readonly ClassDemand[] {
-    // The members of a gang reach its minimum together, even if their templates differ.
-    const groups = Map.groupBy(this.#options.waiting(), ({ group }) =>
-      group.gang ? group.jobUid : group,
-    );
-    const wanted = Array.from(groups.values(), (tasks) => {
-      const [first] = tasks[0]?.group.gang ? inOneGroup(tasks) : tasks;
-      return { group: (first as PendingTask).group, tasks: tasks.length };
-    });
+    const groups = Map.groupBy(this.#options.waiting(), ({ group }) => group);
+    const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
     const isWaiting = wanted.some(({ group }) => group.jobKey === imagined?.group.jobKey);
     if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
     return wanted.map(({ group, tasks }) => ({
