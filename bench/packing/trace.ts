@@ -80,7 +80,8 @@ export function drawArrivals(
   const order = shuffled(tasks, rng);
   const arrivals: TraceTask[] = [];
   for (let asked = 0; asked < gpuMillis; ) {
-    const task = order[arrivals.length] ?? (tasks[rng.int(tasks.length)] as TraceTask);
+    const at = arrivals.length < order.length ? arrivals.length : rng.int(order.length);
+    const task = order[at] as TraceTask;
     arrivals.push(task);
     asked += task.gpuMillis;
   }

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { queueUp, timedJob } from '../../../bench/fairness/packingRows.ts';
-import { Trial } from '../../../bench/fairness/trial.ts';
+import { job, nodes, role, Trial } from '../../../bench/fairness/trial.ts';
 
 const [SMALL, GANG] = [timedJob('small', 1, 60), timedJob('gang', 4, 10)];
 const LONG = timedJob('long', 1, 600);
@@ -36,5 +36,24 @@ test('jobs that all fit start without a pause', async () => {
   await trial.clock.runUntil(() => trial.running('first') === 0, 90_000);
   await trial.play([], 0.2);
   expect(trial.started('long')).toBe(1);
+  trial.close([]);
+});
+
+test('the next in line of a pool is not overtaken, and delays no job of another pool', async () => {
+  const trial = new Trial();
+  await trial.play([
+    ...nodes(4),
+    ...nodes(1, { name: 'edge', cpus: 2, labels: { kind: 'edge' } }),
+    { kind: 'create', of: 'pool', name: 'edge', spec: { selector: { kind: 'edge' } } },
+    role('a'),
+  ]);
+  await trial.timeToRun(timedJob('first', 4, 60), 4);
+  for (const next of [SMALL, GANG, LONG]) await trial.play([next], 2);
+  expect(trial.running('first')).toBe(4);
+  await trial.clock.runUntil(() => trial.running('first') < 4, 90_000);
+  await trial.play([job('edge', 1, { role: 'a', pools: ['edge'] })], 0.2);
+  expect(trial.started('edge')).toBe(1);
+  await trial.play([], 15);
+  expect([trial.started('small'), trial.started('long')]).toEqual([1, 0]);
   trial.close([]);
 });

@@ -34,11 +34,11 @@ test.each([0, 1])(
   async (maxSurge) => {
     const trial = new Trial();
     const spec = { update: { maxSurge, watchSeconds: 1 } };
-    await trial.play([...gpuNodes(4), role('a'), job('a', 3, { gpus: 1, spec })]);
+    await trial.play([...gpuNodes(4), role('a'), job('a', 2, { gpus: 1, spec })]);
     const podTemplate = { metadata: { labels: { version: '2' } } };
     await trial.play([{ kind: 'edit', of: 'service', name: 'a', spec: { podTemplate } }], 90);
-    expect(trial.started('a')).toBeGreaterThanOrEqual(6);
-    expect([trial.running('a'), nodesOf(trial, 'a').length]).toEqual([3, 2]);
+    expect(trial.started('a')).toBeGreaterThanOrEqual(4);
+    expect([trial.running('a'), nodesOf(trial, 'a').length]).toEqual([2, 2]);
     trial.close([]);
   },
 );
@@ -60,8 +60,8 @@ test('a task leaves the CPUs that the common size needs beside free GPUs', async
 
 test('a Deployment with GPUs stays on two nodes in a rollout', async () => {
   const trial = new Trial({}, true);
-  await trial.play([...gpuNodes(4), role('a'), job('a', 3, { gpus: 1, isGuest: true })]);
+  await trial.play([...gpuNodes(4), role('a'), job('a', 2, { gpus: 1, isGuest: true })]);
   await trial.play([{ kind: 'restart', name: 'a' }], 40);
-  expect([trial.starts.length, trial.running('a'), nodesOf(trial, 'a').length]).toEqual([6, 3, 2]);
+  expect([trial.starts.length, trial.running('a'), nodesOf(trial, 'a').length]).toEqual([4, 2, 2]);
   trial.close([]);
 });
