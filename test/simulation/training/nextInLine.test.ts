@@ -48,12 +48,12 @@ test('the next in line of a pool is not overtaken, and delays no job of another 
     role('a'),
   ]);
   await trial.timeToRun(timedJob('first', 4, 60), 4);
-  for (const next of [SMALL, GANG, LONG]) await trial.play([next], 2);
+  for (const next of [timedJob('pair', 2, 60), GANG, LONG]) await trial.play([next], 2);
   expect(trial.running('first')).toBe(4);
   await trial.clock.runUntil(() => trial.running('first') < 4, 90_000);
   await trial.play([job('edge', 1, { role: 'a', pools: ['edge'] })], 0.2);
   expect(trial.started('edge')).toBe(1);
   await trial.play([], 15);
-  expect([trial.started('small'), trial.started('long')]).toEqual([1, 0]);
+  expect([trial.started('pair'), trial.started('long')]).toEqual([2, 0]);
   trial.close([]);
 });

@@ -65,3 +65,15 @@ test('a Deployment with GPUs stays on two nodes in a rollout', async () => {
   expect([trial.starts.length, trial.running('a'), nodesOf(trial, 'a').length]).toEqual([4, 2, 2]);
   trial.close([]);
 });
+
+test('a cordoned node is not one of the two nodes of a GPU service', async () => {
+  const trial = new Trial();
+  await trial.play([...gpuNodes(3), role('a'), job('a', 2, { gpus: 1 })]);
+  await trial.play(
+    [{ kind: 'edit', of: 'node', name: 'node-2', spec: { unschedulable: true } }],
+    1,
+  );
+  await trial.play([{ kind: 'edit', of: 'service', name: 'a', spec: { instances: 3 } }]);
+  expect(nodesOf(trial, 'a')).toContain('node-3');
+  trial.close([]);
+});

@@ -4,26 +4,24 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { revisionOf } from '../holds/storedReplacements.ts';
-import type { Lines } from './lines.ts';
 
 interface Sources {
   readonly world: World;
   readonly allocation: Pick<AllocationState, 'agent'>;
-  readonly lines: Lines;
 }
 
 /**
  * Returns the agent of each live task of the group's job that is about to be replaced: it is
- * stopping, has another revision than the group, or its agent is being drained.
+ * stopping, is a guest of another revision, or its agent is being drained. An outdated task of a
+ * ServiceJob is not listed, because its successor keeps its agent.
  */
 export function gatherOutgoing(
-  { world, allocation, lines }: Sources,
+  { world, allocation }: Sources,
   group: TaskGroup,
 ): readonly AgentId[] {
-  const demand = lines.of(group.jobKey).find((line) => line.group === group)?.demands[0];
   const revision = revisionOf({ metadata: { name: '', labels: group.placement?.labels ?? {} } });
-  const isOutdated = ({ pod, templateHash }: TaskView): boolean =>
-    pod.guest ? revisionOf(pod) !== revision : templateHash !== demand?.templateHash;
+  const isOutdated = ({ pod }: TaskView): boolean =>
+    pod.guest !== undefined && revisionOf(pod) !== revision;
   const isDrained = ({ agent: name }: TaskView): boolean => {
     const node = world.nodes.get({ name });
     const reason = node && allocation.agent(node).agent.unschedulableReason;

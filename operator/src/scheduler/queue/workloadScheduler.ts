@@ -223,7 +223,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       ...gatherJobAgents(world, inFlight, clock.nowMs()),
       lines,
       outgoingOf: memoize((group: TaskGroup) =>
-        gatherOutgoing({ world, lines, allocation: loop.state }, group),
+        gatherOutgoing({ world, allocation: loop.state }, group),
       ),
       toTry: this.#linesToTry(round.cycle),
       isReady: this.#queue.isReady(),
