@@ -29,6 +29,7 @@ npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts ca
                                         wakes: a task starts when its obstacle goes;
                                         sharing: reclaim, room for big tasks, and gangs;
                                         pools: quotas, shares and the order of several kinds of node;
+                                        training: gangs with parts, and moves on fragmented GPU nodes;
                                         everything: all features at once, with failed writes and changes of leader;
                                         untidy-guests, sharing-guests: with Pods of other controllers;
                                         databases: faults, with a protected StatefulSet;

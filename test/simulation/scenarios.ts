@@ -15,6 +15,7 @@ import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
 import { SHARING_PLANTS } from './sharing/plants.ts';
 import { runStory as runSharingStory } from './sharing/runStory.ts';
 import type { StoryOptions } from './stage.ts';
+import { runStory as runTrainingStory } from './training/story/runStory.ts';
 import { drawDuel } from './untidy/drawDuel.ts';
 import { drawNight } from './untidy/drawNight.ts';
 import { drawStory } from './untidy/drawStory.ts';
@@ -74,6 +75,8 @@ export const SCENARIOS = {
   },
   /** Roles compete for several kinds of node, while nodes and Pools change. */
   pools: { plants: {}, run: runPoolStory },
+  /** Gangs with parts and whole-node tasks arrive on fragmented GPU nodes, and tasks move for them. */
+  training: { plants: {}, run: runTrainingStory },
   /** The stories of `untidy`, in which most jobs are Deployments and batch Jobs. */
   'untidy-guests': {
     plants: { ...UNTIDY_PLANTS, ...GUEST_PLANTS },

@@ -68,8 +68,8 @@ export class Stage {
     this.#config = { ...CONFIG, ...config };
     this.history = new History(clock, options);
     this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
-    this.#safety.books.facts.gangOwners.kinds = config.gangsOf ?? [];
-    this.#safety.books.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
+    this.facts.gangOwners.kinds = config.gangsOf ?? [];
+    this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
       const lines = describeCommit(commit);
       if (lines.length > 0 || commit.ref.plural === PODS.plural)
@@ -80,6 +80,10 @@ export class Stage {
     void new GarbageCollector(api, clock, () => 200);
     startDisruptionController(api);
     this.guests = options.hasGuests ? new StoryGuests(this.#safety.books) : undefined;
+  }
+
+  get facts(): Safety['books']['facts'] {
+    return this.#safety.books.facts;
   }
 
   /** Applies the changes. The operator starts after the first call. */
@@ -94,7 +98,7 @@ export class Stage {
 
   #faultOn(write: string): WriteFault | undefined {
     const fault = this.faultOf(write);
-    if (fault !== undefined) this.#safety.books.facts.noteFailedWrite(write);
+    if (fault !== undefined) this.facts.noteFailedWrite(write);
     return fault;
   }
 

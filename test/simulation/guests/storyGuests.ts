@@ -11,6 +11,7 @@ import { guestTemplate } from './guestPlan.ts';
 import type { PodOwner } from './podOwner.ts';
 
 interface JobFields {
+  readonly movable?: boolean;
   readonly gang?: { readonly minCount: number; readonly timeoutSeconds: number };
 }
 
@@ -85,7 +86,7 @@ export class StoryGuests {
 
   #start(plan: JobPlan): PodOwner {
     const { name, instances: replicas, isAdhoc } = plan;
-    const { gang }: JobFields = plan.spec ?? {};
+    const { gang, movable }: JobFields = plan.spec ?? {};
     const annotations = gang && {
       'mezzo.dev/gang-size': String(gang.minCount),
       'mezzo.dev/gang-timeout-seconds': String(gang.timeoutSeconds),
@@ -93,6 +94,7 @@ export class StoryGuests {
     const template = guestTemplate(name, {
       ...plan,
       ...(annotations && { annotations }),
+      ...(movable !== undefined && { labels: { 'mezzo.dev/movable': String(movable) } }),
       podSpec: { schedulingGates: [{ name: GATE }] },
     });
     const options = { api: this.#api, name, namespace: NAMESPACE, replicas, template };

@@ -1,5 +1,6 @@
 import type { ScenarioName } from '../scenarios.ts';
 import { POOL_FAULTS } from './poolFaults.ts';
+import { TRAINING_FAULTS } from './trainingFaults.ts';
 
 /** A small mistake in the operator's source, which an oracle must notice. */
 export interface Fault {
@@ -747,6 +748,7 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'everything',
   },
   ...POOL_FAULTS.map((fault): Fault => ({ ...fault, scenario: 'pools' })),
+  ...TRAINING_FAULTS.map((fault): Fault => ({ ...fault, scenario: 'training' })),
 ];
 
 export function faultNamed(name: string): Fault {

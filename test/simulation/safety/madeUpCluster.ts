@@ -103,7 +103,7 @@ export class MadeUpCluster {
   }
 
   /** Begins to stop a task. All victims belong to one preemption. */
-  stop(name: string, intent: 'restart' | 'preempt' | 'kill'): void {
+  stop(name: string, intent: 'restart' | 'preempt' | 'kill' | 'drain'): void {
     const preemption = intent === 'preempt' && { [ANNOTATION.preemptedBy]: 'first' };
     this.annotate(name, { [ANNOTATION.intent]: intent, ...preemption });
     const options = { by: this.operator, gracePeriodSeconds: 100 };

@@ -1,3 +1,4 @@
+import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
@@ -16,13 +17,18 @@ const HOUR_MS = 3_600_000;
 /** The waiting task and the new tasks start within this time after the old ones have ended. */
 const PATIENCE_MS = 30_000;
 
+function allowsExtraInstance(job: JobObject): boolean {
+  const { update, strictNumbers } = (job as ServiceJobObject).spec;
+  return job.kind === 'ServiceJob' && update?.maxSurge !== 0 && !strictNumbers;
+}
+
 /** Whether a Pod is an instance of a service that keeps no state and needs no other instance. */
 function isPlainService(facts: Facts, record: PodRecord): boolean {
   const { pod, kind, owner = '' } = record;
   const isService =
     kind === 'guest'
       ? pod.spec.restartPolicy === 'Always' && pod.metadata.ownerReferences !== undefined
-      : facts.jobs.get(owner)?.since(0)[0]?.kind === 'ServiceJob';
+      : facts.jobs.get(owner)?.since(0).some(allowsExtraInstance) === true;
   const hasClaims = pod.spec.volumes?.some((volume) => volume.persistentVolumeClaim) === true;
   return isService && !hasClaims && readGang(facts, record) === undefined;
 }
@@ -33,7 +39,7 @@ export function isMovable(facts: Facts, record: PodRecord): boolean {
   const settings =
     kind === 'guest'
       ? [settingOf(pod, 'movable')]
-      : jobs.map(({ spec }) => (spec as { movable?: boolean }).movable?.toString());
+      : jobs.map(({ spec }) => spec.movable?.toString());
   return settings.some((value) => (value ? value === 'true' : isPlainService(facts, record)));
 }
 
@@ -112,6 +118,10 @@ function isDisturbed(facts: Facts, claim: MoveClaim): boolean {
   return (
     facts.edits.some(({ atMs, type }) => atMs >= sinceMs && type !== 'added') ||
     (moved.length < claim.tasks.length && moved.some(isUnready)) ||
+    facts.pods.some(
+      ({ pod, stopped, endedMs = -1 }) =>
+        !stopped && pod.status?.phase === 'Failed' && endedMs >= sinceMs,
+    ) ||
     facts.pods
       .flatMap(({ placed, stopped }) => [placed, stopped])
       .some((write) => write !== undefined && write.atMs >= sinceMs && !isOperator(write.by))

@@ -43,7 +43,7 @@ const QUIET_MS = 4000;
 const FOLLOW_MS = 70_000;
 const MAX_STEP_MS = 400_000;
 /** Renewals cost time, and only a story with kills needs a short lease. */
-const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
+export const LONG_LEASE = { ...leaseOf(600_000), retryPeriodMs: 100_000 };
 
 export const configFor = ({ reclaim, afterSeconds, minRunSeconds }: Policy): ConfigChanges => ({
   sharing: { reclaim, afterMs: afterSeconds * 1000, minRunMs: minRunSeconds * 1000 },

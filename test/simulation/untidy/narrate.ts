@@ -11,7 +11,7 @@ import { type Amounts, type Cluster, RESOURCES, waitingCount } from './cluster.t
 
 // The lines of the story that the replay of one seed prints.
 
-const compact = (value: object): string =>
+export const compact = (value: object): string =>
   JSON.stringify(value).replaceAll('"', '').replaceAll(',', ' ').slice(1, -1);
 
 const describeAmounts = (amounts: Amounts): string =>
@@ -42,8 +42,8 @@ export function describeCommit({ ref, change }: Commit): readonly string[] {
       records(change.previous).every((old) => old.id !== id || old.phase !== phase),
     )
     .map(
-      ({ preemptor, instance, phase, rule, agent, victims, message = '' }) =>
-        `preemption (${rule}) for ${preemptor} #${instance} on ${agent} is ${phase}: [${victims.map(({ pod }) => pod).join(' ')}] ${message}`,
+      ({ preemptor, instance, phase, rule, agent, victims, moves = [], message = '' }) =>
+        `preemption (${rule}) for ${preemptor} #${instance} on ${agent} is ${phase}: [${[...victims.map(({ pod }) => pod), ...moves.map(({ pod, to }) => `${pod}>${to}`)].join(' ')}] ${message}`,
     )
     .concat(gathers === gathered ? [] : [gathering]);
 }

@@ -4,6 +4,7 @@ import type { PodRecord } from './podRecord.ts';
 
 interface MovedTask {
   readonly uid: string;
+  readonly from: string;
   readonly to: string;
   /** The number of the new task. */
   readonly instance: number;
@@ -11,6 +12,7 @@ interface MovedTask {
 
 interface StoredRecord {
   readonly id: string;
+  readonly startedAt: string;
   readonly phase: string;
   readonly moves?: readonly MovedTask[];
 }
@@ -32,9 +34,9 @@ export class MoveClaims {
 
   note({ change: { type, object } }: Commit, nowMs: number): void {
     const { status } = object as { status?: { preemptions?: readonly StoredRecord[] } };
-    const open = (type === 'deleted' ? [] : (status?.preemptions ?? [])).filter(
-      ({ phase }) => phase !== 'Completed' && phase !== 'Abandoned',
-    );
+    const open = (type === 'deleted' ? [] : (status?.preemptions ?? []))
+      .filter(({ phase }) => phase !== 'Completed' && phase !== 'Abandoned')
+      .map(({ id, startedAt, moves }) => ({ id: `${id} ${startedAt}`, moves }));
     for (const { id, moves } of open)
       if (moves !== undefined && !this.#claims.has(id))
         this.#claims.set(id, { waiter: object, tasks: moves, openedMs: nowMs, closedMs: Infinity });
