@@ -6,7 +6,7 @@ import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { COVERS, ownPath } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
-import { wouldStandIn } from './standIns.ts';
+import { wouldSubstitute } from './substitutes.ts';
 import {
   type Bound,
   boundAfter,
@@ -62,15 +62,20 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
   const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
   const mayMove = fitsClusterLimits(book, taskClass);
-  const isStandIn = wouldStandIn(book, taskClass);
-  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere, standsIn] = [false, false, false, false];
+  const isSubstitute = wouldSubstitute(book, taskClass);
+  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere, substitutes] = [
+    false,
+    false,
+    false,
+    false,
+  ];
   return pathAndAncestors(own).map((branch) => {
     const parent = parentPath(branch);
     const sharing = sharingAt(book.roles, parent);
     hasGuarantee ||= isGuaranteed && fitsGuarantee(branch, book.heldBy(branch));
     hasOnceMoved ||= mayMove && isGuaranteed && fitsGuarantee(branch, book.keptBy(branch, pools));
     isGuaranteedAnywhere ||= hasGuarantee && fitsClusterGuarantee(branch);
-    standsIn ||= isStandIn && fitsPoolGuarantee(branch, book.heldBy(branch));
+    substitutes ||= isSubstitute && fitsPoolGuarantee(branch, book.heldBy(branch));
     const isEntitled =
       isRoleEntitled &&
       staysWithin(branch, ofBranch.entitled.get(branch)) &&
@@ -81,7 +86,7 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
       parent,
       branch,
       sharing,
-      isGuaranteed: hasGuarantee || standsIn,
+      isGuaranteed: hasGuarantee || substitutes,
       isGuaranteedAnywhere,
       isEntitled,
       isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),

@@ -8,7 +8,7 @@ import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
 import { guaranteesOf, type Level, type ReclaimRule, readLevels } from './levels.ts';
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
-import { isStandIn, wouldStandIn } from './standIns.ts';
+import { isSubstitute, wouldSubstitute } from './substitutes.ts';
 import { type Bound, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
 export type { Level, ReclaimRule };
@@ -26,7 +26,7 @@ export class Taker {
   readonly #class: TaskClass;
   /** The bounds within which tasks of the same role are safe from the instance's priority. */
   readonly #respected: readonly Cover[];
-  readonly #respectsStandIns: boolean;
+  readonly #respectsSubstitutes: boolean;
 
   constructor(book: ShareBook, taskClass: TaskClass) {
     this.#book = book;
@@ -40,7 +40,7 @@ export class Taker {
         : [];
     const own = inForce.findIndex((cover) => book.wouldCover(taskClass, cover));
     this.#respected = own < 0 ? inForce : inForce.slice(0, own);
-    this.#respectsStandIns = this.#respected.length > 0 && !wouldStandIn(book, taskClass);
+    this.#respectsSubstitutes = this.#respected.length > 0 && !wouldSubstitute(book, taskClass);
   }
 
   /** Returns the level at which another role's path parts from that of the instance. */
@@ -61,7 +61,8 @@ export class Taker {
     if (!this.#isMisplaced(victim) || victim.priority > this.#class.priority) return undefined;
     // The victim starts again elsewhere, so moving it helps only in the pool that it leaves.
     if (this.#bookOf(victim) !== this.#book || !canMove(this.#book, victim)) return undefined;
-    if (this.#respected.includes('guaranteed') && isStandIn(this.#book, victim)) return undefined;
+    if (this.#respected.includes('guaranteed') && isSubstitute(this.#book, victim))
+      return undefined;
     return this.levels.find(({ inOwnRole }) => inOwnRole)?.inOwnRole;
   }
 
@@ -101,7 +102,7 @@ export class Taker {
 
   /** Whether a higher priority lets the instance preempt a task of this class in its own role. */
   outranks(victim: TaskClass): boolean {
-    if (this.#respectsStandIns && isStandIn(this.#bookOf(victim), victim)) return false;
+    if (this.#respectsSubstitutes && isSubstitute(this.#bookOf(victim), victim)) return false;
     return this.#respected.every((cover) => this.#bookOf(victim).exceeds(victim, cover));
   }
 
@@ -200,7 +201,7 @@ export class Taker {
       book.exceeds(victim, 'guaranteed') &&
       (this.#isMisplaced(victim) || isAboveAll(book.roles)) &&
       (book.scope === undefined || isAboveAll(book.scope.written)) &&
-      !isStandIn(book, victim)
+      !isSubstitute(book, victim)
     );
   }
 
