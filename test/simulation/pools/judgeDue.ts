@@ -122,6 +122,14 @@ const RIGHTS: { readonly [kind: string]: Right } = {
   'waits below its weighted share of a pool': byWeight,
 };
 
+/** Whether the job pauses because kube-scheduler has bound a guest to its room, against the nomination. */
+function pausesForStray({ scene, past, job }: Waiting): boolean {
+  const agent = job.status.preemptions?.at(-1)?.agent;
+  const isStray = ({ name, node }: LivePod): boolean =>
+    (past.launches.findLast((launch) => launch.name === name)?.node ?? node) !== node;
+  return job.isPaused === true && scene.pods.some((pod) => pod.node === agent && isStray(pod));
+}
+
 function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   const { scene, job, pool } = waiting;
   const agents = agentsIn(unheldAgents(scene, job), pool);
@@ -135,6 +143,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
     };
     return;
   }
+  if (pausesForStray(waiting)) return;
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
     const victims =
@@ -153,6 +162,7 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
 
 /** A job that can use one pool is owed there all that it would be owed in a cluster of those nodes. */
 function* entitledRoom(waiting: Waiting): Generator<Suspicion> {
+  if (pausesForStray(waiting)) return;
   const view = smallCluster(waiting, waiting.pool);
   const job = view?.scene.jobs.find(({ name }) => name === waiting.job.name);
   const owed = view && job && owedRoom({ ...view, past: waiting.past }, job);

@@ -11,6 +11,7 @@ import {
   isActive,
   isBackingOff,
   ownerOf,
+  quorum,
   type Scene,
   type SharedJob,
 } from '../sharing/scene.ts';
@@ -91,7 +92,7 @@ function workIn(scene: Scene): readonly Work[] {
       workOf(
         job,
         places.length - fixed.length + waiting,
-        pools.map((pool) => [pool, roomIn(pool)]),
+        pools.map((pool) => [pool, roomIn(pool) < quorum(job) ? 0 : roomIn(pool)]),
       ),
     ];
   });
@@ -99,10 +100,18 @@ function workIn(scene: Scene): readonly Work[] {
     all.filter(({ count }) => count > 0),
     ({ job, room }) => JSON.stringify([keyOf(job), [...room], job.tolerates]),
   );
-  return [...alike.values()].map((parts) => ({
-    ...(parts[0] as Work),
-    count: sum(parts, ({ count }) => count),
-  }));
+  return [...alike.values()].map((parts) => {
+    const work = parts[0] as Work;
+    // A gang counts with at least its minimum, even if some members run in another pool.
+    const least = work.job.tier === 'preemptible' && !isFlexible(work.job) ? quorum(work.job) : 0;
+    return {
+      ...work,
+      count: Math.max(
+        least,
+        sum(parts, ({ count }) => count),
+      ),
+    };
+  });
 }
 
 const classesIn = (works: readonly Work[], pool: string, role: string): readonly TaskClass[] =>

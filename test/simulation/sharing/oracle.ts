@@ -18,6 +18,7 @@ export interface Past {
   /** The created task Pods, each with the scene before it and the scenes of the last moments. */
   readonly launches: {
     readonly job: SharedJob;
+    readonly name?: string;
     readonly node: string;
     readonly scene: Scene;
     readonly recent?: readonly Scene[];

@@ -172,7 +172,7 @@ export class Referee {
     const scene = dropping(after, (other) => other === pod);
     const launch = { ...this.#moment(scene), job, pod };
     this.findings.push(...this.#ask(`Pod ${name}`, ({ onLaunch }) => onLaunch?.(launch)));
-    this.#past.launches.push({ job, node: pod.node, scene, recent: this.#watch.recent });
+    this.#past.launches.push({ job, name, node: pod.node, scene, recent: this.#watch.recent });
     // The job's next instance gets a time limit of its own.
     for (const key of this.#suspectedMs.keys())
       if (key.startsWith(`${job.name}:`)) this.#suspectedMs.delete(key);
