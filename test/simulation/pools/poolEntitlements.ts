@@ -10,6 +10,7 @@ import {
   activeTasks,
   isActive,
   isBackingOff,
+  leafOf,
   ownerOf,
   quorum,
   type Scene,
@@ -149,7 +150,24 @@ function divider(whole: Scene, works: readonly Work[]): (pool: string) => Entitl
     });
 }
 
-type Covered = (work: Work, pool: string, cover: Cover) => number;
+type Covered = (work: Work, pool: string, cover: Cover, isExact?: boolean) => number;
+
+/** Returns `ROLE POOL` for fully entitled flexible tasks beside the backlog of a related role. */
+function contested(works: readonly Work[]): readonly string[] {
+  const isMet = ({ count, granted }: Work) => sum([...granted.values()], Number) >= count;
+  const isRival = (other: Work, role: string, pool: string): boolean =>
+    other.job.role !== role &&
+    other.job.role.split('/')[0] === role.split('/')[0] &&
+    !isMet(other) &&
+    (other.room.get(pool) ?? 0) > (other.granted.get(pool) ?? 0);
+  return works
+    .filter((work) => isFlexible(work.job) && isMet(work))
+    .flatMap(({ job: { role }, granted }) =>
+      [...granted]
+        .filter(([pool, count]) => count > 0 && works.some((other) => isRival(other, role, pool)))
+        .map(([pool]) => `${role} ${pool}`),
+    );
+}
 
 /** Lets the tasks without a place ask pool after pool. Refused tasks remain as demand. */
 function walk(works: readonly Work[], cover: Cover, covered: Covered): void {
@@ -172,9 +190,21 @@ function walk(works: readonly Work[], cover: Cover, covered: Covered): void {
     }
     return asksMore;
   };
-  while (works.map(ask).includes(true))
-    for (const work of works.filter(({ job }) => isFlexible(job)))
-      for (const pool of work.asked.keys()) work.granted.set(pool, covered(work, pool, cover));
+  const grant = (some: readonly Work[], exact: readonly string[] = []): void => {
+    for (const work of some)
+      for (const pool of work.asked.keys())
+        work.granted.set(
+          pool,
+          covered(work, pool, cover, exact.includes(`${work.job.role} ${pool}`)),
+        );
+  };
+  const flexible = works.filter(({ job }) => isFlexible(job));
+  while (works.map(ask).includes(true)) grant(flexible);
+  if (cover !== 'entitled') return;
+  grant(works.filter((work) => !flexible.includes(work)));
+  const exact = contested(works);
+  do grant(flexible, exact);
+  while (works.map(ask).includes(true));
 }
 
 function notEntitledElsewhere({ job, count, granted }: Work, pool: string): number {
@@ -184,10 +214,13 @@ function notEntitledElsewhere({ job, count, granted }: Work, pool: string): numb
 
 function divideAll(scene: Scene, works: readonly Work[]): ReadonlyMap<string, Division> {
   const divide = divider(scene, works);
-  const covered: Covered = ({ job }, pool, cover) => {
+  const covered: Covered = ({ job }, pool, cover, isExact) => {
+    const { ofBranch, ofTasks } = divide(pool);
+    const boundOf = (inner: Cover) =>
+      isExact && inner === cover ? ofBranch(inner, leafOf(job.role)) : ofTasks(inner, job.role);
     let tasks: readonly TaskClass[] = [];
     for (const inner of ['guaranteed', cover] as const)
-      tasks = fill(divide(pool).ofTasks(inner, job.role), classesIn(works, pool, job.role), tasks);
+      tasks = fill(boundOf(inner), classesIn(works, pool, job.role), tasks);
     return countOf(tasks, classOf(job, 0).key);
   };
   if (scene.quotas.length > 0) walk(works, 'guaranteed', covered);

@@ -4,7 +4,7 @@ import { SCENARIOS } from '../scenarios.ts';
 /** These seeds have found faults. */
 const REGRESSIONS = [
   96_000_255, 96_000_364, 96_000_554, 96_000_683, 96_000_924, 96_001_403, 96_001_539, 98_000_150,
-  98_001_083, 98_001_361, 98_001_365,
+  98_000_226, 98_001_083, 98_001_361, 98_001_365,
 ];
 const SEEDS = [...Array(40).keys(), ...REGRESSIONS];
 

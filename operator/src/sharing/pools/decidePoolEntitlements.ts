@@ -15,6 +15,7 @@ import {
   wholeTasks,
 } from './allotment.ts';
 import { apportionGuarantees } from './apportionGuarantees.ts';
+import { contestedRemainders } from './contestedRemainders.ts';
 import { cutToLimits } from './cutToLimits.ts';
 import { type Division, placeGuarantees } from './placeGuarantees.ts';
 
@@ -68,6 +69,14 @@ export function decidePoolEntitlements(unsorted: PoolsInput): PoolEntitlements {
   return final.finish({ counts, guaranteed, entitled });
 }
 
+interface DivisionTerms {
+  readonly cover: Cover;
+  readonly first: Allotment;
+  readonly into: Allotment;
+  /** The `ownPath`s that get no remainder of related roles. */
+  readonly exact?: ReadonlySet<string> | undefined;
+}
+
 class Divider {
   readonly #input: PoolsInput;
   readonly #rolesOf: (pool: string) => readonly RoleSpec[];
@@ -111,14 +120,23 @@ class Divider {
         result.set(demand, pool, Math.min(count, covered.of(demand, pool)));
       }
     };
-    do {
-      for (const pool of due)
-        this.#divide(pool, (demand) => asked.of(demand, pool), { cover, first, into: covered });
-      due.clear();
-      result = copy();
-      for (const demand of open) ask(demand);
-    } while (due.size > 0);
-    return result;
+    const run = (exact?: ReadonlyMap<string, ReadonlySet<string>>): Allotment => {
+      for (const pool of exact?.keys() ?? []) due.add(pool);
+      do {
+        for (const pool of due) {
+          const terms = { cover, first, into: covered, exact: exact?.get(pool) };
+          this.#divide(pool, (demand) => asked.of(demand, pool), terms);
+        }
+        due.clear();
+        result = copy();
+        for (const demand of open) ask(demand);
+      } while (due.size > 0);
+      return result;
+    };
+    const rounded = run();
+    const exact =
+      cover === 'entitled' ? contestedRemainders(this.#input.demand, counts, rounded) : undefined;
+    return exact?.size ? run(exact) : rounded;
   }
 
   finish({ counts, guaranteed: first, entitled }: Division): PoolEntitlements {
@@ -152,7 +170,7 @@ class Divider {
   #divide(
     pool: string,
     wanted: Counts,
-    { cover, first, into }: { cover: Cover; first: Allotment; into: Allotment },
+    { cover, first, into, exact }: DivisionTerms,
   ): Entitlements {
     const [all, former] = [this.#demandIn(pool), this.#latest.get(pool)];
     const input = {
@@ -165,7 +183,9 @@ class Divider {
     const entitlements = isSame ? former : decideEntitlements(input, former);
     this.#latest.set(pool, entitlements);
     if (all.every((demand) => wanted(demand) === into.of(demand, pool))) return entitlements;
-    const covered = wholeTasks(entitlements.ofTasks[cover], all, {
+    const get = (path: string) =>
+      entitlements[exact?.has(path) ? 'ofBranch' : 'ofTasks'][cover].get(path);
+    const covered = wholeTasks({ get }, all, {
       first: (demand) => first.of(demand, pool),
       wanted,
     });
