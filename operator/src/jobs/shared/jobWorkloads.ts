@@ -190,12 +190,13 @@ function deadlineIn({ pods }: World, job: AdhocJobObject, nowMs: number): number
 
 /**
  * False if the job is being deleted, has ended, was scaled down below the instance, or is a gang
- * that is being stopped or backs off.
+ * that is being stopped, backs off or has become too large.
  */
 function needsInstance({ metadata, spec, status = {} }: JobObject, instance: number): boolean {
   const desired = desiredInstances({ spec, status });
   if (metadata.deletionTimestamp !== undefined || 'result' in status || desired === 0) return false;
   if (status.gang?.stopping !== undefined || status.gang?.retryAt !== undefined) return false;
+  if (status.conditions?.some(({ reason }) => reason === 'GangTooLarge')) return false;
   return 'numbers' in status && status.numbers !== undefined
     ? decodeIndexRanges(status.numbers).has(instance)
     : instance < desired;
