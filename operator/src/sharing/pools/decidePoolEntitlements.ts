@@ -30,7 +30,7 @@ export interface PoolShare {
   readonly belonging: ReadonlyMap<string, number>;
   /** How many tasks of each flexible class the bounds of all pools cover together, by key. */
   readonly totals: ReadonlyMap<string, Totals>;
-  /** The flexible classes with their role's highest priority. No priority can undo their detours. */
+  /** The flexible classes that may take detours. See `safeForDetours`. */
   readonly mayDetour: ReadonlySet<string>;
 }
 
@@ -201,8 +201,8 @@ function totalsOf(
   entitled: Allotment,
 ): Pick<PoolShare, 'totals' | 'mayDetour'> {
   const preemptible = all.filter(({ tier }) => tier === 'preemptible');
-  const highest = [...Map.groupBy(preemptible, ({ role }) => role).values()].flatMap((own) =>
-    own.filter(({ priority, pools }) => pools !== undefined && priority === own[0]?.priority),
+  const safe = [...Map.groupBy(preemptible, ({ role }) => role).values()].flatMap((own) =>
+    safeForDetours(own, guaranteed, entitled),
   );
   const flexible = all.filter(({ pools }) => pools !== undefined);
   return {
@@ -212,6 +212,22 @@ function totalsOf(
         { guaranteed: guaranteed.total(demand), entitled: entitled.total(demand) },
       ]),
     ),
-    mayDetour: new Set(highest.map(({ key }) => key)),
+    mayDetour: new Set(safe.map(({ key }) => key)),
   };
+}
+
+/**
+ * Returns one role's flexible classes, down to the first priority with a task that is not flexible or
+ * not entitled. Such a task could undo the detours of lower priorities again and again.
+ */
+function safeForDetours(own: readonly PoolDemand[], guaranteed: Allotment, entitled: Allotment) {
+  const safe: PoolDemand[] = [];
+  let areGuaranteed = true;
+  for (const peers of Map.groupBy(own, ({ priority }) => priority).values()) {
+    if (!areGuaranteed && peers.some(guaranteed.total)) break;
+    safe.push(...peers.filter(({ pools }) => pools !== undefined));
+    if (peers.some((demand) => !demand.pools || entitled.total(demand) < demand.count)) break;
+    areGuaranteed &&= peers.every((demand) => guaranteed.total(demand) >= demand.count);
+  }
+  return safe;
 }
