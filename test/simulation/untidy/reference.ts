@@ -200,13 +200,18 @@ const poolQuotaFaults: Rule = (cluster, job, agent) => {
 };
 
 /** Raises the guarantees of other roles by the free room that pools keep for them. */
-function withPoolDues(cluster: Cluster, job: Job, name: Resource): Cluster {
+function withPoolDues(
+  cluster: Cluster,
+  job: Job,
+  name: Resource,
+  counts = (_agent: Agent) => true,
+): Cluster {
   const pools = poolsNamedBy(cluster.quotas).map((pool) => onlyPool(cluster, pool));
   const quotas = cluster.quotas.map((quota) => {
     const due = sum(pools, (pool) =>
       Math.min(
         unmet(pool, quota.role, name),
-        sum(pool.agents, (agent) => freeOn(pool, agent, name).unreserved),
+        sum(pool.agents.filter(counts), (agent) => freeOn(pool, agent, name).unreserved),
       ),
     );
     if (due === 0 || isWithin(job.role, quota.role)) return quota;
@@ -216,13 +221,24 @@ function withPoolDues(cluster: Cluster, job: Job, name: Resource): Cluster {
   return { ...cluster, quotas };
 }
 
-/** The room that a pool keeps for a role also stays free below the cluster limits of its ancestors. */
+const isUntainted = ({ taints }: Agent): boolean => taints.length === 0;
+
+/**
+ * The room that a pool keeps for a role also stays free below the cluster limits of its ancestors,
+ * and backs no other role's cluster guarantee.
+ */
 const poolDueFaults: Rule = (cluster, job, agent) =>
   requested(job).flatMap((name) => {
     if (poolsNamedBy(cluster.quotas).length === 0) return [];
     const extra = unreservedPart(cluster, job, agent, name);
     const raised = claimOf(withPoolDues(cluster, job, name), job, name, extra);
-    if (extra === 0 || raised.isCovered || !raised.isCrowded) return [];
+    if (extra === 0 || raised.isCovered) return [];
+    const { lacking } = claimOf(withPoolDues(cluster, job, name, isUntainted), job, name, extra);
+    const isShort =
+      isUntainted(agent) &&
+      claimOf(cluster, job, name, extra).lacking > 0 &&
+      extra > spareBeside(cluster, agent, name, lacking);
+    if (!raised.isCrowded && !isShort) return [];
     const pool = poolAround(cluster, agent);
     if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
     return raised.others.map((role) => `HeldForGuarantee:${role}`);
