@@ -4,9 +4,9 @@ import type { Sharing } from '../../../common/model/sharing.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
+import { wouldBeAlternate } from './alternates.ts';
 import { COVERS, ownPath } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
-import { wouldSubstitute } from './substitutes.ts';
 import {
   type Bound,
   boundAfter,
@@ -62,20 +62,15 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
   const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
   const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
   const mayMove = fitsClusterLimits(book, taskClass);
-  const isSubstitute = wouldSubstitute(book, taskClass);
-  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere, substitutes] = [
-    false,
-    false,
-    false,
-    false,
-  ];
+  const isAlternate = wouldBeAlternate(book, taskClass);
+  let [hasGuarantee, hasOnceMoved, isGuaranteedAnywhere, alternates] = [false, false, false, false];
   return pathAndAncestors(own).map((branch) => {
     const parent = parentPath(branch);
     const sharing = sharingAt(book.roles, parent);
     hasGuarantee ||= isGuaranteed && fitsGuarantee(branch, book.heldBy(branch));
     hasOnceMoved ||= mayMove && isGuaranteed && fitsGuarantee(branch, book.keptBy(branch, pools));
     isGuaranteedAnywhere ||= hasGuarantee && fitsClusterGuarantee(branch);
-    substitutes ||= isSubstitute && fitsPoolGuarantee(branch, book.heldBy(branch));
+    alternates ||= isAlternate && fitsPoolGuarantee(branch, book.heldBy(branch));
     const isEntitled =
       isRoleEntitled &&
       staysWithin(branch, ofBranch.entitled.get(branch)) &&
@@ -86,7 +81,7 @@ export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Leve
       parent,
       branch,
       sharing,
-      isGuaranteed: hasGuarantee || substitutes,
+      isGuaranteed: hasGuarantee || alternates,
       isGuaranteedAnywhere,
       isEntitled,
       isBase: (isBase || isBeyondCut) && staysWithin(branch, ofBranch.base.get(branch)),

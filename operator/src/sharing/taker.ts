@@ -4,11 +4,11 @@ import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
+import { isAlternate, wouldBeAlternate } from './alternates.ts';
 import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
 import { guaranteesOf, type Level, type ReclaimRule, readLevels } from './levels.ts';
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
-import { isSubstitute, wouldSubstitute } from './substitutes.ts';
 import { type Bound, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
 export type { Level, ReclaimRule };
@@ -26,7 +26,7 @@ export class Taker {
   readonly #class: TaskClass;
   /** The bounds within which tasks of the same role are safe from the instance's priority. */
   readonly #respected: readonly Cover[];
-  readonly #respectsSubstitutes: boolean;
+  readonly #respectsAlternates: boolean;
 
   constructor(book: ShareBook, taskClass: TaskClass) {
     this.#book = book;
@@ -40,7 +40,7 @@ export class Taker {
         : [];
     const own = inForce.findIndex((cover) => book.wouldCover(taskClass, cover));
     this.#respected = own < 0 ? inForce : inForce.slice(0, own);
-    this.#respectsSubstitutes = this.#respected.length > 0 && !wouldSubstitute(book, taskClass);
+    this.#respectsAlternates = this.#respected.length > 0 && !wouldBeAlternate(book, taskClass);
   }
 
   /** Returns the level at which another role's path parts from that of the instance. */
@@ -61,8 +61,7 @@ export class Taker {
     if (!this.#isMisplaced(victim) || victim.priority > this.#class.priority) return undefined;
     // The victim starts again elsewhere, so moving it helps only in the pool that it leaves.
     if (this.#bookOf(victim) !== this.#book || !canMove(this.#book, victim)) return undefined;
-    if (this.#respected.includes('guaranteed') && isSubstitute(this.#book, victim))
-      return undefined;
+    if (this.#respected.includes('guaranteed') && isAlternate(this.#book, victim)) return undefined;
     return this.levels.find(({ inOwnRole }) => inOwnRole)?.inOwnRole;
   }
 
@@ -102,7 +101,7 @@ export class Taker {
 
   /** Whether a higher priority lets the instance preempt a task of this class in its own role. */
   outranks(victim: TaskClass): boolean {
-    if (this.#respectsSubstitutes && isSubstitute(this.#bookOf(victim), victim)) return false;
+    if (this.#respectsAlternates && isAlternate(this.#bookOf(victim), victim)) return false;
     return this.#respected.every((cover) => this.#bookOf(victim).exceeds(victim, cover));
   }
 
@@ -201,7 +200,7 @@ export class Taker {
       book.exceeds(victim, 'guaranteed') &&
       (this.#isMisplaced(victim) || isAboveAll(book.roles)) &&
       (book.scope === undefined || isAboveAll(book.scope.written)) &&
-      !isSubstitute(book, victim)
+      !isAlternate(book, victim)
     );
   }
 

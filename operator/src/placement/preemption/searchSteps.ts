@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type Pool, poolOf } from '../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
+import { wouldBeAlternate } from '../../sharing/alternates.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { wouldSubstitute } from '../../sharing/substitutes.ts';
 import { poolSteps } from '../poolSteps.ts';
 import { booksFor, type Terms } from './rights.ts';
 import type { PreemptionState } from './state.ts';
@@ -42,7 +42,7 @@ export function searchSteps(
   if (stopsNothing) return ranks.map(stepIn);
   const books = booksFor(state, group);
   const steps = (
-    books ? substitutesLast(books, group, ranks.flat()).map((pool) => [pool]) : ranks
+    books ? alternatesLast(books, group, ranks.flat()).map((pool) => [pool]) : ranks
   ).map(stepIn);
   const free = steps.length > 1 ? ranks.map(stepIn) : [];
   const triesAllPools = books?.classOfWaiting(group).pools?.every((name) => byPool.has(name));
@@ -56,10 +56,10 @@ export function searchSteps(
   ];
 }
 
-/** A substitute may have to yield to its own role, so the group first tries its other pools. */
-function substitutesLast(books: ShareBooks, group: TaskGroup, pools: readonly Pool[]): Pool[] {
+/** An alternate may have to yield to its own role, so the group first tries its other pools. */
+function alternatesLast(books: ShareBooks, group: TaskGroup, pools: readonly Pool[]): Pool[] {
   const taskClass = books.classOfWaiting(group);
-  const last = pools.filter(({ name }) => wouldSubstitute(books.in(name), taskClass));
+  const last = pools.filter(({ name }) => wouldBeAlternate(books.in(name), taskClass));
   return [...pools.filter((pool) => !last.includes(pool)), ...last];
 }
 

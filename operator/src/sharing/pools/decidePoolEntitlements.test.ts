@@ -8,9 +8,9 @@ import { roleWith } from '../../../../test/support/preemptionState.ts';
 import { reclaiming, tasksOf } from '../../../../test/support/shareBooks.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import { withAlternates } from '../alternates.ts';
 import { type Cover, ownPath } from '../decideEntitlements.ts';
 import { ShareBooks } from '../shareBooks.ts';
-import { withSubstitutes } from '../substitutes.ts';
 import { Taker } from '../taker.ts';
 import { byPrecedence, fill, flexible } from '../taskClasses.ts';
 import type { PoolDemand } from './allotment.ts';
@@ -203,15 +203,15 @@ describe('the proof of ADR 21, with pools', () => {
       classes
         .filter(({ key }) => books[0]?.scope?.mayDetour.has(key))
         .map((tasks) => `${9 + Math.min(0, books[0]?.surplusOf(tasks, cover) ?? 0)}`);
-    const substitutes = PATHS.map((role) =>
+    const alternates = PATHS.map((role) =>
       classes
         .filter((tasks) => tasks.role === role && tasks.pools)
-        .flatMap((tasks) => books.map((book) => withSubstitutes(book, tasks).get(tasks.key) ?? 0))
+        .flatMap((tasks) => books.map((book) => withAlternates(book, tasks).get(tasks.key) ?? 0))
         .join(''),
     );
     return [
       partOf('guaranteed'),
-      substitutes,
+      alternates,
       partOf('base', fair),
       partOf('entitled', withCut),
       partOf('entitled', fair),

@@ -1,6 +1,6 @@
 /**
- * A pool's guarantee is allotted to certain classes, but their tasks may run in another pool. A
- * *substitute* is another flexible task of the role that fits the part which they leave unused.
+ * A pool's guarantee is allotted to certain classes, but their tasks may run in another pool. An
+ * *alternate* is another flexible task of the role that fits the part which they leave unused.
  */
 import { isEmpty } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
@@ -9,24 +9,24 @@ import { ownPath } from './decideEntitlements.ts';
 import type { ShareBook } from './shareBook.ts';
 import { type Bound, counted, fill, type TaskClass } from './taskClasses.ts';
 
-/** Whether the last task of the class in the pool of `book` is a substitute. */
-export function isSubstitute(book: ShareBook, taskClass: TaskClass): boolean {
+/** Whether the last task of the class in the pool of `book` is an alternate. */
+export function isAlternate(book: ShareBook, taskClass: TaskClass): boolean {
   const bound = boundFor(book, taskClass);
   if (bound === undefined || !book.exceeds(taskClass, 'guaranteed')) return false;
-  return book.countOf(taskClass) <= (withSubstitutes(book, taskClass).get(taskClass.key) ?? 0);
+  return book.countOf(taskClass) <= (withAlternates(book, taskClass).get(taskClass.key) ?? 0);
 }
 
-/** Whether one more task of the class would be a substitute, before tasks that rank lower. */
-export function wouldSubstitute(book: ShareBook, taskClass: TaskClass): boolean {
+/** Whether one more task of the class would be an alternate, before tasks that rank lower. */
+export function wouldBeAlternate(book: ShareBook, taskClass: TaskClass): boolean {
   if (boundFor(book, taskClass) === undefined) return false;
   book.change(taskClass, 1);
-  const result = isSubstitute(book, taskClass);
+  const result = isAlternate(book, taskClass);
   book.change(taskClass, -1);
   return result;
 }
 
-/** Returns the guaranteed tasks of a flexible class's role, plus its substitutes. */
-export function withSubstitutes(book: ShareBook, taskClass: TaskClass) {
+/** Returns the guaranteed tasks of a flexible class's role, plus its alternates. */
+export function withAlternates(book: ShareBook, taskClass: TaskClass) {
   const guaranteed = book.covered(taskClass.role, 'guaranteed');
   const candidates = Array.from(book.classesOf(taskClass.role), (tasks) =>
     tasks.pools ? tasks : counted(tasks, guaranteed.get(tasks.key) ?? 0),
