@@ -95,7 +95,7 @@ class Author extends StoryAuthor {
       { guarantees: { gpus: NODE_GPUS } },
       this.#hasPools ? { pools: [{ name: 'first', limits }] } : { limits },
     ]);
-    const selector = this.pick([{ [RACK]: 'r1' }, { [TYPE]: 'gpu' }]);
+    const selector = this.pick<object>([{ [RACK]: 'r1' }, { [TYPE]: 'gpu' }]);
     return [
       ...(this.#hasCpuNode ? [this.#node('cpu')] : []),
       ...ROLES.map((path) => create('role', path, { path })),

@@ -50,7 +50,7 @@ function promisedCount(facts: Facts, old: PodRecord): number {
       job?.kind === 'ServiceJob' && stopIntent(old) === 'kill' && !readGang(facts, old);
     return isCleanUp ? (job.spec.instances ?? 1) : 0;
   }
-  if (job !== undefined) return Number(('sla' in job.spec && job.spec.sla?.minAvailable) || 0);
+  if (job !== undefined) return ('sla' in job.spec && job.spec.sla?.minAvailable) || 0;
   const key = { namespace: NAMESPACE, name: deploymentOf(old) ?? '' };
   const budget = facts.api.peek(DISRUPTION_BUDGETS, key) as BudgetObject | undefined;
   return budget?.spec.minAvailable ?? 0;

@@ -58,8 +58,9 @@ export function judgeRest(rest: Rest): readonly Finding[] {
   return [
     ...demands.flatMap((demand) => judgeWaiting(rest, demand)),
     ...gangs.filter(isTorn).map(({ name }) => found('gangs', 'a part of a gang runs alone', name)),
+    // An unfinished update has an extra instance of its own.
     ...jobs
-      .filter((job) => waitingCount(cluster, job) < 0)
+      .filter((job) => waitingCount(cluster, job) < (job.update ? -1 : 0))
       .map(({ name }) => found('moves', 'an extra instance remains', name)),
     ...judgeHolds(rest, demands),
   ];
