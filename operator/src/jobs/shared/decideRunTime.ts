@@ -95,7 +95,7 @@ const ACCEPT_MS = 3_000;
  * Estimates by how much the clock of the task's node is ahead. The API server records when the Pod
  * was created, and the kubelet when it accepted the Pod. A late kubelet looks like a fast clock.
  */
-function clockOffsetMs({ pod, createdAtMs }: TaskView): number {
+export function clockOffsetMs({ pod, createdAtMs }: TaskView): number {
   const offsetMs = (timeOf(pod.status?.startTime) ?? createdAtMs) - createdAtMs;
   return Math.abs(offsetMs) > ACCEPT_MS ? offsetMs : 0;
 }

@@ -5,6 +5,7 @@ import { isLingering } from '../../tasks/program.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
+import { clockOffsetMs } from './decideRunTime.ts';
 import type { SlotPod } from './rules/slots.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
@@ -48,6 +49,7 @@ export function slotPodOf(view: TaskView, uidHash: string): SlotPod {
     ...(isReplaced(view.pod) ? { isReplaced: true } : {}),
     ...(view.startedAtMs === undefined ? {} : { startedAtMs: view.startedAtMs }),
     ...(view.terminalAtMs === undefined ? {} : { terminalAtMs: view.terminalAtMs }),
+    ...(view.terminal && clockOffsetMs(view) > 0 ? { clockAheadMs: clockOffsetMs(view) } : {}),
   };
 }
 

@@ -188,8 +188,7 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
   // Reuse the generation of a Pod that is being created. A different name would result in two Pods.
   const generation = Math.max((last?.generation ?? -1) + 1, coming ?? 0);
   if (last === undefined) return { instance, generation, flaps: 0, failures: 0 };
-  // A node whose clock is ahead must not delay the instance.
-  const endedAtMs = Math.min(last.terminalAtMs ?? input.nowMs, input.nowMs);
+  const { terminalAtMs: endedAtMs = input.nowMs, clockAheadMs = 0 } = last;
   const templateHash = input.otherTemplates?.get(instance) ?? input.templateHash;
   const isForgiven =
     last.isReplaced === true ||
@@ -215,7 +214,9 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
   // ran.
   const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';
   const chain = isRetry ? Math.max(flaps, failures) : flaps;
-  const backOffEndMs = endedAtMs + backOffMs(input.backoff, chain);
+  // A node whose clock is ahead must not delay the instance.
+  const backOffEndMs =
+    Math.min(endedAtMs - clockAheadMs, input.nowMs) + backOffMs(input.backoff, chain);
   // Sidecars still hold the instance's resources, ports and volumes.
   const notBeforeMs = Math.max(backOffEndMs, last.lingersUntilMs ?? 0);
   const waitsForSidecars = notBeforeMs > Math.max(backOffEndMs, input.nowMs);

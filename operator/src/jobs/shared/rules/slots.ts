@@ -31,6 +31,8 @@ export interface SlotPod {
   readonly startedAtMs?: number;
   /** When the task reached a terminal state; present exactly when the state is terminal. */
   readonly terminalAtMs?: number;
+  /** By how much the node's clock, which gives the two times above, seems to be ahead. */
+  readonly clockAheadMs?: number;
   /** Consecutive short runs before this one (from the Pod's annotation; 0 when absent). */
   readonly flaps: number;
   /** Failed runs of this instance before this one (from the Pod's annotation; 0 when absent). */
