@@ -24,7 +24,8 @@ import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/pree
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
-import type { PreemptionSources } from './gatherPreemption.ts';
+import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
+import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
 import type { ReclaimPace } from './reclaimPace.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
@@ -107,7 +108,7 @@ export async function applyPlans(
 export async function applyWhole(
   tools: PlanTools,
   planned: readonly PlannedTask[],
-  { forecast }: PreemptionState,
+  state: GatheredState,
 ): Promise<string | undefined> {
   const { jobKey } = (planned[0] as PlannedTask).task.group;
   const { agreed, refusal } = await askServer(tools, jobKey, planned);
@@ -131,8 +132,10 @@ export async function applyWhole(
     since: isoTime(clock.nowMs()),
     until: isoTime(clock.nowMs() + PROGRESS_MS),
   };
-  await record(tools, workload, { planned: evicting, gathering }, forecast);
+  await record(tools, workload, { planned: evicting, gathering }, state.forecast);
   tools.rescind(planned.flatMap(({ plan }) => plan.rescind));
+  const agents = new Set(planned.map(({ plan }) => plan.agent.id));
+  await dropTakenPlaces(tools, state, { jobKey, agents });
   return undefined;
 }
 

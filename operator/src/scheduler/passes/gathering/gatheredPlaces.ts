@@ -1,6 +1,7 @@
+import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
-import { min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
+import { fits, min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
 import { inRounds } from '../../../placement/gathering/inRounds.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
@@ -80,6 +81,21 @@ export class GatheredPlaces {
     const decision = decide(sumOf(placed.map(({ group }) => group.resources)));
     for (const task of placed) forecast.unplace(task);
     return decision;
+  }
+
+  /** Returns the holds of the `isIdle` places on these agents whose room this pass has given away. */
+  takenOn(agents: ReadonlySet<AgentId>): readonly HoldRequest[] {
+    const forecast = this.#forecast;
+    const [placed, taken]: [Placed[], HoldRequest[]] = [[], []];
+    for (const { hold, group, isIdle } of this.gatherers.flatMap(({ open }) => open)) {
+      const agent = forecast.agents.get(hold.agent);
+      if (!isIdle || !group || !agent || !agents.has(agent.id)) continue;
+      if (fits(group.resources, forecast.hostFor(agent, group).resources))
+        placed.push(forecast.place(group, agent, { isWhole: false }));
+      else taken.push(hold);
+    }
+    for (const task of placed) forecast.unplace(task);
+    return taken;
   }
 
   #judge(gatherer: Gatherer, standIn: TaskGroup): JudgedGatherer {

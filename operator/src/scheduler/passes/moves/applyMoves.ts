@@ -5,13 +5,13 @@ import { formatResources } from '../../../../../common/schema/quantity.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { delayOn, offersUnderQuota } from '../../../placement/preemption/delay.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
-import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';
 import { FIRST_SUCCESSOR } from '../../holds/replacements.ts';
 import { subjectOf } from '../../records/decideStep.ts';
 import { describeMoves } from '../../records/roomBeingMade.ts';
 import type { TaskMove } from '../../workload.ts';
 import { applyPlans, applyWhole, type PlannedTask, type PlanTools } from '../applyPlans.ts';
+import type { GatheredState } from '../gatherPreemption.ts';
 import type { MovePlan, PlannedMove } from './decideMoves.ts';
 
 /** The replacements of guests get numbers from here on, which no other Pod of a PodSet reaches. */
@@ -30,7 +30,7 @@ interface Moves {
  */
 export async function applyMoves(
   tools: PlanTools,
-  state: PreemptionState,
+  state: GatheredState,
   { tasks, plans, isWhole, readyByMs }: Moves,
 ): Promise<string | undefined> {
   const { forecast } = state;
