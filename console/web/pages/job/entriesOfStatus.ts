@@ -24,6 +24,7 @@ export interface StatusHistory {
         readonly agent: string;
         readonly rule: string;
         readonly victims: readonly { readonly job: string }[];
+        readonly moves?: readonly { readonly pod: string }[] | undefined;
       }[]
     | undefined;
   readonly preempted?:
