@@ -62,6 +62,11 @@ function successorOf(facts: Facts, old: PodRecord): PodRecord | undefined {
   );
 }
 
+/** A Pod whose owner has been deleted needs no successor. */
+const lacksSuccessor = (facts: Facts, old: PodRecord): boolean =>
+  successorOf(facts, old) === undefined &&
+  !old.pod.metadata.ownerReferences?.some(({ uid }) => facts.deletedUids.has(uid));
+
 const movedSiblings = (facts: Facts, record: PodRecord): readonly PodRecord[] =>
   facts.podsOf(record.owner ?? '').filter((other) => other !== record && facts.moveOf(other));
 
@@ -150,7 +155,9 @@ export function moves({ facts }: Books): Check {
         const moved = stoppedBy(facts, claim);
         const kinds = [
           ...(hasWaiterStarted(facts, claim) ? [] : ['a move lets no waiting task start']),
-          ...(moved.every((old) => successorOf(facts, old)) ? [] : ['a moved task gets no place']),
+          ...(moved.some((old) => lacksSuccessor(facts, old))
+            ? ['a moved task gets no place']
+            : []),
         ];
         const isStuck = moved.some((old) => facts.stuckMs(old) < facts.nowMs);
         if (kinds.length === 0 || isStuck) unfinished.delete(claim);

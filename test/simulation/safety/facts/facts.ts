@@ -71,6 +71,8 @@ export class Facts {
   /** The versions of the list of all Roles. */
   readonly roles = new Versions<readonly RoleObject[]>();
   readonly edits: Edit[] = [];
+  /** The objects that users and their controllers have deleted, other than Pods. */
+  readonly deletedUids = new Set<string>();
   /** The operator's policy of reclaim between top-level roles. No object shows it. */
   topLevelReclaim = 'Never';
   /** When a Secret last changed, which begins a new update of the jobs that follow it. */
@@ -255,6 +257,7 @@ export class Facts {
       type === 'modified' &&
       generation === previous?.metadata.generation &&
       deletionTimestamp === previous?.metadata.deletionTimestamp;
+    if (type === 'deleted' && !isOperator(by)) this.deletedUids.add(uid);
     if (plural === SECRETS.plural) this.secretChangedMs = this.nowMs;
     const isNode = plural === NODES.plural;
     if (!isNode && (isSameSpec || !(JOBS.has(plural) || SETTINGS.has(plural)))) return undefined;
