@@ -120,10 +120,20 @@ test('the new place stays held if the waiting job is scaled to 0 after the evict
 test('tasks move for a gang of guests of two sizes', async () => {
   const world = await startWithMoves();
   await world.deploy('web/web', 3);
+  world.apply({ kind: 'node', name: 'node-4', cpus: 2 });
   const fewest = watchFewest(world.api, 'web');
   const labels = { 'mezzo.dev/gang': 'train', 'mezzo.dev/gang-size': '3' };
   const head = world.run(BatchJob, 'batch/head', 1, { labels });
   const workers = world.run(BatchJob, 'batch/workers', 2, { labels, cpus: 4 });
   await world.until(() => head.running.length + workers.running.length === 3, 120);
   expect(fewest()).toBe(2);
+});
+
+test('a Deployment on two nodes is not moved onto one', async () => {
+  const world = await startWithMoves([4, 4]);
+  await world.deploy('web/web', 2);
+  world.service('big', 'batch', 1, { cpus: 4 });
+  await world.pass(25);
+  expect(recordsOf(world)).toEqual([]);
+  expect(world.serviceStatus('big').pending?.summary).toContain('on a single agent');
 });

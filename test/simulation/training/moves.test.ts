@@ -21,9 +21,9 @@ const jobOf = ({ api }: GuestWorld, name: string) =>
 const whyOf = (world: GuestWorld, name = 'big') => world.serviceStatus(name).pending?.summary;
 const edit = (name: string, spec: object): Change => ({ kind: 'edit', of: 'service', name, spec });
 
-/** Three nodes of 4 CPUs each run one instance of `web`. */
-async function fragmented(plan: Partial<JobPlan> = {}, move = true) {
-  const world = await startWithMoves([4, 4, 4], move);
+/** Three instances of `web` are spread over the nodes. */
+async function fragmented(plan: Partial<JobPlan> = {}, move = true, nodes = [4, 4, 4]) {
+  const world = await startWithMoves(nodes, move);
   world.service('web', 'web', 3, { ...plan, spec: { ...ALLOWS_EXTRA, ...plan.spec } });
   await untilRuns(world, 'web', 3);
   await world.pass(15);
@@ -73,6 +73,7 @@ test.each(['production', 'preemptible'] as const)(
 
 test('a gang gets two nodes by two moves', async () => {
   const { world, submit, fewest } = await fragmented();
+  world.apply({ kind: 'node', name: 'node-4', cpus: 2 });
   submit({ instances: 2, spec: { gang: { minCount: 2 } } });
   await untilRuns(world, 'big', 2);
   expect([fewest(), world.serviceStatus('web').moves?.length]).toEqual([3, 2]);
@@ -103,16 +104,31 @@ test.each<{
   big?: Partial<JobPlan>;
   change?: Change;
   move?: boolean;
+  nodes?: number[];
   why: RegExp;
 }>([
   { name: 'moves are off', move: false, why: /^(?!.*moving)/ },
+  { name: 'the service would be left on one node', nodes: [4, 4], why: /on a single agent/ },
+  {
+    name: 'two moves together would leave it on one node',
+    big: { instances: 2, spec: { gang: { minCount: 2 } } },
+    why: /on a single agent/,
+  },
   { name: 'no other node has room', web: { cpus: 3 }, why: /no other agent/ },
   { name: 'the instances need the same port', web: { hostPort: 80 }, why: /no other agent/ },
-  { name: 'the extra instance has no quota', change: limit('web'), why: /no other agent/ },
+  {
+    name: 'the extra instance has no quota',
+    change: limit('web'),
+    why: /web-\S+ has room only beyond the cpus limit of role web/,
+  },
   { name: 'the other nodes are in other pools', change: POOLS, why: /no other agent/ },
   { name: 'the waiting job has no quota', change: limit('batch'), why: /^(?!.*moving)/ },
-  { name: 'a budget forbids it', change: BUDGET, why: /blocked: a PodDisruptionBudget/ },
-  { name: 'the service is not movable', web: { spec: { movable: false } }, why: /may not move/ },
+  { name: 'a budget forbids it', change: BUDGET, why: /blocked by PodDisruptionBudget \w+\/web/ },
+  {
+    name: 'the service is not movable',
+    web: { spec: { movable: false } },
+    why: /web-\S+ may not move.*spec.movable/,
+  },
   {
     name: 'the service allows no extra instance',
     web: { spec: { strictNumbers: true, movable: true } },
@@ -128,13 +144,51 @@ test.each<{
     big: { instances: 3, spec: { gang: { minCount: 3 } } },
     why: /the gang waits/,
   },
-])('nothing moves if $name', async ({ web, big, change, move, why }) => {
-  const { world, submit, before } = await fragmented(web, move);
+])('nothing moves if $name', async ({ web, big, change, move, nodes, why }) => {
+  const { world, submit, before } = await fragmented(web, move, nodes);
   if (change) world.apply(change);
   submit(big);
   await world.pass(25);
   expect([uidsOf(world.api, 'web'), recordsOf(world)]).toEqual([before, []]);
   expect(whyOf(world) ?? '').toMatch(why);
+});
+
+test('a service that does not spread may end up on one node', async () => {
+  const { world, submit } = await fragmented({}, true, [4, 4]);
+  world.apply(edit('web', { spread: false }));
+  submit();
+  await untilRuns(world, 'big');
+});
+
+test('a service that shrinks during a move keeps two nodes', async () => {
+  const { world, submit, untilExtra } = await fragmented();
+  submit({ nodeSelector: { 'kubernetes.io/hostname': 'node-1' } });
+  await untilExtra();
+  world.apply(edit('web', { instances: 2 }));
+  await world.pass(50);
+  expect(new Set(livePods(world.api, 'web').map(({ spec }) => spec.nodeName)).size).toBe(2);
+});
+
+test('the extra instance satisfies a budget that needs all instances', async () => {
+  const { world, submit, fewest } = await fragmented();
+  const spec = { minAvailable: 3, selector: { matchLabels: { app: 'web' } } };
+  world.apply({ kind: 'create', of: 'budget', name: 'web', spec });
+  submit();
+  await untilRuns(world, 'big');
+  expect(fewest()).toBe(3);
+});
+
+test('a new leader stops the extra instance of a service that may no longer move', async () => {
+  const { world, submit, untilExtra, before } = await fragmented();
+  submit();
+  await untilExtra();
+  await world.pass(4);
+  world.leader.clock.kill();
+  world.apply(edit('web', { movable: false }));
+  world.startOperator();
+  await world.until(() => recordsOf(world).includes('Move Abandoned'), 60);
+  await world.pass(10);
+  expect(uidsOf(world.api, 'web')).toEqual(before);
 });
 
 test('a member of a movable gang stops first, and the others stay', async () => {
@@ -162,7 +216,7 @@ test('a batch task moves once it is movable, and not again within an hour', asyn
   await world.pass(3_500);
   world.service('next', 'batch', 1, { cpus: 2 });
   await world.pass(20);
-  expect(whyOf(world, 'next')).toContain('may not move');
+  expect(whyOf(world, 'next')).toMatch(/may not move again before \d{4}-/);
   await untilRuns(world, 'next', 1, 400);
 });
 
@@ -182,6 +236,19 @@ describe('a production task', () => {
     await untilRuns(world, 'big', 1, 170);
     await world.pass(2);
     expect(recordsOf(world)).toEqual(['Move Abandoned', 'TierAboveVictims Completed']);
+  });
+
+  test('tries a second move if it finds nothing to preempt', async () => {
+    const { world, submit, untilExtra } = await fragmented({ tier: 'production' });
+    world.apply({ kind: 'node', name: 'node-4', cpus: 1 });
+    world.service('small', 'web', 1, { nodeSelector: { 'kubernetes.io/hostname': 'node-4' } });
+    await untilRuns(world, 'small');
+    submit({ tier: 'production' });
+    await untilExtra();
+    world.apply(edit('web', { movable: false }));
+    await world.until(() => recordsOf(world).includes('Move Abandoned'));
+    world.apply(edit('web', { movable: true }));
+    await untilRuns(world, 'big', 1, 170);
   });
 
   test('takes the room that a move holds for a lower tier', async () => {
@@ -237,7 +304,9 @@ test.each<{ name: string; change: Change; instances?: number; keepsAll?: true }>
       Math.min(3, instances),
       [],
     ]);
-    if (keepsAll) expect(after).toEqual(before);
+    if (!keepsAll) return;
+    expect(after).toEqual(before);
+    expect(world.events(jobOf(world, 'web'))).toMatch(/MoveAbandoned.*stays on node-1/);
   },
 );
 

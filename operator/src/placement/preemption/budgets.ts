@@ -6,6 +6,8 @@ import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 export interface EvictionLimit {
   /** The number of evictions that the limit still allows. */
   left: number;
+  /** True if each further ready Pod allows one more eviction. */
+  readonly growsWithPods?: boolean;
   /** Completes the message "preemption is blocked …" with the cause and the remedy. */
   readonly cause: string;
 }
@@ -106,9 +108,12 @@ function limitOfBudget(budget: DisruptionBudget, gated: () => readonly Pod[]): E
   const { observedGeneration = 0, disruptionsAllowed = 0 } = budget.status ?? {};
   const left = observedGeneration < (budget.metadata.generation ?? 0) ? 0 : disruptionsAllowed;
   const allows = left <= 0 ? 'no eviction' : `only ${left} eviction${left === 1 ? '' : 's'}`;
+  const { currentHealthy = 0 } = budget.status ?? {};
+  const { minAvailable } = budget.spec ?? {};
   let because: string | undefined;
   return {
     left: Math.max(0, left),
+    growsWithPods: typeof minAvailable === 'number' && currentHealthy >= minAvailable,
     get cause() {
       because ??= describeGated(budget, gated());
       return `by ${nameOf(budget)}, which allows ${allows} now${because}; relax that budget or add capacity`;

@@ -58,6 +58,8 @@ export interface PlanTools extends PreemptionSources, RecordTools {
 export interface PlannedTask {
   readonly task: PendingTask;
   readonly plan: PreemptionPlan;
+  /** The victims whose dry run can succeed only once their replacements are ready. */
+  readonly askedLater?: readonly TaskView[];
   /** Set if the victims move: the fields in which the record differs from a preemption's. */
   readonly move?: Pick<
     Preemption,
@@ -174,8 +176,9 @@ async function askServer(
   const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, held));
   let count = admitted.length;
   let refusal: string | undefined;
-  for (const [at, { plan }] of admitted.entries())
+  for (const [at, { plan, askedLater }] of admitted.entries())
     for (const victim of plan.victims) {
+      if (askedLater?.includes(victim)) continue;
       const answer = await evictionRefusal(tools.kube, victim);
       if (answer === undefined) continue;
       tools.refusedEvictions.add(victim, answer);

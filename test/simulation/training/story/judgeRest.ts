@@ -169,7 +169,10 @@ function afterMoves({ facts, cluster }: Rest, record: PodRecord, open: readonly 
     cluster.budgets.every((budget) => budget.allowed > 0 || !matches(budget.labels, labels));
   if (job === undefined || job.update || !isSimple) return [];
   const without = { ...cluster, pods: cluster.pods.filter((pod) => pod.uid !== uid) };
+  // A service that has several nodes keeps two.
+  const others = new Set(activeTasks(without, job).map(({ node }) => node));
   return open
+    .filter(({ name }) => job.isAdhoc || others.size !== 1 || !others.has(name))
     .filter((agent) => poolOf(agent).name === facts.certainPoolOf(record.node))
     .filter((agent) => agent.name !== record.node && fits(cluster, job, agent))
     .map((agent) => withTask(without, job, agent));

@@ -12,6 +12,7 @@ import { describeMoves } from '../../records/roomBeingMade.ts';
 import type { TaskMove } from '../../workload.ts';
 import { applyPlans, applyWhole, type PlannedTask, type PlanTools } from '../applyPlans.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
+import { earnsEviction } from './decideDestination.ts';
 import type { MovePlan, PlannedMove } from './decideMoves.ts';
 
 /** The replacements of guests get numbers from here on, which no other Pod of a PodSet reaches. */
@@ -45,6 +46,7 @@ export async function applyMoves(
     const delay = { rescind, awaitsTasks: true, awaitsQuota: true };
     return {
       task,
+      askedLater: moves.flatMap((move) => (earnsEviction(state.budgets, move) ? move.task : [])),
       plan: { ...delay, agent, victims, rule: undefined, quotaRole: undefined },
       move: {
         rule: 'Move',

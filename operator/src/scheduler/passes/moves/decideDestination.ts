@@ -10,16 +10,22 @@ import {
 import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { leftOver } from '../../../placement/jobPlaces.ts';
+import type { Budgets } from '../../../placement/preemption/budgets.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
 import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
 import { compareDamage } from '../../../placement/preemption/victimOrder.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import type { Mobility } from '../../workload.ts';
+import type { Hindrance } from './hindrances.ts';
 
 /** A running task that may move now. */
 export interface Mover extends Mobility {
   readonly task: TaskView;
 }
+
+/** True if the extra instance will make the task's PodDisruptionBudget allow the eviction. */
+export const earnsEviction = (budgets: Budgets, { task, order }: Mover): boolean =>
+  order === 'StartFirst' && budgets.limitOf(task.pod)?.growsWithPods === true;
 
 /** Returns a quick test that rules out the tasks for which no agent has enough free resources. */
 export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
@@ -38,7 +44,8 @@ export function mayFitElsewhere(forecast: Forecast): (mover: Mover) => boolean {
 
 /**
  * Returns the best agent that has room for a moved task now. The task stays in its pool, so that no
- * share changes, and in the topology domain of its gang.
+ * share changes, and in the topology domain of its gang. A spreading service that has several agents
+ * keeps at least two.
  * Assumes: the forecast has removed the task, and has placed the `earlier` ones.
  */
 export function decideDestination(
@@ -46,7 +53,7 @@ export function decideDestination(
   mover: Mover,
   closed: ReadonlySet<AgentId>,
   earlier: readonly (Mover & { readonly to: AllocatorAgent })[],
-): AllocatorAgent | undefined {
+): AllocatorAgent | Hindrance {
   const { task, group } = mover;
   const from = forecast.agents.get(task.agent);
   const key = group.gang?.topologyKey;
@@ -62,36 +69,53 @@ export function decideDestination(
     fits(group.resources, forecast.hostFor(agent, group).resources) &&
     (isEmpty(task.revocable) || lends(agent));
   const agents = forecast.agentsFor(group);
-  const others = new Set([
-    ...forecast.stayingOf(group.jobUid).map(({ agent }) => agent),
-    ...earlier.flatMap((move) => (move.task.jobUid === task.jobUid ? move.to.id : [])),
-  ]);
+  const moved = earlier.filter((move) => move.task.jobUid === task.jobUid);
+  const staying = forecast.stayingOf(group.jobUid).map(({ agent }) => agent);
+  const others = new Set([...staying, ...moved.map(({ to }) => to.id)]);
+  const wasSpread = [...staying, ...moved.map((move) => move.task.agent)].some(
+    (id) => id !== task.agent,
+  );
+  const getsAll = ({ id }: AllocatorAgent) =>
+    group.spread === true && others.size === 1 && others.has(id);
   const rankOf = (agent: AllocatorAgent) => [
     -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
     forecast.unusedDevicesOn(agent.id, group),
-    // A service should not end up on a single agent.
-    Number(group.spread === true && others.size === 1 && others.has(agent.id)),
+    Number(getsAll(agent)),
     ...forecast.deviceFitOn(agent, group),
     leftOver(forecast.hostFor(agent, group), group),
   ];
   forecast.visits += agents.length;
-  const best = agents
+  const ranked = agents
     .filter(isCandidate)
     .map((agent) => ({ agent, rank: rankOf(agent) }))
     .sort((a, b) => compareDamage(a.rank, b.rank) || comparePaths(a.agent.id, b.agent.id))
-    .find(({ agent }) => startsPromptly(forecast, mover, agent));
+    .map(({ agent }) => agent);
+  let closest: Hindrance = { kind: 'noPlace', detail: task.key };
+  const best = ranked.find((agent) => {
+    const hindrance: Hindrance | undefined =
+      hindranceOn(forecast, mover, agent) ??
+      (wasSpread && getsAll(agent) ? { kind: 'oneAgent', detail: task.key } : undefined);
+    if (hindrance && closest.kind === 'noPlace') closest = hindrance;
+    return hindrance === undefined;
+  });
   forecast.forget(group);
-  return best?.agent;
+  return best ?? closest;
 }
 
 /** The replacement must wait for no other task. If it starts first, it must fit beside the old one. */
-function startsPromptly(forecast: Forecast, { task, group, order }: Mover, agent: AllocatorAgent) {
+function hindranceOn(
+  forecast: Forecast,
+  { task, group, order }: Mover,
+  agent: AllocatorAgent,
+): Hindrance | undefined {
   const startsFirst = order === 'StartFirst';
-  if (obstacleOn(forecast, group, agent) || (startsFirst && forecast.awaitsQuota(agent, group)))
-    return false;
+  const later = obstacleOn(forecast, group, agent);
   const running = [...forecast.leavingFrom(agent.id), ...(startsFirst ? [task] : [])];
   for (const other of running) forecast.toggle(other);
-  const obstacle = obstacleOn(forecast, group, agent);
+  const obstacle = later ?? obstacleOn(forecast, group, agent);
   for (const _other of running) forecast.undo();
-  return obstacle === undefined;
+  if (obstacle?.limitOf !== undefined)
+    return { kind: 'limit', detail: `${task.key} ${obstacle.sentence[0]}` };
+  const waits = obstacle !== undefined || (startsFirst && forecast.awaitsQuota(agent, group));
+  return waits ? { kind: 'noPlace', detail: task.key } : undefined;
 }

@@ -16,11 +16,8 @@ interface MovePause {
   readonly spared: readonly string[];
 }
 
-/** Limits the attempts of a workload. One that may preempt has a single attempt, and then preempts. */
-export function decideMovePause(
-  records: readonly Preemption[],
-  { nowMs, mayPreempt }: { readonly nowMs: number; readonly mayPreempt: boolean },
-): MovePause {
+/** Limits the attempts of a workload. One that may preempt does so in the first pause. */
+export function decideMovePause(records: readonly Preemption[], nowMs: number): MovePause {
   const endOf = ({ finishedAt }: Preemption): number => timeOf(finishedAt) ?? 0;
   const failed = records
     .filter(
@@ -32,7 +29,7 @@ export function decideMovePause(
   );
   const [last] = failed;
   if (last === undefined) return { spared };
-  const limiting = failed[mayPreempt ? 0 : MAX_ATTEMPTS - 1];
+  const limiting = failed[MAX_ATTEMPTS - 1];
   const untilMs = Math.max(endOf(last) + PAUSE_MS, limiting ? endOf(limiting) + REMEMBERED_MS : 0);
   if (nowMs >= untilMs) return { spared };
   return {

@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
-import { amountOf, fits, sumOf } from '../../../../../common/model/resources.ts';
+import { amountOf, sumOf } from '../../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
@@ -15,10 +15,14 @@ import { COUNT, isAllowed, searchVictims } from '../../../placement/preemption/s
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import { compareDamage, type Damage } from '../../../placement/preemption/victimOrder.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
-import { decideDestination, type Mover, mayFitElsewhere } from './decideDestination.ts';
+import {
+  decideDestination,
+  earnsEviction,
+  type Mover,
+  mayFitElsewhere,
+} from './decideDestination.ts';
+import { describeHindrances, type Hindrance, MAX_MOVED } from './hindrances.ts';
 
-/** Maximum number of tasks that move for one workload at a time. */
-export const MAX_MOVED = 32;
 /** Once the search has found moves for an instance, it compares at most this many further agents. */
 const MAX_AGENTS_COMPARED = 16;
 /** Maximum number of `Forecast.visits` of one search. */
@@ -31,6 +35,8 @@ export interface MoveQuestion {
   readonly whole?: Whole | undefined;
   /** Returns undefined for a task that may not move. */
   readonly moverOf: (task: TaskView) => Mover | undefined;
+  /** Completes a sentence about such a task. */
+  readonly whyFixed: (task: TaskView) => string | undefined;
   /** The agents to which no task may move. */
   readonly closed: ReadonlySet<AgentId>;
 }
@@ -46,15 +52,11 @@ export interface MovePlan {
   readonly moves: readonly PlannedMove[];
 }
 
-/** Why no move helps, in the order in which the search meets these obstacles. */
-const HINDRANCES = ['fixed', 'budget', 'tooMany', 'noPlace', 'tooLong'] as const;
-export type Hindrance = (typeof HINDRANCES)[number];
-
 export interface MoveDecision {
   /** The plans of the first instances, in the order of `groups`. Empty if no task would move. */
   readonly plans: readonly MovePlan[];
   /** Unset if there are plans, or if the instances do not wait because of other tasks. */
-  readonly hindrance?: Hindrance | undefined;
+  readonly why?: string | undefined;
 }
 
 /**
@@ -73,7 +75,7 @@ export function decideMoves(state: PreemptionState, question: MoveQuestion): Mov
     .flatMap((domain) => search.planIn(domain) ?? [])
     .sort((left, right) => compareDamage(left.damage, right.damage));
   for (const group of groups) forecast.forget(group);
-  if (best === undefined) return { plans: [], hindrance: search.hindrance };
+  if (best === undefined) return { plans: [], why: describeHindrances(search.met) };
   return { plans: best.plans.some(({ moves }) => moves.length > 0) ? best.plans : [] };
 }
 
@@ -102,7 +104,7 @@ class MoveSearch {
   readonly #question: MoveQuestion;
   readonly #maxVisits: number;
   readonly #mayFitElsewhere: (mover: Mover) => boolean;
-  readonly #met = new Set<Hindrance>();
+  readonly met: Hindrance[] = [];
   /** The plans in the present domain, which the forecast includes. */
   #plans: MovePlan[] = [];
 
@@ -111,10 +113,6 @@ class MoveSearch {
     this.#question = question;
     this.#maxVisits = state.forecast.visits + MAX_MOVE_VISITS;
     this.#mayFitElsewhere = mayFitElsewhere(state.forecast);
-  }
-
-  get hindrance(): Hindrance | undefined {
-    return HINDRANCES.findLast((hindrance) => this.#met.has(hindrance));
   }
 
   get #moves(): readonly PlannedMove[] {
@@ -163,7 +161,7 @@ class MoveSearch {
     for (const agent of agents.filter((each) => !targets.has(each))) {
       if (best !== undefined && ++compared > MAX_AGENTS_COMPARED) break;
       if (forecast.visits >= this.#maxVisits) {
-        this.#met.add('tooLong');
+        this.met.push({ kind: 'tooLong' });
         break;
       }
       const moves = this.#clear(agent, group, best && damageOf(best.moves));
@@ -209,53 +207,63 @@ class MoveSearch {
       });
       if (best === undefined) return undefined;
       const excess = this.#excessOf(best.victims);
-      if (excess !== undefined) return void this.#met.add(excess);
+      if (excess !== undefined) return void this.met.push(excess);
       const { moves, stuck } = this.#relocate(among(best.victims), agent, group);
       if (stuck === undefined) return moves;
-      this.#met.add('noPlace');
       movers.delete(stuck.task);
     }
     return undefined;
   }
 
   /** Tasks that stop one by one each use the same allowance of their budget. */
-  readonly #limitOf = (task: TaskView) =>
-    this.#question.moverOf(task)?.order === 'OneByOne'
-      ? undefined
-      : this.#state.budgets.limitOf(task.pod);
+  readonly #limitOf = (task: TaskView) => {
+    const [{ budgets }, mover] = [this.#state, this.#question.moverOf(task)];
+    const isFree = mover && (mover.order === 'OneByOne' || earnsEviction(budgets, mover));
+    return isFree ? undefined : budgets.limitOf(task.pod);
+  };
 
   #excessOf(tasks: readonly TaskView[]): Hindrance | undefined {
     const all = [...this.#moves.map(({ task }) => task), ...tasks];
-    if (tasks.length > MAX_MOVED_PER_INSTANCE || all.length > MAX_MOVED) return 'tooMany';
+    if (tasks.length > MAX_MOVED_PER_INSTANCE || all.length > MAX_MOVED) return { kind: 'tooMany' };
     const limits = { limitOf: this.#limitOf };
-    return all.every((task, at) => isAllowed(limits, all.slice(0, at), task))
-      ? undefined
-      : 'budget';
+    const excess = all.find((task, at) => !isAllowed(limits, all.slice(0, at), task));
+    return excess && { kind: 'budget', detail: this.#limitOf(excess)?.cause };
   }
 
   /** Returns the tasks that could leave the agent, or none if they would free too little. */
   #moversOn(agent: AllocatorAgent, group: TaskGroup): readonly Mover[] {
-    const { forecast, budgets, plannedVictims } = this.#state;
-    const filters: readonly (readonly [Hindrance, (mover: Mover) => boolean])[] = [
-      [
-        'fixed',
-        ({ task }) => !plannedVictims?.has(task.key) && !forecast.anchors?.has(task, group),
-      ],
-      ['budget', ({ task }) => budgets.limitOf(task.pod)?.left !== 0],
-      ['noPlace', this.#mayFitElsewhere],
-    ];
-    const tasks = forecast.tasksOn(agent.id);
+    const { forecast } = this.#state;
     const { resources: free } = forecast.hostFor(agent, group);
+    let tasks = forecast
+      .tasksOn(agent.id)
+      .map((task) => ({ task, hindrance: this.#hindranceOf(task, group) }));
     forecast.visits += tasks.length;
-    let movers = tasks.flatMap((task) => this.#question.moverOf(task) ?? []);
-    for (const [hindrance, isKept] of filters) {
-      movers = movers.filter(isKept);
-      if (fits(group.resources, sumOf([free, ...movers.map(({ task }) => task.resources)])))
-        continue;
-      this.#met.add(hindrance);
+    for (const kind of ['noRoom', 'fixed', 'budget', 'noPlace'] as const) {
+      const hindered = tasks.filter(({ hindrance }) => hindrance?.kind === kind);
+      tasks = tasks.filter(({ hindrance }) => hindrance?.kind !== kind);
+      const room = sumOf([free, ...tasks.map(({ task }) => task.resources)]);
+      const [lacking] =
+        Object.entries(group.resources).find(([name, needed]) => amountOf(room, name) < needed) ??
+        [];
+      if (lacking === undefined) continue;
+      const inTheWay = hindered.find(({ task }) => amountOf(task.resources, lacking) > 0);
+      this.met.push(inTheWay?.hindrance ?? { kind });
       return [];
     }
-    return movers;
+    return tasks.flatMap(({ task }) => this.#question.moverOf(task) ?? []);
+  }
+
+  #hindranceOf(task: TaskView, group: TaskGroup): Hindrance | undefined {
+    const { forecast, budgets, plannedVictims } = this.#state;
+    const mover = this.#question.moverOf(task);
+    if (!mover || plannedVictims?.has(task.key) || forecast.anchors?.has(task, group)) {
+      const why = this.#question.whyFixed(task) ?? 'may not move now';
+      return { kind: 'fixed', detail: `${task.key} ${why}` };
+    }
+    const limit = budgets.limitOf(task.pod);
+    if (limit?.left === 0 && !earnsEviction(budgets, mover))
+      return { kind: 'budget', detail: limit.cause };
+    return this.#mayFitElsewhere(mover) ? undefined : { kind: 'noPlace', detail: task.key };
   }
 
   /**
@@ -272,8 +280,11 @@ class MoveSearch {
     for (const { task } of movers) forecast.toggle(task);
     for (const mover of movers) {
       const to = decideDestination(forecast, mover, closed, [...this.#moves, ...moves]);
-      if (to === undefined) stuck = mover;
-      if (to === undefined) break;
+      if ('kind' in to) {
+        this.met.push(to);
+        stuck = mover;
+        break;
+      }
       moves.push({ ...mover, to });
       placed.push(forecast.place(mover.group, to));
     }

@@ -1,6 +1,7 @@
+import { GUEST_SETTING } from '../../../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { memoize } from '../../../../../common/model/memo.ts';
-import { parseTime } from '../../../../../common/model/timestamps.ts';
+import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../capacity/ledger.ts';
@@ -14,7 +15,8 @@ import { openMoves } from '../../records/moveRecords.ts';
 import type { RecentMove, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Mover } from './decideDestination.ts';
-import { MAX_MOVED } from './decideMoves.ts';
+import type { MoveQuestion } from './decideMoves.ts';
+import { MAX_MOVED } from './hindrances.ts';
 
 /** A task moves at most once in this time. */
 const REST_MS = 3_600_000;
@@ -81,14 +83,14 @@ export async function gatherMovedClaims(
 }
 
 /**
- * Returns a function that says how a task would move for `waiting`, or undefined if it may not move
- * now. The workloads in `spared`, and those that are part of another move, keep their tasks.
+ * Returns functions that say how a task would move for `waiting`, or why it may not.
+ * The workloads in `spared`, and those that are part of another move, keep their tasks.
  */
 export function gatherMovers(
   { world, workloads, clock }: Sources,
   waiting: TaskGroup,
   { claims, spared = [] }: { readonly claims: ClaimsByTask; readonly spared?: readonly string[] },
-): (task: TaskView) => Mover | undefined {
+): Pick<MoveQuestion, 'moverOf' | 'whyFixed'> {
   const busy = new Set([waiting.jobKey, ...spared]);
   for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
   const stoppable = new Map<string, boolean>();
@@ -98,23 +100,36 @@ export function gatherMovers(
       stoppable.set(workload.key, mayStopOne(world, workload, task));
     return stoppable.get(workload.key) === true;
   };
-  const read = (task: TaskView): Mover | undefined => {
-    const { jobKey = '' } = task;
-    const workload = busy.has(jobKey) || !isReady(task) ? undefined : workloads.get(jobKey);
-    if (workload === undefined || mustRest(workload, task, clock.nowMs())) return undefined;
+  const read = memoize((task: TaskView): { readonly mover?: Mover; readonly why?: string } => {
+    const workload = workloads.get(task.jobKey ?? '');
+    if (workload === undefined) return { why: 'may not move' };
+    if (workload.key === waiting.jobKey) return { why: 'may not move for its own job' };
     const mover = moverOf(workload, task, claims);
-    return mover && allows(workload, mover) ? mover : undefined;
-  };
-  const known = memoize((task: TaskView) => ({ mover: read(task) }));
-  return (task) => known(task).mover;
+    if (mover === undefined) {
+      const setting = task.pod.guest ? GUEST_SETTING.movable : 'spec.movable';
+      return { why: `may not move (see ${setting} in docs/concepts/moves.md)` };
+    }
+    if (!isReady(task)) return { why: 'may not move while it is not ready' };
+    const rest = restOf(workload, task, clock.nowMs());
+    if (rest) return { why: `may not move again before ${isoTime(parseTime(rest.at) + REST_MS)}` };
+    if (busy.has(workload.key))
+      return { why: 'may not move now, because its job is in another move, or one has failed' };
+    return allows(workload, mover)
+      ? { mover }
+      : { why: 'may not move while its job is incomplete, is updated, or can spare no instance' };
+  });
+  return { moverOf: (task) => read(task).mover, whyFixed: (task) => read(task).why };
 }
 
-/** A workload also rests while its status could not record the moves of one more search. */
-function mustRest(workload: Workload, task: TaskView, nowMs: number): boolean {
+/**
+ * Returns the move after which a task rests. A workload also rests while its status could not record
+ * the moves of one more search.
+ */
+function restOf(workload: Workload, task: TaskView, nowMs: number): RecentMove | undefined {
   const recent = recentMovesOf(workload, nowMs);
   return (
-    recent.length + MAX_MOVED > MAX_RECENT_MOVES ||
-    recent.some(({ pod, instance }) => pod === task.key || instance === task.instance)
+    recent.findLast(({ pod, instance }) => pod === task.key || instance === task.instance) ??
+    recent.at(MAX_MOVED - MAX_RECENT_MOVES - 1)
   );
 }
 

@@ -1,12 +1,12 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../../common/model/job.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
-import { MAX_MOVED_PER_INSTANCE } from '../../../../../common/schema/crd/moves.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { hasVictims } from '../../../placement/preemption/rights.ts';
 import { quotaVeto } from '../../../placement/quotaChecks.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
-import { openMoves } from '../../records/moveRecords.ts';
+import { isLeaving } from '../../../tasks/taskView.ts';
+import { oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import type { TaskMove } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -18,9 +18,7 @@ import { applyMoves } from './applyMoves.ts';
 import { decideMovePause } from './decideMovePause.ts';
 import {
   decideMoves,
-  type Hindrance,
   MAX_MOVE_VISITS,
-  MAX_MOVED,
   type MoveDecision,
   type MovePlan,
   type MoveQuestion,
@@ -43,16 +41,6 @@ export interface MoveOptions {
 const PATIENCE_MS = { usual: 600_000, beforePreemption: 120_000 };
 /** The time between two searches of a workload. Without a change, only a task's rest can end. */
 const RETRY_MS = { changed: 5_000, unchanged: 60_000 };
-
-const NO_HELP = 'moving tasks would not help';
-const SENTENCES = {
-  fixed: `${NO_HELP}: the tasks in its way may not move now`,
-  budget:
-    'moving tasks is blocked: a PodDisruptionBudget or a refused eviction protects the tasks in its way',
-  tooMany: `${NO_HELP}: at most ${MAX_MOVED_PER_INSTANCE} tasks move for one instance, and ${MAX_MOVED} for a gang`,
-  noPlace: `${NO_HELP}: no other agent of their pool has room and quota for the tasks in its way`,
-  tooLong: 'the search for tasks to move has reached its limit, and found none',
-} as const satisfies Record<Hindrance, string>;
 
 interface Search {
   readonly version: number;
@@ -88,8 +76,8 @@ export class MovePasses {
   readonly #options: MoveOptions;
   /** The last search of each waiting workload. */
   readonly #searches = new Map<string, Search>();
-  /** Maps the uid of each Pod in an open move to its workload, as of the last pass. */
-  #moving: ReadonlyMap<string, string> = new Map();
+  /** Maps the uid of each Pod in an open move to that move, as its workload may last have seen it. */
+  #moving = new Map<string, TaskMove>();
 
   constructor(tools: PlanTools, options: MoveOptions) {
     this.#tools = tools;
@@ -103,7 +91,12 @@ export class MovePasses {
 
   /** Returns the unfinished moves of a workload's own tasks. */
   of(key: string): readonly TaskMove[] {
-    return openMoves(this.#tools.workloads).flatMap(({ move }) => (move.job === key ? move : []));
+    const moves = openMoves(this.#tools.workloads).flatMap(({ move }) =>
+      move.job === key ? move : [],
+    );
+    // An inherited move may end before this leader has finished a pass.
+    for (const move of moves) this.#moving.set(move.uid, move);
+    return moves;
   }
 
   async review(pass: Pass): Promise<void> {
@@ -133,10 +126,16 @@ export class MovePasses {
 
   /** Ends a pass: wakes the workloads whose tasks have begun or ceased to move. */
   finish(pass: Pass): void {
-    const { workloads } = this.#tools;
-    const moving = new Map(openMoves(workloads).map(({ move }) => [move.uid, move.job]));
-    for (const [uid, key] of [...this.#moving, ...moving])
-      if (moving.has(uid) !== this.#moving.has(uid)) workloads.get(key)?.requestReport();
+    const { world, workloads, recorder } = this.#tools;
+    const moving = new Map(openMoves(workloads).map(({ move }) => [move.uid, move]));
+    for (const [uid, move] of [...this.#moving, ...moving]) {
+      if (moving.has(uid) === this.#moving.has(uid)) continue;
+      const [workload, old] = [workloads.get(move.job), oldTaskOf(world, move)];
+      workload?.requestReport();
+      if (moving.has(uid) || !workload || !old || isLeaving(old)) continue;
+      const note = `${move.pod} stays on ${move.from}, because its move was given up`;
+      recorder.event(workload.object, 'Normal', 'MoveAbandoned', note);
+    }
     this.#moving = moving;
     const waiting = new Set(pass.contenders().map(({ tasks }) => tasks[0].group.jobKey));
     for (const key of this.#searches.keys()) if (!waiting.has(key)) this.#searches.delete(key);
@@ -152,14 +151,14 @@ export class MovePasses {
       const { forecast } = state;
       for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
         forecast.place(group, agent);
-      const { plans, hindrance } = this.#decide(state, group, {
+      const { plans, why } = this.#decide(state, group, {
         groups: Array.from({ length: tasks }, () => group),
         whole: group.gang && { ...group.gang, members: besides },
-        moverOf: gatherMovers(tools, group, { claims }),
+        ...gatherMovers(tools, group, { claims }),
       });
       const times = { sinceMs: tools.clock.nowMs(), nowMs: tools.clock.nowMs() };
       const afterMs = hasVictims(state, group, { times }).now ? 0 : this.#options.afterMs;
-      return { plans, afterMs, why: hindrance && SENTENCES[hindrance] };
+      return { plans, afterMs, why };
     };
   }
 
@@ -200,20 +199,20 @@ export class MovePasses {
     const tools = this.#tools;
     const { group } = next.tasks[0];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
-    const { why, spared } = decideMovePause(records, { nowMs, mayPreempt });
+    const { why, spared } = decideMovePause(records, nowMs);
     if (why !== undefined) return why;
     const search = () => {
       const state = pass.state();
       const waiting = withoutPlace(pass.latest(next)?.tasks ?? [], state.gathered.of(group.jobKey));
       const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
       const tasks = waiting.slice(0, Math.max(0, count));
-      const moverOf = gatherMovers(tools, group, { claims, spared });
+      const movers = gatherMovers(tools, group, { claims, spared });
       const groups = tasks.map((task) => task.group);
-      const decision = this.#decide(state, group, { groups, whole, moverOf });
+      const decision = this.#decide(state, group, { groups, whole, ...movers });
       return { ...decision, state, tasks, isWhole: whole !== undefined };
     };
-    const { plans, hindrance } = search();
-    if (plans.length === 0) return hindrance && SENTENCES[hindrance];
+    const first = search();
+    if (first.plans.length === 0) return first.why;
     // Other work may have run since the pass read the cluster.
     pass.dropState();
     pass.dropContenders();

@@ -2,9 +2,9 @@ import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import { holdKey } from '../../../capacity/hold.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
-import { isLeaving } from '../../../tasks/taskView.ts';
+import { chargedTaskOf, isLeaving } from '../../../tasks/taskView.ts';
 import { evictionRefusal } from '../../../tasks/taskWrites.ts';
-import { newTaskOf, oldTaskOf } from '../../records/moveRecords.ts';
+import { newTaskOf, oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import {
   abandon,
   liveVictims,
@@ -57,6 +57,12 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
   const workload = workloads.get(move.job);
   if (workload && workload.isPendingKnown !== false && !workload.mobilityOf?.(old))
     return { why: because(`${move.pod} may no longer move`) };
+  if (
+    record.phase === 'Intended' &&
+    workload?.mobilityOf?.(old)?.group.spread &&
+    endsOnOneAgent(tools, move)
+  )
+    return { why: because(`a move of ${move.pod} would now leave its service on a single agent`) };
   if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
   if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
   return move.order === 'StartFirst' && !isReady(next)
@@ -65,6 +71,19 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
         why: because(`${move.pod} could not be stopped safely by ${record.readyBy}`),
         reason: REPLACEMENT_FAILED,
       };
+}
+
+/** True if the open moves take a job from several agents to one, as after it has lost an instance. */
+function endsOnOneAgent({ world, workloads }: PlanTools, { job }: TaskMove): boolean {
+  const moves = openMoves(workloads).flatMap(({ move }) => (move.job === job ? move : []));
+  const involved = new Set(moves.flatMap((move) => [move.pod, newTaskOf(world, move)?.key]));
+  const staying = world.pods
+    .byIndex('job', job)
+    .flatMap((pod) => chargedTaskOf(pod) ?? [])
+    .filter((task) => !task.terminal && !isLeaving(task) && !involved.has(task.key))
+    .map(({ agent }) => agent);
+  const agents = (end: 'from' | 'to') => new Set([...staying, ...moves.map((move) => move[end])]);
+  return agents('from').size > 1 && agents('to').size === 1;
 }
 
 /** Records a move on the workloads whose tasks move. */
