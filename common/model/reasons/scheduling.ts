@@ -80,6 +80,8 @@ export const SCHEDULING_REASONS = [
         'That eviction was refused. Check the PodDisruptionBudgets, or free other room.',
       GangIncomplete:
         'The gang has too few members. The message says whether they are evicted to wait again.',
+      GangSizeUnclear:
+        'The members of a gang name different sizes, or none, so too few may start. Give all the same size.',
       OwnerUnreadable:
         'The owner that describes the gang cannot be read, so its Pods start one by one. The message says why.',
       GangHoldExpired:

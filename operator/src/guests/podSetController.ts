@@ -184,6 +184,7 @@ export class PodSetController implements Controller {
     const { kube, clock, workloads, successors } = this.#options;
     const { key, tickets, gang } = queue;
     const { status = {} } = workloads.objectOf(key) ?? {};
+    this.#reports.reportUnclearSize(queue);
     this.#reports.reportUngated(queue, status);
     if (tickets.size > 0) {
       if (this.#justReported.get(key)) return;

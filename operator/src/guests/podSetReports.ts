@@ -17,6 +17,7 @@ import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
+import { whySizeIsUnclear } from './rules/unclearSize.ts';
 
 export interface ReportOptions
   extends Pick<ExplainSources, 'world' | 'snapshot' | 'coming' | 'preemption'> {
@@ -72,6 +73,14 @@ export class PodSetReports {
       ...(position !== undefined && { position: roundedPosition(position) }),
     };
     return { reason, pending };
+  }
+
+  /** Warns the Pods of a gang whose size is unclear. They start all the same. */
+  reportUnclearSize({ members }: PodSetQueue): void {
+    const pods = [...members.gated, ...members.staying];
+    const message = whySizeIsUnclear(pods);
+    if (message === undefined) return;
+    for (const pod of pods) this.events.report(pod, { reason: 'GangSizeUnclear', message }, 'size');
   }
 
   /** Reports that the API server refuses the object of the PodSet. */

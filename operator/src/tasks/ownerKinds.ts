@@ -47,6 +47,8 @@ export interface FailureRule {
 export interface OwnerKind {
   /** True if the Pods are replicas of a service, which is lost with its last ready Pod. */
   readonly isService: boolean;
+  /** True if each gang is a replica of a service, which is lost with its last gang. */
+  readonly servesInGangs?: true;
   /** True if the owner creates all its Pods without waiting for one of them to start. */
   readonly createsAllAtOnce: boolean;
   /** Set if the owner replaces Pods that it has lost, and their room is held for the successors. */
@@ -143,7 +145,7 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
   },
   JobSet: ownerOfGangs(JOB_SET, JOB_HOLD_MS),
   // A new leader may load a model before its workers are created.
-  LeaderWorkerSet: ownerOfGangs(LEADER_WORKER_SET, 1_800_000),
+  LeaderWorkerSet: { ...ownerOfGangs(LEADER_WORKER_SET, 1_800_000), servesInGangs: true },
   RayCluster: ownerOfGangs(RAY_CLUSTER),
   PyTorchJob: ownerOfGangs(PYTORCH_JOB),
   MPIJob: ownerOfGangs(MPI_JOB),

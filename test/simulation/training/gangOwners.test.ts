@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
 import { NAMESPACES, PODS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
+import { GuestSizing } from '../../../operator/src/jobs/sizing/guestSizing.ts';
+import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import { jobSet, objectOf } from '../../support/trainingManifests.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
@@ -206,4 +208,55 @@ test("the Pods of a parent's StatefulSet get the room that is held for its child
   });
   const workers = world.run(StatefulSet, 'batch/worker', 1);
   await world.until(() => workers.running.length === 1);
+});
+
+test('Pods whose gang has no clear size start, and get a warning', async () => {
+  const world = await start([8]);
+  const sized = (name: string, size: string) =>
+    world.run(BatchJob, `batch/${name}`, 1, {
+      labels: { 'mezzo.dev/gang': 'a', 'mezzo.dev/gang-size': size },
+    });
+  const [two] = [sized('a', '2'), sized('b', '3')];
+  const unsized = world.run(BatchJob, 'batch/c', 1, { labels: inKueueGroup('c', 1).labels });
+  const sound = world.run(BatchJob, 'batch/d', 2, inKueueGroup('d', 2));
+  await world.untilEvent(() => two.running[0], /GangSizeUnclear.*sizes \(2, 3\)/, 20);
+  await world.untilEvent(() => unsized.running[0], /GangSizeUnclear.*total-count/);
+  await world.until(() => sound.running.length === 2);
+  expect(world.events(sound.running[0])).not.toContain('GangSizeUnclear');
+});
+
+test('a preemption spares the last group of a LeaderWorkerSet', async () => {
+  const world = await start([4, 4]);
+  const older = world.run(LeaderWorkerSet, 'batch/a', 2);
+  await world.until(() => older.running.length === 8, 30);
+  await world.pass(5);
+  world.apply({ kind: 'node', name: 'node-3', cpus: 4 });
+  const single = world.run(LeaderWorkerSet, 'batch/b', 1);
+  await world.until(() => single.running.length === 4, 30);
+  world.service('urgent', 'web', 1, { tier: 'production' });
+  await world.until(() => world.runningTasks('urgent').length === 1, 90);
+  expect([single.created, ...running(single)]).toEqual([4, 4]);
+});
+
+test.each([
+  { Owner: JobSet, replicas: 4, instances: 4 },
+  { Owner: LeaderWorkerSet, replicas: 1, instances: 3 },
+])('the largest part of a $Owner.name is sized', async ({ Owner, replicas, instances }) => {
+  const world = await start([4]);
+  const set = world.run<JobSet | LeaderWorkerSet>(Owner, 'batch/a', replicas);
+  await world.until(() => set.running.length === 4, 20);
+  await world.pass(2);
+  const [{ clock }, { pods }] = [world, world.leader.operator.parts().world];
+  const pace = { periodMs: 60_000, startMs: 0, maxGapMs: 60_000 };
+  const sizing = new GuestSizing({
+    pods,
+    clock,
+    pace,
+    contextOf: () => ({ ...pace, targets: [] }),
+  });
+  for (const task of pods.list().map(taskViewOf)) {
+    const used = { uid: '', cpuMillis: task.key === 'batch/a-0' ? 900 : 200, memoryBytes: 0 };
+    sizing.record({ task, used, reading: { isSample: true, isFull: false }, nowMs: clock.nowMs() });
+  }
+  expect(sizing.of(`${Owner.name}/batch/a`)).toMatchObject({ instances, peak: { cpus: 200 } });
 });

@@ -12,7 +12,7 @@ interface Size {
   count: number;
 }
 
-/** Counts the live guests that belong to a series, by owner, role and requests. */
+/** Counts the live guests that belong to a series, by owner, series, role and requests. */
 export class GuestSizes {
   readonly #byOwner = new Map<string, readonly Size[]>();
 
@@ -23,15 +23,25 @@ export class GuestSizes {
     });
   }
 
+  /** Returns the sizes in the owner's series with the most Pods. In a tie, workers win over leaders. */
   of(owner: string): readonly Size[] {
-    return this.#byOwner.get(owner) ?? [];
+    const all = this.#byOwner.get(owner) ?? [];
+    if (all.length < 2) return all;
+    const podsIn = (sizes: readonly Size[]) => sizes.reduce((sum, { count }) => sum + count, 0);
+    const [largest] = [...Map.groupBy(all, ({ series }) => series)].sort(
+      ([leftKey, left], [rightKey, right]) =>
+        podsIn(right) - podsIn(left) || (leftKey < rightKey ? 1 : -1),
+    );
+    return largest?.[1] ?? [];
   }
 
   #count(pod: Pod, by: 1 | -1): void {
     const [task, series, owner] = [liveTaskOf(pod), guestSeriesOf(pod)?.key, ownerKeyOfPod(pod)];
     if (task === undefined || series === undefined || owner === undefined) return;
-    const [{ role, resources }, sizes] = [task, this.of(owner)];
-    const size = sizes.find((each) => each.role === role && equal(each.resources, resources));
+    const [{ role, resources }, sizes] = [task, this.#byOwner.get(owner) ?? []];
+    const size = sizes.find(
+      (each) => each.series === series && each.role === role && equal(each.resources, resources),
+    );
     if (size !== undefined) size.count += by;
     const now = size
       ? sizes.filter(({ count }) => count > 0)

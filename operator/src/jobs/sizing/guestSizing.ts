@@ -221,10 +221,11 @@ export class GuestSizing {
   #newestBeside(task: TaskView): TaskView {
     const { guest, metadata } = task.pod;
     if (guest === undefined) return task;
+    const series = guestSeriesOf(task.pod)?.key;
     return this.#pods
       .byIndex('guestOwner', ownerKeyOf(metadata.namespace ?? '', guest.owner))
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
-      .filter((other) => !other.terminal && guestSeriesOf(other.pod) !== undefined)
+      .filter((other) => !other.terminal && guestSeriesOf(other.pod)?.key === series)
       .reduce((newest, other) => (other.createdAtMs > newest.createdAtMs ? other : newest), task);
   }
 }

@@ -10,6 +10,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
 import { compareDamage, type Damage } from './damage.ts';
 import type { Forecast } from './forecast.ts';
+import { countLastGroups } from './lastGroups.ts';
 import { RoleShares } from './roleShares.ts';
 import type { Standing } from './taskIndex.ts';
 
@@ -117,7 +118,7 @@ export class VictimOrder {
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
    * 4. fewer losses of needed tasks. A job needs its `sla.minAvailable`, a gang needs its minimum
-   *    size, and a service needs its last ready Pod. Each Pod owned by a victim counts too;
+   *    size, and a service needs its last ready Pod or group. Each Pod owned by a victim counts too;
    * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
    * 6. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
    * 7. roles that are further above their share;
@@ -181,8 +182,13 @@ export class VictimOrder {
     return cost;
   }
 
+  readonly #lastGroupsAmong = countLastGroups(
+    () => this.#forecast.index.kinds().flatMap(({ tasks }) => [...tasks].filter(isServing)),
+    ({ jobUid }) => (this.#lostMembers.get(jobUid) ?? 0) > 0,
+  );
+
   #neededAmong(victims: readonly TaskView[]): number {
-    let needed = 0;
+    let needed = this.#lastGroupsAmong(victims);
     for (const [at, task] of victims.entries()) {
       const { spare: ofJob, dependants = 0 } = this.standingOf(task);
       const spare = Math.min(ofJob, this.#spareReplicas(task));

@@ -26,6 +26,9 @@ export function guestSeriesOf({ guest, metadata }: Pod): GuestSeries | undefined
       return { key, isRun: false };
     case 'Job':
       return { key: key.replace(SCHEDULED_TIME, '-*'), isRun: true };
+    case 'JobSet':
+    case 'LeaderWorkerSet':
+      return { key: `${key}:${guest.reading?.member?.part}`, isRun: guest.owner.kind === 'JobSet' };
     case 'SparkApplication':
       return metadata.labels?.['spark-role'] === 'executor' ? { key, isRun: true } : undefined;
     default:
