@@ -3,7 +3,7 @@ import { SCENARIOS } from '../scenarios.ts';
 import type { RunResult } from '../world.ts';
 
 /** Seeds that have a rare event, or once found a fault. */
-const RARE = [97_000_042, 97_000_044, 97_000_120, 97_000_460, 97_001_134, 99_000_054];
+const RARE = [97_000_042, 97_000_044, 97_000_120, 97_000_460, 97_001_134, 99_000_054, 99_000_994];
 const SEEDS = [...Array.from({ length: 40 }, (_, index) => 97_000_000 + index), ...RARE];
 
 const KINDS = ['labels', 'kueue', 'children', 'jobset', 'leaderworkerset', 'raycluster', 'mpijob'];
