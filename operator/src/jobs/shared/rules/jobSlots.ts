@@ -214,9 +214,10 @@ function replacementFor(input: SlotsInput, { instance, coming, last }: OpenSlot)
   // ran.
   const isRetry = !isForgiven && input.restart.kind === 'completion' && last.state === 'FAILED';
   const chain = isRetry ? Math.max(flaps, failures) : flaps;
-  // A node whose clock is ahead must not delay the instance.
-  const backOffEndMs =
-    Math.min(endedAtMs - clockAheadMs, input.nowMs) + backOffMs(input.backoff, chain);
+  // A node whose clock is ahead must not delay the instance. A late kubelet looks like one, so only
+  // an end in the future is corrected.
+  const aheadMs = endedAtMs > input.nowMs ? clockAheadMs : 0;
+  const backOffEndMs = Math.min(endedAtMs - aheadMs, input.nowMs) + backOffMs(input.backoff, chain);
   // Sidecars still hold the instance's resources, ports and volumes.
   const notBeforeMs = Math.max(backOffEndMs, last.lingersUntilMs ?? 0);
   const waitsForSidecars = notBeforeMs > Math.max(backOffEndMs, input.nowMs);
