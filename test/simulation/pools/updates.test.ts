@@ -46,13 +46,17 @@ test.each(['4', '2'])(
 );
 
 test.each([
-  ['grows', { template: template('1100m') }, 'fast'],
-  ['moves to another pool', { image: 'good:2', pools: ['slow'] }, 'slow'],
-])('an update that %s beyond a limit stops nothing', async (_name, change, pool) => {
+  ['grows', { template: template('1100m') }, /^UpdateHeld: .*at its limit in pool fast/],
+  [
+    'moves to another pool',
+    { image: 'good:2', pools: ['slow'] },
+    /^QuotaExceeded: .* is 0 in pool slow/,
+  ],
+])('an update that %s beyond a limit stops nothing', async (_name, change, report) => {
   const shop = await shopWithLimits('4', '0');
   shop.change(change);
   await shop.clock.advance(30_000);
-  expect(shop.report).toMatch(new RegExp(`^UpdateHeld: .*at its limit in pool ${pool}`));
+  expect(shop.report).toMatch(report);
   expect(shop.fewestReady).toBe(4);
 });
 
