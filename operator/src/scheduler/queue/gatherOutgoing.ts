@@ -13,7 +13,7 @@ interface Sources {
 /**
  * Returns the agent of each live task of the group's job that is about to be replaced: it is
  * stopping, is a guest of another revision, or its agent is being drained. An outdated task of a
- * ServiceJob is not listed, because its successor keeps its agent.
+ * job is not listed, because its successor keeps its agent.
  */
 export function gatherOutgoing(
   { world, allocation }: Sources,

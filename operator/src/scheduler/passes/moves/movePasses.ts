@@ -65,7 +65,7 @@ type MoveProposer = (
  *
  * 1. `begin` chooses the tasks and their new agents (`decideMoves`), and stores a record in the phase
  *    Intended. The record holds the room of the waiting instance, and each new place.
- * 2. A ServiceJob starts an extra instance in the new place.
+ * 2. A service starts an extra instance in the new place.
  * 3. `review` advances the record to Evicting once these are ready, or abandons it.
  * 4. The preemption controller stops the old tasks (`stepMove`), and the waiting instance starts.
  *
