@@ -1,4 +1,6 @@
-import { readCluster } from '../../test/simulation/untidy/cluster.ts';
+import { LABEL } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ALICE, callOf } from '../../test/support/frameworkHarness.ts';
 import type { Trial } from './trial.ts';
 
@@ -61,5 +63,8 @@ export async function startFramework(
     },
   });
   return () =>
-    readCluster(api).pods.filter(({ task, state }) => !task && state === 'running').length;
+    (api.list(PODS, {}).items as readonly Pod[]).filter(
+      ({ metadata, status }) =>
+        metadata.labels?.[LABEL.role] === role && status?.phase === 'Running',
+    ).length;
 }
