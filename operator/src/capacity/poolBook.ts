@@ -76,8 +76,10 @@ export class PoolBook {
 }
 
 /** Returns the name of an agent's pool. An agent without a node is in the default pool. */
-export const poolOfAgent = (nodes: Pick<CacheReader<Node>, 'get'>, agent: string): string =>
-  poolOf(nodes.get({ name: agent })?.status).name;
+export const poolOfAgentOrDefault = (
+  nodes: Pick<CacheReader<Node>, 'get'>,
+  agent: string,
+): string => poolOf(nodes.get({ name: agent })?.status).name;
 
 export const isInOtherPool = (before: Node | undefined, now: Node | undefined): boolean =>
   poolOf(before?.status).name !== poolOf(now?.status).name;

@@ -22,7 +22,7 @@ import type { AllocatorAgent, RoleConsumption, RoleSpec } from '../allocator/typ
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
-import { isInOtherPool, poolOfAgent } from './poolBook.ts';
+import { isInOtherPool, poolOfAgentOrDefault } from './poolBook.ts';
 import { roleTableOf } from './roleTable.ts';
 import type { GatheredSnapshot } from './snapshot.ts';
 
@@ -127,7 +127,7 @@ class RollbackBook {
   #usedBy(pod: Pod): PoolAmounts {
     const { terminal, resources, agent } = taskViewOf(pod);
     return {
-      name: poolOfAgent(this.#world.nodes, agent),
+      name: poolOfAgentOrDefault(this.#world.nodes, agent),
       resources: terminal ? NO_RESOURCES : resources,
     };
   }

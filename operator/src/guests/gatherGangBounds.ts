@@ -11,7 +11,7 @@ import type { World } from '../runtime/world.ts';
 import type { Gathering } from '../scheduler/workload.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import type { GuestGangPlan } from './decideGuestGang.ts';
-import type { GangBounds, Shortage } from './rules/excess.ts';
+import type { GangBounds, GangShortage } from './rules/excess.ts';
 import type { GuestPod } from './rules/members.ts';
 
 interface Whereabouts {
@@ -68,7 +68,7 @@ function poolsOfPart(
   return gatherGangPools(world, { ...ids, tasks: leading.map(taskViewOf) }, { remembers: false });
 }
 
-function shortageOf(world: World, batches: readonly MemberBatch[]): Shortage | undefined {
+function shortageOf(world: World, batches: readonly MemberBatch[]): GangShortage | undefined {
   const nodes = batches.map(({ group }) =>
     world.nodes.list().filter((node) => isPossibleNode(world, group, node)),
   );

@@ -1,7 +1,7 @@
 import type { FrameworkId } from '../../../common/model/ids.ts';
 import type { AllocatorFramework, ClusterTotals, RoleSpec } from '../allocator/types.ts';
 import { PastUse } from '../capacity/pastUse.ts';
-import { poolOfAgent } from '../capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { TierGate } from '../capacity/tierGate.ts';
@@ -46,7 +46,7 @@ export class CycleParts {
     const { connected } = this;
     this.options = options;
     this.backOffs = new OfferBackOffs(timeoutMs);
-    this.answers = new OfferAnswers(clock, (agent) => poolOfAgent(world.nodes, agent));
+    this.answers = new OfferAnswers(clock, (agent) => poolOfAgentOrDefault(world.nodes, agent));
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
     this.tiers = new TierGate({ world, assumed: () => launcher.assumed() });
     const capacity = { world, launcher, reservations, inMaintenance, suspects };

@@ -5,7 +5,7 @@ import { parseResources } from '../../../common/schema/quantity.ts';
 import { rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
 import { heldPodsOf } from '../../../operator/src/capacity/heldPods.ts';
 import { holdKey } from '../../../operator/src/capacity/hold.ts';
-import { poolOfAgent } from '../../../operator/src/capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../../../operator/src/capacity/poolBook.ts';
 import { roleTableOf } from '../../../operator/src/capacity/roleTable.ts';
 import { heldInPoolsOf, rollbackQuotasIn } from '../../../operator/src/capacity/rollbackQuota.ts';
 import type { World } from '../../../operator/src/runtime/world.ts';
@@ -59,7 +59,8 @@ function wrongRollbackQuotas(world: World): string | undefined {
     const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
     const keptOf = (before: Resources, pool?: string): Resources => {
       const live = tasks.filter(
-        ({ terminal, agent }) => !terminal && (!pool || poolOfAgent(world.nodes, agent) === pool),
+        ({ terminal, agent }) =>
+          !terminal && (!pool || poolOfAgentOrDefault(world.nodes, agent) === pool),
       );
       return hasQuota(role, pool)
         ? shortfall(before, sumOf(live.map((task) => task.resources)))

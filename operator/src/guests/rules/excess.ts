@@ -46,7 +46,7 @@ export function uncheckedLimit(
 }
 
 /** A resource of which the parts of a gang need more together than their nodes have. */
-export interface Shortage {
+export interface GangShortage {
   readonly name: string;
   readonly needed: number;
   readonly total: number;
@@ -58,7 +58,7 @@ export interface GangBounds {
   /** Keeps a member in the pool and the topology domain of the others. */
   readonly confine: (group: TaskGroup) => TaskGroup;
   readonly hasNoPool: (group: TaskGroup) => boolean;
-  readonly shortageOf: (batches: readonly MemberBatch[]) => Shortage | undefined;
+  readonly shortageOf: (batches: readonly MemberBatch[]) => GangShortage | undefined;
 }
 
 /** Returns why a gang, or one of its parts, could not start even if nothing else ran. */
@@ -104,7 +104,7 @@ export function guestGangExcess(
 }
 
 function describeShortage(
-  shortage: Shortage | undefined,
+  shortage: GangShortage | undefined,
   { minCount, topologyKey }: Gang,
   field: string,
 ): JobFault | undefined {

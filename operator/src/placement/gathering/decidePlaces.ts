@@ -4,9 +4,9 @@ import { add, amountOf, fits, shortfall, times } from '../../../../common/model/
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { type AgentObstacle, obstacleOn } from '../preemption/agentObstacle.ts';
 import { isReachable } from '../preemption/candidates.ts';
 import type { Forecast, Placed } from '../preemption/forecast.ts';
-import { type Obstacle, obstacleOn } from '../preemption/obstacle.ts';
 import { domainsBeside } from '../preemption/partDomains.ts';
 import { inRounds } from './inRounds.ts';
 
@@ -191,7 +191,7 @@ function endTrials({ forecast, endOf }: PlacesInput, trials: readonly Trial[]): 
   return { agents, awaitsQuota, freeAtMs: ends.reduce((latest, ms) => Math.max(latest, ms), 0) };
 }
 
-type InTheWay = (obstacle: Obstacle, agent: AllocatorAgent) => readonly TaskView[];
+type InTheWay = (obstacle: AgentObstacle, agent: AllocatorAgent) => readonly TaskView[];
 
 /**
  * Removes running tasks from the forecast, in the order of their expected end, until one instance

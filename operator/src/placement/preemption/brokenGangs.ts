@@ -3,7 +3,7 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
 import { sentenceOf } from '../vetoes.ts';
-import { type Obstacle, obstacleOn } from './obstacle.ts';
+import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 
 /**
@@ -49,7 +49,7 @@ export function obstacleAfterGangs(
   state: PreemptionState,
   group: TaskGroup,
   agent: AllocatorAgent,
-): Obstacle | undefined {
+): AgentObstacle | undefined {
   const { forecast } = state;
   const first = obstacleOn(forecast, group, agent);
   const anchors = forecast.anchors?.mayExistFor(group) ? forecast.anchors : undefined;
@@ -77,7 +77,7 @@ export function obstacleAfterGangs(
   return obstacle;
 }
 
-const LOSES_ANCHOR: Obstacle = {
+const LOSES_ANCHOR: AgentObstacle = {
   veto: { code: 'BreaksNeededGang' },
   id: 'BreaksNeededGang',
   sentence: sentenceOf({ code: 'BreaksNeededGang' }),

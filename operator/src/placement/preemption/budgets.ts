@@ -13,7 +13,7 @@ export interface EvictionLimit {
 }
 
 /** The API server's refusals of evictions, by Pod uid. */
-export interface Refusals {
+export interface EvictionRefusals {
   /** The messages of recent refusals. Mezzo does not try to evict these Pods again yet. */
   readonly answers: ReadonlyMap<string, string>;
   /** Whether an eviction of the Pod was ever refused, even long ago. */

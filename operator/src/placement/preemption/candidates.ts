@@ -18,11 +18,11 @@ import { checksReading, type FitContext, failedCheck } from '../fitChecks.ts';
 import { spareAmong } from '../gangParts.ts';
 import { type QuotaVeto, quotaVeto } from '../quotaChecks.ts';
 import { sentenceOf } from '../vetoes.ts';
+import type { AgentObstacle, Failure } from './agentObstacle.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
-import type { Failure, Obstacle } from './obstacle.ts';
 import type { Rights } from './rights.ts';
 import { ruleFor } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
@@ -110,7 +110,7 @@ export class Candidates {
   #rights: Rights;
   readonly #agents: readonly AllocatorAgent[];
   readonly #estimates = new Map<AgentId, Estimate | Failure>();
-  /** Caches the possible victims in the whole cluster, by `Obstacle.id` and topology domain. */
+  /** Caches the possible victims in the whole cluster, by `AgentObstacle.id` and topology domain. */
   readonly #remote = new Map<string, ReadonlyMap<string | undefined, readonly TaskView[]>>();
   #screening: (Screening & { readonly veto: QuotaVeto | undefined }) | undefined;
   /** The agents that may still have free room, by their `DeviceFit` and then by id. */
@@ -291,7 +291,7 @@ export class Candidates {
    * Returns the possible victims that would help to remove the obstacle. The obstacle is the reason
    * why the waiting task does not fit on the agent.
    */
-  easing(obstacle: Obstacle, agent: AllocatorAgent): readonly TaskView[] {
+  easing(obstacle: AgentObstacle, agent: AllocatorAgent): readonly TaskView[] {
     const here = this.#victimsOn(agent).filter(obstacle.isEasedBy);
     const { reach } = obstacle;
     if (reach === 'agent') return here;
@@ -305,7 +305,7 @@ export class Candidates {
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
   }
 
-  obstacleOn(agent: AllocatorAgent): Obstacle | undefined {
+  obstacleOn(agent: AllocatorAgent): AgentObstacle | undefined {
     return obstacleAfterGangs(this.#state, this.group, agent);
   }
 
@@ -389,7 +389,7 @@ export class Candidates {
     limitOf,
     isEasedBy,
     lacks,
-  }: Obstacle): ReadonlyMap<string | undefined, readonly TaskView[]> {
+  }: AgentObstacle): ReadonlyMap<string | undefined, readonly TaskView[]> {
     const { forecast } = this;
     const ranked = this.#rights.kinds(limitOf).flatMap((kind) => [...kind.tasks]);
     forecast.visits += TASK_VISITS * ranked.length;
@@ -412,7 +412,7 @@ export class Candidates {
    * disruption budget may fill the list. A guarantee or a budget may allow only a few evictions,
    * and the rest of such a list would be useless.
    */
-  #shortlist(tasks: readonly TaskView[], lacks: Obstacle['lacks']): TaskView[] {
+  #shortlist(tasks: readonly TaskView[], lacks: AgentObstacle['lacks']): TaskView[] {
     if (tasks.length <= MAX_VICTIMS) return [...tasks];
     const staying = tasks.filter((task) => !this.forecast.isGone(task));
     const groups = Map.groupBy(staying, (task) => this.limitOf(task) ?? task.role);
@@ -428,7 +428,11 @@ export class Candidates {
   }
 
   /** Selects the `count` most promising tasks without sorting the whole list. */
-  #mostPromising(tasks: readonly TaskView[], lacks: Obstacle['lacks'], count: number): TaskView[] {
+  #mostPromising(
+    tasks: readonly TaskView[],
+    lacks: AgentObstacle['lacks'],
+    count: number,
+  ): TaskView[] {
     const kept: Option[] = [];
     for (const task of count === 0 ? [] : tasks) {
       const option = optionOf(task, lacks, this.#state.order.damageOf([task]));

@@ -4,10 +4,10 @@ import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { roomWhenEmpty } from '../roomWhenEmpty.ts';
+import { obstacleOn } from './agentObstacle.ts';
 import type { Domain } from './draftFreeRoom.ts';
 import type { Whole } from './draftRoom.ts';
 import type { Forecast } from './forecast.ts';
-import { obstacleOn } from './obstacle.ts';
 
 /** A place at which a gang may start. */
 export interface Site {

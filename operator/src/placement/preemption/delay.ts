@@ -11,8 +11,8 @@ import {
 } from '../../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { type ChargedTask, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
+import { obstacleOn } from './agentObstacle.ts';
 import type { Forecast, RescindableOffer } from './forecast.ts';
-import { obstacleOn } from './obstacle.ts';
 
 /** The events that a task must wait for before it can use the room that the forecast shows. */
 export interface Delay {

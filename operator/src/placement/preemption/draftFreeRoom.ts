@@ -4,8 +4,8 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import { leftOver } from '../jobPlaces.ts';
 import { stepRank } from '../poolSteps.ts';
+import { type AgentObstacle, obstacleOn } from './agentObstacle.ts';
 import type { Forecast } from './forecast.ts';
-import { type Obstacle, obstacleOn } from './obstacle.ts';
 import type { Draft } from './spareVictims.ts';
 import { compareDamage } from './victimOrder.ts';
 
@@ -36,10 +36,10 @@ export function inPoolOrder(
     .map(({ agents }) => agents);
 }
 
-export interface FreeRoom {
+export interface FreeRoomDrafts {
   readonly drafts: readonly Draft[];
   /** For each agent, the reason why another task does not fit there. */
-  readonly obstacles: ReadonlyMap<AllocatorAgent, Obstacle>;
+  readonly obstacles: ReadonlyMap<AllocatorAgent, AgentObstacle>;
 }
 
 /**
@@ -51,7 +51,7 @@ export function draftFreeRoom(
   group: TaskGroup,
   count: number,
   agents: readonly AllocatorAgent[],
-): FreeRoom {
+): FreeRoomDrafts {
   const rankOf = (agent: AllocatorAgent): readonly number[] => [
     ...preferenceFor(forecast, group, agent),
     Number(forecast.leavingFrom(agent.id).length > 0),
@@ -82,9 +82,9 @@ function fill(
   group: TaskGroup,
   count: number,
   agents: readonly AllocatorAgent[],
-): FreeRoom {
+): FreeRoomDrafts {
   let open = agents;
-  const obstacles = new Map<AllocatorAgent, Obstacle>();
+  const obstacles = new Map<AllocatorAgent, AgentObstacle>();
   const drafts: Draft[] = [];
   // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
   // repeats while it makes progress.

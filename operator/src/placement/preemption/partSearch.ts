@@ -3,7 +3,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { fits, sumOf } from '../../../../common/model/resources.ts';
 import { closestSites, levelsOf, type Site } from './closestSites.ts';
-import { type Domain, draftFreeRoom, type FreeRoom, preferenceFor } from './draftFreeRoom.ts';
+import { type Domain, draftFreeRoom, type FreeRoomDrafts, preferenceFor } from './draftFreeRoom.ts';
 import { draftMembers } from './draftMembers.ts';
 import { type Drafted, undraft, type Wanted } from './draftRoom.ts';
 import type { Forecast, Placed } from './forecast.ts';
@@ -33,7 +33,7 @@ const join = (all: readonly Drafted[]): Drafted => ({
 /** Places the members of a gang at one site, each with its own size and rules. */
 export class PartSearch {
   /** The batch that found no free room when the most members had found some. */
-  nearest: (Pick<FreeRoom, 'obstacles'> & { group: TaskGroup; fitted: number }) | undefined;
+  nearest: (Pick<FreeRoomDrafts, 'obstacles'> & { group: TaskGroup; fitted: number }) | undefined;
   readonly #state: PreemptionState;
   readonly #batches: readonly MemberBatch[];
   readonly #wanted: Wanted;

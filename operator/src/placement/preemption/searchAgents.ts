@@ -3,8 +3,8 @@ import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { countedSentence, vetoText } from '../vetoes.ts';
+import type { AgentObstacle, Failure } from './agentObstacle.ts';
 import type { Candidates } from './candidates.ts';
-import type { Failure, Obstacle } from './obstacle.ts';
 import { isAllowed, searchVictims } from './searchVictims.ts';
 import type { Damage } from './victimOrder.ts';
 
@@ -91,14 +91,14 @@ export function searchAgents(candidates: Candidates): Found | Failures {
  */
 class Walls {
   readonly #candidates: Candidates;
-  readonly #obstacles = new Map<string, Obstacle>();
+  readonly #obstacles = new Map<string, AgentObstacle>();
   readonly #failures = new Map<string, number>();
 
   constructor(candidates: Candidates) {
     this.#candidates = candidates;
   }
 
-  note(obstacle: Obstacle, agent: AllocatorAgent): void {
+  note(obstacle: AgentObstacle, agent: AllocatorAgent): void {
     if (obstacle.reach === 'agent') return;
     const key = this.#keyOf(obstacle, agent);
     this.#obstacles.set(obstacle.id, obstacle);
@@ -109,7 +109,7 @@ class Walls {
    * Returns the obstacle that justifies skipping `agent`, if any. The obstacle must already have
    * ruled out `MAX_SAME_FAILURES` similar agents. `#keyOf` defines which agents are similar.
    */
-  before(agent: AllocatorAgent): Obstacle | undefined {
+  before(agent: AllocatorAgent): AgentObstacle | undefined {
     for (const obstacle of this.#obstacles.values())
       if ((this.#failures.get(this.#keyOf(obstacle, agent)) ?? 0) >= MAX_SAME_FAILURES)
         return obstacle;
@@ -121,7 +121,7 @@ class Walls {
    * them alike. For an anti-affinity or spread rule, the agents of one topology domain share a key.
    * For a quota, agents share a key if they have the same pool and taints, and no reservations.
    */
-  #keyOf({ id, reach }: Obstacle, agent: AllocatorAgent): string {
+  #keyOf({ id, reach }: AgentObstacle, agent: AllocatorAgent): string {
     if (typeof reach === 'object')
       return `${id} ${this.#candidates.domainOf(agent.id, reach.label)}`;
     return `${id} ${poolOf(agent).name} ${agent.reservations.length > 0 ? agent.id : JSON.stringify(agent.taints)}`;

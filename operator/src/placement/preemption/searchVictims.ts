@@ -3,9 +3,9 @@ import { stableJson } from '../../../../common/model/hash.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { type AgentObstacle, mayBeCausedByVictims } from './agentObstacle.ts';
 import type { EvictionLimit } from './budgets.ts';
 import type { Forecast } from './forecast.ts';
-import { mayBeCausedByVictims, type Obstacle } from './obstacle.ts';
 import { compareDamage, type Damage } from './victimOrder.ts';
 
 /** Maximum number of victims for one instance. It exceeds a kubelet's default limit of 110 Pods. */
@@ -20,9 +20,9 @@ const MAX_STEPS = { finding: 1_000, improving: 100 } as const;
 export interface VictimSearch {
   readonly forecast: Forecast;
   /** Returns the first obstacle on the agent, given the tasks that are removed so far. */
-  readonly obstacle: () => Obstacle | undefined;
+  readonly obstacle: () => AgentObstacle | undefined;
   /** Returns the possible victims that would help to remove the obstacle. */
-  readonly candidates: (obstacle: Obstacle) => readonly TaskView[];
+  readonly candidates: (obstacle: AgentObstacle) => readonly TaskView[];
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
   readonly damageOf: (victims: readonly TaskView[]) => Damage;
   /** The lowest damage found on other agents. The search returns victims only if they do less. */
@@ -32,7 +32,7 @@ export interface VictimSearch {
 export interface SearchResult {
   readonly best: { readonly victims: readonly TaskView[]; readonly damage: Damage } | undefined;
   /** The first obstacle that the search could not remove with any allowed victim. */
-  readonly deadEnd: Obstacle | undefined;
+  readonly deadEnd: AgentObstacle | undefined;
 }
 
 /**
@@ -58,7 +58,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
   const { forecast } = search;
   const excluded = new Set<TaskView>();
   let best: SearchResult['best'];
-  let deadEnd: Obstacle | undefined;
+  let deadEnd: AgentObstacle | undefined;
   let stepsLeft: number = search.bound ? MAX_STEPS.improving : MAX_STEPS.finding;
   const isBetter = (damage: Damage): boolean => {
     const bound = best?.damage ?? search.bound;
@@ -113,7 +113,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
 const STEP_VISITS = 50;
 
 /** Adds a note to the obstacle's message: one instance may have at most `MAX_VICTIMS` victims. */
-function withTooMany(obstacle: Obstacle): Obstacle {
+function withTooMany(obstacle: AgentObstacle): AgentObstacle {
   const [singular, plural = singular] = obstacle.sentence;
   const cap = ` (one instance may preempt at most ${MAX_VICTIMS} tasks)`;
   const sentence = [singular + cap, plural + cap] as const;
@@ -164,7 +164,7 @@ const ROLES = 6;
  * could free the rest. This lets the search skip most sets of victims.
  */
 function lowerBounds(
-  { veto: { code, detail: name = '' }, lacks }: Obstacle,
+  { veto: { code, detail: name = '' }, lacks }: AgentObstacle,
   options: readonly Option[],
   chosen: { readonly count: number; readonly roles: number },
 ): (task: TaskView, damage: Damage) => Damage {

@@ -1,7 +1,7 @@
 import { isEmpty, subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { Allocation } from '../../allocator/types.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
-import { poolOfAgent } from '../../capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { QuotaTransfer } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
@@ -32,7 +32,7 @@ export function quotaOwedToOthers(
     .filter(isReplaced)
     .flatMap((pod) => chargedTaskOf(pod) ?? [])
     .filter((old) => old.jobKey !== jobKey && !hasSuccessor(old));
-  const poolOf = ({ agent }: OnAgent): string => poolOfAgent(nodes, agent);
+  const poolOf = ({ agent }: OnAgent): string => poolOfAgentOrDefault(nodes, agent);
   const inPools = [...new Set([...holds, ...stopped.map(successorOf)].map(poolOf))].flatMap(
     (pool) =>
       owedWhere(holds, stopped, (each) => poolOf(each) === pool).map((owed) => ({ ...owed, pool })),

@@ -44,7 +44,7 @@ import type { ProposedVictims } from '../passes/proposeVictims.ts';
 import { quotaOwedToOthers } from './owedQuota.ts';
 
 /** The tasks of a workload that an update wants to replace. */
-export interface Replacement extends ReplaceableInput<TaskView> {
+export interface UpdateRequest extends ReplaceableInput<TaskView> {
   /** The needs of the successors. */
   readonly group: TaskGroup;
   /** When the update began. The delays before preemption and reclaim are measured from then. */
@@ -63,12 +63,12 @@ type Decide = (simulation: Simulation) => Replaceable<TaskView>;
 /** Returns the old tasks whose successors have room. The top of this file lists the steps. */
 export function roomForUpdate(
   sources: UpdateSources,
-  replacement: Replacement,
+  request: UpdateRequest,
   decide: Decide,
 ): Replaceable<TaskView> {
-  const { group } = replacement;
-  const propose = lazy(() => askPreemption(sources, replacement));
-  const found = findRoom(sources, replacement, { decide, propose });
+  const { group } = request;
+  const propose = lazy(() => askPreemption(sources, request));
+  const found = findRoom(sources, request, { decide, propose });
   const takesFreeRoom = (task: TaskView): boolean =>
     found.agents?.get(task) !== task.agent || needsMore(group, task);
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
@@ -81,17 +81,17 @@ export function roomForUpdate(
     for (const transfer of owed) simulation.transferQuota(transfer);
     return decide(simulation);
   };
-  return findRoom(current, replacement, { decide: besideOthers, propose });
+  return findRoom(current, request, { decide: besideOthers, propose });
 }
 
 /** Runs steps 1 to 3 on one snapshot. */
 function findRoom(
   sources: UpdateSources,
-  replacement: Replacement,
+  request: UpdateRequest,
   { decide, propose }: { readonly decide: Decide; readonly propose: () => ProposedVictims },
 ): Replaceable<TaskView> {
-  const { group } = replacement;
-  const inPlace = roomInPlace(sources, replacement, decide);
+  const { group } = request;
+  const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
   const withoutPreemption = decide(simulateWithout(sources, group, { victims: [] }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
@@ -107,13 +107,13 @@ function findRoom(
 }
 
 /** Step 1. Returns undefined unless every successor fits on the agent of its old task. */
-function roomInPlace(sources: ClusterSources, replacement: Replacement, decide: Decide) {
-  const { group, candidates, count, leaving, owed } = replacement;
+function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: Decide) {
+  const { group, candidates, count, leaving, owed } = request;
   const tasks = candidates.slice(0, count);
   // Skip step 1 if a successor needs more than its old task while earlier successors still wait. It
   // could take their room. They may use any agent, and step 1 sees only a few agents.
   if (leaving.length + owed > 0 && tasks.some((task) => needsMore(group, task))) return undefined;
-  if (replacement.dropped !== undefined) return undefined;
+  if (request.dropped !== undefined) return undefined;
   const { snapshot } = sources.snapshot();
   const own = new Set(tasks.flatMap(({ agent }) => agentsById(snapshot.agents).get(agent) ?? []));
   const podSlots = slotsWithout(sources, { victims: [] });
@@ -127,14 +127,14 @@ const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): bo
 const NO_VICTIMS: ProposedVictims = { victims: [], whyNotMore: undefined };
 
 /** Returns the victims for step 3. There are none while the job may not preempt. */
-function askPreemption(sources: UpdateSources, replacement: Replacement): ProposedVictims {
+function askPreemption(sources: UpdateSources, request: UpdateRequest): ProposedVictims {
   const { world, nowMs, preemption } = sources;
-  const { group, sinceMs } = replacement;
-  const proposed = preemption?.proposeVictims({ ...replacement, planned: sources.planned() });
+  const { group, sinceMs } = request;
+  const proposed = preemption?.proposeVictims({ ...request, planned: sources.planned() });
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   const forbidden =
     whyNotPreempting(role, { sinceMs, nowMs }) ??
-    (isPreemptingForOthers(sources, replacement) ? PREEMPTS_ALREADY : undefined);
+    (isPreemptingForOthers(sources, request) ? PREEMPTS_ALREADY : undefined);
   if (forbidden === undefined || !proposed?.victims.length) return proposed ?? NO_VICTIMS;
   return { victims: [], whyNotMore: forbidden };
 }
@@ -145,7 +145,7 @@ const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
  * True if the job preempts for an instance that the update has not stopped, such as an extra one.
  * That room counts in the role's share, so the share may not cover a successor as well.
  */
-function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: Replacement) {
+function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: UpdateRequest) {
   const holds = holdsIn(sources.currentSnapshot().snapshot);
   const own = holds.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
   return own.length > leaving.length + owed;

@@ -1,7 +1,7 @@
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import { hasClusterQuota, specsByPath } from '../../allocator/quotaCheck.ts';
 import type { HoldTarget } from '../../capacity/hold.ts';
-import { poolOfAgent } from '../../capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { World } from '../../runtime/world.ts';
 
@@ -19,5 +19,9 @@ export function guardOf(
   const isEverywhere = pathAndAncestors(role)
     .flatMap((path) => specs.get(path) ?? [])
     .some(hasClusterQuota);
-  return { role: quotaRole, priority, ...(!isEverywhere && { pool: poolOfAgent(nodes, agent) }) };
+  return {
+    role: quotaRole,
+    priority,
+    ...(!isEverywhere && { pool: poolOfAgentOrDefault(nodes, agent) }),
+  };
 }

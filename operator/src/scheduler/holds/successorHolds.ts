@@ -4,7 +4,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
-import { poolOfAgent } from '../../capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -310,7 +310,8 @@ export class SuccessorHolds implements HoldSource {
     if (fitsWhole && !isSlow) {
       const { nodes, quotas } = this.#options.world;
       const needsQuota =
-        isLarger || poolOfAgent(nodes, whole.agent) !== poolOfAgent(nodes, old.agent);
+        isLarger ||
+        poolOfAgentOrDefault(nodes, whole.agent) !== poolOfAgentOrDefault(nodes, old.agent);
       const isLate = (!keepsQuota || (needsQuota && hasGap)) && quotas.size > 0;
       return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
     }

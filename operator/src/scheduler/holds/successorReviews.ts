@@ -6,7 +6,7 @@ import type { HoldRequest } from './holdBook.ts';
 import type { Replacement } from './replacements.ts';
 
 /** The hold that a replacement requests, and the inputs of that decision that have no event. */
-export interface Review {
+export interface SuccessorReview {
   readonly request: HoldRequest | undefined;
   readonly workload: Workload | undefined;
   /** The monotonic time at which the next time limit of the replacement ends. */
@@ -24,7 +24,7 @@ interface Sources {
  */
 export class SuccessorReviews {
   readonly #sources: Sources;
-  #reviews = new WeakMap<Replacement, Review>();
+  #reviews = new WeakMap<Replacement, SuccessorReview>();
   /** An agent's entry ends with its next change, at the latest when the old Pod is removed. */
   readonly #onAgent = new Map<string | undefined, Set<Replacement>>();
   #isFollowing = false;
@@ -39,7 +39,7 @@ export class SuccessorReviews {
     return review && review.workload === workload && nowMs < review.untilMs ? review : undefined;
   }
 
-  keep(replacement: Replacement, review: Review): void {
+  keep(replacement: Replacement, review: SuccessorReview): void {
     const agents = [replacement.old.agent, replacement.successor.agent];
     // The changes of an agent are reported only once the allocator has read it.
     if (agents.some((agent) => !this.#sources.allocation().lastFigures(agent))) return;

@@ -1,7 +1,7 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
-import type { Refusals } from '../../placement/preemption/budgets.ts';
+import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { leavingTasks } from './gatherPreemption.ts';
@@ -23,7 +23,7 @@ export class VersionWatch {
   }
 
   /** Returns a number that increases when an input of the preemption decisions changes. */
-  read(refusedEvictions: Refusals): number {
+  read(refusedEvictions: EvictionRefusals): number {
     const { world, workloads, index, clock, holds, shares } = this.#sources;
     const snapshot = shares.refresh();
     const requests = holds.requests();

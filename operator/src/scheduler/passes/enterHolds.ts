@@ -12,9 +12,9 @@ import {
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { type HoldState, holdKey, isWhole } from '../../capacity/hold.ts';
 import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
+import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
-import { obstacleOn } from '../../placement/preemption/obstacle.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import { sentenceAbout } from '../../placement/vetoes.ts';

@@ -5,7 +5,7 @@ import type { RoleSpec } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { rollbackQuotasAt } from '../../placement/clusterFigures.ts';
-import { Budgets, type Refusals } from '../../placement/preemption/budgets.ts';
+import { Budgets, type EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { isReachable } from '../../placement/preemption/candidates.ts';
 import { Forecast } from '../../placement/preemption/forecast.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
@@ -43,7 +43,7 @@ export function gatherPreemption(
   sources: Omit<PreemptionSources, 'holds'> & {
     readonly holds: Pick<Holds, 'requests' | 'gathered'>;
   },
-  refusals: Refusals,
+  refusals: EvictionRefusals,
   imagined?: Parameters<Shares['read']>[1],
   imaginedRoles?: readonly RoleSpec[],
 ): GatheredState {

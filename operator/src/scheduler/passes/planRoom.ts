@@ -24,7 +24,7 @@ import { decideWithoutYielding } from './yieldingHolds.ts';
 export const MAX_GROUP_VISITS = 500_000;
 
 /** The result of one waiting group's search for room in a pass. */
-export interface Turn extends Omit<Decision, 'plans'> {
+export interface RoomPlan extends Omit<Decision, 'plans'> {
   /**
    * The plans that need a preemption record or a hold. The other plans use free room, which the
    * tasks get in their turns anyway.
@@ -51,26 +51,26 @@ export interface Turn extends Omit<Decision, 'plans'> {
  * Finds room for the waiting tasks of one group or gang, and places them in the forecast. It writes
  * nothing to the cluster. Once a gang has its minimum, its groups search one after another.
  */
-export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+export function planRoom(tools: PlanTools, state: GatheredState, contender: Contender): RoomPlan {
   const { group } = contender.tasks[0];
   const needy = withoutPlace(contender.tasks, state.gathered.of(group.jobKey));
   if (group.gang === undefined || wantedOf(tools, state, group, needy).whole)
     return planGroup(tools, state, contender);
-  const turns: Turn[] = [];
+  const roomPlans: RoomPlan[] = [];
   for (const tasks of byGroup(contender.tasks)) {
-    const turn = planGroup(tools, state, { ...contender, tasks });
-    turns.push(turn);
-    if (turn.due.length > 0 || turn.hasChangedState) break;
+    const roomPlan = planGroup(tools, state, { ...contender, tasks });
+    roomPlans.push(roomPlan);
+    if (roomPlan.due.length > 0 || roomPlan.hasChangedState) break;
   }
-  return joinTurns(turns);
+  return joinRoomPlans(roomPlans);
 }
 
-const joinTurns = (turns: readonly Turn[]): Turn => ({
-  ...(turns.at(-1) as Turn),
-  due: turns.flatMap(({ due }) => due),
-  agents: turns.flatMap(({ agents }) => agents),
-  hasPlans: turns.some(({ hasPlans }) => hasPlans),
-  changesAtMs: Math.min(...turns.map(({ changesAtMs }) => changesAtMs)),
+const joinRoomPlans = (roomPlans: readonly RoomPlan[]): RoomPlan => ({
+  ...(roomPlans.at(-1) as RoomPlan),
+  due: roomPlans.flatMap(({ due }) => due),
+  agents: roomPlans.flatMap(({ agents }) => agents),
+  hasPlans: roomPlans.some(({ hasPlans }) => hasPlans),
+  changesAtMs: Math.min(...roomPlans.map(({ changesAtMs }) => changesAtMs)),
 });
 
 /**
@@ -78,7 +78,7 @@ const joinTurns = (turns: readonly Turn[]): Turn => ({
  * search, one successor could take the room of another. The loser would then have no room even for
  * a rollback.
  */
-function planGroup(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+function planGroup(tools: PlanTools, state: GatheredState, contender: Contender): RoomPlan {
   const { tasks } = contender;
   const { group } = tasks[0];
   const successors = tasks.flatMap((task) => {
@@ -89,19 +89,19 @@ function planGroup(tools: PlanTools, state: GatheredState, contender: Contender)
   if (successors.length === 0 || tasks.length === 1) return planTogether(tools, state, contender);
   const { whole, maxVictims = 0, maxVisits = 0, ...wanted } = wantedOf(tools, state, group, tasks);
   if (whole !== undefined || wanted.tasks <= 0) return planTogether(tools, state, contender);
-  const turns: Turn[] = [];
+  const roomPlans: RoomPlan[] = [];
   let victims = 0;
   for (const { task, room } of successors.slice(0, wanted.tasks)) {
-    const turn = planTogether(tools, state, { ...contender, tasks: [task] });
-    turns.push(turn);
-    if (!turn.hasPlans) state.forecast.place(room.group, room.agent, { isWhole: false });
-    for (const { plan } of turn.due) victims += plan.victims.length;
+    const roomPlan = planTogether(tools, state, { ...contender, tasks: [task] });
+    roomPlans.push(roomPlan);
+    if (!roomPlan.hasPlans) state.forecast.place(room.group, room.agent, { isWhole: false });
+    for (const { plan } of roomPlan.due) victims += plan.victims.length;
     if (victims >= maxVictims || state.forecast.visits >= maxVisits) break;
   }
-  return joinTurns(turns);
+  return joinRoomPlans(roomPlans);
 }
 
-function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): Turn {
+function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): RoomPlan {
   const { forecast, gathered } = state;
   const { group, sinceMs } = contender.tasks[0];
   // Reclaim normally begins only after a delay. For a successor, the update has already waited that

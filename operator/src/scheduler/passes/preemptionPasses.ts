@@ -19,7 +19,7 @@ import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
 import { yieldMoves } from './moves/yieldMoves.ts';
 import { Pass } from './pass.ts';
-import { planRoom, type Turn } from './planRoom.ts';
+import { planRoom, type RoomPlan } from './planRoom.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -81,7 +81,7 @@ export class PreemptionPasses {
    * For each queue, the number of the last pass that gave a turn to a task group in the queue.
    * `queuesOf` names the queues of a group.
    */
-  readonly #turns = new Map<string, number>();
+  readonly #roomPlans = new Map<string, number>();
   /** The last outcome of each waiting task group. The key is the last element of `queuesOf`. */
   readonly #outcomes = new Map<string, Outcome>();
   /** The result of `Obstacles.whyHopeless` in this pass, with the keys of `#outcomes`. */
@@ -183,7 +183,7 @@ export class PreemptionPasses {
       ];
     });
     const inUse = new Set(contenders.flatMap(({ queues }) => queues));
-    for (const known of [this.#turns, this.#outcomes])
+    for (const known of [this.#roomPlans, this.#outcomes])
       for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
     return contenders;
   }
@@ -264,7 +264,7 @@ export class PreemptionPasses {
   *#inOrder(contenders: readonly Contender[]): Generator<Contender> {
     const parts = Map.groupBy(contenders, (contender) => this.#isPromising(contender));
     for (const isPromising of [true, false])
-      yield* decideTurns(parts.get(isPromising) ?? [], this.#turns);
+      yield* decideTurns(parts.get(isPromising) ?? [], this.#roomPlans);
   }
 
   /** True for a production group, unless its last search has failed. */
@@ -278,7 +278,7 @@ export class PreemptionPasses {
   }
 
   #noteTurn({ queues }: Contender): void {
-    for (const queue of queues) this.#turns.set(queue, this.#pass);
+    for (const queue of queues) this.#roomPlans.set(queue, this.#pass);
   }
 
   async #prepareReclaim(
@@ -300,31 +300,34 @@ export class PreemptionPasses {
     this.#noteTurn(contender);
     const state = pass.state();
     const stopsNothing = contender.stopsNothing === true || pause !== undefined;
-    const turn = planRoom(this.#tools, state, { ...contender, stopsNothing });
-    if (pause !== undefined && !turn.hasPlans) {
-      if (turn.hasChangedState) pass.dropState();
+    const roomPlan = planRoom(this.#tools, state, { ...contender, stopsNothing });
+    if (pause !== undefined && !roomPlan.hasPlans) {
+      if (roomPlan.hasChangedState) pass.dropState();
       return;
     }
     if (
       this.#moves &&
-      !turn.hasPlans &&
+      !roomPlan.hasPlans &&
       (await this.#tolerate(yieldMoves(this.#tools, state, contender)))
     )
       return pass.dropState();
-    if (pass.isAged && (turn.due.length > 0 || this.#uselessOf(contender, turn).length > 0)) {
+    if (
+      pass.isAged &&
+      (roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0)
+    ) {
       pass.dropState();
       if (pass.isSliceOver) await pass.yield();
       pass.refresh();
       await this.#takeTurn(pass, contender, version);
-    } else if (!(await this.#serve(contender, turn, { state, version }))) pass.dropState();
+    } else if (!(await this.#serve(contender, roomPlan, { state, version }))) pass.dropState();
   }
 
   /**
    * Returns a gang's unfinished preemptions if they have become useless. They are useless when the
    * search finds no room for the other members, because the gang then cannot start.
    */
-  #uselessOf({ tasks }: Contender, turn: Turn) {
-    return turn.isWhole && turn.noPlan
+  #uselessOf({ tasks }: Contender, roomPlan: RoomPlan) {
+    return roomPlan.isWhole && roomPlan.noPlan
       ? openPreemptions(this.#tools.workloads, tasks[0].group.jobKey)
       : [];
   }
@@ -373,17 +376,17 @@ export class PreemptionPasses {
    */
   async #serve(
     contender: Contender,
-    turn: Turn,
+    roomPlan: RoomPlan,
     { state, version }: { readonly state: GatheredState; readonly version: number },
   ): Promise<boolean> {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
     const { jobKey } = group;
-    const { due, noPlan, awaitsOffers, changesAtMs } = turn;
+    const { due, noPlan, awaitsOffers, changesAtMs } = roomPlan;
     // A *settled* group does not search again until the cluster changes. A group is not settled if
     // an agent has recently refused a Pod of the group. Such a refusal expires with time, even if
     // the cluster stays the same.
-    const isSettled = !turn.hasPlans && !state.forecast.isRefusedSomewhere(group);
+    const isSettled = !roomPlan.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = keyOf(contender);
     this.#outcomes.set(queue, {
       jobKey,
@@ -396,17 +399,17 @@ export class PreemptionPasses {
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
     });
-    const useless = this.#uselessOf(contender, turn);
+    const useless = this.#uselessOf(contender, roomPlan);
     if (useless.length > 0) {
       const why = 'cannot start, because other members of its gang have lost their room';
       await this.#tolerate(
         abandon(this.#tools, jobKey, new Map(useless.map((record) => [record.instance, { why }]))),
       );
     }
-    if (due.length === 0) return !turn.hasChangedState && useless.length === 0;
-    const apply = turn.isWhole ? applyWhole : applyPlans;
+    if (due.length === 0) return !roomPlan.hasChangedState && useless.length === 0;
+    const apply = roomPlan.isWhole ? applyWhole : applyPlans;
     const refusal = await this.#tolerate(apply(this.#tools, due, state));
-    if (turn.isWhole) this.#noteHolds();
+    if (roomPlan.isWhole) this.#noteHolds();
     if (refusal !== undefined)
       this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
     return false;

@@ -1,6 +1,6 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { Refusals } from '../../placement/preemption/budgets.ts';
+import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** After a refused eviction, the task is not chosen as a victim for this long. */
@@ -18,7 +18,7 @@ export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
   readonly #ever = new BoundedMap<string, Refusal>(MAX_REMEMBERED);
-  #current: Refusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
+  #current: EvictionRefusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -32,7 +32,7 @@ export class RefusedEvictions {
   }
 
   /** Returns the unexpired refusals, plus every refusal that happened at or after `sinceMs`. */
-  since(sinceMs: number): Refusals {
+  since(sinceMs: number): EvictionRefusals {
     const { answers, wasRefused } = this.current();
     const later = [...this.#ever.values()].filter(({ atMs }) => atMs >= sinceMs);
     const entries = later.map(({ uid, answer }) => [uid, answer] as const);
@@ -42,7 +42,7 @@ export class RefusedEvictions {
   /**
    * Returns the unexpired refusals. Returns the same object until a refusal is added or expires.
    */
-  current(): Refusals {
+  current(): EvictionRefusals {
     const nowMs = this.#clock.monotonicMs();
     for (const [uid, untilMs] of this.#untilMs) if (untilMs <= nowMs) this.#untilMs.delete(uid);
     const { answers } = this.#current;

@@ -7,7 +7,7 @@ import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts
 import { poolsAmong, rolesIn } from '../../../allocator/poolRoles.ts';
 import { hasReclaim } from '../../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../../allocator/types.ts';
-import { poolOfAgent } from '../../../capacity/poolBook.ts';
+import { poolOfAgentOrDefault } from '../../../capacity/poolBook.ts';
 import { roleTableOf } from '../../../capacity/roleTable.ts';
 import type { AllocationState } from '../../../offers/allocationState.ts';
 import type { World } from '../../../runtime/world.ts';
@@ -114,7 +114,7 @@ export class FrameworkWants {
     // contain the room that the preemption has just freed.
     const unanswered = Map.groupBy(
       openRecordOf(object) ? [] : allocation.offersOf(id),
-      ({ agent }) => poolOfAgent(world.nodes, agent),
+      ({ agent }) => poolOfAgentOrDefault(world.nodes, agent),
     );
     const minimums = member.minAllocatableByRole?.[role] ?? [];
     return poolsAmong(allocation.snapshot().snapshot.agents).flatMap(({ name: pool }) => {

@@ -23,7 +23,7 @@ import { placesInput } from './runTimes.ts';
  */
 const MAX_AGENTS = 100;
 
-export interface Wanted extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+export interface PlacesRequest extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   /**
    * The number of instances to gather room for. For a gang that has not started, the gang's
    * `minCount` is used instead.
@@ -64,8 +64,8 @@ export interface Choice extends Places {
 export function* shortlistAgents(
   state: GatheredState,
   group: TaskGroup,
-  wanted: Wanted,
-): Generator<void, Wanted['shortlist']> {
+  wanted: PlacesRequest,
+): Generator<void, PlacesRequest['shortlist']> {
   const { forecast, gathered } = state;
   const gang = isForming(state, group) ? group.gang : undefined;
   if (gang?.topologyKey !== undefined || forecast.agents.size <= MAX_AGENTS) return undefined;
@@ -89,7 +89,7 @@ export function* shortlistAgents(
 export function choosePlaces(
   state: GatheredState,
   group: TaskGroup,
-  wanted: Wanted,
+  wanted: PlacesRequest,
 ): Choice | undefined {
   const { pool } = wanted;
   const gatherers = state.gathered.gatherers.filter(
@@ -150,7 +150,7 @@ function agentsLeft(
 function placesBeside(
   state: GatheredState,
   group: TaskGroup,
-  wanted: Wanted,
+  wanted: PlacesRequest,
   gatherers: readonly JudgedGatherer[],
 ): Places | undefined {
   const { forecast } = state;

@@ -3,9 +3,9 @@ import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
 import { fits, min, type Resources, sumOf } from '../../../../../common/model/resources.ts';
 import { inRounds } from '../../../placement/gathering/inRounds.ts';
+import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
-import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
 import type { Gatherer } from '../../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../../holds/holdBook.ts';
 

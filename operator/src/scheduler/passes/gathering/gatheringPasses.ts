@@ -15,9 +15,9 @@ import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
-import { type Choice, choosePlaces, shortlistAgents, type Wanted } from './choosePlaces.ts';
+import { type Choice, choosePlaces, type PlacesRequest, shortlistAgents } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
-import { PoolQueues, type Scope } from './poolQueues.ts';
+import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
 import { endsIn, START_MARGIN_MS } from './runTimes.ts';
 
@@ -33,7 +33,7 @@ const RETRY_MS = 5_000;
  */
 const REST_RETRY_MS = 300_000;
 
-type Search = Wanted & { readonly isStarving: boolean };
+type Search = PlacesRequest & { readonly isStarving: boolean };
 
 /**
  * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
@@ -114,7 +114,7 @@ export class GatheringPasses {
     const seen = `${version} ${pass.contenders().length}`;
     if (holds.gathered.isEmpty) scheduler.nextInLine.set([]);
     else if (seen !== this.#linedUp)
-      scheduler.nextInLine.set(new PoolQueues(pass, shares).lineups());
+      scheduler.nextInLine.set(new GatheringQueues(pass, shares).lineups());
     this.#linedUp = seen;
   }
 
@@ -128,7 +128,7 @@ export class GatheringPasses {
     const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return [];
-    const queues = new PoolQueues(pass, shares);
+    const queues = new GatheringQueues(pass, shares);
     const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
     // Whether a guest ends depends on its PodSet, which can change while the guest does not.
@@ -154,7 +154,11 @@ export class GatheringPasses {
   #searchesFor(
     state: GatheredState,
     { tasks, stopsNothing = false }: Contender,
-    { queues, endOf, nowMs }: Pick<Wanted, 'endOf' | 'nowMs'> & { readonly queues: PoolQueues },
+    {
+      queues,
+      endOf,
+      nowMs,
+    }: Pick<PlacesRequest, 'endOf' | 'nowMs'> & { readonly queues: GatheringQueues },
   ): readonly Search[] {
     const { group } = tasks[0];
     const sinceMs = Math.max(tasks[0].sinceMs, nowMs - PROGRESS_MS);

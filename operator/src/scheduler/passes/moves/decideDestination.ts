@@ -10,9 +10,9 @@ import {
 import { comparePaths } from '../../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../../allocator/types.ts';
 import { leftOver } from '../../../placement/jobPlaces.ts';
+import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import type { Budgets } from '../../../placement/preemption/budgets.ts';
 import type { Forecast } from '../../../placement/preemption/forecast.ts';
-import { obstacleOn } from '../../../placement/preemption/obstacle.ts';
 import { compareDamage } from '../../../placement/preemption/victimOrder.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import type { Mobility } from '../../workload.ts';

@@ -16,7 +16,7 @@ export type Scope = string | undefined;
 const MAX_LINEUP = 64;
 
 /** The order in which the waiting groups of one pass may gather room. Each pool has its own queue. */
-export class PoolQueues {
+export class GatheringQueues {
   readonly #pass: Pass;
   readonly #shares: PlanTools['shares'];
   readonly #contenders: readonly Contender[];

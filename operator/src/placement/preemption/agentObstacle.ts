@@ -12,7 +12,7 @@ import type { Forecast } from './forecast.ts';
  * Why a waiting task does not fit on an agent: the first check that fails there. An obstacle also
  * tells which running tasks could be stopped so that the check passes.
  */
-export interface Obstacle {
+export interface AgentObstacle {
   readonly veto: Veto;
   /** True if removing the obstacle would take more than `MAX_VICTIMS` victims. */
   readonly needsTooMany?: boolean;
@@ -64,7 +64,7 @@ export function obstacleOn(
   group: TaskGroup,
   agent: AllocatorAgent,
   { ignoresSpread = false } = {},
-): Obstacle | undefined {
+): AgentObstacle | undefined {
   const context = forecast.contextOf(group);
   const host = forecast.hostFor(agent, group);
   const check = failedCheck(host, context, CHECKS);
@@ -123,8 +123,8 @@ function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGro
  * Whether stopping a victim can itself cause this obstacle, for example if the waiting task has an
  * affinity to that victim. A different choice of victims may then succeed.
  */
-export const mayBeCausedByVictims = ({ veto: { code } }: Obstacle): boolean =>
+export const mayBeCausedByVictims = ({ veto: { code } }: AgentObstacle): boolean =>
   ['PodAffinity', 'TopologySpread', 'HeldForGuarantee', 'BreaksNeededGang'].includes(code);
 
 /** The fields of an obstacle that are reported if no victims can remove the obstacle. */
-export type Failure = Pick<Obstacle, 'veto' | 'sentence' | 'needsTooMany'>;
+export type Failure = Pick<AgentObstacle, 'veto' | 'sentence' | 'needsTooMany'>;
