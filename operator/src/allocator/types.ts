@@ -39,7 +39,8 @@ export interface AllocatorAgent {
   readonly reservations: readonly AgentReservation[];
   /**
    * Reservations that stay bound but cannot be used now, so the allocator neither offers nor
-   * charges them: all reservations of a node that is not ready, and volumes that lost tasks hold.
+   * charges them: the reservations of a closed node, and the volumes of a node that is not ready or
+   * of a lost task.
    */
   readonly suspendedReservations?: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;

@@ -74,10 +74,9 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   const reason = unschedulableReason(input, id);
   return {
     id,
-    total,
     allocatable: capacity,
     revocable: subtract(revocableOf(input), sumOf(lost.map((task) => task.revocable))),
-    ...splitReservations(input, lost),
+    ...splitReservations(input, lost, total),
     attributes: attributesOf(input.node, input.agent),
     ...(input.node.status?.pool && { pool: input.node.status.pool }),
     schedulable: reason === undefined,
@@ -90,17 +89,30 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   };
 }
 
+/** A closed node's reservations use no quota, so that their tasks can start on other nodes. */
 function splitReservations(
-  { node, reservations }: AgentInput,
+  { node, agent, inMaintenance, reservations, ledger }: AgentInput,
   lost: readonly TaskView[],
-): Pick<AllocatorAgent, 'reservations' | 'suspendedReservations'> {
+  total: Resources,
+): Pick<AllocatorAgent, 'total' | 'reservations' | 'suspendedReservations'> {
   const isSuspended = ({ reservationId, volume }: AgentReservation): boolean =>
-    !isNodeReady(node) ||
-    (volume?.shared === false && lost.some((task) => task.volumes.includes(reservationId)));
-  if (!reservations.some(isSuspended)) return { reservations };
+    volume === undefined
+      ? nodeBacking(node, agent, inMaintenance) === 'none'
+      : !isNodeReady(node) ||
+        (!volume.shared && lost.some((task) => task.volumes.includes(reservationId)));
+  const suspended = reservations.filter(isSuspended);
+  if (suspended.length === 0) return { total, reservations };
+  // A task that tolerates a cordon must not take the reserved room.
+  const kept = isTolerable(nodeFault(node, agent)) ? suspended.filter(({ volume }) => !volume) : [];
+  const used = ledger.tasks.filter((task) => task.agent === node.metadata.name);
+  const idle = subtract(
+    sumOf(kept.map((reservation) => reservation.resources)),
+    sumOf(used.map(({ reserved }) => reserved)),
+  );
   return {
+    total: subtract(total, idle),
     reservations: reservations.filter((reservation) => !isSuspended(reservation)),
-    suspendedReservations: reservations.filter(isSuspended),
+    suspendedReservations: suspended,
   };
 }
 
@@ -195,7 +207,11 @@ const CONDITION_TAINT = 'node.kubernetes.io/';
  * Returns the group in which a node backs guarantees. A node that is only full or suspect stays in
  * its group, so that guarantees do not move to tainted nodes for a moment.
  */
-function nodeBacking(node: Node, agent: AgentObject | undefined, inMaintenance: boolean): Backing {
+export function nodeBacking(
+  node: Node,
+  agent: AgentObject | undefined,
+  inMaintenance: boolean,
+): Backing {
   const fault = nodeFault(node, agent);
   if (inMaintenance || (fault !== undefined && fault !== 'NodeTainted')) return 'none';
   if (fault === undefined) return 'untainted';

@@ -50,6 +50,14 @@ test('a reservation counts against its role only while its node is ready', () =>
   });
 });
 
+test('a cordoned node charges only its tasks, and offers no idle reserved room to others', () => {
+  const kept = [{ role, resources: { cpus: 2000 }, reservationId: 'r' }];
+  expect(books({ ...READY, spec: { unschedulable: true } }, [task({})], kept)).toMatchObject({
+    consumed: 1000,
+    agent: { total: { cpus: 2000 } },
+  });
+});
+
 test('a volume is not offered while a lost task may still write to it', () => {
   const volume = { role, resources: { disk: 1 }, reservationId: 'v', volume: { shared: false } };
   const holder = task({ ...LOST, [ANNOTATION.volumes]: '["v"]' });

@@ -207,11 +207,12 @@ const heldInVolumes = (world: World, names: readonly string[]): Resources =>
   );
 
 async function writeBinding(
-  { world, kube, clock }: ReservationOptions,
+  options: ReservationOptions,
   reservation: ReservationObject,
   binding: Binding,
   used: ReadonlyMap<string, Resources>,
 ): Promise<void> {
+  const { world, kube, clock } = options;
   const { spec, metadata } = reservation;
   const generation = metadata.generation ?? 0;
   const madeAtMs = timeOf(metadata.creationTimestamp) ?? clock.nowMs();
@@ -226,7 +227,7 @@ async function writeBinding(
       ...(hasGpuConflict(spec.resources)
         ? [gpuConflictMessage('spec.resources', 'the larger applies')]
         : []),
-      ...exceededLimits(world, reservation),
+      ...exceededLimits(options, reservation),
     ].join('; '),
   };
   await writeStatus<ReservationObject>(kube, RESERVATIONS, reservation, {
@@ -247,13 +248,17 @@ async function writeBinding(
 }
 
 /** Describes the limits of the reservation's role, and of the roles above, that it helps to exceed. */
-function exceededLimits(world: World, { metadata, spec }: ReservationObject): readonly string[] {
+function exceededLimits(
+  options: ReservationOptions,
+  { metadata, spec }: ReservationObject,
+): readonly string[] {
+  const { world } = options;
   const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
   return pathAndAncestors(spec.role)
     .flatMap((path) => [
-      ...reservedShares(world, path, specs.get(path)?.limits ?? {}),
+      ...reservedShares(options, path, specs.get(path)?.limits ?? {}),
       ...(specs.get(path)?.pools ?? []).flatMap(({ name, limits }) =>
-        reservedShares(world, path, limits, name),
+        reservedShares(options, path, limits, name),
       ),
     ])
     .filter(

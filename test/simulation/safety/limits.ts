@@ -117,10 +117,12 @@ function leastConsumed(
     const versions = facts.nodeVersions(node, facts.nowMs - facts.lagMs);
     // A reservation does not count while its node is not ready.
     if (facts.node(node) === undefined || !versions.every(isReady)) return outside;
+    // On a closed node only the tasks count.
+    const isClosed = versions.some((version) => version?.spec?.unschedulable === true);
     const above = reservations
       .possibleOn(node)
       .filter((pool) => pool.role !== role && isWithin(role, pool.role));
-    const own = totalOf(poolsWithin(reservations.certainOn(node), role), name);
+    const own = isClosed ? 0 : totalOf(poolsWithin(reservations.certainOn(node), role), name);
     return outside + Math.max(own, inPools - totalOf(above, name));
   });
 }

@@ -51,17 +51,17 @@ const tasksOf = ({ pods }: Cluster, role: string): readonly LivePod[] =>
   pods.filter((pod) => pod.task && pod.state !== 'lost' && isWithin(pod.task.role, role));
 
 /**
- * The amount that a limit is compared with: reservations on nodes that are ready, and tasks outside
+ * The amount that a limit is compared with: reservations on nodes that are open, and tasks outside
  * of reservations.
  */
 export function consumed(cluster: Cluster, role: string, name: Resource): number {
-  const pools = cluster.pools.filter(
-    (pool) =>
-      isWithin(pool.role, role) &&
-      cluster.agents.some((agent) => agent.name === pool.node && agent.isReady),
-  );
+  const isOpen = (node: string): boolean =>
+    cluster.agents.some((agent) => agent.name === node && agent.isReady && !agent.isCordoned);
+  const pools = cluster.pools.filter((pool) => isWithin(pool.role, role) && isOpen(pool.node));
   const reservedPart = (pod: LivePod): number =>
-    pod.reserved[name] ? (charge(cluster, pod.node, name).charged.get(pod) ?? 0) : 0;
+    pod.reserved[name] && isOpen(pod.node)
+      ? (charge(cluster, pod.node, name).charged.get(pod) ?? 0)
+      : 0;
   return (
     sum(pools, (pool) => pool.amounts[name]) +
     sum(tasksOf(cluster, role), (pod) => (pod.amounts[name] ?? 0) - reservedPart(pod))

@@ -38,10 +38,11 @@ const blockingBudgets = (cluster: Cluster, job: Job): readonly string[] =>
 
 const BLOCKED = /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/;
 
-/** Returns what the Reservations of a role and its sub-roles keep on nodes that are ready. */
+/** Returns what the Reservations of a role and its sub-roles keep on nodes that are open. */
 const reservedFor = ({ pools, agents }: Cluster, role: string, resource: string): number =>
   sum(pools, (pool) =>
-    isWithin(pool.role, role) && agents.some(({ name, isReady }) => name === pool.node && isReady)
+    isWithin(pool.role, role) &&
+    agents.some(({ name, isReady, isCordoned }) => name === pool.node && isReady && !isCordoned)
       ? pool.amounts[resource as Resource]
       : 0,
   );

@@ -6,6 +6,7 @@ import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares } from '../../reservations/reservedShares.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import { agentsInMaintenance } from '../maintenance/windows.ts';
 import { decideGuaranteeOccupied, withShareWarning } from './decideShareWarnings.ts';
 import { isDecided, judgeQuota, type QuotaVerdict } from './judgeQuotas.ts';
 import { quotaStatus } from './quotaStatus.ts';
@@ -55,7 +56,12 @@ async function writeQuota(
     ...clusterUse(totals),
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
-      reservedShares(world, quota.spec.role, limits, pool),
+      reservedShares(
+        { world, inMaintenance: () => agentsInMaintenance(world, options.clock.nowMs()) },
+        quota.spec.role,
+        limits,
+        pool,
+      ),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
   const verdict = judgeQuota(figures, quota);
