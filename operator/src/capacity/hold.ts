@@ -69,7 +69,11 @@ export interface HoldPurpose {
   readonly covers: 'whole' | 'part' | 'growing';
   /** The state until a pass of this leader has checked the instance's quota. */
   readonly unchecked: 'waiting' | 'usable';
-  /** The work that may take the room. Each value includes the ones before it. */
+  /**
+   * Every hold ends for a task that could preempt or reclaim its own. This column says what else may
+   * take the room. Each value includes the ones before it. From `higherRanks` on, the hold shrinks
+   * instead of ending.
+   */
   readonly yieldsTo: 'nothing' | 'guarantees' | 'higherRanks' | 'otherHolds';
   /** A `stayingTask` of the instance ends the hold only if that task is not being stopped. */
   readonly endsWith: 'anyTask' | 'stayingTask';

@@ -62,6 +62,13 @@ const endsHold = (
   (movedPod === undefined || movedPod !== task.pod.metadata.uid) &&
   (purpose.endsWith === 'anyTask' || !isLeaving(task));
 
+/** True if the instance has a cached task that is not being stopped. */
+export const isUsed = ({ pods }: Pick<World, 'pods'>, hold: HoldTarget): boolean =>
+  heldPodsOf(pods)
+    .of(hold)
+    .map(liveTaskOf)
+    .some((task) => task !== undefined && !isLeaving(task) && endsHold(task, hold));
+
 /**
  * Like `openHolds`, but reads the current Pods of the held instances. `assumed` are Pods
  * being created.

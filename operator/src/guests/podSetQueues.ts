@@ -15,7 +15,7 @@ import { oldTaskOf, openMoves } from '../scheduler/records/moveRecords.ts';
 import { isOpen, openVictimsOf } from '../scheduler/records/preemptionRecords.ts';
 import type { Workloads } from '../scheduler/workload.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import { decideDemand, type PodSetDemand } from './decideDemand.ts';
+import { decideDemand, PENDING, type PodSetDemand } from './decideDemand.ts';
 import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
@@ -167,7 +167,7 @@ export class PodSetQueues {
     });
   }
 
-  #viewOf({ key, members, gang, pending }: PodSetQueue): PodSetView | undefined {
+  #viewOf({ key, members, gang, pending, blocked }: PodSetQueue): PodSetView | undefined {
     const live = [...members.gated, ...members.staying, ...members.leaving];
     const first = gang?.head ?? live[0];
     const object = first
@@ -177,12 +177,14 @@ export class PodSetQueues {
       ...pending.map(({ task }) => task),
       ...members.staying.map((member) => member.guest),
     ];
+    const hasFault = [...blocked.values()].some(({ reason }) => reason !== PENDING);
     const times = members.staying.map(({ metadata }) => timeOf(metadata.creationTimestamp) ?? 0);
     return (
       object && {
         object,
         pending,
         gang: gang?.gang,
+        isBlocked: gang?.isForming && pending.length === 0 && hasFault,
         needed: new Set(needed.map(({ instance }) => instance)),
         deadlineMs: live.some(isService) ? undefined : (startMs) => lastEndOf(live, startMs),
         createdAtMs: times.sort((left, right) => left - right)[0],

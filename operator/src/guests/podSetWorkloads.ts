@@ -17,7 +17,8 @@ import { savePodSet } from './podSetObjects.ts';
 import { releasedPod } from './rules/needs.ts';
 
 /** A PodSet as its last reconcile saw it. */
-export interface PodSetView extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs'> {
+export interface PodSetView
+  extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs' | 'isBlocked'> {
   /** Stands in for the object while it is not stored. */
   readonly object: PodSetObject;
   readonly pending: readonly GuestDemand[];
@@ -94,6 +95,7 @@ export class PodSetWorkloads implements WorkloadSource {
       tier,
       priority,
       gang: view?.gang,
+      isBlocked: view?.isBlocked,
       deadlineMs: view?.deadlineMs,
       createdAtMs: view?.createdAtMs,
       mobilityOf: (task) => view && decideGuestMobility(task, view.gang),

@@ -192,10 +192,14 @@ test.each<[string, Cluster, string, string]>([
     'no agent has all of 3 cpus, 2Gi mem even when empty',
   ],
   [
-    "the closed agent that has the role's reservation, not only the limit",
-    { otherNodes: [large({ unschedulable: true })], reserved: ['b', 'web', 2000], limit: '2' },
+    "the tainted agent that has the role's reservation, not only the limit",
+    {
+      otherNodes: [large({ taints: [{ key: 'lab', effect: 'NoSchedule' }] })],
+      reserved: ['b', 'web', 2000],
+      limit: '2',
+    },
     'RoleLimit',
-    "none of 2 agents fits; 1 agent is cordoned; 1 agent has room only outside the role's reservations, where the role is at its limit; Reservations (r) keep 2 cpus for role web",
+    "1 agent has room only outside the role's reservations, where the role is at its limit; Reservations (r) keep 2 cpus for role web",
   ],
 ])('the report names %s', (_what, cluster, check, text) => {
   const { summary, heldBack } = reportOn(cluster);

@@ -294,7 +294,7 @@ test("a new leader resumes a preemption from the workload's records, and holds t
 
 test('a new source of holds needs only a purpose to keep room and to hand it over', async () => {
   booked.add('lecture');
-  const rival = await open('rival', 'production');
+  const rival = await open('rival', 'preemptible');
   const lecture = await open('lecture', 'preemptible');
   expect([rival.pod, lecture.pod]).toEqual([undefined, undefined]);
   await leader.preemption.consider();

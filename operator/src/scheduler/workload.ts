@@ -58,6 +58,8 @@ export interface Workload<Task extends Demand = Demand> {
 
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
+  /** True for a gang that cannot start, whatever room becomes free. It holds nothing. */
+  readonly isBlocked?: boolean | undefined;
   /** False while a new leader has not yet computed `pending` for this workload. Default: true. */
   readonly isPendingKnown?: boolean;
   /**

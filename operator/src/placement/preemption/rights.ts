@@ -7,6 +7,7 @@ import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
 import type { TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { Placed } from './forecast.ts';
 import { ruleForMember } from './ruleForMember.ts';
 import { type PreemptionRule, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
@@ -258,6 +259,22 @@ export class Rights {
   }
 
   /**
+   * Whether the group could preempt or reclaim the task of a hold. That task has no run time, so
+   * the group waits for the minimum run time instead.
+   */
+  mayDisplace({ group: held, agent, isWhole }: Placed): boolean {
+    const { stopsNothing, times } = this.#terms;
+    if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
+    if (!this.taker || !this.#books) return ruleFor(this.#group, held) !== undefined;
+    const { forecast } = this.#state;
+    const booked = isWhole ? undefined : forecast.place(held, agent);
+    const rule = this.#ruleForVictim(this.#books.classOfWaiting(held));
+    if (booked) forecast.unplace(booked);
+    if (rule === undefined || rule === 'PriorityWithinRole' || !times) return rule !== undefined;
+    return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
+  }
+
+  /**
    * True if the task's gang is at its minimum size, and more members have room and are about to
    * start. The new members already count in the role's share, so a running member can look
    * borrowed. But reclaiming a running member now would stop the whole gang.
@@ -275,7 +292,10 @@ export class Rights {
   }
 
   #ruleForClass(running: RunningClass): PreemptionRule | undefined {
-    const victim = (this.#books as ShareBooks).classOfRunning(running);
+    return this.#ruleForVictim((this.#books as ShareBooks).classOfRunning(running));
+  }
+
+  #ruleForVictim(victim: TaskClass): PreemptionRule | undefined {
     const taker = this.taker as Taker;
     const { times, fairShareVictims = 1, isLastResort = false, detour } = this.#terms;
     const isOwn = victim.role === this.#group.role && detour === undefined;

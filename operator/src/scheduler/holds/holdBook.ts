@@ -19,6 +19,8 @@ import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The room that a source wants to hold for one instance. */
 export interface HoldRequest extends HoldTarget {
+  /** Names the stored record of the request. A record may stay open after its hold has ended. */
+  readonly id?: string;
   /** The amounts to hold, including the part that `victims` still use. */
   readonly resources: Resources;
   readonly revocable?: Resources;
@@ -61,7 +63,14 @@ export class HoldBook {
   readonly #verdictOn: (request: HoldRequest) => Decided;
   readonly #reservedForOthers: ReservedForOthers;
 
-  constructor(verdictOn: (request: HoldRequest) => Decided, reservedForOthers: ReservedForOthers) {
+  readonly #isOver: (request: HoldRequest) => boolean;
+
+  constructor(
+    verdictOn: (request: HoldRequest) => Decided,
+    reservedForOthers: ReservedForOthers,
+    isOver = (_request: HoldRequest) => false,
+  ) {
+    this.#isOver = isOver;
     this.#reservedForOthers = reservedForOthers;
     this.#verdictOn = verdictOn;
   }
@@ -86,7 +95,7 @@ export class HoldBook {
   add(request: HoldRequest): Hold | undefined {
     const last = lastHolds.get(request);
     const key = last?.key ?? holdKey(request);
-    if (this.#requests.has(key)) return undefined;
+    if (this.#isOver(request) || this.#requests.has(key)) return undefined;
     this.#requests.set(key, request);
     const verdict = this.#verdictOn(request);
     const isSame = last?.state === verdict.state && last.deferred === verdict.deferred;
@@ -108,7 +117,7 @@ function holdOf(
   { state: verdict, deferred = {} }: Decided,
   reservedForOthers: ReservedForOthers,
 ): Hold {
-  const { victims, needs: _needs, group: _group, ...target } = request;
+  const { victims, id: _id, needs: _needs, group: _group, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
   const used = subtract(
     sumOf(here.map(({ resources }) => resources)),

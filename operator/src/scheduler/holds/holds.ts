@@ -1,5 +1,7 @@
 /**
- * A hold exists for as long as its source requests it, and is in one of three states:
+ * A hold begins when a source requests it. Whatever its source, it ends for good when its instance
+ * gets a task, when its gang cannot start, or when it yields to a task that could preempt or reclaim
+ * its own (`gatherYielding`). A source may withdraw it earlier. It is in one of three states:
  *
  *              a source requests room
  *                │                  │
@@ -23,12 +25,13 @@
  */
 
 import { attached } from '../../../../common/model/attached.ts';
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { isInOtherPool } from '../../capacity/poolBook.ts';
-import type { AgentFigures } from '../../capacity/snapshot.ts';
+import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
@@ -58,6 +61,8 @@ export interface Verdict extends Decided {
   readonly target: HoldTarget;
 }
 
+const MAX_ENDED = 10_000;
+
 /** Lists the held room of all sources, and owns the state of each hold. */
 export class Holds {
   readonly comingRoom: ComingRoomHolds;
@@ -69,6 +74,8 @@ export class Holds {
    */
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
+  /** The `id` of each hold that has ended recently. */
+  readonly #ended = new BoundedMap<string, true>(MAX_ENDED);
   #verdicts = new Map<string, Decided>();
   /** The `verdictKey` of each request that the last call of `list` saw. */
   #listed: ReadonlySet<string> = new Set();
@@ -116,6 +123,17 @@ export class Holds {
     const known = { holds: this.list(), vacancies: successors.vacancies() };
     const sources = { ...known, world, allocation: allocation() };
     for (const old of gatherMissedVacancies(sources, awayFromMs)) successors.presume(old);
+  }
+
+  /** Ends a hold for good. The instance also loses the holds that this one has superseded. */
+  end(request: HoldRequest): void {
+    if (request.id !== undefined) this.#ended.set(request.id, true);
+    this.comingRoom.release(request);
+    this.successors.release(request);
+  }
+
+  hasEnded(id: string): boolean {
+    return this.#ended.has(id);
   }
 
   /** Returns the room that is held now. */
@@ -206,9 +224,18 @@ export class Holds {
     const book = new HoldBook(
       (request) => this.#verdictOn(request),
       (victims, hold) => reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
+      (request) => this.#isOver(request),
     );
     for (const source of this.#sources) source.addTo(book);
     return book;
+  }
+
+  #isOver(request: HoldRequest): boolean {
+    const { world, workloads } = this.#options;
+    if (request.id !== undefined && this.hasEnded(request.id)) return true;
+    const isOver = isUsed(world, request) || workloads.get(request.jobKey)?.isBlocked === true;
+    if (isOver) this.end(request);
+    return isOver;
   }
 
   #figuresOf({ agent }: HoldTarget): AgentFigures | undefined {

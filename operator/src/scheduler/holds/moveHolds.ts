@@ -17,9 +17,13 @@ interface Options {
 export const moveHolds = (options: Options): HoldSource => ({
   addTo(book) {
     for (const open of openMoves(options.workloads))
-      if (newTaskOf(options.world, open.move) === undefined) book.add(requestOf(options, open));
+      if (newTaskOf(options.world, open.move)?.terminal !== true)
+        book.add(requestOf(options, open));
   },
 });
+
+export const moveKey = ({ id, startedAt }: OpenMove['record'], { uid }: OpenMove['move']): string =>
+  `${id} ${startedAt} ${uid}`;
 
 /** A forecast has no revocable capacity, so it checks only the other needs of a task. */
 export const withoutRevocable = (group: TaskGroup): TaskGroup => ({
@@ -34,6 +38,7 @@ function requestOf({ world, workloads }: Options, { waiter, record, move }: Open
   const tier = (workload ?? old)?.tier;
   return {
     ...target,
+    id: moveKey(record, move),
     purpose: record.phase === 'Intended' ? PURPOSES.plannedMove : PURPOSES.move,
     agent: agentId(move.to),
     role: rolePath(move.role),

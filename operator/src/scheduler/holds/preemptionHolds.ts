@@ -2,6 +2,7 @@ import { agentId } from '../../../../common/model/ids.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
+import { recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload, Workloads } from '../workload.ts';
 import { guardOf } from './guardOf.ts';
@@ -28,6 +29,7 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
 function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
   const { key, role, tier, framework } = workload;
   return {
+    id: recordKey(workload, record),
     purpose: record.phase === 'Intended' ? PURPOSES.plannedPreemption : PURPOSES.preemption,
     agent: agentId(record.agent),
     role,

@@ -24,7 +24,10 @@ export interface OldTask
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
     readonly guest?:
-      | (Pick<Guest, 'set' | 'owner'> & { readonly gang?: Pick<GuestGang, 'part'> | undefined })
+      | (Pick<Guest, 'set' | 'owner'> & {
+          readonly isEvictable?: boolean;
+          readonly gang?: Pick<GuestGang, 'part'> | undefined;
+        })
       | undefined;
   };
 }

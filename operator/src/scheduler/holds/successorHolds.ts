@@ -1,3 +1,4 @@
+import { selects } from '../../../../common/model/labelSelector.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -14,6 +15,7 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
@@ -81,7 +83,7 @@ export interface Vacancy
 }
 
 interface Options {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas'>;
+  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'followAgents'>;
@@ -262,6 +264,19 @@ export class SuccessorHolds implements HoldSource {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
     else this.release(hold);
+  }
+
+  /** True if the instance replaces a task that no preemption could evict. */
+  isProtected(hold: Pick<Hold, 'jobKey' | 'instance'>): boolean {
+    const pod = this.#replacements.byInstance.get(holdKey(hold))?.old.pod;
+    if (pod === undefined) return false;
+    // A stored vacancy does not say whether its Pod was a protected database.
+    if (!(pod.guest?.isEvictable ?? pod.guest?.owner.kind !== 'StatefulSet')) return true;
+    const { namespace, labels = {} } = pod.metadata;
+    return this.#options.world.budgets
+      .list()
+      .filter((budget) => budget.metadata.namespace === namespace && isUserBudget(budget))
+      .some(({ spec, status }) => !status?.disruptionsAllowed && selects(spec?.selector, labels));
   }
 
   /** Ends the hold of an instance. */

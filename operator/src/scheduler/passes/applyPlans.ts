@@ -26,7 +26,6 @@ import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
 import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
 import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
-import { abandonUndoneMoves } from './moves/abandonUndoneMoves.ts';
 import type { ReclaimPace } from './reclaimPace.ts';
 import type { RefusedEvictions } from './refusedEvictions.ts';
 import { taskShareOf } from './taskShare.ts';
@@ -238,8 +237,6 @@ export async function record(
     const pods = victims.map(({ pod }) => pod);
     tools.log.info('preemption intended', { id, preemptor, agent, victims: pods });
   }
-  const evicted = planned.flatMap(({ plan, move }) => (move ? [] : plan.victims));
-  await abandonUndoneMoves(tools, evicted);
 }
 
 /**

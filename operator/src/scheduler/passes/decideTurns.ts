@@ -16,6 +16,8 @@ export interface Contender {
   readonly stopsNothing?: boolean;
   /** True if one of the tasks is the successor of a task that an update has stopped. */
   readonly isSuccessor?: boolean;
+  /** True if the group searches in the room of other holds, so that each plan needs a hold. */
+  readonly displaces?: boolean;
 }
 
 /** Maps each queue to the pass in which it last had a turn. Passes are numbered. */

@@ -33,6 +33,7 @@ import { Handovers } from './handovers.ts';
 export interface CheckedHold extends Verdict {
   /** True if the held room is already free, so that no task has to end first. */
   readonly isFree?: boolean;
+  readonly placed?: Placed | undefined;
   /**
    * Why the held room will never become usable, if so. The text follows the instance's name in a
    * message, as in "cannot start on node-1, which no longer exists".
@@ -47,13 +48,10 @@ export interface EnteredHolds {
   readonly verdicts: readonly CheckedHold[];
   /** The whole holds whose instance has no task yet. */
   readonly whole: readonly HoldRequest[];
-  /** The room of the protected partial holds. Other work must not take this room. */
+  /** The room of the partial holds. */
   readonly partial: ReadonlyMap<string, Placed>;
-  /**
-   * The room of the other partial holds. A task may take this room if it could preempt the hold's
-   * instance.
-   */
-  readonly yielding: Map<string, Placed>;
+  /** The room of the whole and the partial holds. */
+  readonly placed: ReadonlyMap<string, Placed>;
   /** The successors that have a partial hold. They have already waited out the preemption delay. */
   readonly hasWaited: ReadonlySet<string>;
   readonly gathered: GatheredPlaces;
@@ -86,23 +84,23 @@ export function enterHolds(
   const { vacated = [], others = [] } = Object.groupBy(parts, ({ purpose, victims }) =>
     purpose.unchecked === 'usable' && victims.length === 0 ? 'vacated' : 'others',
   );
-  const [partial, yielding] = [new Map<string, Placed>(), new Map<string, Placed>()];
+  const [partial, all] = [new Map<string, Placed>(), new Map<string, Placed>()];
   const hasWaited = new Set<string>();
   const enter = (request: HoldRequest): CheckedHold => {
     const { state, placed } = enterPart(forecast, request, workloads);
     if (request.purpose.hasWaited) hasWaited.add(holdKey(request));
-    const room = request.purpose.yieldsTo === 'higherRanks' ? yielding : partial;
-    if (placed !== undefined) room.set(holdKey(request), placed);
-    return { target: request, state };
+    if (placed !== undefined) partial.set(holdKey(request), placed);
+    return { target: request, state, placed };
   };
   const verdicts = [
     ...vacated.map(enter),
     ...enterWhole(forecast, successorsFirst(sources.world, whole), workloads),
     ...others.map(enter),
   ];
+  for (const { target, placed } of verdicts) if (placed) all.set(holdKey(target), placed);
   const gathered = enterGatherers(forecast, requests, sources);
   verdicts.push(...verdictsOn(gathered));
-  return { verdicts, whole, partial, yielding, hasWaited, gathered };
+  return { verdicts, whole, partial, placed: all, hasWaited, gathered };
 }
 
 /**
@@ -243,8 +241,9 @@ function placeWhole(
     : delayOn(forecast, group, agent);
   const waits =
     awaitsQuota && (request.victims.length > 0 || !handovers.allows(group, agent, request.purpose));
-  handovers.add(forecast.place(group, agent), request.victims);
-  return waits ? { state: 'waiting' } : { state: 'usable', isFree: !awaitsTasks };
+  const placed = forecast.place(group, agent);
+  handovers.add(placed, request.victims);
+  return waits ? { state: 'waiting', placed } : { state: 'usable', isFree: !awaitsTasks, placed };
 }
 
 const OTHER_THAN_ROOM = checksReading('agent', 'otherPods');

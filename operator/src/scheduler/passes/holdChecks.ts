@@ -29,8 +29,9 @@ export class HoldChecks {
 
   /** Returns the errors of failed writes. One workload's failure does not delay the others. */
   async run(pass: Pass, version: number): Promise<readonly unknown[]> {
-    const { holds, scheduler, clock } = this.#tools;
-    this.#releaseUnneeded();
+    const { holds, scheduler, clock, workloads } = this.#tools;
+    for (const request of holds.comingRoom.requests())
+      if (pendingGroupOf(workloads, request) === undefined) holds.comingRoom.release(request);
     if (holds.gathered.isEmpty && holds.requests().length === 0) {
       holds.judge([]);
       return [];
@@ -56,19 +57,6 @@ export class HoldChecks {
     if (!isCurrent) pass.dropState();
     this.#checked = isCurrent && errors.length === 0 ? { version, atMs } : undefined;
     return errors;
-  }
-
-  /**
-   * Releases a hold once its instance has started or is no longer pending. This applies only to
-   * `holds.comingRoom`, the holds on room that becomes free without evictions.
-   */
-  #releaseUnneeded(): void {
-    const { holds, allocation, workloads } = this.#tools;
-    const requests = holds.comingRoom.requests();
-    const unspent = new Set(allocation.unspent(requests));
-    for (const request of requests)
-      if (!unspent.has(request) || pendingGroupOf(workloads, request) === undefined)
-        holds.comingRoom.release(request);
   }
 
   async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {

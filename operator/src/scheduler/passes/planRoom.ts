@@ -14,7 +14,6 @@ import { byGroup, membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
-import { decideWithoutYielding } from './yieldingHolds.ts';
 
 /**
  * Maximum number of agents and tasks that the search for one group may examine. The limit is high,
@@ -124,7 +123,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
   // If `needsHold` is true, the group gets a hold even on free room. A successor (`hasWaited`)
   // cannot rely on its turn: its partial hold uses quota, so too little may be left for other agents.
-  const needsHold = isWhole || usable.length > 0 || hasWaited;
+  const needsHold = isWhole || usable.length > 0 || hasWaited || contender.displaces === true;
   const mayRescind = forecast.hasOffers && !terms.stopsNothing;
   const awaitsOffers = !(
     needsHold ||
@@ -134,18 +133,14 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   );
   const ownRoom = tasks
     .map(({ instance }) => holdKey({ ...group, instance }))
-    .flatMap((key) => state.partial.get(key) ?? state.yielding.get(key) ?? []);
+    .flatMap((key) => state.partial.get(key) ?? []);
   for (const placed of ownRoom) forecast.unplace(placed);
-  const decide = () => gathered.beside(kept, () => decidePreemption(state, group, wanted));
-  const outside = awaitsOffers ? decidePreemption(state, group, { tasks: 0 }) : decide();
-  const inHeldRoom =
-    outside.plans.length > 0 || terms.stopsNothing
-      ? undefined
-      : decideWithoutYielding(state, state.yielding, group, decide);
-  const { plans, noPlan, changesAtMs } = inHeldRoom ?? outside;
+  const { plans, noPlan, changesAtMs } = awaitsOffers
+    ? decidePreemption(state, group, { tasks: 0 })
+    : gathered.beside(kept, () => decidePreemption(state, group, wanted));
   const isDue = ({ plan }: PlannedTask): boolean =>
     plan.victims.length > 0 ||
-    inHeldRoom !== undefined ||
+    contender.displaces === true ||
     (plan.awaitsTasks ? mayHold || isWhole : needsHold || plan.rescind.length > 0);
   // More tasks may become possible victims at `changesAtMs`, when they reach their minimum run
   // time. A failed search is then not final.

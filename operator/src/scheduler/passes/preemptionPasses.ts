@@ -17,9 +17,9 @@ import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
-import { yieldMoves } from './moves/yieldMoves.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type RoomPlan } from './planRoom.ts';
+import { gatherYielding } from './yieldingHolds.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -298,19 +298,12 @@ export class PreemptionPasses {
     // Record the turn before any write to the API server. Otherwise a workload with failing writes
     // would stay first in its queues in every pass.
     this.#noteTurn(contender);
-    const state = pass.state();
     const stopsNothing = contender.stopsNothing === true || pause !== undefined;
-    const roomPlan = planRoom(this.#tools, state, { ...contender, stopsNothing });
+    const { state, roomPlan, displace } = this.#search(pass, { ...contender, stopsNothing });
     if (pause !== undefined && !roomPlan.hasPlans) {
       if (roomPlan.hasChangedState) pass.dropState();
       return;
     }
-    if (
-      this.#moves &&
-      !roomPlan.hasPlans &&
-      (await this.#tolerate(yieldMoves(this.#tools, state, contender)))
-    )
-      return pass.dropState();
     if (
       pass.isAged &&
       (roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0)
@@ -319,7 +312,25 @@ export class PreemptionPasses {
       if (pass.isSliceOver) await pass.yield();
       pass.refresh();
       await this.#takeTurn(pass, contender, version);
-    } else if (!(await this.#serve(contender, roomPlan, { state, version }))) pass.dropState();
+    } else if (!(await this.#serve(contender, roomPlan, { state, version }))) {
+      pass.dropState();
+      if (displace) await this.#tolerate(displace(roomPlan.agents));
+    }
+  }
+
+  /** Searches beside all holds, and then in the room of the holds that yield to the group. */
+  #search(pass: Pass, contender: Contender) {
+    const [tools, state] = [this.#tools, pass.state()];
+    const first = planRoom(tools, state, contender);
+    if (first.hasPlans || contender.stopsNothing || this.#hopeless.get(keyOf(contender)))
+      return { state, roomPlan: first };
+    const [{ group, sinceMs }] = contender.tasks;
+    const times = { sinceMs, nowMs: tools.clock.nowMs() };
+    const { without, displace, changesAtMs } = gatherYielding(tools, state, group, { times });
+    const second = without && planRoom(tools, without, { ...contender, displaces: true });
+    state.forecast.visits += without?.forecast.visits ?? 0;
+    if (without && second?.hasPlans) return { state: without, roomPlan: second, displace };
+    return { state, roomPlan: { ...first, changesAtMs: Math.min(first.changesAtMs, changesAtMs) } };
   }
 
   /**

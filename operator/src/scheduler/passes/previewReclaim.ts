@@ -130,7 +130,7 @@ function plansFor(
   const tasks = withoutPlace(waiting, state.gathered.of(group.jobKey));
   for (const { instance } of tasks) {
     const key = holdKey({ ...group, instance });
-    const ownRoom = state.partial.get(key) ?? state.yielding.get(key);
+    const ownRoom = state.partial.get(key);
     if (ownRoom !== undefined) state.forecast.unplace(ownRoom);
   }
   const first = wantedOf(tools, state, group, tasks);

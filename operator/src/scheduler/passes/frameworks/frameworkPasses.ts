@@ -202,7 +202,8 @@ export class FrameworkPasses {
         planned = want && plan(want, at);
       }
       if (want === undefined) return true;
-      if (typeof planned === 'object') await this.#apply(want, planned, pass.state());
+      if (typeof planned === 'object')
+        await this.#apply(want, planned, pass.state()).then(planned.displace);
       if (planned !== undefined) return true;
     }
     return false;

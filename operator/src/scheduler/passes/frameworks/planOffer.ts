@@ -12,6 +12,7 @@ import { boundAfter } from '../../../sharing/taskClasses.ts';
 import type { PlannedTask, PlanTools } from '../applyPlans.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
+import { gatherYielding } from '../yieldingHolds.ts';
 import { decideSizes } from './decideSizes.ts';
 import type { Want } from './frameworkWants.ts';
 import { standInOf, tierOf } from './frameworkWorkloads.ts';
@@ -73,14 +74,19 @@ export function planOffer(
   state: GatheredState,
   want: Want,
   { size, terms }: { readonly size: Resources; readonly terms: Terms },
-): PlannedTask | 'free' | undefined {
-  const { gathered } = state;
+): (PlannedTask & { readonly displace?: () => Promise<void> }) | 'free' | undefined {
   const task = standInOf(want.object, want.role, size);
-  const { usable, kept } = splitGatherers(tools, state, task.group);
-  if (usable.length === 0 && !hasVictims(state, task.group, terms).now) return undefined;
   const wanted = { ...terms, tasks: 1, agents: want.reach.agents };
-  const [plan] = gathered.beside(kept, () => decidePreemption(state, task.group, wanted)).plans;
-  if (plan === undefined) return undefined;
-  const inTheWay = plan.victims.length + plan.rescind.length + usable.length;
+  const planIn = (view: GatheredState, { kept } = splitGatherers(tools, view, task.group)) =>
+    view.gathered.beside(kept, () => decidePreemption(view, task.group, wanted)).plans[0];
+  const gatherers = splitGatherers(tools, state, task.group);
+  const isWorthIt = gatherers.usable.length > 0 || hasVictims(state, task.group, terms).now;
+  const plan = isWorthIt ? planIn(state, gatherers) : undefined;
+  if (plan === undefined) {
+    const { without, displace } = gatherYielding(tools, state, task.group, terms);
+    const held = without && (isWorthIt || !planIn(state)) ? planIn(without) : undefined;
+    return held && displace && { task, plan: held, displace: () => displace([held.agent.id]) };
+  }
+  const inTheWay = plan.victims.length + plan.rescind.length + gatherers.usable.length;
   return inTheWay > 0 || plan.awaitsTasks ? { task, plan } : 'free';
 }

@@ -4,6 +4,7 @@ import { holdKey } from '../../../capacity/hold.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { chargedTaskOf, isLeaving } from '../../../tasks/taskView.ts';
 import { evictionRefusal } from '../../../tasks/taskWrites.ts';
+import { moveKey } from '../../holds/moveHolds.ts';
 import { newTaskOf, oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import {
   abandon,
@@ -47,8 +48,12 @@ export async function reviewMoves(tools: PlanTools, pass: Pass, waiter: Workload
 function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failure | undefined {
   const { world, workloads, scheduler, clock } = tools;
   const [old, next] = [oldTaskOf(world, move), newTaskOf(world, move)];
-  if (old === undefined || isLeaving(old)) return undefined;
   const because = (cause: string) => `gets no room on ${record.agent}, because ${cause}`;
+  const isLost = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
+  // A move that has stopped all its tasks goes on, because its waiting instance is about to start.
+  if (isLost && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
+    return { why: because(`the replacement of ${move.pod} was stopped or has lost its place`) };
+  if (old === undefined || isLeaving(old)) return undefined;
   const failed = (how: string) => ({
     why: because(`the replacement of ${move.pod} ${how}`),
     reason: REPLACEMENT_FAILED,
@@ -63,7 +68,8 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
     endsOnOneAgent(tools, move)
   )
     return { why: because(`a move of ${move.pod} would now leave its service on a single agent`) };
-  if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
+  if (isLost || (next && (next.terminal || isLeaving(next))))
+    return failed('has ended or is being stopped');
   if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
   return move.order === 'StartFirst' && !isReady(next)
     ? failed(`was not ready by ${record.readyBy}`)

@@ -2,6 +2,7 @@ import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { isLeaving, type TaskView } from '../../../tasks/taskView.ts';
 import { killTask } from '../../../tasks/taskWrites.ts';
 import { decideStep, finished } from '../../records/decideStep.ts';
+import { recordKey } from '../../records/inheritedRecords.ts';
 import { newTaskOf, type OpenMove, oldTaskOf } from '../../records/moveRecords.ts';
 import { isOpen, liveVictims } from '../../records/preemptionRecords.ts';
 import type { Preemption, TaskMove, Workload } from '../../workload.ts';
@@ -51,7 +52,8 @@ async function advance(
   const victims = liveVictims(world, record);
   if (placedOn !== undefined && phase === 'Intended')
     return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
-  const isNeeded = waiter.needs(record.instance);
+  const isNeeded =
+    waiter.needs(record.instance) && !tools.holds.hasEnded(recordKey(waiter, record));
   const { next } = decideStep(record, { nowMs, placedOn, isNeeded, victims, isDue: () => false });
   if (phase === 'Intended') return isOpen(next) ? record : next;
   const held: Preemption =
@@ -59,7 +61,7 @@ async function advance(
   const isUnreplaced = (move: TaskMove): boolean =>
     move.order !== 'StartFirst' &&
     oldTaskOf(world, move)?.deleting !== false &&
-    newTaskOf(world, move) === undefined;
+    tools.holds.requests().some(({ movedPod }) => movedPod === move.uid);
   // The record holds the new places, so it stays open for them even if its instance needs it no more.
   const kept = victims.length === 0 ? held : record;
   const awaitsReplacement =

@@ -1,0 +1,138 @@
+import { expect, test } from '@jest/globals';
+import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { StoryFramework } from './everything/framework.ts';
+import { StatefulSet } from './guests/controllers.ts';
+import { GuestWorld } from './guests/guestWorld.ts';
+import { installOwnerCrds, JobSet, LeaderWorkerSet } from './training/gangOwners.ts';
+import { heldRoom, recordsOf, startWithMoves, untilRuns } from './training/moveFixtures.ts';
+
+async function startGang<Owner extends JobSet | LeaderWorkerSet>(
+  run: (world: GuestWorld) => Owner,
+) {
+  const sharing = { reclaim: 'Guarantee', afterMs: 5_000, minRunMs: 0 } as const;
+  const config = { gangsOf: GANG_OWNER_KINDS, sharing };
+  const world = await GuestWorld.start({ nodes: [1, 1, 1, 1], config });
+  installOwnerCrds(world.api);
+  const set = run(world);
+  await world.until(() => set.running.length === 4, 20);
+  return { world, set };
+}
+
+test.each([
+  { Owner: JobSet, replicas: 4 },
+  { Owner: LeaderWorkerSet, replicas: 1 },
+])('a $Owner.name that no longer fits the cluster holds nothing', async ({ Owner, replicas }) => {
+  const { world, set } = await startGang((cluster) =>
+    cluster.run<JobSet | LeaderWorkerSet>(Owner, 'batch/a', replicas),
+  );
+  world.apply({ kind: 'nodeLeaves', name: set.running[1]?.spec.nodeName ?? '' });
+  set.restart();
+  await world.pass(20);
+  expect(heldRoom(world)).toEqual([]);
+  world.service('equal', 'web', 3, { tier: 'preemptible' });
+  await untilRuns(world, 'equal', 3, 10);
+});
+
+/** The new leader of a group loads its model, and three empty nodes are held for its workers. */
+async function startLoading() {
+  const { world, set } = await startGang((cluster) => cluster.run(LeaderWorkerSet, 'batch/a', 1));
+  const node = set.running[1]?.spec.nodeName;
+  set.hasLoaded = false;
+  set.restart();
+  await world.pass(15);
+  expect(heldRoom(world)).toHaveLength(3);
+  const spec = { constraints: [{ attribute: 'hostname', operator: 'In', values: [node] }] };
+  return { world, set, spec };
+}
+
+test.each([
+  { name: 'yields to production', tier: 'production', guarantee: 0, starts: 1 },
+  { name: 'yields to a guarantee', tier: 'preemptible', guarantee: 1, starts: 1 },
+  { name: 'does not yield to an equal', tier: 'preemptible', guarantee: 0, starts: 0 },
+] as const)('the hold of a missing worker $name', async ({ tier, guarantee, starts }) => {
+  const { world, spec } = await startLoading();
+  if (guarantee > 0) world.quota('web', { guarantees: { cpus: guarantee } });
+  world.service('rival', 'web', 1, { tier, spec });
+  await world.pass(20);
+  expect(world.runningTasks('rival')).toHaveLength(starts);
+  expect(heldRoom(world)).toHaveLength(3 - starts);
+});
+
+test('the hold of a missing worker yields to the guarantee of a framework', async () => {
+  const { world } = await startLoading();
+  const matchLabels = { 'leaderworkerset.sigs.k8s.io/worker-index': '0' };
+  const spec = { minAvailable: 1, selector: { matchLabels } };
+  const budget = { metadata: { namespace: 'batch', name: 'leader' }, spec };
+  world.api.create(DISRUPTION_BUDGETS, budget);
+  world.quota('web', { guarantees: { cpus: 1 } });
+  const framework = new StoryFramework(world.api, { role: 'web', tier: 'preemptible', cpus: 1 });
+  framework.addTasks(1);
+  for (let second = 0; second < 40; second += 1) {
+    framework.poll(world.leader.operator);
+    await world.pass(1);
+  }
+  const placed = ([...world.api.all(PODS)] as Pod[]).filter((pod) => pod.spec.nodeName);
+  expect(placed.filter(({ metadata }) => metadata.namespace !== 'batch')).toHaveLength(1);
+  expect(heldRoom(world)).toHaveLength(2);
+});
+
+test.each([
+  { protection: 'none', holder: 'ServiceJob' },
+  { protection: 'label', holder: 'PodSet' },
+  { protection: 'budget', holder: 'PodSet' },
+])(
+  'with protection $protection, the room of a stopping database is held for a $holder',
+  async ({ protection, holder }) => {
+    const roles = { web: {}, apps: { tiers: ['preemptible'] } };
+    const world = await GuestWorld.start({ nodes: [1], roles });
+    const labels = { 'mezzo.dev/protect-stateful': String(protection === 'label') };
+    world.api.patch(NAMESPACES, { name: 'apps' }, 'merge', { metadata: { labels } });
+    const spec = { minAvailable: 1, selector: { matchLabels: { app: 'db' } } };
+    if (protection === 'budget') world.apply({ kind: 'create', of: 'budget', name: 'db', spec });
+    const db = world.run(StatefulSet, 'apps/db', 1, { stopSeconds: 20 });
+    await world.until(() => db.running.length === 1);
+    world.api.delete(PODS, (db.running[0] as Pod).metadata, { by: 'user' });
+    world.service('urgent', 'web', 1, { tier: 'production' });
+    await world.pass(10);
+    expect(heldRoom(world).map(({ jobKey }) => jobKey.split('/')[0])).toEqual([holder]);
+  },
+);
+
+test('the holds of a move do not return after their tasks have ended', async () => {
+  const world = await startWithMoves();
+  const web = await world.deploy('web/a', 3, { tier: 'production', stopSeconds: 10 });
+  const old = new Set(web.running.map(({ metadata }) => metadata.uid));
+  const moved = () => web.running.find(({ metadata }) => !old.has(metadata.uid));
+  world.service('big', 'batch', 1, { cpus: 4, tier: 'preemptible' });
+  await world.until(() => moved() !== undefined, 60);
+  world.api.delete(PODS, (moved() as Pod).metadata, { gracePeriodSeconds: 2, by: 'user' });
+  await untilRuns(world, 'big', 1, 30);
+  world.service('urgent', 'web', 1, { cpus: 4, tier: 'production' });
+  await untilRuns(world, 'urgent', 1, 10);
+  await world.pass(2);
+  expect(recordsOf(world)).toEqual(['Move Completed']);
+  expect(recordsOf(world, 'urgent')).toEqual(['TierAboveVictims Completed']);
+});
+
+test('the tasks of a Reservation leave its closed node, and stay when it opens again', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const reservation = { role: 'web', count: 1, resources: { cpus: 4 } };
+  world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec: reservation });
+  world.quota('web', { limits: { cpus: 4 } });
+  await world.pass(3);
+  world.service('shop', 'web', 2, { cpus: 2, tier: 'production' });
+  await untilRuns(world, 'shop', 2);
+  const nodes = () => world.runningTasks('shop').map(({ spec }) => spec.nodeName);
+  const [name = ''] = nodes();
+  world.apply({ kind: 'node', name: 'spare', cpus: 8 });
+  world.apply({ kind: 'edit', of: 'node', name, spec: { unschedulable: true } });
+  for (const { metadata } of world.runningTasks('shop'))
+    world.api.delete(PODS, metadata, { by: 'user' });
+  await world.pass(20);
+  expect(nodes()).toEqual(['spare', 'spare']);
+  world.apply({ kind: 'edit', of: 'node', name, spec: { unschedulable: false } });
+  await world.pass(20);
+  expect(nodes()).toEqual(['spare', 'spare']);
+});
