@@ -245,7 +245,7 @@ class Bench {
       assumed: (agent) => assumed.list(agent),
       coming: () => assumed.list(),
       waiting: () => 0,
-      withoutAgent: () => 0,
+      follow: (follower) => void assumed.followers.add(follower),
       launch: ({ pod }, done) => {
         assumed.add(pod);
         setImmediate(() => {

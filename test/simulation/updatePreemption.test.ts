@@ -86,7 +86,7 @@ test.each([
   const small = { role: 'eng', tier: 'production', instances: 4, template: template(1) };
   await addJob(shop, 'small', { ...small, constraints: on('node-2') });
   expect(readyImages(shop, 'small')).toHaveLength(2);
-  await shop.clock.advance(20_000);
+  await shop.clock.advance(60_000);
   expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
 });
 

@@ -23,10 +23,10 @@ import {
   type Unavailability,
 } from '../../operator/src/allocator/offerBook.ts';
 import { PodSlots } from '../../operator/src/capacity/podSlots.ts';
-import { TierGate } from '../../operator/src/capacity/tierGate.ts';
 import type { AcceptedResources } from '../../operator/src/offers/acceptedResources.ts';
 import { ConnectedFrameworks } from '../../operator/src/offers/connectedFrameworks.ts';
 import { LaunchRoom } from '../../operator/src/offers/launchRoom.ts';
+import { LimitSums } from '../../operator/src/offers/limitSums.ts';
 import { placedPod } from '../../operator/src/offers/placedPod.ts';
 import type {
   FrameworkCallbacks,
@@ -43,13 +43,15 @@ import type { OperationResult } from '../../operator/src/reservations/frameworkR
 import { partOf } from '../../operator/src/reservations/planOperation.ts';
 import { volumeNames, volumeObject } from '../../operator/src/reservations/planVolume.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
-import { agentOfPod } from '../../operator/src/tasks/agentOfPod.ts';
+import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
 
 /** The caches used to validate launches. */
 type HandWorld = Pick<World, 'nodes' | 'namespaces' | 'pods' | 'roles' | 'quotas'>;
 /** An operation on reservations or volumes. */
 type ReservationOperation = Exclude<OfferOperation, { readonly kind: 'launch' }>;
+
+const NO_RESERVATIONS = { record: () => undefined, follow: () => () => undefined };
 
 export interface HandOffer {
   readonly agent?: string;
@@ -89,18 +91,25 @@ export class HandScheduling implements Scheduling {
   failNext: LaunchFailure | undefined;
   readonly #kube: KubeApi;
   readonly #world: HandWorld;
-  readonly #tiers: TierGate;
+  readonly #limits: LimitSums;
   readonly #connected = new ConnectedFrameworks();
   readonly #registrations = new Map<FrameworkId, FrameworkRegistration>();
   readonly #book = emptyOfferBook(1);
   /** Pods that are being created. */
-  readonly #assumed = new Set<Pod>();
+  readonly #assumed = new AssumedPods();
   #inverseOffers = 0;
 
   constructor(kube: KubeApi, world: HandWorld) {
     this.#kube = kube;
     this.#world = world;
-    this.#tiers = new TierGate({ world, assumed: () => [...this.#assumed] });
+    this.#limits = new LimitSums({
+      world,
+      launcher: {
+        assumed: (agent) => this.#assumed.list(agent),
+        follow: (follower) => void this.#assumed.followers.add(follower),
+      },
+      agentCache: NO_RESERVATIONS,
+    });
   }
 
   registrationOf(framework: FrameworkId): FrameworkRegistration | undefined {
@@ -223,7 +232,7 @@ export class HandScheduling implements Scheduling {
     const { agent, role } = accepted[0] as Offer;
     const room = new LaunchRoom({
       offers: accepted,
-      tiers: this.#tiers,
+      whyOverTier: (task) => this.#limits.whyOverTier(task, []),
       podSlots: this.#podSlots(),
       reservations: () => this.reservationObjects,
     });
@@ -262,9 +271,7 @@ export class HandScheduling implements Scheduling {
   }
 
   #podSlots(): PodSlots {
-    return new PodSlots(this.#world, (agent) =>
-      [...this.#assumed].filter((pod) => agentOfPod(pod) === agent),
-    );
+    return new PodSlots(this.#world, (agent) => this.#assumed.list(agent));
   }
 
   #offerAgain(framework: FrameworkId): void {

@@ -2,6 +2,7 @@ import type { OfferId } from '../../common/model/ids.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { InverseOffer } from '../../operator/src/allocator/inverseOfferBook.ts';
 import type { FrameworkCallbacks, Offer } from '../../operator/src/offers/types.ts';
+import { AssumedPods } from '../../operator/src/tasks/assumedPods.ts';
 import type { Launch, Launcher, LaunchResult } from '../../operator/src/tasks/launcher.ts';
 import type { LaunchFailure } from '../../operator/src/tasks/launchFailure.ts';
 
@@ -33,13 +34,20 @@ export class Member implements FrameworkCallbacks {
 export class HandLauncher implements Launcher {
   readonly waiting = (): number => 0;
   readonly open: { readonly launch: Launch; readonly done: (result: LaunchResult) => void }[] = [];
+  readonly #assumed = new AssumedPods();
   launch(launch: Launch, done: (result: LaunchResult) => void): void {
     this.open.push({ launch, done });
+    this.#assumed.add(launch.pod);
   }
-  assumed(): readonly Pod[] {
-    return this.open.map((pending) => pending.launch.pod);
+  assumed(agent?: string): readonly Pod[] {
+    return this.#assumed.list(agent);
+  }
+  follow(follower: (agent: string) => void): void {
+    this.#assumed.followers.add(follower);
   }
   end(result: LaunchResult): void {
-    this.open.shift()?.done(result);
+    const first = this.open.shift();
+    if (first !== undefined) this.#assumed.delete(first.launch.pod);
+    first?.done(result);
   }
 }

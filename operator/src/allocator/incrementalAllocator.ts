@@ -1,6 +1,6 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import { lazy, withGetters } from '../../../common/model/memo.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { amountOf, type Resources } from '../../../common/model/resources.ts';
 import { invariant } from '../../../common/model/result.ts';
 import { faultOnAgent, faultsOfClients } from './auditFacts.ts';
 import { countsOf, reasonsOf, sharesOf } from './describePlan.ts';
@@ -33,6 +33,7 @@ import type {
   HeldBack,
   OfferFilter,
   PlannedOffer,
+  PromisedQuota,
   RoleSpec,
   RunOptions,
   TurnOptions,
@@ -236,6 +237,12 @@ export class IncrementalAllocator {
     return true;
   }
 
+  /** Replaces the promised quota, which no offer includes. Entries of one limit share its object. */
+  setPromised(entries: readonly PromisedQuota[]): void {
+    this.#assertNotRunning();
+    this.#core.ledger.promises.set(entries);
+  }
+
   /** Replaces the past use, which orders roles with equal shares. Mode `mesos` ignores it. */
   setPastUse(use: AverageUse): void {
     this.#assertNotRunning();
@@ -319,27 +326,30 @@ export class IncrementalAllocator {
     this.#core.dueAll();
   }
 
-  /** Returns the roles that exceed their limits, counting outstanding offers as consumption. */
+  /** Returns the roles that exceed their limits, counting outstanding offers and promised quota. */
   overLimits(): readonly OverLimit[] {
     const { quota, pools } = this.#core.ledger;
     const inPools = pools.withQuota.flatMap((pool) =>
-      this.#overLimitsOf(pool.quota).map((found) => ({ ...found, pool: pool.spec.name })),
+      this.#overLimitsOf(pool.quota, pool.spec.name),
     );
     // An offer that is rescinded for a pool's limit also counts for the cluster's.
     return [...inPools, ...this.#overLimitsOf(quota)];
   }
 
-  #overLimitsOf(quota: QuotaColumns): readonly OverLimit[] {
-    const { roles, space } = this.#core.ledger;
+  #overLimitsOf(quota: QuotaColumns, pool?: string): readonly OverLimit[] {
+    const { roles, space, promises } = this.#core.ledger;
     const found: OverLimit[] = [];
     for (const role of quota.limited) {
+      const path = roles.paths[role] as RolePath;
+      const promised = promises.beyondHolds(path, pool);
       let over: Resources | undefined;
       for (let k = 0; k < space.names.length; k++) {
-        const at = role * space.stride + k;
-        const above = (quota.consumed.data[at] as number) - (quota.limit.data[at] as number);
-        if (above > 0) over = { ...over, [space.names[k] as string]: above };
+        const [at, name] = [role * space.stride + k, space.names[k] as string];
+        const taken = (quota.consumed.data[at] as number) + amountOf(promised, name);
+        const above = taken - (quota.limit.data[at] as number);
+        if (above > 0) over = { ...over, [name]: above };
       }
-      if (over !== undefined) found.push({ path: roles.paths[role] as RolePath, over });
+      if (over !== undefined) found.push({ path, over, ...(pool && { pool }) });
     }
     return found;
   }

@@ -11,7 +11,7 @@ import {
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import * as fc from '../../../test/support/fastCheck.ts';
 import { loadSnapshot } from '../../../test/support/snapshotAllocator/loadSnapshot.ts';
-import { TierMeter, type TierTask, tierExcesses, tierUseOf } from './tierCheck.ts';
+import { type TierTask, tierExcesses, tierUseOf } from './tierCheck.ts';
 import type { Allocation, RoleSpec } from './types.ts';
 
 const ROLES = ['a', 'a/b', 'a/b/c', 'a/d', 'e', '*'].map(rolePath);
@@ -112,16 +112,6 @@ describe('tier limits in tierCheck and in the ledger', () => {
         const counted = tierExcesses(roles, tierUseOf(tasks), more)[0] ?? null;
         expect(counted?.role).toBe(broken[0]?.role);
         expect(counted?.resource).toBe(broken[0]?.resource);
-      }),
-    );
-  });
-
-  test('TierMeter gives the same result for tasks added one at a time as for a full count', () => {
-    fc.assert(
-      fc.property(specs, fc.array(task), task, (roles, tasks, more) => {
-        const meter = new TierMeter(roles, []);
-        for (const entry of tasks) meter.take(entry);
-        expect(meter.excess(more)).toEqual(tierExcesses(roles, tierUseOf(tasks), more)[0] ?? null);
       }),
     );
   });

@@ -1,6 +1,7 @@
 import { TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { RoleSums } from './roleSums.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
 import { guaranteedRoles } from './unmetGuarantees.ts';
@@ -87,25 +88,12 @@ export function tierExcesses(
 }
 
 /**
- * Checks a sequence of new tasks against tier limits, counting the live tasks and the tasks
- * accepted so far.
+ * Formats a message such as `Quota q limits tier preemptible of role eng to cpus 2: its tasks hold
+ * 1500m and one more needs 1`.
  */
-export class TierMeter {
-  readonly roles: readonly RoleSpec[];
-  readonly use: Map<string, TierAmounts>;
-
-  /** `counted` is the use of the live tasks that are not in `live`. */
-  constructor(roles: readonly RoleSpec[], live: Iterable<TierTask>, counted?: TierUse) {
-    this.roles = roles;
-    this.use = new Map(counted);
-    for (const task of live) this.take(task);
-  }
-
-  excess(task: TierTask): TierExcess | null {
-    return tierExcesses(this.roles, this.use, task)[0] ?? null;
-  }
-
-  take(task: TierTask): void {
-    chargeTier(this.use, task);
-  }
+export function tierExcessSentence(excess: TierExcess, quota?: string): string {
+  const { role, tier, resource, limit, consumed, requested } = excess;
+  const text = (amount: number): string => formatQuantity(resource, amount);
+  const who = quota === undefined ? `the quota of role ${role}` : `Quota ${quota}`;
+  return `${who} limits tier ${tier} of role ${role} to ${resource} ${text(limit)}: its tasks hold ${text(consumed)} and one more needs ${text(requested)}; raise spec.tierLimits or stop other tasks of the tier`;
 }

@@ -202,16 +202,53 @@ export interface Allocation {
   readonly kind: 'task' | 'offer' | 'hold';
   /** The key of the job that a hold belongs to. */
   readonly heldFor?: string;
-  /** The tier against whose limit a hold counts. The scheduler applies that, not the allocator. */
-  readonly heldInTier?: Tier;
-  /** The room that a hold will get from its victims, and the roles that still pay for that room. */
-  readonly awaited?: readonly Pick<Allocation, 'role' | 'resources'>[];
+  /** The instance that a hold is for. Only the ledger of promised quota reads it. */
+  readonly holder?: HeldInstance;
   /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
   readonly yieldsToHolds?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
   /** True for a preemptible task whose room reclaim may not get back. */
   readonly isProtected?: boolean;
+}
+
+/** An instance to which quota is promised, with the size that its hold will reach. */
+export interface HeldInstance extends Pick<Allocation, 'resources' | 'revocable'> {
+  readonly instance: number;
+  readonly tier: Tier | undefined;
+  /** The live tasks that end before the instance starts. */
+  readonly replaces: readonly Allocation[];
+  readonly inherits?: Inherited | undefined;
+}
+
+/** A role with its sub-roles, or only their tasks of one tier or in one pool. */
+export interface QuotaScope {
+  readonly role: string;
+  readonly tier?: Tier | undefined;
+  readonly pool?: string | undefined;
+}
+
+/** A task or a Reservation as limits count it. Without a tier or a pool, it counts in none. */
+export interface Charge extends QuotaScope {
+  readonly resources: Resources;
+  readonly revocable?: Resources | undefined;
+  /** The part of `resources` for which a Reservation is charged already. */
+  readonly reserved?: Resources | undefined;
+}
+
+/** The old task whose quota a successor takes over. */
+export interface Inherited extends Charge {
+  /** False for a guest that is not replaced by an update. Its quota is kept only within the limits. */
+  readonly mayPassLimit: boolean;
+  /** True if its Quota was over-committed when it was stopped. */
+  readonly wasOverCommitted: boolean;
+}
+
+/** Quota that is promised under one limit. `held` is the part that holds are charged already. */
+export interface PromisedQuota {
+  readonly limit: QuotaScope;
+  readonly promised: Resources;
+  readonly held: Resources;
 }
 
 /** One agent with its allocations, as in a snapshot. */

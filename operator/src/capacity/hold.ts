@@ -1,10 +1,11 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
-import { add, type Resources } from '../../../common/model/resources.ts';
+import { type Resources } from '../../../common/model/resources.ts';
+import type { HeldInstance, Inherited } from '../allocator/types.ts';
 
 /**
  * Room on one agent that only one instance may use. The allocator charges a hold to its role like a
- * task, so the task that starts in it passes no further quota check. ADR 4 explains the design.
+ * task. ADR 4 explains the design.
  */
 export interface Hold extends HoldTarget {
   readonly state: HoldState;
@@ -13,17 +14,8 @@ export interface Hold extends HoldTarget {
   readonly revocable?: Resources;
   /** The number of free Pod slots that are held now. It is 0 while a victim occupies the slot. */
   readonly podSlots: 0 | 1;
-  /**
-   * The room that the instance will get from victims of other roles or tiers. These victims still
-   * pay for it, but the instance's role must keep enough quota to take it over.
-   */
-  readonly awaited?: readonly AwaitedRoom[];
-}
-
-export interface AwaitedRoom {
-  readonly role: RolePath;
-  readonly tier: Tier;
-  readonly resources: Resources;
+  /** The quota that is promised to the instance, if that is not just the held amounts. */
+  readonly promise?: Pick<HeldInstance, 'resources' | 'revocable' | 'replaces'>;
 }
 
 /** Says why room is held, where, and for which instance. */
@@ -41,6 +33,8 @@ export interface HoldTarget {
   readonly movesFor?: { readonly jobKey: string; readonly instance: number };
   /** If set, the held amounts also count against this tier's limit. */
   readonly tier?: Tier;
+  /** Set if the instance takes over the quota of its old task, which has ended. */
+  readonly inherits?: Inherited | undefined;
   /**
    * Set if the instance needs the rest of the quota of `role`. Until the instance is placed, no task
    * that it could preempt starts within that role, because such a task could take the quota.
@@ -67,7 +61,7 @@ export interface HoldPurpose {
    * but it takes no Pod slot and is not usable until it covers everything.
    */
   readonly covers: 'whole' | 'part' | 'growing';
-  /** The state until a pass of this leader has checked the instance's quota. */
+  /** The state until a pass of this leader has checked the hold. */
   readonly unchecked: 'waiting' | 'usable';
   /**
    * Every hold ends for a task that could preempt or reclaim its own. This column says what else may
@@ -97,8 +91,6 @@ export const PURPOSES = {
   comingRoom:        { source: 'comingRoom', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** An update replaces a task. It checked the quota before it stopped the old task. */
   successor:         { source: 'successor',  covers: 'whole',   unchecked: 'usable',  yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
-  /** A successor whose quota is not certain, as after a gap in its hold. A pass checks it first. */
-  lateSuccessor:     { source: 'successor',  covers: 'whole',   unchecked: 'waiting', yieldsTo: 'guarantees',  endsWith: 'anyTask',     hasWaited: true },
   /** A successor keeps the room of the old task while it preempts for the rest. */
   predecessor:       { source: 'successor',  covers: 'part',    unchecked: 'usable',  yieldsTo: 'nothing',     endsWith: 'anyTask',     hasWaited: true },
   /** A guest's successor may not take over the old quota. The old role and tier pay for the room. */
@@ -116,15 +108,6 @@ export const holdKey = ({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>)
   `${jobKey}#${instance}`;
 
 export const isUsable = ({ state }: Hold): boolean => state === 'usable';
-
-/**
- * Returns the amounts that a task in the hold may use even above the limit of its tier. An update
- * has checked them, and the tier has been charged for them since.
- */
-export const checkedInTier = (hold: Hold | undefined, tier: Tier): Resources | undefined =>
-  hold?.purpose.unchecked === 'usable' && hold.tier === tier && isUsable(hold)
-    ? add(hold.resources, hold.revocable ?? {})
-    : undefined;
 
 export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
 

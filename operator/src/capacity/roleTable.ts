@@ -243,3 +243,8 @@ function byAge(left: RoleObject | QuotaObject, right: RoleObject | QuotaObject):
   const rightKey = `${right.metadata.creationTimestamp ?? ''} ${right.metadata.name}`;
   return leftKey < rightKey ? -1 : 1;
 }
+
+/** True if the use exceeds a limit of the Quota, or the guarantees exceed the cluster's capacity. */
+export const reportsOverCommitted = ({ status }: QuotaObject): boolean =>
+  status?.conditions?.some((each) => each.type === 'OverCommitted' && each.status === 'True') ===
+  true;

@@ -23,6 +23,6 @@ test("an update sets capacity aside for a rollback only if the job's role or an 
   expect(rollbackQuotasIn(all.world)).toEqual([]);
   all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '10' } });
   expect(rollbackQuotasIn(all.world)).toMatchObject([
-    { job: 'apps/shop', role: 'eng/web', resources: { cpus: 2_000 } },
+    { jobKey: 'ServiceJob/apps/shop', role: 'eng/web', resources: { cpus: 2_000 } },
   ]);
 });

@@ -1,9 +1,8 @@
-import { attached } from '../../../common/model/attached.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { type RolePath, rolePath } from '../../../common/model/ids.ts';
-import type { Tier } from '../../../common/model/job.ts';
+import { jobKeyOf, type Tier } from '../../../common/model/job.ts';
 import { memoize } from '../../../common/model/memo.ts';
-import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
+import { DEFAULT_POOL } from '../../../common/model/pools.ts';
 import {
   add,
   isEmpty,
@@ -18,19 +17,18 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
-import type { AllocatorAgent, RoleConsumption, RoleSpec } from '../allocator/types.ts';
+import { hasClusterQuota } from '../allocator/quotaCheck.ts';
+import type { RoleSpec } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { jobOfPod } from '../tasks/jobOfPod.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { isInOtherPool, poolOfAgentOrDefault } from './poolBook.ts';
 import { roleTableOf } from './roleTable.ts';
-import type { GatheredSnapshot } from './snapshot.ts';
 
 /** The part of a role's quota that an update keeps free, so that the job can still roll back. */
 export interface RollbackQuota {
   readonly jobUid: string;
-  /** `namespace/name`. */
-  readonly job: string;
+  readonly jobKey: string;
   readonly role: RolePath;
   readonly tier: Tier;
   readonly priority: number;
@@ -45,10 +43,7 @@ interface PoolAmounts {
 }
 
 /** The caches from which `RollbackQuota` is computed. */
-export type RollbackQuotaSources = Pick<
-  World,
-  'serviceJobs' | 'pods' | 'nodes' | 'roles' | 'quotas'
->;
+type RollbackQuotaSources = Pick<World, 'serviceJobs' | 'pods' | 'nodes' | 'roles' | 'quotas'>;
 
 /**
  * Returns the rollback quota of each running update. It is the job's resources at the start of the
@@ -189,45 +184,10 @@ function underQuotas(quota: RollbackQuota, specs: readonly RoleSpec[]): Rollback
   });
 }
 
-const poolsByAgent = memoize(
-  (agents: readonly AllocatorAgent[]) =>
-    new Map(agents.map((agent) => [agent.id, poolOf(agent).name])),
-);
-
-/** The last result of `withoutCharged`. All jobs that read one snapshot share it. */
-const uncharged = attached<GatheredSnapshot, Record<'kept' | 'rest', readonly RollbackQuota[]>>();
-
-/**
- * Reduces each rollback quota by the holds and launches of its job, which the snapshot already
- * charges to the role.
- */
-export function withoutCharged(
-  kept: readonly RollbackQuota[],
-  gathered: GatheredSnapshot,
-): readonly RollbackQuota[] {
-  const { promised } = gathered;
-  if (kept.length === 0 || promised === undefined) return kept;
-  const last = uncharged.get(gathered);
-  if (last?.kept === kept) return last.rest;
-  const byJob = Map.groupBy(promised(), ({ jobKey }) => jobKey);
-  const rest = kept.flatMap((room) => {
-    const pools = room.inPools && poolsByAgent(gathered.snapshot.agents);
-    const charged = (byJob.get(`ServiceJob/${room.job}`) ?? []).map(({ agent, resources }) => ({
-      name: pools?.get(agent) ?? DEFAULT_POOL.name,
-      resources,
-    }));
-    return reducedBy(room, sumByPool(charged)) ?? [];
-  });
-  uncharged.set(gathered, { kept, rest });
-  return rest;
-}
-
 const rolesWithQuota = memoize(
-  (specs: readonly RoleSpec[]) => new Set<string>(specs.filter(hasQuota).map(({ path }) => path)),
+  (specs: readonly RoleSpec[]) =>
+    new Set<string>(specs.filter(hasClusterQuota).map(({ path }) => path)),
 );
-
-const hasQuota = ({ limits, guarantees }: RoleSpec): boolean =>
-  Object.keys(limits).length > 0 || !isEmpty(guarantees);
 
 /** Returns what the job had when its update began, or undefined if no update is running. */
 function startOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | undefined {
@@ -240,7 +200,7 @@ function startOf({ metadata, spec, status }: ServiceJobObject): RollbackQuota | 
   return {
     ...rank,
     jobUid,
-    job: `${namespace}/${name}`,
+    jobKey: jobKeyOf('ServiceJob', namespace, name),
     resources: parseResources(held),
     inPools: heldInPoolsOf(status?.update),
   };
@@ -253,17 +213,4 @@ export function heldInPoolsOf(
   if (update?.held === undefined) return [];
   const parts = update.heldInPools ?? [{ name: DEFAULT_POOL.name, resources: update.held }];
   return parts.map(({ name, resources }) => ({ name, resources: parseResources(resources) }));
-}
-
-/** Returns the consumption of the roles with the rollback quotas counted as consumed. */
-export function withRollbackQuotas(
-  tree: RoleConsumption,
-  kept: readonly RollbackQuota[],
-): RoleConsumption {
-  if (kept.length === 0) return tree;
-  const consumed = new Map(tree.consumed);
-  for (const { role, resources } of kept)
-    for (const path of pathAndAncestors(role))
-      consumed.set(path, add(consumed.get(path) ?? NO_RESOURCES, resources));
-  return { ...tree, consumed };
 }

@@ -20,14 +20,14 @@ import { isLeaving } from '../tasks/taskView.ts';
 import { heldPodsOf } from './heldPods.ts';
 import { type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
 import { isLaunchCached, type Ledger, liveTaskOf } from './ledger.ts';
+import type { Promises } from './quotaLedger.ts';
 
 type Reservations = ReadonlyMap<string, readonly AgentReservation[]>;
 
 export interface GatheredSnapshot {
   readonly snapshot: AllocatorSnapshot;
   readonly ledger: Ledger;
-  /** What `snapshot` charges for instances without a cached Pod: their holds and launches. */
-  readonly promised?: () => readonly Pick<TaskView, 'jobKey' | 'agent' | 'resources'>[];
+  readonly promises?: Promises;
 }
 
 /**
@@ -94,14 +94,16 @@ export function allocationsOn(of: {
   readonly holds: readonly Hold[];
   readonly reservations: Reservations;
 }): readonly Allocation[] {
-  // Sort the tasks so that list order does not affect which task is charged to which reservation.
-  const isAnyReserved = of.tasks.some((task) => !isEmpty(task.reserved));
-  const tasks = isAnyReserved
-    ? of.tasks.toSorted((left, right) => (left.key < right.key ? -1 : 1))
-    : of.tasks;
+  const tasks = inChargeOrder(of.tasks);
   const offers = Array.from(of.offers, (offer) => offerAllocation(offer, of.reservations));
   return [...tasks.map(taskAllocation), ...offers, ...of.holds.map(holdAllocation)];
 }
+
+/** Sorts tasks so that list order does not affect which task is charged to which reservation. */
+export const inChargeOrder = (tasks: readonly TaskView[]): readonly TaskView[] =>
+  tasks.some((task) => !isEmpty(task.reserved))
+    ? tasks.toSorted((left, right) => (left.key < right.key ? -1 : 1))
+    : tasks;
 
 /** Caches the allocations: most tasks of an agent do not change between two snapshots. */
 const allocationCache = attached<TaskView, Allocation>();
@@ -149,17 +151,17 @@ export function offerAllocation(offer: OutstandingOffer, reservations: Reservati
 
 /** A hold as the allocator counts it. Like a task, it uses its role's reservations first. */
 export function holdAllocation(hold: Hold): Allocation {
+  const { instance, tier, resources, revocable = NO_RESOURCES, inherits, promise } = hold;
   return {
     agent: agentId(hold.agent),
     framework: holderOf(hold),
     role: hold.role,
-    resources: hold.resources,
-    revocable: hold.revocable ?? NO_RESOURCES,
-    reserved: hold.resources,
+    resources,
+    revocable,
+    reserved: resources,
     kind: 'hold',
     heldFor: hold.jobKey,
-    ...(hold.tier && { heldInTier: hold.tier }),
-    ...(hold.awaited && { awaited: hold.awaited }),
+    holder: { instance, tier, resources, revocable, inherits, replaces: [], ...promise },
     ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
   };
 }

@@ -2,13 +2,12 @@ import { isEmpty } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Hold } from '../capacity/hold.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { type Charge, type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
+import { type Consumption, decideDebts, type Growth } from './decideOverruns.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods'>;
@@ -18,8 +17,6 @@ interface Options {
   readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
-  /** The holds in which no task may start yet. `consumption` counts them in the limits of roles. */
-  readonly waitingHolds: () => readonly Hold[];
 }
 
 const uidOf = ({ pod }: TaskView): string => pod.metadata.uid ?? '';
@@ -60,20 +57,17 @@ export class Repayment {
     const { world, recorder } = this.#options;
     const { after } = growth;
     const consumption = this.#options.consumption();
-    const debtsWithout = (leaving: readonly Charge[]) =>
-      decideDebts(consumption, growth, { repaid: this.#repaid, leaving });
+    const debtsAfter = decideDebts(consumption, growth);
+    const debtsWithout = (leaving: readonly TaskView[]) => debtsAfter(this.#repaid, leaving);
     // A victim that still runs is chosen again: its eviction may have failed without an answer.
     this.#repaid = this.#repaid.filter((task) => !this.#stillRuns(task));
     if (debtsWithout([]).length === 0) return true;
 
     const tasks = world.pods.list().flatMap((pod) => liveTaskOf(pod) ?? []);
     const isLeaving = (task: TaskView) => task.deleting || stopped.has(uidOf(task));
-    // A launch may still fail, and a pass may refuse a hold, so no Pod is evicted for them yet.
+    // A launch may still fail, so no Pod is evicted for it yet.
     const launches = this.#options.coming().flatMap((pod) => liveTaskOf(pod) ?? []);
-    const held = this.#options
-      .waitingHolds()
-      .map(({ role, agent, resources }) => ({ role, agent, resources, revocable: {} }));
-    const leaving: Charge[] = [...tasks.filter(isLeaving), ...launches, ...held];
+    const leaving = [...tasks.filter(isLeaving), ...launches];
     const candidates = tasks.filter(
       (task) => task.role === after.role && canRepay(task) && !isLeaving(task),
     );

@@ -1,5 +1,4 @@
 import { ABOVE_LIMIT } from '../../../common/model/guest.ts';
-import type { RolePath } from '../../../common/model/ids.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
@@ -7,7 +6,6 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
-import type { Hold } from '../capacity/hold.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
 import type { CacheEvent } from '../runtime/cache.ts';
 import { type Controller, type Watch, watch } from '../runtime/controller.ts';
@@ -21,7 +19,7 @@ import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
-import { type Consumption, decideOverruns, fitsLimits, isLimited } from './decideOverruns.ts';
+import { type Consumption, decideOverruns, fitsLimits } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
@@ -48,10 +46,6 @@ interface Options {
   readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
-  /** The holds in which no task may start yet. `consumption` counts them in the limits of roles. */
-  readonly waitingHolds: () => readonly Hold[];
-  /** Has the offers and holds checked again that were promised before Pods of these roles grew. */
-  readonly onGrowth: (roles: readonly RolePath[]) => void;
 }
 
 /** A Pod that has added to its role's use without a check. It is forgotten once it fits or has ended. */
@@ -121,11 +115,7 @@ export class TakeBackController implements Controller {
     const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>
       this.#isSpared(after, suspect) ? 'spared' : 'liable',
     );
-    const consumption = this.#options.consumption();
-    // A growth that fits is forgotten, so every later launch must count it.
-    const limited = growths.filter(({ after }) => isLimited(consumption, after));
-    if (limited.length > 0) this.#options.onGrowth(limited.map(({ after }) => after.role));
-    const overruns = decideOverruns(consumption, liable);
+    const overruns = decideOverruns(this.#options.consumption(), liable);
     for (const growth of liable) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],

@@ -8,7 +8,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import { fitsPoolLimits, pinUnplaced } from '../placement/gather/pinToPools.ts';
+import { pinUnplaced } from '../placement/gather/pinToPools.ts';
 import { seenNodeOf } from '../placement/gather/seenCluster.ts';
 import { nodeFaultFor } from '../placement/podRules/placementRules.ts';
 import { seenPodOf } from '../placement/seenPod.ts';
@@ -33,7 +33,7 @@ export interface UnboundOptions {
   readonly clock: Clock;
   readonly recorder: Recorder;
   readonly launcher: Pick<Launcher, 'launch' | 'assumed'>;
-  readonly allocation: Pick<AllocationState, 'agent' | 'roles' | 'cluster' | 'lastTotals'>;
+  readonly allocation: Pick<AllocationState, 'agent' | 'roles' | 'cluster'>;
   readonly consumption: () => Consumption;
 }
 
@@ -85,29 +85,24 @@ export class UnboundGuests {
     const due = [...blocked.keys()].filter((pod) => blocked.get(pod) === AWAITS_QUOTA);
     if (due.length === 0) return Promise.resolve();
     const releasing = new Set(launcher.assumed().map(uidOf));
-    const before = consumption();
-    const unbound = sumOf(
+    const limits = consumption();
+    let unbound = sumOf(
       [...members.staying.filter(isUnbound), ...due.filter((pod) => releasing.has(uidOf(pod)))].map(
         (pod) => taskViewOf(pod).resources,
       ),
     );
-    const released: GuestPod[] = [];
     for (const pod of due.filter((candidate) => !releasing.has(uidOf(candidate)))) {
-      const tasks = [...released, pod].map(taskViewOf);
-      const resources = sumOf(tasks.map((task) => task.resources));
-      const revocable = sumOf(tasks.map((task) => task.revocable));
-      if (!fitsLimits(before, { ...taskViewOf(pod), resources, revocable })) break;
+      const task = taskViewOf(pod);
+      if (!fitsLimits(limits, task)) break;
       const { instance = 0 } = tickets.get(uidOf(pod)) ?? {};
       const { group } = needsOf(pod);
       // Pods without a node are charged in the default pool, but may be bound in any other.
-      const hasQuota = (pool: string): boolean => {
-        const more = pool === DEFAULT_POOL.name ? resources : add(resources, unbound);
-        return fitsPoolLimits(before, { role: group.role, resources: more }, pool);
-      };
+      const hasQuota = (pool: string): boolean =>
+        fitsLimits(limits, task, { pool, unbound: pool === DEFAULT_POOL.name ? {} : unbound });
       const recorded = releasedPod(pod, { instance, group }, clock.nowMs());
       const placed = pinUnplaced(this.#options, recorded, group, hasQuota);
       if (placed === undefined) continue;
-      released.push(pod);
+      unbound = add(unbound, task.resources);
       const annotations = { ...placed.metadata.annotations, [ANNOTATION.agent]: NO_AGENT };
       const launch = { ...placed, metadata: { ...placed.metadata, annotations } };
       // A failed release leaves the Pod gated, so the next reconcile tries again.

@@ -226,7 +226,7 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
   const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
-  const launcher = wireLauncher(options, () => ({ placeholders, standIns }));
+  const launcher = wireLauncher(options, () => ({ loop, placeholders, standIns }));
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
   const frameworks = new FrameworkWorkloads({ world, kube, clock, allocation });
@@ -236,7 +236,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const holds = new Holds(sources, [new VolumeHolds(sources)]);
   const suspects = new SuspectAgents({ world, clock, log, signal });
-  const loop = new AllocationLoop({
+  const loop: AllocationLoop = new AllocationLoop({
     world,
     clock,
     log,
@@ -245,7 +245,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     mayAct: options.mayAct,
     launcher,
     holds: () => holds.list(),
-    otherCharges: () => holds.charges + launcher.withoutAgent(),
+    promisedStarts: () => promisedStarts(holds, scheduler),
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -262,7 +262,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     allocate: { ...ALLOCATE, fairnessExclude: config.fairnessExclude },
   });
   suspects.changes.subscribe(() => loop.trigger());
-  const scheduler = wireScheduler({
+  const scheduler: WorkloadScheduler = wireScheduler({
     ...options,
     loop,
     workloads: combineWorkloads(ownSources),
@@ -297,6 +297,12 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   return { loop, launcher, suspects, scheduler, preemption, placeholders, holds, standIns };
 }
 
+const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [
+  ...successors.promises(),
+  ...scheduler.plannedSuccessors.promises(),
+  ...decided.list,
+];
+
 const wirePlaceholders = (
   { config, ...options }: ControllerSetOptions,
   parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation' | 'preemption'> & {
@@ -314,7 +320,7 @@ const wirePlaceholders = (
 
 function wireLauncher(
   options: ControllerSetOptions,
-  later: () => { placeholders: PlaceholderController | undefined; standIns: StandIns },
+  later: () => Pick<ControllerSet, 'loop' | 'placeholders'> & { standIns: StandIns },
 ): LaunchQueue {
   const { world, kube, clock, log, metrics, config, epoch, signal } = options;
   const prepare = async (pod: Pod): Promise<Pod> => {
@@ -333,6 +339,7 @@ function wireLauncher(
     observe: options.observePod,
     onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
+    whyOverLimit: (pod, inherits) => later().loop.state.limits.whyOverLimit(pod, inherits),
     prepare,
     standIns: {
       mustBind: (pod) => later().standIns.mustBind(pod),
@@ -389,7 +396,7 @@ function platformControllers(
       kube,
       clock,
       agents: () => allocation.records(),
-      snapshot: () => allocation.snapshot().snapshot,
+      snapshot: () => allocation.snapshot(),
       inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
       suspects: () => suspects.list(),
     }),

@@ -1,13 +1,9 @@
 import type { Metrics } from '../../../common/ports/metrics.ts';
-import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
-import { isUsable } from '../capacity/hold.ts';
-import { withCheckedHolds } from '../guests/decideOverruns.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
-import { poolOfAgent } from '../placement/gather/possibleNodes.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
@@ -38,10 +34,7 @@ export function guestControllers(
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] {
-  const consumption = () => ({
-    ...consumptionWithoutOffers(allocation.snapshot().snapshot),
-    poolOfAgent: (agent: string) => poolOfAgent(options.world, agent),
-  });
+  const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
   return [
     new PodSetController({
       ...options,
@@ -61,10 +54,8 @@ export function guestControllers(
     new TakeBackController({
       ...options,
       ownNamespace: options.config.namespace,
-      consumption: () => withCheckedHolds(consumption(), allocation.unspent(holds.list())),
+      consumption,
       coming: () => launcher.assumed(),
-      waitingHolds: () => allocation.unspent(holds.list()).filter((hold) => !isUsable(hold)),
-      onGrowth: (roles) => holds.noteGrowth(roles),
     }),
   ];
 }

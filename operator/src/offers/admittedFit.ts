@@ -1,14 +1,16 @@
+import type { AgentId } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { poolOf } from '../../../common/model/pools.ts';
-import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import { lazy } from '../../../common/model/memo.ts';
+import { add, isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import { wouldExceed } from '../allocator/quotaCheck.ts';
-import type { ClusterTotals, OfferFilter } from '../allocator/types.ts';
-import { type TierGate, tierExcessSentence } from '../capacity/tierGate.ts';
+import type { AgentFacts, OfferFilter } from '../allocator/types.ts';
+import { findOverrun, limitsOn } from '../capacity/limits.ts';
+import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
+import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import type { World } from '../runtime/world.ts';
 import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
@@ -16,18 +18,18 @@ import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import { additionText, decideAddition, decideNodeFault } from './decideAdmittedFit.ts';
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
+import { LimitSums } from './limitSums.ts';
+import { beyondHold } from './rescindRules.ts';
 
 interface AdmittedFitOptions {
-  readonly world: Pick<World, 'nodes' | 'quotas'>;
+  readonly world: Pick<World, 'nodes'>;
   readonly agentCache: AgentCache;
-  /** Brings the agent cache up to date, and returns its sums. */
-  readonly totals: () => ClusterTotals;
-  readonly tiers: TierGate;
+  readonly limits: LimitSums;
+  readonly ledger: () => QuotaLedger;
   readonly clock: Clock;
   readonly addFilter: (filter: OfferFilter) => void;
   /** Called when a task gets more than it took from its offer. */
   readonly onAddition: () => void;
-  readonly otherCharges: () => number;
 }
 
 /**
@@ -43,8 +45,8 @@ const UNFIT_FILTER_MS = 5_000;
 export class AdmittedFit {
   readonly #options: AdmittedFitOptions;
   #additions = 0;
-  /** How many additions and other charges a cycle has compared with all outstanding offers. */
-  #checked = { additions: 0, charges: 0 };
+  /** How many additions a cycle has compared with all outstanding offers. */
+  #checked = 0;
 
   constructor(options: AdmittedFitOptions) {
     this.#options = options;
@@ -71,26 +73,44 @@ export class AdmittedFit {
    * offers that no longer fit.
    */
   beginCheck(): () => void {
-    const counts = { additions: this.#additions, charges: this.#options.otherCharges() };
+    const additions = this.#additions;
     return () => {
-      this.#checked = counts;
+      this.#checked = additions;
     };
   }
 
   /**
-   * Returns the offers of one accept call that no longer fit because of an addition or another charge
-   * that no cycle has seen yet. A cycle that was under way may even have made them afterwards.
+   * Returns the offers of one accept call that no longer fit their agent or their role's limits.
+   * An addition, a promise or another task may have come since a cycle has last checked them.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;
-    const { world, agentCache, otherCharges } = this.#options;
-    const isChecked =
-      this.#checked.additions === this.#additions &&
-      (world.quotas.size === 0 || this.#checked.charges === otherCharges());
-    if (first === undefined || isChecked) return [];
-    const { consumption } = this.#options.totals();
-    const facts = agentCache.record(first.agent)?.facts;
-    return facts === undefined ? [] : decideOverdrawn(offers, facts, consumption);
+    if (first === undefined) return [];
+    if (this.#overrunOf(first, sumOf(offers.map(beyondHold))))
+      return offers.map((offer) => ({ offer, reason: 'LimitExceeded' }));
+    const facts = this.#checked === this.#additions ? undefined : this.#factsOf(first.agent);
+    return facts === undefined ? [] : decideOverdrawn(offers, facts);
+  }
+
+  /** Says which limit of its tier a task would pass. It may use what is held for its framework. */
+  whyOverTier(task: TaskView): string | undefined {
+    const { limits, ledger } = this.#options;
+    if (limitsOn(limits.roles, task).every(({ tier }) => tier === undefined)) return undefined;
+    return limits.whyOverTier(
+      task,
+      ledger().filter(({ framework }) => framework !== task.framework),
+    );
+  }
+
+  #overrunOf({ role, agent }: Pick<TaskView, 'role' | 'agent'>, resources: Resources) {
+    const { world, limits } = this.#options;
+    const [ledger, pool] = [lazy(this.#options.ledger), poolOfAgentOrDefault(world.nodes, agent)];
+    return findOverrun(limits, { role, pool, resources }, (limit) => promisedIn(ledger(), limit));
+  }
+
+  #factsOf(agent: AgentId): AgentFacts | undefined {
+    this.#options.agentCache.update();
+    return this.#options.agentCache.record(agent)?.facts;
   }
 
   #verdict(task: TaskView, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
@@ -110,18 +130,15 @@ export class AdmittedFit {
   }
 
   #findRoom(task: TaskView, added: Resources): Result<Resources, LaunchFailure> {
-    const { agentCache, tiers } = this.#options;
-    const { consumption } = this.#options.totals();
-    const { agent, allocations = [] } = agentCache.record(task.agent)?.facts ?? {};
+    const { agent, allocations = [] } = this.#factsOf(task.agent) ?? {};
     if (agent === undefined)
       return refuse({ reason: 'AgentLost', message: `agent ${task.agent} was removed` });
-    const overTier = tiers.meter(task.role)?.excess({ ...task, resources: added, revocable: {} });
+    const overTier = this.whyOverTier({ ...task, resources: added, revocable: {} });
     if (overTier) {
-      const message = `${additionText(added)}, and ${tierExcessSentence(overTier)}`;
+      const message = `${additionText(added)}, and ${overTier}`;
       return refuse({ reason: 'QuotaExceeded', message });
     }
-    const excessOf = (more: Resources) =>
-      wouldExceed(consumption, task.role, more, poolOf(agent).name);
-    return decideAddition({ task, added, agent, allocations, excessOf });
+    const overrunOf = (more: Resources) => this.#overrunOf(task, more);
+    return decideAddition({ task, added, agent, allocations, overrunOf });
   }
 }

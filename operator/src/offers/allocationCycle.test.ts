@@ -41,7 +41,6 @@ function pausingLoop(
     epoch: () => 1,
     mayAct: () => true,
     holds: () => [...holds],
-    otherCharges: () => holds.length,
     reservations: () => new Map(),
     inMaintenance: () => new Set(),
     unavailable: () => new Map(),

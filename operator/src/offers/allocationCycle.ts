@@ -77,7 +77,7 @@ export class AllocationCycle {
 
   /** Brings the ledger up to date, and rescinds the offers that the changes have made harmful. */
   *#update(): Generator<void, void> {
-    const { options, agentCache, updater, admitted } = this.#parts;
+    const { options, agentCache, updater, admitted, promises } = this.#parts;
     const endCheck = admitted.beginCheck();
     agentCache.detectChanges();
     const firstHolds = agentCache.holds;
@@ -85,6 +85,7 @@ export class AllocationCycle {
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
     yield* updater.update(changes);
     const holds = this.#enterHoldsSince(firstHolds, changes);
+    updater.setPromised(promises.lastLedger());
     const unavailable = options.unavailable();
     yield* this.#rescindHarmful(changes, unavailable);
     this.#enterHoldsSince(holds, changes);

@@ -834,7 +834,7 @@ describe('an offer that is accepted between a sidecar and the next cycle', () =>
       resources: { requests: { cpu: `${added['cpus']}m` } },
     };
     const pod = { ...verdict.value, spec: { ...spec, containers: [...spec.containers, sidecar] } };
-    launcher.open[0] = { launch: { ...launch, pod }, done: () => undefined };
+    launcher.launch({ ...launch, pod }, () => undefined);
     const second = idsOf(f).slice(1);
     return { f, second, outcome: accept(F, second, [request('b', { cpus: 1000, mem: GIB })], 0) };
   }

@@ -9,7 +9,7 @@ import type { OwnScheduler } from './ownScheduler.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 import type { Scheduling } from './types.ts';
 
-/** Maximum time between cycles while a hold, or a task's obstacle, can end without an event. */
+/** Maximum time between cycles while a hold, a promise or an obstacle can end without an event. */
 const RECHECK_MS = 1_000;
 
 /** Runs allocation cycles between `start` and `stop`. */
@@ -80,12 +80,13 @@ export class AllocationLoop {
   /** Time until the next filter, back-off or offer expires, capped at `safetyNetMs`. */
   #untilNextExpiry(): number {
     const { clock, safetyNetMs, offerTimeoutMs } = this.#parts.options;
-    const { holdWatch, scheduler } = this.#parts;
+    const { holdWatch, scheduler, updater } = this.#parts;
+    const isKeeping = holdWatch.hasHolds || updater.promised.length > 0;
     const monotonicMs = this.#parts.nowMs();
     const untilMs = Math.min(
       safetyNetMs,
-      holdWatch.hasHolds || scheduler?.hasWork(this.#cycle.count + 1) ? RECHECK_MS : safetyNetMs,
-      (this.#parts.updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
+      isKeeping || scheduler?.hasWork(this.#cycle.count + 1) ? RECHECK_MS : safetyNetMs,
+      (updater.nextExpiryMs() ?? Number.POSITIVE_INFINITY) - clock.nowMs(),
       this.#parts.backOffs.firstEndMs(monotonicMs) - monotonicMs,
       this.#parts.inverse.nextChangeMs() - monotonicMs,
       this.#parts.outstanding.oldestAtMs() + offerTimeoutMs - monotonicMs,

@@ -17,6 +17,7 @@ import type {
 import type { HoldTarget } from '../capacity/hold.ts';
 import type { PastUse } from '../capacity/pastUse.ts';
 import { type PodSlots, slotsLeft } from '../capacity/podSlots.ts';
+import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { type AgentFigures, type GatheredSnapshot, openHoldsNow } from '../capacity/snapshot.ts';
 import { taskTableOf } from '../capacity/taskTable.ts';
 import { CachedCluster } from '../placement/gather/seenCluster.ts';
@@ -24,6 +25,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, ownReasons, type RoleReasons } from './decideOfferReasons.ts';
+import { LimitSums } from './limitSums.ts';
 import type { OfferAnswers } from './offerAnswers.ts';
 import type { Offer } from './types.ts';
 
@@ -46,6 +48,17 @@ export class AllocationState {
   /** The sums of `snapshot`. It reads only the agents that have changed. */
   totals(): ClusterTotals {
     return this.#parts.totals();
+  }
+
+  /** The use of each limit, without holds and offers. */
+  get limits(): LimitSums {
+    return this.#parts.limits;
+  }
+
+  /** The quota that is promised now. It also brings the Reservations in `limits` up to date. */
+  quotaLedger(): QuotaLedger {
+    this.#parts.agentCache.update();
+    return this.#parts.promises.lastLedger();
   }
 
   /** The current capacity and allocations of each agent. */

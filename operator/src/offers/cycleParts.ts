@@ -4,7 +4,6 @@ import { PastUse } from '../capacity/pastUse.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
-import { TierGate } from '../capacity/tierGate.ts';
 import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
@@ -12,11 +11,13 @@ import { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { HoldWatch } from './holdWatch.ts';
 import { InverseOffers } from './inverseOffers.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
+import { LimitSums } from './limitSums.ts';
 import { OfferAnswers } from './offerAnswers.ts';
 import { OfferBackOffs } from './offerBackOffs.ts';
 import { Operations } from './operations.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
 import type { OwnScheduler } from './ownScheduler.ts';
+import { PromiseReader } from './promiseReader.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
 
 /** The state that allocation cycles, framework calls and readers share. Private to `offers/`. */
@@ -27,7 +28,8 @@ export class CycleParts {
   readonly answers: OfferAnswers;
   readonly inverse: InverseOffers;
   readonly operations: Operations;
-  readonly tiers: TierGate;
+  readonly limits: LimitSums;
+  readonly promises: PromiseReader;
   readonly outstanding: OutstandingOffers;
   readonly agentCache: AgentCache;
   readonly admitted: AdmittedFit;
@@ -48,7 +50,6 @@ export class CycleParts {
     this.backOffs = new OfferBackOffs(timeoutMs);
     this.answers = new OfferAnswers(clock, (agent) => poolOfAgentOrDefault(world.nodes, agent));
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
-    this.tiers = new TierGate({ world, assumed: () => launcher.assumed() });
     const capacity = { world, launcher, reservations, inMaintenance, suspects };
     this.operations = new Operations({
       ...capacity,
@@ -57,7 +58,7 @@ export class CycleParts {
       connected,
       answers: this.answers,
       priorityClasses: options.priorityClasses,
-      tiers: this.tiers,
+      whyOverTier: (task) => this.admitted.whyOverTier(task),
       judge: (pod, effect) => this.admitted.judge(pod, effect),
       holdsOn: (agent) => this.agentCache.holds.get(agent) ?? [],
       onDone: trigger,
@@ -75,18 +76,19 @@ export class CycleParts {
       holds,
       offersOn: (agent) => this.outstanding.onAgent(agent),
     });
+    this.limits = new LimitSums({ world, launcher, agentCache: this.agentCache });
+    this.promises = new PromiseReader(options, this.agentCache);
     this.admitted = new AdmittedFit({
       world,
       clock,
       agentCache: this.agentCache,
-      totals: () => this.totals(),
-      tiers: this.tiers,
+      limits: this.limits,
+      ledger: () => this.promises.ledger(),
       addFilter: (filter) => this.updater.refuse(filter),
       onAddition: trigger,
-      otherCharges: () => options.otherCharges?.() ?? 0,
     });
     this.holdWatch = new HoldWatch(world.pods);
-    this.#snapshots = new SnapshotCache(this.agentCache);
+    this.#snapshots = new SnapshotCache(this.agentCache, () => this.promises.promises());
     this.pastUse = new PastUse(clock, world);
     this.updater = new LedgerUpdater({
       agentCache: this.agentCache,

@@ -42,7 +42,7 @@ test.each(CASES)(
     const others = other === undefined ? [] : [{ ...task, kind: other } as Allocation];
     const allocations = [task, ...others];
     const added = { cpus: 300 };
-    const found = decideAddition({ task, added, agent, allocations, excessOf: () => null });
+    const found = decideAddition({ task, added, agent, allocations, overrunOf: () => undefined });
     expect(found.ok ? found.value : undefined).toEqual(fromReserved);
   },
 );

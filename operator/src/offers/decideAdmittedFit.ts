@@ -1,5 +1,6 @@
 import {
   add,
+  amountOf,
   isEmpty,
   min,
   type Resources,
@@ -13,8 +14,8 @@ import { taintText, untolerated } from '../../../common/model/taints.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { chargeReservations } from '../allocator/chargeReservations.ts';
-import type { QuotaExcess } from '../allocator/quotaCheck.ts';
 import type { Allocation, AllocatorAgent } from '../allocator/types.ts';
+import type { Overrun } from '../capacity/limits.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { selectsNode } from '../placement/podRules/nodeSelector.ts';
 import { readPlacement } from '../placement/podRules/placementOf.ts';
@@ -47,7 +48,7 @@ export interface AdditionInput {
   /** The agent's allocations. They include the task as it was written. */
   readonly allocations: readonly Allocation[];
   /** Returns the limit that the task's role would exceed with more unreserved resources. */
-  readonly excessOf: (more: Resources) => QuotaExcess | null;
+  readonly overrunOf: (more: Resources) => Overrun | undefined;
 }
 
 /**
@@ -78,7 +79,7 @@ export function decideAddition(input: AdditionInput): Result<Resources, LaunchFa
 }
 
 function unreservedFault(
-  { added, agent, excessOf }: AdditionInput,
+  { added, agent, overrunOf }: AdditionInput,
   needed: Resources,
   free: Resources,
 ): LaunchFailure | undefined {
@@ -87,13 +88,13 @@ function unreservedFault(
     return unfit(
       `${additionText(added)}, and ${agent.id} lacks ${amountsText(lacking)} for it; leave that much of the offer unused for each task`,
     );
-  const excess = isEmpty(needed) ? null : excessOf(needed);
-  if (excess === null) return undefined;
-  const { role, resource, limit, pool } = excess;
+  const overrun = isEmpty(needed) ? undefined : overrunOf(needed);
+  if (overrun === undefined) return undefined;
+  const [{ resource }, { role, pool, amounts }] = [overrun, overrun.limit];
   const where = pool === undefined ? '' : ` in pool ${pool}`;
   return {
     reason: 'QuotaExceeded',
-    message: `${additionText(added)}, which would exceed the limit of ${formatQuantity(resource, limit)} ${resource} of role ${role}${where}; launch fewer or smaller tasks, or raise the Quota`,
+    message: `${additionText(added)}, which would exceed the limit of ${formatQuantity(resource, amountOf(amounts, resource))} ${resource} of role ${role}${where}; launch fewer or smaller tasks, or raise the Quota`,
   };
 }
 

@@ -8,7 +8,7 @@ import type {
   AllocatorSnapshot,
   RoleSpec,
 } from '../allocator/types.ts';
-import { decideOverdrawn, decideRescinds } from './decideRescinds.ts';
+import { decideRescinds } from './decideRescinds.ts';
 
 const offer = (
   id: string,
@@ -398,16 +398,4 @@ describe('weights', () => {
       [],
     );
   });
-});
-
-test.each([
-  ['default', ['LimitExceeded']],
-  ['other', []],
-])('an accepted offer of the default pool, with a limit in pool %s: %j', (name, reasons) => {
-  const accepted = offer('1-1', 'a', { cpus: 1000 });
-  const pools = [{ name, guarantees: {}, limits: { cpus: 500 } }];
-  const roles = [{ path: accepted.role, weightMilli: 1000, guarantees: {}, limits: {}, pools }];
-  const facts = { agent: snapshotOf({}, []).agents[0], allocations: [] };
-  const rescinds = decideOverdrawn([accepted], facts, { roles, consumed: new Map() });
-  expect(rescinds.map(({ reason }) => reason)).toEqual(reasons);
 });

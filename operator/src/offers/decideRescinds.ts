@@ -1,20 +1,16 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { poolOf } from '../../../common/model/pools.ts';
-import { equal, fits, sumOf } from '../../../common/model/resources.ts';
+import { equal, fits } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { OutstandingOffer, Unavailability } from '../allocator/offerBook.ts';
 import { poolsWithQuota, rolesIn } from '../allocator/poolRoles.ts';
-import { wouldExceed } from '../allocator/quotaCheck.ts';
 import type {
   AgentFacts,
   AllocateOptions,
   AllocatorSnapshot,
-  RoleConsumption,
   RoleSpec,
 } from '../allocator/types.ts';
 import { partIn } from './partIn.ts';
 import {
-  beyondHold,
   blockingGuarantees,
   exceedingAgents,
   exceedingLimits,
@@ -95,24 +91,20 @@ export function decideRescinds(input: RescindInput): readonly Rescind[] {
 }
 
 /**
- * Returns the offers of one accept call that no longer fit their agent, its reservations or their
- * role's limits. Other offers do not count, because they are checked when they are accepted.
- * Assumes: all offers are for this agent and one role; `consumption` excludes offers.
+ * Returns the offers of one accept call that no longer fit their agent or its reservations.
+ * Other offers do not count, because they are checked when they are accepted.
+ * Assumes: all offers are for this agent.
  */
 export function decideOverdrawn(
   accepted: readonly OutstandingOffer[],
   { agent, allocations }: AgentFacts,
-  consumption: RoleConsumption,
 ): readonly Rescind[] {
   const agents = agent === undefined ? [] : [agent];
   const input = { snapshot: { agents, allocations, roles: [], frameworks: [], filters: [] } };
   const offers = newestFirst(accepted);
-  const charged = sumOf(offers.map(beyondHold));
-  const pool = poolOf(agent).name;
   const rules = [
     ['AgentOverdrawn', exceedingAgents(input, offers)],
     ['ReservationsChanged', exceedingReservations(input, offers)],
-    ['LimitExceeded', offers.filter(({ role }) => wouldExceed(consumption, role, charged, pool))],
   ] as const;
   return offers.flatMap((offer) => {
     const [reason] = rules.find(([, gone]) => gone.includes(offer)) ?? [];

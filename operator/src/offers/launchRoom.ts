@@ -3,16 +3,16 @@ import type { Resources } from '../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../common/model/result.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { PodSlots } from '../capacity/podSlots.ts';
-import type { TierGate } from '../capacity/tierGate.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { AcceptedResources, type PartKind } from './acceptedResources.ts';
 import type { LaunchRequest, RefusedLaunch } from './types.ts';
 
 interface LaunchRoomOptions {
   /** The accepted offers: at least one, all for the same agent and role. */
   readonly offers: readonly OutstandingOffer[];
-  readonly tiers: TierGate;
+  /** Offers have no tier, so the allocator alone cannot keep a task within its tier's limits. */
+  readonly whyOverTier: (task: TaskView) => string | undefined;
   readonly podSlots: PodSlots;
   /** Reservations by name, including those being written. */
   readonly reservations: () => ReadonlyMap<string, ReservationObject>;
@@ -25,16 +25,14 @@ export class LaunchRoom {
   /** The remaining resources of the offers. */
   readonly accepted: AcceptedResources;
   readonly #agent: AgentId;
-  readonly #tiers: TierGate;
-  readonly #meter: TierMeter | undefined;
+  readonly #whyOverTier: LaunchRoomOptions['whyOverTier'];
   readonly #podSlots: PodSlots;
 
-  constructor({ offers, tiers, podSlots, reservations }: LaunchRoomOptions) {
-    const { agent, role } = offers[0] as OutstandingOffer;
+  constructor({ offers, whyOverTier, podSlots, reservations }: LaunchRoomOptions) {
+    const { agent } = offers[0] as OutstandingOffer;
     this.accepted = new AcceptedResources(offers, () => partKindsIn(reservations()));
     this.#agent = agent;
-    this.#tiers = tiers;
-    this.#meter = tiers.meter(role);
+    this.#whyOverTier = whyOverTier;
     this.#podSlots = podSlots;
   }
 
@@ -55,7 +53,7 @@ export class LaunchRoom {
       const message = `${agent} has reached its maximum number of Pods, counting the slots that are held for other tasks`;
       return refuse({ kind: 'refused', task, reason: 'AgentFull', message });
     }
-    const overTier = this.#tiers.admit(this.#meter, launch.pod);
+    const overTier = this.#whyOverTier(taskViewOf(launch.pod));
     if (overTier !== undefined)
       return refuse({ kind: 'refused', task, reason: 'QuotaExceeded', message: overTier });
     if (takesSlot) podSlots.take(agent);

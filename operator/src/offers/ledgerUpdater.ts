@@ -23,6 +23,7 @@ import type {
   RunOptions,
   TurnOptions,
 } from '../allocator/types.ts';
+import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import type { AgentCache } from './agents/agentCache.ts';
 import type { HoldWatch } from './holdWatch.ts';
@@ -73,6 +74,7 @@ export class LedgerUpdater {
   /** Agents that must be reloaded into the ledger, because a run changed their ledger entries. */
   readonly #stale = new Set<AgentId>();
   #specs: readonly RoleSpec[] | undefined;
+  #promised: QuotaLedger = [];
   #isWrong = false;
   #pastUseAtMs = Number.NEGATIVE_INFINITY;
 
@@ -175,6 +177,16 @@ export class LedgerUpdater {
       this.#stale.delete(agent);
       yield;
     }
+  }
+
+  /** The promised quota that the allocator keeps out of offers. */
+  get promised(): QuotaLedger {
+    return this.#promised;
+  }
+
+  setPromised(ledger: QuotaLedger): void {
+    this.#promised = ledger;
+    this.#allocator.setPromised(ledger);
   }
 
   begin(run: RunOptions): AllocationRun {

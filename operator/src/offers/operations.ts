@@ -2,10 +2,10 @@ import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
+import type { Inherited } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import { PodSlots } from '../capacity/podSlots.ts';
 import { openHoldsNow } from '../capacity/snapshot.ts';
-import type { TierGate } from '../capacity/tierGate.ts';
 import type {
   FrameworkReservations,
   OperationResult,
@@ -31,7 +31,7 @@ interface OperationsOptions
     'inMaintenance' | 'suspects' | 'reservations' | 'priorityClasses'
   > {
   readonly world: Pick<World, 'nodes' | 'pods' | 'agents'>;
-  readonly tiers: TierGate;
+  readonly whyOverTier: AdmittedFit['whyOverTier'];
   readonly launcher: Launcher;
   /** The holds on an agent, as of the last cycle. */
   readonly holdsOn: (agent: AgentId) => readonly Hold[];
@@ -48,6 +48,7 @@ interface Place {
   readonly agent: AgentId;
   /** The part of the task's resources that comes from reservations and volumes. */
   readonly reserved: Resources;
+  readonly inherits?: Inherited | undefined;
   /** Set if the agent was chosen without knowing how admission changes the Pod. */
   readonly judge?: AdmittedFit['judge'];
 }
@@ -77,10 +78,10 @@ export class Operations {
     operations: readonly OfferOperation[],
   ): OperationResults {
     const { agent } = offers[0] as OutstandingOffer;
-    const { tiers, frameworkReservations } = this.#options;
+    const { whyOverTier, frameworkReservations } = this.#options;
     const reservations = () => frameworkReservations.current();
     const podSlots = this.#podSlotsFor(framework, agent);
-    const room = new LaunchRoom({ offers, tiers, podSlots, reservations });
+    const room = new LaunchRoom({ offers, whyOverTier, podSlots, reservations });
     const { accepted } = room;
     const verdicts = operations.map((operation) =>
       operation.kind === 'launch'
@@ -121,7 +122,7 @@ export class Operations {
   /** Creates or releases the Pod of a task that has been given its room. */
   start(
     launch: LaunchRequest,
-    { agent, reserved, judge }: Place,
+    { agent, reserved, inherits, judge }: Place,
     done: (result: LaunchResult) => void,
   ): void {
     const { priorityClasses, launcher, metrics, onDone } = this.#options;
@@ -129,7 +130,7 @@ export class Operations {
       launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
     const pod = placedPod({ ...launch, isOnlyHere }, agent, reserved, priorityClasses);
     const { task, added, impersonate, instead } = launch;
-    launcher.launch({ task, pod, added, judge, impersonate, instead }, (result) => {
+    launcher.launch({ task, pod, added, inherits, judge, impersonate, instead }, (result) => {
       metrics.launch(result.kind);
       done(result);
       onDone();

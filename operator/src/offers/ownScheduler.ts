@@ -1,8 +1,9 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { Rooms } from '../allocator/rooms.ts';
-import type { TierMeter } from '../allocator/tierCheck.ts';
 import type { TurnOptions } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
+import type { LimitUse } from '../capacity/limits.ts';
+import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import type { Placement } from '../placement/matcher.ts';
 import type { Operations } from './operations.ts';
 
@@ -31,7 +32,10 @@ export interface Round {
   readonly cycle: number;
   readonly rooms: Rooms;
   readonly holds: readonly Hold[];
-  readonly tiers: () => TierMeter | undefined;
+  /** It counts the tasks of the round only once they are launched. */
+  readonly limits: LimitUse;
+  /** Returns the promises that the charged tasks have not used. */
+  readonly ledger: () => QuotaLedger;
   readonly takeTurns: (own: Pick<TurnOptions, 'pool' | 'roles' | 'ask' | 'defers'>) => boolean;
   /** Charges a placed task to its role. The task must be launched before the round ends. */
   readonly charge: (placement: Placement) => void;

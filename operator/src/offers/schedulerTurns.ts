@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { PlannedOffer, TurnOptions } from '../allocator/types.ts';
+import { afterStart } from '../capacity/quotaLedger.ts';
 import { offerAllocation } from '../capacity/snapshot.ts';
 import { withPlacement } from '../placement/withPlacement.ts';
 import type { CycleParts } from './cycleParts.ts';
@@ -32,7 +33,7 @@ export class SchedulerTurns {
     { number, offered }: { readonly number: number } & Pick<TurnOptions, 'offered'>,
     issue: (planned: PlannedOffer) => readonly OutstandingOffer[],
   ): Readonly<{ isComplete: boolean; hasPlaced: boolean; issued: readonly OutstandingOffer[] }> {
-    const { scheduler, updater, agentCache, options, operations, tiers } = this.#parts;
+    const { scheduler, updater, agentCache, options, operations, limits } = this.#parts;
     const issued: OutstandingOffer[] = [];
     const onOffer = (planned: PlannedOffer): void => {
       const offers = issue(planned);
@@ -47,9 +48,14 @@ export class SchedulerTurns {
       cycle: number,
       rooms: updater.rooms(scheduler.roles()),
       holds: [...agentCache.holds.values()].flat(),
-      tiers: () => tiers.meter(),
+      limits,
+      ledger: () => updater.promised,
       takeTurns: (own) => updater.takeTurns({ ...turns, ...own }),
-      charge: (placed) => updater.amend(placed.agent, (before) => withPlacement(before, placed)),
+      charge: (placed) => {
+        updater.amend(placed.agent, (before) => withPlacement(before, placed));
+        const ledger = afterStart(updater.promised, placed.charge, placed.task.instance);
+        if (ledger !== updater.promised) updater.setPromised(ledger);
+      },
       launch: (...args) => {
         hasPlaced = true;
         operations.start(...args);

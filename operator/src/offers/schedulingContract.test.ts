@@ -14,6 +14,7 @@ describe('the allocation cycle', () => {
       ...shared,
       launcher: createLauncher({
         ...shared,
+        whyOverLimit: () => undefined,
         observe: () => undefined,
         cached: ({ metadata: { name, namespace = '' } }) => world.pods.get({ name, namespace }),
         retentionMs: 60_000,

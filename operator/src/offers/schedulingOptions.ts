@@ -7,6 +7,7 @@ import type { InverseRequest } from '../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
 import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
+import type { PromisedStart } from '../capacity/quotaLedger.ts';
 import type { FrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { World } from '../runtime/world.ts';
 import type { Launcher } from '../tasks/launcher.ts';
@@ -23,8 +24,8 @@ export interface SchedulingOptions {
   /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
   readonly holds: () => readonly Hold[];
-  /** Counts how often quota was given out without an offer, as for a hold that became usable. */
-  readonly otherCharges?: () => number;
+  /** The instances to which quota is promised apart from their holds. Defaults to none. */
+  readonly promisedStarts?: () => readonly PromisedStart[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;

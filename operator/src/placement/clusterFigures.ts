@@ -4,16 +4,18 @@ import { memoize } from '../../../common/model/memo.ts';
 import { consumptionWithoutOffers } from '../allocator/quotaCheck.ts';
 import type {
   AgentRoom,
+  Allocation,
   AllocatorAgent,
   AllocatorSnapshot,
   RoleConsumption,
 } from '../allocator/types.ts';
 import { isTaken, roomBeside } from '../capacity/agentRoom.ts';
 import {
-  type RollbackQuota,
-  type RollbackQuotaSources,
-  rollbackQuotasIn,
-} from '../capacity/rollbackQuota.ts';
+  NO_PROMISES,
+  type Promises,
+  type QuotaLedger,
+  quotaLedgerOf,
+} from '../capacity/quotaLedger.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 
 /**
@@ -27,7 +29,6 @@ export interface ClusterFigures {
 }
 
 const figures = attached<AllocatorSnapshot, ClusterFigures>();
-const kept = attached<GatheredSnapshot, readonly RollbackQuota[]>();
 
 export function clusterFigures(snapshot: AllocatorSnapshot): ClusterFigures {
   const known = figures.get(snapshot) ?? readFigures(snapshot);
@@ -59,22 +60,27 @@ export const agentsById = memoize(
 export const holdsIn = (snapshot: AllocatorSnapshot) =>
   snapshot.sums?.holds() ?? snapshot.allocations.filter(({ kind }) => kind === 'hold');
 
-export const agentsWithHolds = memoize((snapshot: AllocatorSnapshot) => {
-  const ids = new Set(holdsIn(snapshot).map(({ agent }) => agent));
-  return [...ids].flatMap((id) => agentsById(snapshot.agents).get(id) ?? []);
-});
-
 export function attributesIn({ agents }: AllocatorSnapshot): ClusterFigures['attributesOf'] {
   const byId = agentsById(agents);
   return (agent) => byId.get(agent)?.attributes ?? {};
 }
 
-/** Returns the quota that updates keep for their rollbacks. It is read once per snapshot. */
-export function rollbackQuotasAt(
-  reading: GatheredSnapshot,
-  world: RollbackQuotaSources,
-): readonly RollbackQuota[] {
-  const known = kept.get(reading) ?? rollbackQuotasIn(world);
-  kept.set(reading, known);
-  return known;
+function ledgerFor(snapshot: AllocatorSnapshot, promises: Promises, holds: readonly Allocation[]) {
+  const factsOf = (id: AgentId) => {
+    const agent = agentsById(snapshot.agents).get(id);
+    return agent && { agent, allocations: clusterFigures(snapshot).roomOn(agent).taken };
+  };
+  return quotaLedgerOf({ roles: snapshot.roles, holds, factsOf }, promises);
+}
+
+/** Returns the ledger of promised quota. It is read once per snapshot. */
+export const quotaLedgerAt = memoize(({ snapshot, promises = NO_PROMISES }: GatheredSnapshot) =>
+  ledgerFor(snapshot, promises, holdsIn(snapshot)),
+);
+
+/** Returns the ledger for a model that starts the instances of the holds itself. */
+export function ledgerWithoutHolds(gathered: GatheredSnapshot): QuotaLedger {
+  const { snapshot, promises = NO_PROMISES } = gathered;
+  const starts = quotaLedgerAt(gathered).filter(({ kind }) => kind === 'start');
+  return [...starts, ...ledgerFor(snapshot, { ...promises, starts: [] }, [])];
 }

@@ -8,7 +8,7 @@ import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport
 import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
 import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
-import { poolAt, unreserved } from './quotaUse.ts';
+import { poolAt } from './quotaUse.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
 export interface ReplaceableInput<Task extends ExistingTask> {
@@ -191,8 +191,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       quotaVeto(simulation.quota, successor) === undefined;
     if (host !== undefined) simulation.place(group, host);
     // No successor waits for the end of a task that leaves its pool, so its quota there stays used.
-    const pool = old && leftPool(simulation, old, host?.agent.id);
-    if (old && pool) simulation.transferQuota({ to: old.role, resources: unreserved(old), pool });
+    if (old && leftPool(simulation, old, host?.agent.id)) simulation.keepInPool(old);
     return host?.agent.id;
   };
 }

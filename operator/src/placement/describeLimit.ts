@@ -1,10 +1,13 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { type Pool, poolOf, poolsToTry } from '../../../common/model/pools.ts';
-import { amountOf, isEmpty } from '../../../common/model/resources.ts';
+import { amountOf, isEmpty, max } from '../../../common/model/resources.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { describeReserved } from '../capacity/describeReserved.ts';
+import { scopeKey } from '../capacity/limits.ts';
+import { promisedIn } from '../capacity/quotaLedger.ts';
 import { type AgentHost, NODE_RULES } from './fitChecks.ts';
+import { keptFrom } from './heldQuota.ts';
 import {
   describeLimits,
   inPool,
@@ -107,13 +110,21 @@ function describeClusterLimit(simulation: Simulation, group: TaskGroup): string 
  * user could not see why the role consumes more than the sum of its Pods' requests.
  */
 function heldRemark(
-  { occupancy }: Simulation,
-  { jobKey, tier }: TaskGroup,
+  { quota }: Simulation,
+  group: TaskGroup,
   { code, limitOf, resource, pool }: QuotaVeto,
 ): string {
-  if (limitOf === undefined || occupancy === undefined) return '';
-  const inTier = code === 'TierLimit' ? tier : undefined;
-  const held = amountOf(occupancy.heldWithin(limitOf, jobKey, { tier: inTier, pool }), resource);
+  if (limitOf === undefined || quota === undefined) return '';
+  const key = scopeKey({
+    role: limitOf,
+    tier: code === 'TierLimit' ? group.tier : undefined,
+    pool,
+  });
+  const kept = keptFrom(quota.kept, group).filter(({ kind }) => kind !== 'rollback');
+  const held = amountOf(
+    promisedIn(kept, { key }, (each) => max(each.promised, code === 'TierLimit' ? {} : each.held)),
+    resource,
+  );
   if (held === 0) return '';
   return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} held for other waiting tasks${inPool(pool)}, which counts as consumed`;
 }

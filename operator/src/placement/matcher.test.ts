@@ -8,8 +8,8 @@ import {
   placeOn,
   type Situation,
 } from '../../../test/support/placement/placeOn.ts';
+import { limitUseOf, rollbackLedger } from '../../../test/support/placement/quota.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
-import { TierMeter } from '../allocator/tierCheck.ts';
 import { byUrgency } from './jobOrder.ts';
 import { readPlacement } from './podRules/placementOf.ts';
 
@@ -230,7 +230,7 @@ describe('tiers', () => {
         pending('second', 1),
         pending('prod', 4, { tier: 'production' }),
       ],
-      tiers: new TierMeter(limited, live),
+      limits: limitUseOf(limited, live),
     });
     expect(placed).toEqual(['prod-0 on a1', 'first-0 on a1', 'second-0 on a1']);
   });
@@ -372,14 +372,17 @@ describe('capacity held by a preemption', () => {
 test('the rollback quota of another job stops a new task, but not a task in its hold', () => {
   const task = pending('shop', 1000);
   const { role, tier, priority } = task.group;
-  const kept = {
-    roles: [{ path: role, weightMilli: 1000, guarantees: {}, limits: { cpus: 4000 } }],
-    consumed: new Map([[role, { cpus: 2000 }]]),
-    kept: [
-      { jobUid: 'uid-other', job: 'apps/other', role, tier, priority, resources: { cpus: 2000 } },
-    ],
+  const roles = [{ path: role, weightMilli: 1000, guarantees: {}, limits: { cpus: 4000 } }];
+  const other = {
+    jobUid: 'other',
+    jobKey: 'other',
+    role,
+    tier,
+    priority,
+    resources: { cpus: 2000 },
   };
-  const input = { agents: [free('a1', 1000)], pending: [task], kept };
+  const quota = { limits: limitUseOf(roles, [other]), ledger: () => rollbackLedger(roles, other) };
+  const input = { agents: [free('a1', 1000)], pending: [task], ...quota };
   const hold = { ...USABLE_HOLD, ...task.group, agent: agentId('a1'), instance: 0 };
   expect(match(input)).toEqual([]);
   expect(match({ ...input, holds: [hold] })).toEqual(['shop-0 on a1']);

@@ -2,17 +2,18 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup } from '../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL, POOL_ATTRIBUTE, poolOf } from '../../../common/model/pools.ts';
-import { fits, min, type Resources, subtract } from '../../../common/model/resources.ts';
+import { fits, isEmpty, min, type Resources, subtract } from '../../../common/model/resources.ts';
 import type { Room, RoomSearch, Rooms } from '../allocator/rooms.ts';
-import type { Allocation } from '../allocator/types.ts';
+import type { Allocation, Charge } from '../allocator/types.ts';
 import { type Hold, isUsable } from '../capacity/hold.ts';
-import { takesAwaitedQuota } from './awaitedQuota.ts';
+import type { LimitUse } from '../capacity/limits.ts';
+import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import { failedCheck } from './fitChecks.ts';
 import { GuaranteeGuard, type GuaranteeInput } from './guaranteeGuard.ts';
-import { type HeldQuotaInput, isGuarded, quotaOf, requestIn } from './heldQuota.ts';
+import { isGuarded } from './heldQuota.ts';
 import { JobPlaces } from './jobPlaces.ts';
 import { stepRank } from './poolSteps.ts';
-import { quotaVeto, SCHEDULER_CHECKS } from './quotaChecks.ts';
+import { RoundLimits } from './roundLimits.ts';
 import { needOf, type Sample, sampleHosts, sampleSize } from './sampleHosts.ts';
 import { unusedDevices } from './scarceDevices.ts';
 import { Simulation, type SimulationInput } from './simulation.ts';
@@ -25,8 +26,14 @@ export interface MatchInput extends Omit<SimulationInput<Room>, 'hosts' | 'quota
   readonly holds: readonly Hold[];
   /** The waiting tasks that have a hold. Each counts as a Pod on the agent of its hold. */
   readonly holders: ReadonlyMap<PendingTask, Hold>;
+  /** The use of the limits before the round. */
+  readonly limits: LimitUse;
+  /** Returns the promises that the placed tasks have not used. */
+  readonly ledger: () => QuotaLedger;
+  /** False if no agent has a Reservation that the role may use. */
+  readonly mayUseReservations: (role: string) => boolean;
   /** Called at most once, and only if a task finds room. */
-  readonly quota: () => Omit<HeldQuotaInput, 'holds'> & { guarantees?: GuaranteeInput | undefined };
+  readonly guarantees?: (() => GuaranteeInput | undefined) | undefined;
   /** Returns the outstanding offers whose answer the task may still wait for. */
   readonly awaitedOffers: (task: PendingTask) => readonly Omit<Allocation, 'kind'>[];
 }
@@ -39,6 +46,8 @@ export interface Placement {
   readonly reserved: Resources;
   /** The hold in which the task starts. */
   readonly hold: Hold | undefined;
+  readonly inherits: Hold['inherits'];
+  readonly charge: Charge & Pick<TaskGroup, 'jobKey'>;
 }
 
 /** Says which obstacles a task has met, apart from agents without enough room. */
@@ -71,9 +80,8 @@ interface Scope {
  * Chooses the agents of the tasks of one round. The allocator says where the role has room and
  * quota, `sampleHosts` applies the fit checks, and `JobPlaces` ranks the sample.
  *
- * Guarantees: room that is held for an instance goes to that instance only. No tier exceeds its
- * limit. No task takes quota that a hold will need, or that another job's update keeps for a
- * rollback.
+ * Guarantees: room that is held for an instance goes to that instance only. The launcher refuses no
+ * placed task for a limit, and no task takes quota that is promised to another.
  * Assumes: the Pods of the placed tasks are not launched until the round ends.
  */
 export class Matcher {
@@ -81,18 +89,20 @@ export class Matcher {
   scanned = 0;
   /** The holds in which a task can start now. Their tasks should be placed first. */
   readonly served = new Set<Hold>();
-  /** The holds whose task has its room, but must let other holders start first. */
+  /** The holds whose task has its room, but must wait for quota or for other holders. */
   readonly early = new Set<Hold>();
   readonly #input: MatchInput;
   /** The holds that the allocator includes in the rooms of their role, by agent. */
   readonly #held: Map<AgentId, readonly Hold[]>;
   /** The tasks of a group share a sample, unless they have a hold. */
   readonly #rankings = new Map<TaskGroup, JobPlaces<Room>>();
-  readonly #checks = lazy(() => checksOf(this.#input, this.served));
+  readonly #checks = lazy(() => checksOf(this.#input));
+  readonly #limits: RoundLimits;
 
   /** `mayStart` says which of the holders will be tried. */
   constructor(input: MatchInput, mayStart: (holder: PendingTask) => boolean) {
     this.#input = input;
+    this.#limits = new RoundLimits(input, this.served);
     const own = input.holds.filter(({ framework }) => framework === undefined);
     this.#held = Map.groupBy(own, ({ agent }) => agent);
     for (const [task, hold] of input.holders) {
@@ -122,13 +132,13 @@ export class Matcher {
   #choose(task: PendingTask, search: StepSearch, scope: Scope): Room | Miss {
     const [{ group }, { whole }] = [task, search];
     const hold = this.#input.holders.get(task);
-    const isAllowed = this.#allowedFor(task, whole);
+    const isAllowed = this.#allowedFor(task);
     const known = hold
       ? undefined
       : this.#rankings
           .get(group)
           ?.best((host) => this.#isFree(host, whole, group) && isAllowed(host));
-    if (known) return this.#quotaMiss(task, whole) ?? this.#unlessWasteful(task, known);
+    if (known) return this.#unlessWasteful(task, known);
     // The hosts of earlier steps stay in the sample, because a rule may admit the next task there.
     const sample: Sample = { hosts: [], isRuled: false, recheck: [] };
     let best: Room | undefined;
@@ -152,19 +162,17 @@ export class Matcher {
   }
 
   /** Returns a test for the vetoes that end without an event. */
-  #allowedFor(task: PendingTask, search: RoomSearch): (host: Room) => boolean {
+  #allowedFor(task: PendingTask): (host: Room) => boolean {
     const hold = this.#input.holders.get(task);
     const byPool = new Map<string, boolean>();
-    // The caller reports a miss that holds in every pool.
-    const hasQuotaIn = (pool: string): boolean =>
-      entryOf(
-        byPool,
-        pool,
-        () => !this.#quotaMiss(task, search, pool) || this.#quotaMiss(task, search) !== undefined,
-      );
+    const hasQuotaOn = (host: Room): boolean => {
+      const [charge, isHeld] = [chargeIn(host, task.group), host.agent.id === hold?.agent];
+      const check = () => this.#hasQuota(task, charge, isHeld);
+      return isHeld || !isEmpty(charge.reserved) ? check() : entryOf(byPool, charge.pool, check);
+    };
     return (host) =>
       !this.#isTooEarly(task, host.agent.id) &&
-      hasQuotaIn(poolOf(host.agent).name) &&
+      hasQuotaOn(host) &&
       ((host.agent.id === hold?.agent && this.served.has(hold)) ||
         this.#checks().guarantees?.allows(task.group, host) !== false);
   }
@@ -204,21 +212,25 @@ export class Matcher {
     }
   }
 
-  /** Applies the limit of the tier, and the quota that holds and updates keep, also in `pool`. */
-  #quotaMiss(task: PendingTask, search: RoomSearch, pool?: string): Miss | undefined {
+  /** Returns a miss if no agent has quota for the task, so that none need be read. */
+  #quotaMiss(task: PendingTask, search: RoomSearch): Miss | undefined {
     const { group } = task;
-    const { simulation, takesAwaited, guards } = this.#checks();
-    const hold = this.#input.holders.get(task);
-    const served = hold && this.served.has(hold) ? hold : undefined;
-    const request = { ...requestIn(served, group), pool };
-    const isKept =
-      quotaVeto(simulation.quota, request, SCHEDULER_CHECKS) !== undefined ||
-      (served === undefined && takesAwaited(simulation.quota, group, pool)) ||
-      (hold === undefined && guards.some((guard) => isGuarded(guard, group, pool)));
-    if (!isKept) return undefined;
-    return served === undefined && search.isOverTierLimit
+    const { holders, mayUseReservations } = this.#input;
+    if (holders.has(task) || this.#hasQuota(task, group)) return undefined;
+    const reserved = mayUseReservations(group.role) ? group.resources : undefined;
+    if (reserved && this.#hasQuota(task, { ...group, reserved })) return undefined;
+    return search.isOverTierLimit
       ? { kind: 'missed', allowance: search.allowance }
       : { kind: 'missed', recheck: 'all' };
+  }
+
+  #hasQuota(task: PendingTask, charge: Charge, isOnHeldAgent = false): boolean {
+    const hold = this.#input.holders.get(task);
+    const isGuard = (other: Hold): boolean => isGuarded(other, task.group, charge.pool);
+    if (hold === undefined && this.#checks().guards.some(isGuard)) return false;
+    const hasQuota = this.#limits.allows(task, charge, { hold, isOnHeldAgent });
+    if (hold && isOnHeldAgent && !hasQuota) this.early.add(hold);
+    return hasQuota;
   }
 
   /** Most offers are declined, so a task takes no later pool or scarce device while it may do better. */
@@ -246,17 +258,18 @@ export class Matcher {
 
   #take(task: PendingTask, host: Room): Placement {
     const [{ group }, agent] = [task, host.agent.id];
-    const { rooms, holders, charge } = this.#input;
+    const { rooms, holders } = this.#input;
     const { simulation, withoutHolders, guarantees } = this.#checks();
     const own = holders.get(task);
     const hold = own?.agent === agent && own.role === group.role && isUsable(own) ? own : undefined;
-    const reserved = min(group.resources, host.reserved);
-    const placement = { kind: 'placed', task, agent, reserved, hold } as const;
+    const charge = chargeIn(host, group);
+    const terms = { reserved: charge.reserved, inherits: own?.inherits, charge };
+    const placement = { kind: 'placed', task, agent, hold, ...terms } as const;
     if (hold === undefined) guarantees?.charge(group, host);
     else this.#held.set(agent, this.#held.get(agent)?.filter((other) => other !== hold) ?? []);
     for (const each of [simulation, withoutHolders]) each?.place(group, { ...host });
-    if (hold !== undefined) simulation.refundHold(hold, subtract(hold.resources, reserved));
-    charge(placement);
+    this.#limits.placed.push(charge);
+    this.#input.charge(placement);
     for (const [other, ranking] of this.#rankings) {
       if (other === group && own === undefined) ranking.notePlaced(agent);
       else if (other.jobUid === group.jobUid) this.#rankings.delete(other);
@@ -269,11 +282,9 @@ export class Matcher {
   }
 }
 
-function checksOf(input: MatchInput, served: ReadonlySet<Hold>) {
-  const { holders, podSlots } = input;
-  const { guarantees, ...use } = input.quota();
-  // A framework's hold counts in no tier here, but its `guard` keeps the quota that it needs.
-  const holds = input.holds.map((hold) => (hold.framework ? { ...hold, resources: {} } : hold));
+function checksOf(input: MatchInput) {
+  const { holds, holders, podSlots } = input;
+  const guarantees = input.guarantees?.();
   // A hold takes a Pod slot even before its task is pending. `nominate` takes those of the others.
   const nominated = new Set(holders.values());
   const early = holds.filter((hold) => hold.podSlots > 0 && !nominated.has(hold));
@@ -284,20 +295,21 @@ function checksOf(input: MatchInput, served: ReadonlySet<Hold>) {
     podSlots: podSlots && {
       left: (agent) => podSlots.left(agent) - (earlyOn.get(agent)?.length ?? 0),
     },
-    quota: quotaOf({ ...use, holds }, served),
   });
   for (const [{ group }, { agent }] of holders) simulation.nominate(group, agent, 1);
   return {
     simulation,
-    withoutHolders:
-      holders.size > 0
-        ? new Simulation<Room>({ ...input, hosts: [], quota: undefined })
-        : undefined,
+    withoutHolders: holders.size > 0 ? new Simulation<Room>({ ...input, hosts: [] }) : undefined,
     guards: holds.filter(({ guard }) => guard !== undefined),
-    takesAwaited: takesAwaitedQuota(holds),
     guarantees: guarantees && new GuaranteeGuard(guarantees),
   };
 }
+
+const chargeIn = ({ agent, reserved }: Room, group: TaskGroup) => ({
+  ...group,
+  pool: poolOf(agent).name,
+  reserved: min(group.resources, reserved),
+});
 
 const isEnough = (room: Room, { resources, revocable }: TaskGroup): boolean =>
   fits(resources, room.resources) && fits(revocable, room.revocable);

@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { agentId, JOBS_FRAMEWORK, rolePath } from '../../../common/model/ids.ts';
 import { DEFAULT_POOL, inPools } from '../../../common/model/pools.ts';
-import { PURPOSES } from '../capacity/hold.ts';
-import { takesAwaitedQuota } from './awaitedQuota.ts';
 import { decideReplaceable } from './decideReplaceable.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { quotaUseOf, quotaVeto } from './quotaChecks.ts';
@@ -47,13 +45,6 @@ test("only a task in the same pool eases the veto of a pool's limit", () => {
   const veto = quotaVeto(useOf([taskOn('fast')]), { ...groupOf(3), pool: 'fast' });
   expect(veto).toMatchObject({ pool: 'fast', excesses: [{ pool: 'fast', consumed: 2 }] });
   expect(['fast', 'slow'].map((agent) => veto?.isEasedBy(taskOn(agent)))).toEqual([true, false]);
-});
-
-test('the quota that a hold awaits is kept only in the pool of the hold', () => {
-  const awaited = [{ ...groupOf(2), role: rolePath('batch') }];
-  const hold = { ...taskOn('fast'), resources: {}, purpose: PURPOSES.preemption, instance: 0 };
-  const takes = takesAwaitedQuota([{ ...hold, awaited, state: 'waiting', podSlots: 0 }]);
-  expect(['fast', 'slow'].map((pool) => takes(useOf([]), groupOf(3), pool))).toEqual([true, false]);
 });
 
 test('an instance does not grow into the quota of one that is still leaving its pool', () => {

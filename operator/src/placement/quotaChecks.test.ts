@@ -1,12 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { rolePath } from '../../../common/model/ids.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import { type QuotaUse, quotaVeto, SCHEDULER_CHECKS, withTask } from './quotaChecks.ts';
+import { rollbackLedger } from '../../../test/support/placement/quota.ts';
+import { type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
 
 const eng = rolePath('eng');
 const web = rolePath('eng/web');
 const task = (jobUid: string, cpus: number) => ({
   jobUid,
+  jobKey: jobUid,
   role: web,
   tier: 'production' as const,
   resources: { cpus },
@@ -19,40 +21,25 @@ const initialUse = (): QuotaUse => {
     { path: web, weightMilli: 1_000, guarantees: {}, limits: {} },
   ];
   const consumed = new Map<string, Resources>([['eng', { cpus: 6 }]]);
-  const kept = [
-    {
-      jobUid: 'a',
-      job: 'apps/a',
-      role: web,
-      tier: 'production' as const,
-      priority: 0,
-      resources: { cpus: 3 },
-    },
-  ];
+  const kept = rollbackLedger(roles, { ...task('a', 3), priority: 0 });
   return { roles, consumed, kept };
 };
-const vetoOnOffer = (use: QuotaUse, jobUid: string, cpus: number) =>
-  quotaVeto(use, task(jobUid, cpus), SCHEDULER_CHECKS)?.code;
+const vetoOf = (use: QuotaUse, jobUid: string, cpus: number) =>
+  quotaVeto(use, task(jobUid, cpus))?.code;
 
 test('headroom set aside for a job is available to that job but not to others', () => {
-  expect(vetoOnOffer(initialUse(), 'b', 1)).toBeUndefined();
-  expect(vetoOnOffer(initialUse(), 'b', 2)).toBe('KeptForRollback');
-  expect(vetoOnOffer(initialUse(), 'a', 4)).toBeUndefined();
+  expect(vetoOf(initialUse(), 'b', 1)).toBeUndefined();
+  expect(vetoOf(initialUse(), 'b', 2)).toBe('KeptForRollback');
+  expect(vetoOf(initialUse(), 'a', 4)).toBeUndefined();
 });
 
 test('a placed task consumes free quota, or the headroom set aside for its own job', () => {
   const afterB = withTask(initialUse(), task('b', 1), 1);
-  expect(vetoOnOffer(afterB, 'b', 1)).toBe('KeptForRollback');
+  expect(vetoOf(afterB, 'b', 1)).toBe('KeptForRollback');
   const afterBoth = withTask(afterB, task('a', 2), 1);
-  expect(vetoOnOffer(afterBoth, 'b', 1)).toBe('KeptForRollback');
-  expect(vetoOnOffer(afterBoth, 'a', 1)).toBeUndefined();
-  expect(vetoOnOffer(withTask(initialUse(), task('a', 3), 1), 'b', 1)).toBeUndefined();
-});
-
-test('a role limit does not block a task on an offer, because the offer may be capacity held for that task', () => {
-  const full = withTask(initialUse(), task('a', 4), 1);
-  expect(quotaVeto(full, task('a', 1))?.code).toBe('RoleLimit');
-  expect(vetoOnOffer(full, 'a', 1)).toBeUndefined();
+  expect(vetoOf(afterBoth, 'b', 1)).toBe('KeptForRollback');
+  expect(vetoOf(afterBoth, 'a', 1)).toBeUndefined();
+  expect(vetoOf(withTask(initialUse(), task('a', 3), 1), 'b', 1)).toBeUndefined();
 });
 
 test('an update keeps no headroom from a task that may preempt its job', () => {

@@ -17,13 +17,13 @@ import { blockingGuarantee } from '../allocator/guaranteeCheck.ts';
 import { linkedResources, PoolGuarantees } from '../allocator/poolGuarantees.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { limitExcesses, type QuotaExcess } from '../allocator/quotaCheck.ts';
-import { tierExcesses } from '../allocator/tierCheck.ts';
-import type { AllocatorAgent, Backing, RoleConsumption } from '../allocator/types.ts';
+import { tierExcesses, tierExcessSentence } from '../allocator/tierCheck.ts';
+import type { AllocatorAgent, Backing, QuotaScope, RoleConsumption } from '../allocator/types.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
-import { type RollbackQuota, withRollbackQuotas } from '../capacity/rollbackQuota.ts';
-import { tierExcessSentence } from '../capacity/tierGate.ts';
+import { scopeKey } from '../capacity/limits.ts';
+import { type LedgerEntry, type QuotaLedger, withPromised } from '../capacity/quotaLedger.ts';
 import type { AgentHost } from './fitChecks.ts';
-import { ruleFor } from './preemption/rules.ts';
+import { keptFrom } from './heldQuota.ts';
 import {
   type ChargedTask,
   mayBorrow,
@@ -63,6 +63,7 @@ export interface QuotaVeto extends Veto {
 
 interface QuotaRequest
   extends Pick<TaskGroup, 'jobUid' | 'role' | 'tier' | 'resources' | 'revocable' | 'replaces'> {
+  readonly jobKey?: string;
   readonly priority?: number;
   readonly onlyReclaims?: boolean;
   readonly protectedBy?: string | undefined;
@@ -97,34 +98,44 @@ const needsNoMore = (request: QuotaRequest): boolean =>
 const exceededLimits = (use: RoleConsumption, request: QuotaRequest): readonly QuotaExcess[] =>
   limitExcesses(use, request.role, unreserved(request), request.replaces?.inRole);
 
-/**
- * Returns the rollback quotas that a task must not use. A task may use the rollback quota of its
- * own job, and of every job that it may preempt. Otherwise preempting such a job would not help:
- * the freed quota would at once be kept for that job's rollback.
- */
-function rollbackQuotasAgainst(
-  { kept }: QuotaUse,
-  request: QuotaRequest,
-): readonly RollbackQuota[] {
-  if (kept.length === 0 || needsNoMore(request)) return [];
-  const rank = { ...request, priority: request.priority ?? 0 };
-  return kept.filter((room) => room.jobUid !== request.jobUid && ruleFor(rank, room) === undefined);
+const isRollback = ({ kind }: LedgerEntry): boolean => kind === 'rollback';
+
+const promisesByJob = memoize(
+  (_use: QuotaUse) => new Map<string, ReturnType<typeof readPromises>>(),
+);
+
+/** Adds the promises that a task must leave to the consumption, once for all agents and checks. */
+function promisesFor(use: QuotaUse, request: QuotaRequest): ReturnType<typeof readPromises> {
+  if (use.kept.length === 0) return { rollbacks: [], all: use, ofRollbacks: use, ofInstances: use };
+  const { jobKey, role, tier, priority, onlyReclaims } = request;
+  const key = `${jobKey} ${role} ${tier} ${priority} ${onlyReclaims} ${needsNoMore(request)}`;
+  return entryOf(promisesByJob(use), key, () => readPromises(use, request));
 }
 
-const consumptionsByJob = memoize((_use: QuotaUse) => new Map<string, RoleConsumption>());
-
-/**
- * Returns the consumption of the roles, including the rollback quotas that a task must not use. They
- * are added up once for all agents and checks.
- */
-function consumptionFor(use: QuotaUse, request: QuotaRequest): RoleConsumption {
-  if (use.kept.length === 0 || needsNoMore(request)) return use;
-  const { jobUid, role, tier, priority, onlyReclaims } = request;
-  return entryOf(
-    consumptionsByJob(use),
-    `${jobUid} ${role} ${tier} ${priority} ${onlyReclaims}`,
-    () => withRollbackQuotas(use, rollbackQuotasAgainst(use, request)),
+function readPromises(use: QuotaUse, request: QuotaRequest) {
+  const kept = keptFrom(use.kept, request);
+  const rollbacks = kept.filter(
+    (entry) => isRollback(entry) && (entry.limit.tier || !needsNoMore(request)),
   );
+  const own = use.kept.filter(({ jobKey }) => jobKey === use.holder);
+  const instances = kept.filter(
+    (entry) => !isRollback(entry) && isWithin(request.role, entry.limit.role),
+  );
+  const ofInstances = withPromised(use, instances, own);
+  // Guarantees read this one. An instance meets a guarantee only with the room that it holds.
+  const ofRollbacks = withPromised(use, rollbacks, own);
+  return { rollbacks, all: withPromised(ofInstances, rollbacks), ofRollbacks, ofInstances };
+}
+
+/** Names the updates whose rollback quota counts in one of these limits. */
+function rollbackRemark(rollbacks: QuotaLedger, limits: readonly QuotaScope[]): string {
+  const keys = limits.map(scopeKey);
+  const counted = rollbacks.filter(
+    ({ limit, promised }) => keys.includes(limit.key) && !isEmpty(promised),
+  );
+  const jobs = new Set(counted.map(({ jobKey }) => jobKey.slice(jobKey.indexOf('/') + 1)));
+  if (jobs.size === 0) return '';
+  return `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
 }
 
 /** Returns the quota request for one more task on an agent. The task uses reserved room first. */
@@ -136,8 +147,6 @@ export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup)
 
 interface QuotaCheck {
   readonly name: string;
-  /** True if the allocator applies the check itself. */
-  readonly isInAllocator: boolean;
   readonly veto: (use: QuotaUse, request: QuotaRequest) => QuotaVeto | undefined;
 }
 
@@ -148,20 +157,23 @@ interface QuotaCheck {
 const QUOTA_CHECKS: readonly QuotaCheck[] = [
   {
     name: 'RollbackHeadroom',
-    isInAllocator: false,
     veto: (use, request) =>
       isKeptForRollback(use, request) ? limitVeto('KeptForRollback', use, request) : undefined,
   },
   {
     name: 'RoleLimit',
-    isInAllocator: true,
     veto: (use, request) => limitVeto('RoleLimit', use, request),
   },
   {
     name: 'TierLimit',
-    isInAllocator: false,
-    veto: ({ roles, tierUse }, request) => {
-      const excesses = tierExcesses(roles, tierUse ?? new Map(), request, request.replaces?.inTier);
+    veto: (use, request) => {
+      const { all, rollbacks } = promisesFor(use, request);
+      const excesses = tierExcesses(
+        use.roles,
+        all.tierUse ?? new Map(),
+        request,
+        request.replaces?.inTier,
+      );
       const [excess] = excesses;
       if (excess === undefined) return undefined;
       const isEasedBy = (task: ChargedTask): boolean =>
@@ -172,19 +184,20 @@ const QUOTA_CHECKS: readonly QuotaCheck[] = [
         code: 'TierLimit',
         resource: excess.resource,
         limitOf: excess.role,
-        summary: excesses.map((each) => tierExcessSentence(each)).join('; '),
+        summary:
+          excesses.map((each) => tierExcessSentence(each)).join('; ') +
+          rollbackRemark(rollbacks, excesses),
         isEasedBy,
       };
     },
   },
   {
     name: 'Guarantees',
-    isInAllocator: true,
     veto: (use, request) => {
       // Guarantees never block a successor that needs no more resources than the old task.
       if (needsNoMore(request)) return undefined;
       const { free = NO_RESOURCES, tainted, anywhere } = use;
-      const consumption = consumptionFor(use, request);
+      const consumption = promisesFor(use, request).ofRollbacks;
       const pools = possiblePools(use, request);
       const room = { consumption, pools, free, tainted, isPreemptible: mayBorrow(request) };
       const backing = request.agent === undefined ? anywhere : freeBackingOf(request.agent);
@@ -244,7 +257,7 @@ const poolGuaranteesOf = memoize((use: QuotaUse) => {
 function blockingInPools(use: QuotaUse, request: QuotaRequest, backing: Backing = 'untainted') {
   if (linkedResources(use.roles).length === 0) return null;
   const [pool, isPreemptible] = [requestedPool(request), mayBorrow(request)];
-  const guarantees = poolGuaranteesOf(use)(consumptionFor(use, request));
+  const guarantees = poolGuaranteesOf(use)(promisesFor(use, request).ofRollbacks);
   return guarantees.blocking(
     { role: request.role, pool, backing, isPreemptible },
     unreserved(request),
@@ -284,9 +297,6 @@ function isGuaranteed(
       !coversOthers(path),
   );
 }
-
-/** The checks that the allocator does not apply. The scheduler runs them in its turn. */
-export const SCHEDULER_CHECKS = QUOTA_CHECKS.filter((check) => !check.isInAllocator);
 
 export const GUARANTEE_CHECKS = QUOTA_CHECKS.filter(({ name }) => name === 'Guarantees');
 export const LIMIT_CHECKS = QUOTA_CHECKS.filter(({ name }) => name !== 'Guarantees');
@@ -339,10 +349,11 @@ export function poolVeto(
  * that case.
  */
 export function isKeptForRollback(use: QuotaUse, request: QuotaRequest): boolean {
+  const { rollbacks, all, ofInstances } = promisesFor(use, request);
   return (
-    use.kept.length > 0 &&
-    exceededLimits(consumptionFor(use, request), request).length > 0 &&
-    exceededLimits(use, request).length === 0
+    rollbacks.length > 0 &&
+    exceededLimits(all, request).length > 0 &&
+    exceededLimits(ofInstances, request).length === 0
   );
 }
 
@@ -351,24 +362,16 @@ function limitVeto(
   use: QuotaUse,
   request: QuotaRequest,
 ): QuotaVeto | undefined {
-  const consumption = consumptionFor(use, request);
-  const excesses = exceededLimits(consumption, request);
+  const { all, rollbacks } = promisesFor(use, request);
+  const excesses = exceededLimits(all, request);
   const [excess] = excesses;
   if (excess === undefined) return undefined;
-  const counted = rollbackQuotasAgainst(use, request).filter(
-    (room) => !isEmpty(room.resources) && excesses.some((each) => isWithin(room.role, each.role)),
-  );
-  const jobs = new Set(counted.map((room) => room.job));
-  const kept =
-    jobs.size === 0
-      ? ''
-      : `; capacity kept for rolling back these updates also counts as consumed: ${[...jobs].slice(0, 4).join(', ')}`;
   const sentences = Array.from(
     Map.groupBy(excesses, (each) => each.role),
     ([path, ofRole]) =>
       `role ${path} is at its limit${inPool(use.pool)}: ${ofRole.map(excessText).join('; ')}; raise the Quota or stop other work of the role${use.pool === undefined ? '' : ' in that pool'}`,
   );
-  const summary = sentences.join('; ') + kept;
+  const summary = sentences.join('; ') + rollbackRemark(rollbacks, excesses);
   const isEasedBy = (task: ChargedTask): boolean =>
     isWithin(task.role, excess.role) && usesUnreserved(task, excess.resource);
   return {

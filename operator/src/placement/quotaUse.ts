@@ -2,14 +2,7 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../common/model/memo.ts';
 import { DEFAULT_POOL, poolOf } from '../../../common/model/pools.ts';
-import {
-  add,
-  isEmpty,
-  NO_RESOURCES,
-  type Resources,
-  shortfall,
-  subtract,
-} from '../../../common/model/resources.ts';
+import { add, NO_RESOURCES, type Resources, subtract } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { reclaimableOn } from '../allocator/backing.ts';
 import { patched } from '../allocator/patchedMap.ts';
@@ -22,17 +15,16 @@ import type {
   PoolConsumption,
   RoleConsumption,
 } from '../allocator/types.ts';
-import type { RollbackQuota } from '../capacity/rollbackQuota.ts';
+import { afterStart, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import { agentsById, clusterFigures } from './clusterFigures.ts';
 import { type FreeRoom, freeAfter, freeRoomIn, freeRoomOf } from './freeRoom.ts';
 
 /** The inputs of the quota checks. Only the guarantee check needs the free resources. */
 export interface QuotaUse extends RoleConsumption, Partial<FreeRoom> {
-  /**
-   * The rollback quotas of running updates. A job's rollback quota counts as consumed when another
-   * job asks for room.
-   */
-  readonly kept: readonly RollbackQuota[];
+  /** The quota that is promised. `consumed` has only the part of it that holds keep now. */
+  readonly kept: QuotaLedger;
+  /** The key of a workload whose tasks may use its held room, so that it must not count twice. */
+  readonly holder?: string | undefined;
   /** Only the pools that a Quota names are kept current. Read them with `useIn`. */
   readonly pools?: ReadonlyMap<string, PoolConsumption & Partial<FreeRoom>> | undefined;
   /** Gives the pool of a task's agent. */
@@ -49,6 +41,7 @@ interface Location {
 /** The properties of a task that the quota checks read. */
 export interface ChargedTask extends TierTask, Location {
   readonly jobUid: string | undefined;
+  readonly jobKey?: string | undefined;
   readonly protectedBy?: string | undefined;
   /** The part of `resources` that is charged to reservations. */
   readonly reserved?: Resources;
@@ -75,7 +68,7 @@ export const mayBorrow = ({
   tier === 'preemptible' && protectedBy === undefined;
 
 /** Returns the quota usage in a snapshot. Offers do not count, because they can be rescinded. */
-export function quotaUseOf(snapshot: AllocatorSnapshot, kept: readonly RollbackQuota[]): QuotaUse {
+export function quotaUseOf(snapshot: AllocatorSnapshot, kept: QuotaLedger): QuotaUse {
   const { roles } = snapshot;
   return {
     ...clusterFigures(snapshot).consumption,
@@ -106,17 +99,15 @@ const usesByPool = memoize((_use: QuotaUse) => new Map<string, QuotaUse>());
 /** Returns a pool as if it were a cluster of its own, or undefined if no Quota names the pool. */
 export function useIn(use: QuotaUse, pool: string | undefined): QuotaUse | undefined {
   if (pool === undefined || !poolsWithQuota(use.roles).has(pool)) return undefined;
-  const { backings, anywhere } = use;
+  const { backings, anywhere, holder } = use;
   return entryOf(usesByPool(use), pool, () => ({
     ...(use.pools?.get(pool) ?? consumptionIn(use, pool)),
     ...(backings && { backings }),
     ...(anywhere && { anywhere }),
     roles: rolesIn(use.roles, pool),
     pool,
-    kept: use.kept.flatMap(({ inPools, ...room }) => {
-      const { resources = NO_RESOURCES } = inPools?.find(({ name }) => name === pool) ?? {};
-      return isEmpty(resources) ? [] : { ...room, resources };
-    }),
+    holder,
+    kept: use.kept.filter(({ limit }) => limit.pool === pool),
   }));
 }
 
@@ -147,18 +138,8 @@ export function withTask(
   by: 1 | -1,
   pools: readonly (string | undefined)[] = [poolAt(use, task)],
 ): QuotaUse {
-  const lessTask = <Part extends Pick<ChargedTask, 'resources'>>(part: Part): Part => ({
-    ...part,
-    resources: shortfall(part.resources, task.resources),
-  });
-  // A new task uses up the rollback quota of its own job first.
-  const kept = use.kept.map((room) => {
-    if (by === -1 || room.jobUid !== task.jobUid) return room;
-    const inPools = room.inPools?.map((part) =>
-      pools.includes(part.name) ? lessTask(part) : part,
-    );
-    return { ...lessTask(room), ...(inPools && { inPools }) };
-  });
+  const isSame = by === -1 || use.kept.length === 0;
+  const kept = isSame ? use.kept : afterStart(use.kept, { ...task, pool: pools[0] });
   return changeSums(use, pools, (scope) => ({
     ...scope,
     kept,
@@ -176,19 +157,6 @@ export const withoutVictim = (use: QuotaUse, victim: ChargedTask): QuotaUse =>
   changeSums(use, [poolAt(use, victim)], (scope) => ({
     ...scope,
     ...consumptionAfter(scope, victim, -1),
-  }));
-
-/** Subtracts the unreserved `amounts` of a hold from its role's consumption. */
-export const withoutHold = (
-  use: QuotaUse,
-  hold: Pick<ChargedTask, 'role' | 'agent'>,
-  amounts: Resources,
-): QuotaUse =>
-  changeSums(use, [poolAt(use, hold)], (scope) => ({
-    ...scope,
-    consumed: patched(scope.consumed, pathAndAncestors(hold.role), (sum = {}) =>
-      subtract(sum, amounts),
-    ),
   }));
 
 function consumptionAfter(use: QuotaUse, task: ChargedTask, by: 1 | -1): PoolConsumption {

@@ -10,6 +10,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { gatherSnapshot } from '../../../test/support/gatherSnapshot.ts';
 import { nodeOf, OperatorWorld, RUNNING, taskPod } from '../../../test/support/operatorWorld.ts';
 import { USABLE_HOLD } from '../../../test/support/usableHold.ts';
+import { quotaLedgerAt } from './clusterFigures.ts';
 import { decidePendingReport, type PreemptionNotes } from './decidePendingReport.ts';
 import { gatherSimulation } from './gather/gatherSimulation.ts';
 import { CachedCluster } from './gather/seenCluster.ts';
@@ -50,7 +51,7 @@ function reportOn(cluster: Cluster) {
   const hold = { agent: agentId('a'), role, instance: 7, resources: held };
   const [agent = '', owner = '', cpus = 0] = reserved ?? [];
   const reservation = { role: rolePath(owner || 'none'), resources: { cpus }, reservationId: 'r' };
-  const { snapshot } = gatherSnapshot({
+  const gathered = gatherSnapshot({
     world,
     nowMs,
     assumed: [],
@@ -73,7 +74,15 @@ function reportOn(cluster: Cluster) {
     constraints: [],
   };
   const seen = new CachedCluster(world, () => []);
-  const sources = { world, snapshot, role, nowMs, kept: [], tasks: [], cluster: seen };
+  const sources = {
+    ...gathered,
+    world,
+    role,
+    nowMs,
+    kept: quotaLedgerAt(gathered),
+    tasks: [],
+    cluster: seen,
+  };
   return decidePendingReport(gatherSimulation(sources), group, cluster.notes);
 }
 

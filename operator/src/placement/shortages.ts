@@ -1,4 +1,4 @@
-import type { TaskGroup, Tier } from '../../../common/model/job.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import {
   add,
@@ -32,15 +32,6 @@ export interface Occupancy {
   reservedOn(agent: AllocatorAgent): readonly (readonly [role: string, free: Resources])[];
   /** Returns the unused resources that are held for this job (`own`) and for all jobs (`all`). */
   heldOn(agent: AllocatorAgent, jobKey: string): { own: Resources; all: Resources };
-  /**
-   * Sums the holds in the role `path` and its sub-roles, except the holds of the job `jobKey`. If
-   * a tier or a pool is given, the sum covers only what is charged to it.
-   */
-  heldWithin(
-    path: string,
-    jobKey: string,
-    only: { readonly tier?: Tier | undefined; readonly pool?: string | undefined },
-  ): Resources;
   /** Returns the Pods that are still terminating although their grace period is over. */
   stuckOn(agent: AllocatorAgent): readonly Occupant[];
   /** Returns the total requests of the agent's unmanaged Pods. The sum is cached. */

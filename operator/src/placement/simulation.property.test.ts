@@ -12,6 +12,7 @@ import {
 } from '../../../test/support/placement/anyCluster.ts';
 import { handCluster, seenOf } from '../../../test/support/placement/handCluster.ts';
 import { placeOn } from '../../../test/support/placement/placeOn.ts';
+import { limitUseOf } from '../../../test/support/placement/quota.ts';
 import { decidePendingReport } from './decidePendingReport.ts';
 import { decideStarts } from './decideStarts.ts';
 import type { AgentHost } from './fitChecks.ts';
@@ -99,7 +100,10 @@ function inputOf(given: Case, placed: readonly AgentId[] = []) {
       left: (agent: AgentId) => (given.free[AGENTS.indexOf(agent)]?.pods ?? 0) - countOn(agent),
     },
     cluster: handCluster(given.nodes, pods, NAMESPACES),
-    tiers: { roles, use },
+    limits: limitUseOf(
+      roles,
+      placed.map(() => group),
+    ),
     quota: { roles, consumed: new Map(), tierUse: use, kept: [] },
   };
 }

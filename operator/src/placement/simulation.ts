@@ -1,13 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { lazy } from '../../../common/model/memo.ts';
-import {
-  add,
-  min,
-  NO_RESOURCES,
-  type Resources,
-  subtract,
-} from '../../../common/model/resources.ts';
+import { add, min, NO_RESOURCES, subtract } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import type { KnownPools } from './describeMissingPools.ts';
@@ -16,7 +10,6 @@ import { groupPlacement } from './groupPlacement.ts';
 import { PlacementRules } from './podRules/placementRules.ts';
 import type { SeenCluster, SeenPod } from './podRules/seen.ts';
 import { type ChargedTask, type QuotaUse, quotaVeto, withTask } from './quotaChecks.ts';
-import { useIn, withoutHold } from './quotaUse.ts';
 import type { Refusal } from './refusals.ts';
 import type { ScarceDevices } from './scarceDevices.ts';
 import { seenPodOf } from './seenPod.ts';
@@ -49,15 +42,6 @@ export interface SimulationInput<H extends Host> {
 export interface ExistingTask extends ChargedTask {
   readonly agent: AgentId;
   readonly pod?: Pod;
-}
-
-/** Resources for which the role `to` will pay. `from` is the role that pays for them now, if any. */
-export interface QuotaTransfer {
-  readonly from?: string;
-  readonly to: string;
-  readonly resources: Resources;
-  /** If set, the transfer counts only in this pool. Otherwise it counts only in the whole cluster. */
-  readonly pool?: string;
 }
 
 export interface RoomOnAgent extends Pick<Host, 'resources' | 'revocable'> {
@@ -230,20 +214,9 @@ export class Simulation<H extends Host = AgentHost> {
     return true;
   }
 
-  /** Removes the charge of a hold whose task was placed, so that the role does not pay twice. */
-  refundHold(hold: Pick<ExistingTask, 'role' | 'agent'>, unreserved: Resources): void {
-    this.#quota &&= withoutHold(this.#quota, hold, unreserved);
-  }
-
-  /** Charges a role for quota that it will need soon. `undo` cannot revert the charge. */
-  transferQuota({ from, to, resources, pool }: QuotaTransfer): void {
-    const before = this.#quota;
-    if (before === undefined || (pool !== undefined && useIn(before, pool) === undefined)) return;
-    // The tier `revocable` is a placeholder: only the limits of roles are affected.
-    const task = { resources, pool, tier: 'revocable', revocable: {}, jobUid: undefined } as const;
-    const charged = withTask(before, { ...task, role: to }, 1);
-    const after = from === undefined ? charged : withTask(charged, { ...task, role: from }, -1);
-    this.#quota = pool === undefined ? after : { ...before, pools: after.pools };
+  /** Charges a removed task again, but only in its pool. */
+  keepInPool(task: ChargedTask): void {
+    this.#quota &&= { ...this.#quota, pools: withTask(this.#quota, task, 1).pools };
   }
 
   /**

@@ -26,7 +26,10 @@ beforeEach(() => {
     world: all.world,
     kube: all.kube,
     clock,
-    snapshot: () => ({ agents: [], roles: [], frameworks: [], allocations: [], filters: [] }),
+    snapshot: () => ({
+      ledger: ledgerOf([], []),
+      snapshot: { agents: [], roles: [], frameworks: [], allocations: [], filters: [] },
+    }),
     inMaintenance: () => new Set(['maintained']),
     suspects: () => new Set(['suspect']),
     agents: () => {

@@ -15,12 +15,14 @@ import {
 } from '../../../common/schema/quantity.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
-import type { AgentFacts, AllocatorSnapshot } from '../allocator/types.ts';
+import type { AgentFacts } from '../allocator/types.ts';
 import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
+import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
+import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { quotaUseOf } from '../placement/quotaUse.ts';
 import { type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
@@ -48,7 +50,7 @@ export interface ReservationOptions {
   /** Returns the current use of each agent. No reservation is bound to held room. */
   readonly agents: () => AgentUses;
   /** Read only if a pool has a quota. */
-  readonly snapshot: () => AllocatorSnapshot;
+  readonly snapshot: () => GatheredSnapshot;
   /** Returns the agents on which maintenance windows block new tasks. */
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. */
@@ -128,6 +130,7 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
 
 function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<string, Binding> {
   const { specs } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
+  const gathered = poolsWithQuota(specs).size === 0 ? undefined : options.snapshot();
   return bindReservations({
     reservations: options.world.reservations
       .list()
@@ -138,7 +141,7 @@ function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<
       ),
     agents: bindAgents(options, uses),
     nowMs: options.clock.nowMs(),
-    quota: poolsWithQuota(specs).size === 0 ? undefined : quotaUseOf(options.snapshot(), []),
+    quota: gathered && quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered)),
   });
 }
 

@@ -156,6 +156,7 @@ function startLeader(sliceMs?: number) {
   const holds = new Holds({ ...shared, allocation }, [bookings]);
   const launcher = createLauncher({
     ...shared,
+    whyOverLimit: () => undefined,
     observe: () => undefined,
     cached: ({ metadata: { name, namespace = '' } }) => world.pods.get({ name, namespace }),
     retentionMs: 60_000,

@@ -15,6 +15,9 @@ export class AssumedPods {
     job: (pod) => [jobUidOf(pod)],
   });
 
+  /** They are called with the agent of each Pod that is added or deleted. */
+  readonly followers = new Set<(agent: string) => void>();
+
   /** Adds a Pod, replacing any Pod with the same name. */
   add(pod: Pod): void {
     this.delete(pod);
@@ -23,7 +26,10 @@ export class AssumedPods {
 
   /** Deletes the Pod of this name. */
   delete(pod: Pod): void {
-    this.#pods.delete(cacheKey(pod.metadata));
+    const key = cacheKey(pod.metadata);
+    for (const changed of [pod, this.#pods.get(key) ?? pod])
+      for (const follower of this.followers) follower(agentOfPod(changed) ?? '');
+    this.#pods.delete(key);
   }
 
   /** Lists all assumed Pods, or only the given agent's. */

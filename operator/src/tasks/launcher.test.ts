@@ -55,6 +55,7 @@ beforeEach(() => {
     epoch: () => 7,
     signal: stopping.signal,
     observe: (pod) => observed.push(pod),
+    whyOverLimit: () => undefined,
     cached: () => cached,
     retentionMs: 120_000,
   });

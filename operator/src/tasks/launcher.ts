@@ -1,5 +1,4 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import { NO_AGENT } from '../../../common/model/guest.ts';
 import type { TaskId } from '../../../common/model/ids.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import { add, isEmpty, type Resources } from '../../../common/model/resources.ts';
@@ -12,8 +11,8 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import { toOperatorError } from '../../../common/system/errors.ts';
 import { FairSemaphore } from '../../../common/system/fairSemaphore.ts';
+import type { Inherited } from '../allocator/types.ts';
 import { type AdmissionEffect, AdmissionEffects } from './admissionEffects.ts';
-import { agentOfPod } from './agentOfPod.ts';
 import { AssumedPods, jobUidOf } from './assumedPods.ts';
 import { dryRunPod } from './dryRunPod.ts';
 import { isNodeRefused } from './isNodeRefused.ts';
@@ -36,6 +35,8 @@ export interface Launch {
    * returns the Pod to create or why the task may not start.
    */
   readonly judge?: ((pod: Pod, effect: AdmissionEffect) => Result<Pod, LaunchFailure>) | undefined;
+  /** Set if the task is a successor that takes over the quota of its old task. */
+  readonly inherits?: Inherited | undefined;
   readonly impersonate?: string | undefined;
   /** See `LaunchRequest.instead`. */
   readonly instead?: ((placed: Pod) => Promise<LaunchFailure | undefined>) | undefined;
@@ -48,12 +49,15 @@ export type LaunchResult =
   | { readonly kind: 'stopped' };
 
 export interface Launcher {
+  /** Every task starts here. A launch that would pass a limit fails, whatever was checked before. */
   launch(launch: Launch, done: (result: LaunchResult) => void): void;
   /**
    * Returns the Pods that are being created or whose creation has no known result yet. If `agent`
    * is given, returns only that agent's Pods. The ledger counts these Pods.
    */
   assumed(agent?: string): readonly Pod[];
+  /** Calls `follower` whenever the assumed Pods of an agent change. It must only note the agent. */
+  follow(follower: (agent: string) => void): void;
   /** Number of queued creations. Callers should defer other writes while it is not zero. */
   waiting(): number;
 }
@@ -65,8 +69,6 @@ export interface LaunchQueue extends Launcher {
    * effect. If `jobUid` is given, returns only that job's Pods.
    */
   coming(jobUid?: string): readonly Pod[];
-  /** Counts the launches that were charged to a role without an offer. */
-  withoutAgent(): number;
 }
 
 export interface LauncherOptions {
@@ -75,6 +77,8 @@ export interface LauncherOptions {
   readonly log: Logger;
   readonly epoch: () => number;
   readonly signal: AbortSignal;
+  /** Says which limit the Pod would pass beside the live and assumed Pods and the Reservations. */
+  readonly whyOverLimit: (pod: Pod, inherits: Inherited | undefined) => string | undefined;
   /**
    * Caches a Pod that turned out to exist already. The cached Pod then counts instead of the
    * assumed Pod.
@@ -120,14 +124,19 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
   const assumed = new AssumedPods();
   const unanswered = new UnansweredCreates(options);
   const places = new FairSemaphore(CONCURRENT_CREATIONS);
-  let withoutAgent = 0;
   const queue = { assumed, places, effects: new AdmissionEffects(options.clock) };
   return {
     launch(launch, done) {
       const pod = stamped(launch.pod, options.epoch());
       const key = `${pod.metadata.namespace ?? ''}/${pod.metadata.name}`;
-      assumed.add(withAdded(pod, launch.added));
-      if (agentOfPod(pod) === NO_AGENT) withoutAgent += 1;
+      const counted = withAdded(pod, launch.added);
+      // The next check must count this launch, so nothing is awaited before it is assumed.
+      const message = options.whyOverLimit(counted, launch.inherits);
+      if (message !== undefined) {
+        const failure = { reason: 'QuotaExceeded', message } as const;
+        return queueMicrotask(() => done({ kind: 'failed', failure }));
+      }
+      assumed.add(counted);
       const finish = (result: LaunchResult): void => {
         if (result.kind !== 'stopped') assumed.delete(pod);
         done(result);
@@ -148,7 +157,7 @@ export function createLauncher(options: LauncherOptions): LaunchQueue {
             ...unanswered.pods().filter((pod) => jobUidOf(pod) === jobUid),
           ],
     waiting: () => places.waiting,
-    withoutAgent: () => withoutAgent,
+    follow: (follower) => void assumed.followers.add(follower),
   };
 }
 

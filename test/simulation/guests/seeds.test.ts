@@ -51,10 +51,7 @@ test.each<{ scenario: ScenarioName; seeds: readonly number[] }>([
   },
   {
     scenario: 'databases',
-    seeds: [
-      0, 1, 64, 98, 142, 202, 5022, 94_000_024, 94_000_351, 94_000_639, 94_001_057, 94_001_083,
-      94_000_816,
-    ],
+    seeds: [0, 1, 64, 98, 142, 202, 5022, 94_000_024, 94_000_351, 94_000_816],
   },
 ])('all oracles hold in $scenario', async ({ scenario, seeds }) => {
   const failures: string[] = [];

@@ -3,11 +3,11 @@ import type { PendingTask } from '../../../common/model/job.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import { IncrementalAllocator } from '../../../operator/src/allocator/incrementalAllocator.ts';
 import type { AgentFacts } from '../../../operator/src/allocator/types.ts';
-import type { HeldQuotaInput } from '../../../operator/src/placement/heldQuota.ts';
 import type { Placement } from '../../../operator/src/placement/matcher.ts';
 import { withPlacement } from '../../../operator/src/placement/withPlacement.ts';
 import { Lines } from '../../../operator/src/scheduler/queue/lines.ts';
 import { type PlaceInput, placeTasks } from '../../../operator/src/scheduler/queue/placeTasks.ts';
+import { limitUseOf } from './quota.ts';
 
 export interface FreeAgent {
   readonly id: AgentId;
@@ -15,9 +15,7 @@ export interface FreeAgent {
   readonly revocable: Resources;
 }
 
-export interface Situation
-  extends Partial<Omit<PlaceInput, 'quota'>>,
-    Omit<HeldQuotaInput, 'holds'> {
+export interface Situation extends Partial<PlaceInput> {
   readonly agents: readonly FreeAgent[];
   readonly pending: readonly PendingTask[];
 }
@@ -82,8 +80,10 @@ export function placeOn(
         allocations: withPlacement(allocations, placement),
       });
     },
+    limits: limitUseOf([], []),
+    ledger: () => [],
+    mayUseReservations: () => false,
     ...situation,
-    quota: () => situation,
   });
   return [...placed.values()];
 }

@@ -3,6 +3,7 @@ import { isEmpty, type Resources, shortfall, sumOf } from '../../../common/model
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
+import { hasClusterQuota } from '../../../operator/src/allocator/quotaCheck.ts';
 import { heldPodsOf } from '../../../operator/src/capacity/heldPods.ts';
 import { holdKey } from '../../../operator/src/capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../../operator/src/capacity/poolBook.ts';
@@ -47,8 +48,7 @@ function wrongRollbackQuotas(world: World): string | undefined {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const hasQuota = (role: string, pool: string | undefined): boolean =>
     (pool === undefined ? specs : rolesIn(specs, pool)).some(
-      ({ path, limits, guarantees }) =>
-        isWithin(role, path) && (Object.keys(limits).length > 0 || !isEmpty(guarantees)),
+      (spec) => isWithin(role, spec.path) && hasClusterQuota(spec),
     );
   const recounted = world.serviceJobs.list().flatMap(({ metadata, spec, status }) => {
     const { held, state, finishedAt } = status?.update ?? {};
@@ -70,7 +70,14 @@ function wrongRollbackQuotas(world: World): string | undefined {
     const inPools = heldInPoolsOf(status?.update)
       .map((part) => ({ name: part.name, resources: keptOf(part.resources, part.name) }))
       .filter((part) => !isEmpty(part.resources));
-    const quota = { jobUid, job: `${namespace}/${name}`, role, tier, priority, resources };
+    const quota = {
+      jobUid,
+      jobKey: `ServiceJob/${namespace}/${name}`,
+      role,
+      tier,
+      priority,
+      resources,
+    };
     if (inPools.length > 0) return [{ ...quota, inPools }];
     return isEmpty(resources) ? [] : [quota];
   });

@@ -31,6 +31,9 @@ export function allowanceOf(
   const inCluster = boundsIn(ledger, role, borrows);
   const inPool = pool && boundsIn(pool, role, borrows);
   tiers.narrow(role, clients.tiers[client] as number, inCluster.hard);
+  const unlimited = () => new Float64Array(stride).fill(Number.POSITIVE_INFINITY);
+  const [revocable, inTier] = [unlimited(), unlimited()];
+  ledger.promises.narrow(client, pool, { unreserved: inCluster.hard, revocable });
   const amounts: number[] = [];
   for (const row of ROWS) {
     const most = ledger.poolBounds.of(role, { borrows, pool, row });
@@ -43,8 +46,6 @@ export function allowanceOf(
       amounts.push(inPool ? Math.min(amount, inPool.allowed(rowInPool(row), k)) : amount);
     }
   }
-  const unlimited = () => new Float64Array(stride).fill(Number.POSITIVE_INFINITY);
-  const [revocable, inTier] = [unlimited(), unlimited()];
   tiers.narrowLent(role, revocable);
   if (tier !== undefined) tiers.narrowToTier(role, tier, inTier);
   return [...amounts, ...revocable, ...inTier];

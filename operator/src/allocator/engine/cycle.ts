@@ -252,6 +252,7 @@ export class Cycle {
     caps.toLimits(this.#ledger, client);
     caps.toLimits(this.#pool, client);
     caps.toTiers(client);
+    caps.toPromises(client, this.#pool);
     caps.toHeadroom(this.#ledger, client, this.#agent);
     caps.toHeadroom(this.#pool, client, this.#agent);
     caps.toPoolBounds(client, this.#agent);
@@ -267,6 +268,7 @@ export class Cycle {
     const minimum = this.#ledger.clients.minimum[client] as number;
     if (!this.accepts(minimum) || !this.caps.toClaim(client, this.#agent)) return false;
     this.caps.toTiers(client);
+    this.caps.toPromises(client, this.#pool);
     return this.accepts(minimum) && !this.isRefused(client, this.#agent);
   }
 

@@ -8,6 +8,7 @@ import { MinimumTable } from './minimumTable.ts';
 import type { EngineOptions } from './options.ts';
 import { PoolBounds } from './poolBounds.ts';
 import { type PoolSums, PoolTable } from './poolTable.ts';
+import { PromiseTable } from './promiseTable.ts';
 import { QuotaColumns } from './quotaColumns.ts';
 import { NONE, ROOT, RoleTree } from './roleTree.ts';
 import { ClusterTotals } from './shareTable.ts';
@@ -38,6 +39,7 @@ export class Ledger {
   readonly headroom: Headroom;
   readonly pools: PoolTable;
   readonly poolBounds: PoolBounds = new PoolBounds(this);
+  readonly promises: PromiseTable = new PromiseTable(this);
   /** Number of allocation runs so far. */
   run = 0;
   /**

@@ -1,7 +1,7 @@
 import type { VectorColumn } from './columns.ts';
 import type { Draft } from './draft.ts';
 import type { Ledger } from './ledger.ts';
-import type { Scope } from './poolTable.ts';
+import type { PoolSums, Scope } from './poolTable.ts';
 
 /** Cuts a draft down to what the quotas of the cluster and of the agent's pool allow. */
 export class QuotaCaps {
@@ -99,6 +99,17 @@ export class QuotaCaps {
     room.fill(Number.POSITIVE_INFINITY, 0, space.stride);
     tiers.narrowLent(role, room);
     this.#draft.capRevocable(room);
+  }
+
+  /** Caps the draft at what the limits leave beside the quota that is promised. */
+  toPromises(client: number, pool: PoolSums | undefined): void {
+    const { promises } = this.#ledger;
+    if (promises.isEmpty) return;
+    const unreserved = this.#room.data.fill(Number.POSITIVE_INFINITY);
+    const revocable = this.#held.data.fill(Number.POSITIVE_INFINITY);
+    promises.narrow(client, pool, { unreserved, revocable });
+    this.#draft.cap(unreserved);
+    this.#draft.capRevocable(revocable);
   }
 
   /** Caps the draft at the amount allowed by limits and by other roles' guarantees below them. */

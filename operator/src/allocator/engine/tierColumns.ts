@@ -141,35 +141,39 @@ export class TierColumns {
    */
   narrow(role: number, mask: number, into: Float64Array): void {
     const { stride } = this.#space;
-    const allocated = this.#tree.shares.allocated.data;
     for (let row = role; row !== ROOT; row = this.#above(row)) {
       if (!this.limited.has(row)) continue;
-      for (let k = 0; k < stride; k++) {
-        const at = row * stride + k;
-        let open = 0;
-        let used = 0;
-        for (let tier = 0; tier < TIERS.length; tier++) {
-          used += this.used[tier]?.data[at] as number;
-          if ((mask & (1 << tier)) !== 0) open += this.left(row, tier, k);
-        }
-        // Offers and holds count, since they will become tasks of some tier.
-        open -= (allocated[at] as number) - used;
-        if (open < (into[k] as number)) into[k] = Math.max(0, open);
-      }
+      for (let k = 0; k < stride; k++)
+        into[k] = Math.min(into[k] as number, this.offerable(row, mask, k));
     }
+  }
+
+  /** Like `narrow`, for one resource and without the ancestors. */
+  offerable(role: number, mask: number, k: number): number {
+    const at = role * this.#space.stride + k;
+    let open = 0;
+    let used = 0;
+    for (let tier = 0; tier < TIERS.length; tier++) {
+      used += this.used[tier]?.data[at] as number;
+      if ((mask & (1 << tier)) !== 0) open += this.left(role, tier, k);
+    }
+    // Offers and holds count, since they will become tasks of some tier.
+    return Math.max(0, open - ((this.#tree.shares.allocated.data[at] as number) - used));
   }
 
   /** Caps `into` at the largest revocable offer that a role's tier limits allow. */
   narrowLent(role: number, into: Float64Array): void {
     const { stride } = this.#space;
-    const tier = TIERS.indexOf('revocable');
     for (let row = role; row !== ROOT; row = this.#above(row)) {
       if (!this.limited.has(row)) continue;
-      for (let k = 0; k < stride; k++) {
-        const open = this.left(row, tier, k) - (this.offeredLent.data[row * stride + k] as number);
-        if (open < (into[k] as number)) into[k] = Math.max(0, open);
-      }
+      for (let k = 0; k < stride; k++) into[k] = Math.min(into[k] as number, this.lendable(row, k));
     }
+  }
+
+  /** Like `narrowLent`, for one resource and without the ancestors. */
+  lendable(role: number, k: number): number {
+    const offered = this.offeredLent.data[role * this.#space.stride + k] as number;
+    return Math.max(0, this.left(role, TIERS.indexOf('revocable'), k) - offered);
   }
 
   /** Caps `into` at what the live tasks of one tier leave of its limits. */

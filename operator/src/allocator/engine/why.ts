@@ -86,8 +86,10 @@ function amountFault(core: Core, client: number, agent: number): Fault {
   if (!cycle.accepts(minimum)) return { check: 'BelowMinAllocatable', missing: missing() };
   caps.toLimits(ledger, client);
   caps.toTiers(client);
+  caps.toPromises(client, undefined);
   if (!cycle.accepts(minimum)) return { check: 'LimitReached', missing: missing() };
   caps.toLimits(pool, client);
+  caps.toPromises(client, pool);
   if (pool && !cycle.accepts(minimum))
     return { check: 'LimitReached', pool: pool.spec.name, missing: missing() };
   caps.toHeadroom(pool, client, agent);

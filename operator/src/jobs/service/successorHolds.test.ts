@@ -221,7 +221,7 @@ test('a new leader holds the room of a task that had ended under the former lead
   expect([agentsOf('shop'), agentsOf('filler')]).toEqual([['node-1'], []]);
 });
 
-test('a larger successor does not pass a limit that others used up while it had no hold', async () => {
+test('a larger successor keeps its quota while it has no hold for its extra room', async () => {
   node('node-1', 2);
   all.make(QUOTAS, 'web', { role: 'web', limits: { cpus: '4' } });
   await start('shop');
@@ -235,7 +235,7 @@ test('a larger successor does not pass a limit that others used up while it had 
   await operator.set.preemption.consider();
   await run('shop');
   const cpus = (job: string) => livePods(job).map((pod) => taskViewOf(pod).resources['cpus']);
-  expect([...cpus('shop'), ...cpus('filler')]).toEqual([2_000]);
+  expect([cpus('shop'), cpus('filler')]).toEqual([[4_000], []]);
 });
 
 test('the room is free again if no successor comes within 15 s', async () => {

@@ -6,15 +6,13 @@ import type {
   PriorityClasses,
   TaskGroup,
 } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { hasInstanceClaims } from '../../../../common/schema/instanceClaims.ts';
-import {
-  type RollbackQuota,
-  rollbackQuotasIn,
-  withoutCharged,
-} from '../../capacity/rollbackQuota.ts';
+import type { LedgerEntry, QuotaLedger } from '../../capacity/quotaLedger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
@@ -141,7 +139,7 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     sinceMs: nowMs,
   }));
   const gathered = allocation.snapshot();
-  const kept = withoutCharged(rollbackQuotasIn(world), gathered);
+  const kept = quotaLedgerAt(gathered);
   const simulation = gatherSimulation({
     world,
     snapshot: gathered.snapshot,
@@ -288,14 +286,11 @@ function startIn(simulation: Simulation, pending: readonly PendingTask[]): Start
 }
 
 /** Gives all jobs outside the namespace one common name, and lists them first. */
-function hideOtherNamespaces(
-  kept: readonly RollbackQuota[],
-  namespace: string,
-): readonly RollbackQuota[] {
-  const isOwn = ({ job }: RollbackQuota): boolean => job.startsWith(`${namespace}/`);
+function hideOtherNamespaces(kept: QuotaLedger, namespace: string): QuotaLedger {
+  const isOwn = ({ jobKey }: LedgerEntry): boolean => parseJobKey(jobKey).namespace === namespace;
   const others = kept.filter((room) => !isOwn(room));
   return [
-    ...others.map((room) => ({ ...room, job: 'jobs of other namespaces' })),
+    ...others.map((room) => ({ ...room, jobKey: 'jobs of other namespaces' })),
     ...kept.filter(isOwn),
   ];
 }

@@ -107,11 +107,6 @@ export class AgentCache {
     return this.#holds;
   }
 
-  /** The launched Pods that were not cached at the last `detectChanges`. */
-  get assumed(): ReadonlySet<Pod> {
-    return this.#assumed;
-  }
-
   /**
    * Calls the follower for each agent immediately, and again whenever a record changes. Returns a
    * function that unsubscribes.

@@ -12,10 +12,9 @@ import type {
 } from '../../allocator/types.ts';
 import { isTaken, roomBeside } from '../../capacity/agentRoom.ts';
 import { type AgentChange, totalsAfter } from '../../capacity/clusterTotals.ts';
-import { yieldsToHolds } from '../../capacity/hold.ts';
 import type { Ledger } from '../../capacity/ledger.ts';
+import { NO_PROMISES, type Promises } from '../../capacity/quotaLedger.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
 import type { AgentCache, AgentRecord } from './agentCache.ts';
 
 /**
@@ -24,11 +23,13 @@ import type { AgentCache, AgentRecord } from './agentCache.ts';
  */
 export class SnapshotCache {
   readonly #cache: AgentCache;
+  readonly #promises: () => Promises;
   readonly #changed = new Set<AgentId>();
   #rows = rowsOf([], []);
   #known: { readonly version: number; readonly of: GatheredSnapshot } | undefined;
 
-  constructor(cache: AgentCache) {
+  constructor(cache: AgentCache, promises = () => NO_PROMISES) {
+    this.#promises = promises;
     this.#cache = cache;
     cache.follow((agent) => {
       // Only known agents are noted, which bounds the set. `#patchedRows` detects new ones by count.
@@ -45,17 +46,14 @@ export class SnapshotCache {
     const cache = this.#cache;
     cache.update();
     const known = this.#known?.version === cache.version ? this.#known.of : undefined;
-    if (known?.snapshot.roles === roles && equalJson(known.snapshot.frameworks, frameworks))
-      return known;
+    const promises = this.#promises();
+    const isSame = known?.promises === promises && known.snapshot.roles === roles;
+    if (isSame && equalJson(known.snapshot.frameworks, frameworks)) return known;
     const rows = this.#patchedRows() ?? rowsOf([...cache.records], this.#rows.agents);
     this.#rows = rows;
     this.#changed.clear();
-    const { holds, assumed } = cache;
     const of = {
-      promised: () => [
-        ...[...holds.values()].flat().filter((hold) => !yieldsToHolds(hold)),
-        ...Array.from(assumed.values(), taskViewOf),
-      ],
+      promises,
       ledger: known?.ledger ?? joinLedgers(rows.ledgers),
       snapshot: this.#snapshotOf(rows, cache.totals(roles), frameworks),
     };

@@ -1,5 +1,4 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { poolOf } from '../../../../common/model/pools.ts';
 import {
   min,
   NO_RESOURCES,
@@ -7,7 +6,7 @@ import {
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { isAllocatableTo, isWithin } from '../../../../common/model/rolePaths.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
@@ -18,7 +17,7 @@ import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
-import { agentsWithHolds, clusterFigures } from '../clusterFigures.ts';
+import { clusterFigures } from '../clusterFigures.ts';
 import type { Occupancy, Occupant } from '../shortages.ts';
 
 export interface OccupancySources {
@@ -78,17 +77,6 @@ export function gatherOccupancy({ world, snapshot, role, nowMs }: OccupancySourc
       const all = subtract(subtract(agent.total, used), free);
       const own = sumWhere((allocation) => allocation.heldFor === jobKey);
       return { own: min(own, all), all };
-    },
-    heldWithin(path, jobKey, { tier, pool }) {
-      const charges = agentsWithHolds(snapshot)
-        .filter((agent) => pool === undefined || poolOf(agent).name === pool)
-        .flatMap((agent) => chargeReservations(agent, roomOn(agent).taken))
-        .filter(
-          (charge) => isHold(charge) && charge.heldFor !== jobKey && isWithin(charge.role, path),
-        );
-      if (tier === undefined) return sumOf(charges.map(({ unreserved }) => unreserved));
-      const inTier = charges.filter(({ heldInTier }) => heldInTier === tier);
-      return sumOf(inTier.map(({ resources }) => resources));
     },
     stuckOn(agent) {
       stuck ??= Map.groupBy(

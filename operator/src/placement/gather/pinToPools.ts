@@ -5,8 +5,7 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import { poolForLabels, poolNamed } from '../../../../common/schema/poolTable.ts';
 import { poolsWithQuota, rolesIn } from '../../allocator/poolRoles.ts';
-import { consumptionIn, limitExcesses } from '../../allocator/quotaCheck.ts';
-import type { RoleConsumption, RoleSpec } from '../../allocator/types.ts';
+import type { RoleSpec } from '../../allocator/types.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { isGated } from '../../tasks/agentOfPod.ts';
@@ -29,7 +28,6 @@ interface PinSources {
   readonly allocation: {
     roles(): readonly RoleSpec[];
     cluster(): SeenCluster;
-    lastTotals(): { readonly consumption: RoleConsumption };
   };
 }
 
@@ -79,12 +77,6 @@ function pinToDomain(pod: Pod, { gang }: TaskGroup, labels: PinInput['labels']):
   const value = labels[key];
   return value === undefined ? [] : [{ key, operator: 'In', values: [value] }];
 }
-
-export const fitsPoolLimits = (
-  use: RoleConsumption,
-  { role, resources }: Pick<TaskGroup, 'role' | 'resources'>,
-  pool: string,
-): boolean => limitExcesses(consumptionIn(use, pool), role, resources).length === 0;
 
 /**
  * Pins a Pod whose node its scheduler chooses to the pools that have quota for it. Returns undefined

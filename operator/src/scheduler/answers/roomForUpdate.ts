@@ -11,8 +11,8 @@
  *
  * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
  * room that its old task does not free, the steps run again on a current snapshot. This second run
- * excludes the room that the updates of other jobs plan to use, and the quota that other jobs are
- * about to need (`quotaOwedToOthers`).
+ * excludes the room that the updates of other jobs plan to use. Its ledger has their promised
+ * quota, because a job records its successors in the same synchronous step in which it asks.
  *
  * Example: an agent with 4 CPUs runs `shop` (production, 2 CPUs) and two preemptible tasks with
  * 1 CPU each. A new image for `shop` passes step 1. An update to 3 CPUs fails steps 1 and 2, and
@@ -41,7 +41,6 @@ import { whyNotPreempting } from '../mayPreempt.ts';
 import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { ProposedVictims } from '../passes/proposeVictims.ts';
-import { quotaOwedToOthers } from './owedQuota.ts';
 
 /** The tasks of a workload that an update wants to replace. */
 export interface UpdateRequest extends ReplaceableInput<TaskView> {
@@ -74,11 +73,8 @@ export function roomForUpdate(
   if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
-  const holds = holdsIn(current.snapshot().snapshot);
-  const owed = quotaOwedToOthers(sources.world, { holds, planned: ofOthers }, group.jobKey);
   const besideOthers: Decide = (simulation) => {
     for (const { room } of ofOthers) simulation.setAside(room);
-    for (const transfer of owed) simulation.transferQuota(transfer);
     return decide(simulation);
   };
   return findRoom(current, request, { decide: besideOthers, propose });
@@ -147,7 +143,11 @@ const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
  */
 function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: UpdateRequest) {
   const holds = holdsIn(sources.currentSnapshot().snapshot);
-  const own = holds.filter(({ heldFor, awaited }) => heldFor === group.jobKey && awaited);
+  const own = holds.filter(
+    ({ heldFor, holder }) =>
+      heldFor === group.jobKey &&
+      holder?.replaces.some(({ role, tier }) => role !== group.role || tier !== group.tier),
+  );
   return own.length > leaving.length + owed;
 }
 

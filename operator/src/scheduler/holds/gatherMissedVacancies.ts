@@ -7,6 +7,7 @@ import { hasOtherScheduler } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { quotaUseOf } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
@@ -59,9 +60,9 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
       vacancies: known.get(owner)?.length ?? 0,
     };
   });
-  const free = () => ({
+  const free = (gathered = sources.allocation.snapshot()) => ({
     agents: freeAgents(sources),
-    quota: quotaUseOf(sources.allocation.snapshot().snapshot, []),
+    quota: quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered)),
   });
   return decideMissedVacancies(services, free, awayFromMs).map((task) => {
     const { guest, metadata } = task.pod;

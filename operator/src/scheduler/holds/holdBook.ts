@@ -3,18 +3,13 @@ import type { Replaced, TaskGroup } from '../../../../common/model/job.ts';
 import {
   fits,
   isEmpty,
-  min,
+  NO_RESOURCES,
   type Resources,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import {
-  type AwaitedRoom,
-  type Hold,
-  type HoldState,
-  type HoldTarget,
-  holdKey,
-} from '../../capacity/hold.ts';
+import { type Hold, type HoldState, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The room that a source wants to hold for one instance. */
@@ -117,7 +112,7 @@ function holdOf(
   { state: verdict, deferred = {} }: Decided,
   reservedForOthers: ReservedForOthers,
 ): Hold {
-  const { victims, id: _id, needs: _needs, group: _group, ...target } = request;
+  const { victims, id: _id, needs = request.resources, group: _group, ...target } = request;
   const here = victims.filter(({ agent }) => agent === request.agent);
   const used = subtract(
     sumOf(here.map(({ resources }) => resources)),
@@ -127,33 +122,17 @@ function holdOf(
   const state = stateOf(request, verdict);
   const isGrowing = request.purpose.covers === 'growing' && state !== 'usable';
   const resources = subtract(request.resources, sumOf([used, deferred]));
-  const awaited = awaitedFrom(here, request, subtract(request.resources, resources));
+  // A hold that gives way to other work is promised only the room that it has found.
+  const size = request.purpose.yieldsTo === 'guarantees' ? needs : request.resources;
+  const { revocable = NO_RESOURCES } = request;
   return {
     ...target,
     state,
     resources,
-    ...(awaited.length > 0 && { awaited }),
+    promise: { resources: size, revocable, replaces: victims.map(taskAllocation) },
     ...(request.revocable && { revocable: subtract(request.revocable, sumOf(borrowed)) }),
     podSlots: here.length > 0 || isGrowing ? 0 : 1,
   };
-}
-
-/**
- * Returns how much of the hold's missing room (`lacking`) each victim will free. A victim is
- * omitted if it has the same role and tier as the hold, because its room is already charged to that
- * role and tier.
- */
-function awaitedFrom(
-  victims: readonly TaskView[],
-  request: HoldRequest,
-  lacking: Resources,
-): readonly AwaitedRoom[] {
-  let left = lacking;
-  return victims.flatMap(({ role, tier, resources: used }) => {
-    const resources = min(used, left);
-    left = subtract(left, resources);
-    return role === request.role && tier === request.tier ? [] : { role, tier, resources };
-  });
 }
 
 function stateOf(request: HoldRequest, verdict: HoldState): HoldState {

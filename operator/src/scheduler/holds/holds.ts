@@ -16,21 +16,18 @@
  *   2. A partial hold has no room, or its instance could not start even with enough room.
  *   3. All victims have ended, and the last pass found that the quota admits the instance.
  *   4. A pass found that the instance must wait for quota, or that its room will not become free.
- *      Or the agent has moved to another pool, whose quotas no pass has checked yet.
  *
  * The state that a pass decides for a hold is called a *verdict*. Verdicts exist only in the
  * leader's memory. A hold without a verdict, such as one that a new leader has just restored,
- * starts in the state that `purpose.unchecked` names. A hold also loses its verdict if its source
- * stops requesting it for a while, because other tasks may be offered its quota meanwhile.
+ * starts in the state that `purpose.unchecked` names. A verdict may be outdated, because
+ * every start is checked against the limits (`capacity/limits.ts`).
  */
 
 import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
-import { isInOtherPool } from '../../capacity/poolBook.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
@@ -42,6 +39,7 @@ import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
+import { DecidedStarts } from './promisedStarts.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
@@ -68,6 +66,7 @@ export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
   readonly gathered: GatheredHolds;
+  readonly decided = new DecidedStarts();
   /**
    * Everything that requests holds, in order of precedence. If two sources request the same room,
    * or room for the same instance, the earlier source wins.
@@ -77,12 +76,6 @@ export class Holds {
   /** The `id` of each hold that has ended recently. */
   readonly #ended = new BoundedMap<string, true>(MAX_ENDED);
   #verdicts = new Map<string, Decided>();
-  /** The `verdictKey` of each request that the last call of `list` saw. */
-  #listed: ReadonlySet<string> = new Set();
-  /** The agents that have changed their pool since the last verdicts. */
-  readonly #moved = new Set<string>();
-  #gaps = 0;
-  #charges = 0;
 
   /**
    * `laterSources` request holds for particular kinds of jobs, such as jobs with local volumes.
@@ -100,13 +93,6 @@ export class Holds {
       this.successors,
       ...laterSources,
     ];
-    options.world.nodes.track((before, now) => {
-      if (now === undefined) this.#moved.delete(before?.metadata.name ?? '');
-      else if (before !== undefined && isInOtherPool(before, now)) {
-        this.#moved.add(now.metadata.name);
-        this.#gaps += 1;
-      }
-    });
   }
 
   /**
@@ -116,7 +102,6 @@ export class Holds {
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
     const { world, allocation } = this.#options;
-    this.#moved.clear();
     successors.inherit();
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
@@ -140,27 +125,7 @@ export class Holds {
   list(): readonly Hold[] {
     const book = this.#read();
     this.gathered.addTo(book);
-    const listed = new Set(book.requests.map(verdictKey));
-    for (const key of this.#listed)
-      if (!listed.has(key) && this.#verdicts.delete(key)) this.#gaps += 1;
-    this.#listed = listed;
     return book.holds;
-  }
-
-  /**
-   * Counts how often a hold has lost its verdict: by disappearing, by `noteGrowth`, or by a change of
-   * its pool. The next pass checks the holds again if this count has changed.
-   */
-  get gaps(): number {
-    return this.#gaps;
-  }
-
-  /**
-   * Counts how often a pass has made a hold usable, or a Pod has grown. When the count changes,
-   * outstanding offers must be checked again, because they may include the quota that is now used.
-   */
-  get charges(): number {
-    return this.#charges;
   }
 
   /**
@@ -184,8 +149,6 @@ export class Holds {
    */
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
-    this.#countApprovals(changed);
-    this.#moved.clear();
     this.#verdicts = new Map(
       verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
     );
@@ -198,26 +161,6 @@ export class Holds {
    */
   expect(verdicts: readonly Verdict[]): void {
     for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), { state });
-    this.#countApprovals(verdicts);
-  }
-
-  /**
-   * Call this when Pods of these roles have taken quota without a check. A hold is charged in full
-   * only once its victims have ended, so one that may share a limit with them needs a new verdict.
-   */
-  noteGrowth(roles: readonly RolePath[]): void {
-    this.#charges += 1;
-    const payers = [...new Set(roles.flatMap((role) => pathAndAncestors(role)))];
-    for (const request of this.requests()) {
-      if (request.victims.length === 0 || this.#verdictOn(request).state !== 'usable') continue;
-      if (!payers.some((payer) => isWithin(request.role, payer))) continue;
-      this.#verdicts.set(verdictKey(request), { state: 'waiting' });
-      this.#gaps += 1;
-    }
-  }
-
-  #countApprovals(verdicts: readonly Verdict[]): void {
-    this.#charges += verdicts.filter(({ state }) => state === 'usable').length;
   }
 
   #read(): HoldBook {
@@ -244,12 +187,7 @@ export class Holds {
   }
 
   #verdictOn(target: HoldTarget): Decided {
-    const verdict: Decided = this.#verdicts.get(verdictKey(target)) ?? {
-      state: target.purpose.unchecked,
-    };
-    return verdict.state === 'usable' && this.#moved.has(target.agent)
-      ? { state: 'waiting' }
-      : verdict;
+    return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
   }
 }
 

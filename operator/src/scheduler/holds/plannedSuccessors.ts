@@ -3,9 +3,11 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { subtract } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
+import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import type { RoomOnAgent } from '../../placement/simulation.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
+import { promisedStart } from './promisedStarts.ts';
 
 /** A successor that an update plans to start. Its room is not yet fully held. */
 export interface PlannedSuccessor {
@@ -85,6 +87,14 @@ export class PlannedSuccessors {
 
   forget(job: string): void {
     this.#byJob.delete(job);
+  }
+
+  /** Returns the quota of the successors whose old task still runs. `SuccessorHolds` has the others. */
+  promises(): readonly PromisedStart[] {
+    return [...this.#byJob.values()]
+      .flat()
+      .filter(({ old }) => this.#stateOf(old) === 'running')
+      .map(({ group, old, agent }) => promisedStart(group, { ...old, agent }, [old]));
   }
 
   /** Returns the planned successors of all jobs. */

@@ -7,6 +7,8 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey } from '../../capacity/hold.ts';
+import type { PromisedStart } from '../../capacity/quotaLedger.ts';
+import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
@@ -42,17 +44,18 @@ export interface Replacement {
   isForRollout?: boolean;
   /** True if the successor has been unable to start in the room that is held for it. */
   isUnusable?: boolean;
+  /** True if the successor of a job's task has given up its held room. It keeps its quota. */
+  hasLeftRoom?: boolean;
   /** The ReplicaSet for whose Pods Mezzo evicted the guest. A new leader does not know it. */
   heir?: string | undefined;
   /** True if there was no room to hold when the holds were last computed. */
   isRoomless?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   dueMs?: number | undefined;
-  /**
-   * True if the successor has lacked a whole hold at some time since the old task stopped. Only the
-   * holds of the current leader count.
-   */
-  hasGap: boolean;
+  /** True if the old task's role was over-committed when this leader saw the task stop. */
+  readonly wasOverCommitted: boolean;
+  /** The quota that the successor keeps while it has no whole hold. */
+  promise?: PromisedStart | undefined;
   /** True if other tasks may have taken the quota of the old task since it ended. */
   hasLapsed: boolean;
   /**
@@ -124,7 +127,6 @@ export class Replacements {
       const isGone = world.pods.get(pod.metadata)?.metadata.uid !== pod.metadata.uid;
       const stoppedAtMs = clock.nowMs() - (clock.monotonicMs() - replacement.stoppedMs);
       const endedAtMs = endOf(replacement.old) ?? (isGone ? stoppedAtMs : 0);
-      replacement.hasGap = true;
       replacement.hasLapsed =
         (terminal || isGone) &&
         quotasOver(world, role).some(({ spec }) =>
@@ -228,7 +230,8 @@ export class Replacements {
   #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed'>): void {
     const key = holdKey({ jobKey: facts.jobKey, instance: facts.old.instance });
     const stoppedMs = this.#sources.clock.monotonicMs();
-    this.byInstance.set(key, { ...facts, stoppedMs, hasGap: false, hasLapsed: false });
+    const wasOverCommitted = isOverCommitted(this.#sources.world, facts.old.role);
+    this.byInstance.set(key, { ...facts, stoppedMs, wasOverCommitted, hasLapsed: false });
   }
 }
 
@@ -269,16 +272,9 @@ const hasEnded = (pod: Pod): boolean =>
 const quotasOver = ({ quotas }: Pick<World, 'quotas'>, role: string) =>
   quotas.list().filter(({ spec }) => isWithin(role, spec.role));
 
-/**
- * True if the Quota of the role, or of an ancestor, has the condition `OverCommitted`: usage
- * exceeds a limit, or the guarantees exceed the cluster's capacity.
- */
+/** True if the Quota of the role, or of an ancestor, has the condition `OverCommitted`. */
 export const isOverCommitted = (world: Pick<World, 'quotas'>, role: string): boolean =>
-  quotasOver(world, role).some(({ status }) =>
-    status?.conditions?.some(
-      (condition) => condition.type === 'OverCommitted' && condition.status === 'True',
-    ),
-  );
+  quotasOver(world, role).some(reportsOverCommitted);
 
 const hasFailedWithoutQuota = (world: Sources['world'], pod: Pod): boolean =>
   hasEnded(pod) && isOverCommitted(world, chargedTaskOf(pod)?.role ?? '');

@@ -6,6 +6,7 @@ import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
+import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -21,6 +22,7 @@ import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+import { promisedStart } from './promisedStarts.ts';
 import {
   isOverCommitted,
   MAX_VACANT_MS,
@@ -72,6 +74,21 @@ export function agentTakingSuccessors(
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
 
+/** A successor is promised as much as was checked before Mezzo stopped its old task. */
+function promiseOf(
+  { old, successor, heir, hasFailed, isUnusable }: Replacement,
+  whole: HoldRequest & Pick<PromisedStart, 'tier' | 'priority' | 'revocable'>,
+): PromisedStart | undefined {
+  const isPlanned = old.pod.guest ? heir !== undefined && !isUnusable : !hasFailed;
+  if (!isPlanned || whole.victims.some(({ pod }) => isLostWithNode(pod))) return undefined;
+  const checked = old.pod.guest ? whole : successor;
+  return promisedStart(
+    { ...whole, resources: min(whole.resources, checked.resources) },
+    whole,
+    whole.victims,
+  );
+}
+
 const demandsByInstance = memoize(
   (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
 );
@@ -86,7 +103,10 @@ interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
-  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'followAgents'>;
+  readonly allocation: () => Pick<
+    AllocationState,
+    'lastFigures' | 'agent' | 'followAgents' | 'unspent'
+  >;
 }
 
 /**
@@ -141,7 +161,7 @@ export class SuccessorHolds implements HoldSource {
   }
 
   #review(replacement: Replacement, workload: Workload | undefined, isVictim: boolean) {
-    const { jobKey, old, stoppedMs, hasGap, hasLapsed } = replacement;
+    const { jobKey, old, stoppedMs, hasLapsed } = replacement;
     this.#reviews.drop(replacement);
     const request = this.#advance(replacement, workload, isVictim);
     if (request === 'over') {
@@ -151,9 +171,9 @@ export class SuccessorHolds implements HoldSource {
     const { endedMs } = replacement;
     // A slow stop is decided each time, because no event reports that its Pod has become stuck.
     const untilMs = endedMs === undefined ? stoppedMs + MAX_STOPPING_MS : endedMs + MAX_VACANT_MS;
-    // A gap or lapse that has just begun changes the next decision. The hold of a guest depends on
+    // A lapse that has just begun changes the next decision. The hold of a guest depends on
     // its owner's other Pods too, so it is decided each time.
-    const isSettled = hasGap === replacement.hasGap && hasLapsed === replacement.hasLapsed;
+    const isSettled = hasLapsed === replacement.hasLapsed;
     if (isSettled && old.pod.guest === undefined)
       this.#reviews.keep(replacement, { request, workload, untilMs });
     return request;
@@ -183,19 +203,44 @@ export class SuccessorHolds implements HoldSource {
     const { role, tier } = workload ?? old;
     const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
     const ending = live === undefined ? [] : [live];
-    const quota = replacement.isPresumed ? undefined : replacedBy({ role, tier }, old);
     const keepsQuota = this.#keepsQuota(replacement, pending);
-    const replaces =
-      quota && !keepsQuota ? { agent: old.agent, unreserved: quota.unreserved } : quota;
-    const whole = { ...target, instance, resources, revocable, victims: ending, replaces };
+    const quota = this.#quotaFrom(replacement, { role, tier }, keepsQuota);
+    const whole = { ...target, ...quota, instance, resources, revocable, victims: ending };
     const request = this.#requestOf(whole, replacement, keepsQuota);
     replacement.isRoomless = request === undefined;
-    if (request === undefined || !isWhole(request)) replacement.hasGap = true;
+    const isKept = workload && !isVictim && !(request && isWhole(request));
+    replacement.promise = isKept
+      ? promiseOf(replacement, { ...whole, priority: workload.priority })
+      : undefined;
     if (live === undefined && (request === undefined || holdsNothing(request)))
       replacement.hasLapsed = true;
     // If the guest has ended and there is no room to hold for its successor, end the hold. Other
     // tasks then get any room that becomes free later.
     return request === undefined && isGuest && live === undefined ? 'over' : request;
+  }
+
+  /** Returns what a successor of this rank takes over from its old task. */
+  #quotaFrom(
+    { old, endedMs, isPresumed, hasLapsed, wasOverCommitted }: Replacement,
+    rank: Pick<PromisedStart, 'role' | 'tier'>,
+    mayPassLimit: boolean,
+  ): Pick<HoldRequest, 'replaces' | 'inherits'> {
+    const quota = isPresumed ? undefined : replacedBy(rank, old);
+    if (quota === undefined) return {};
+    const { agent, role, tier, resources, revocable, reserved } = old;
+    const replaces = mayPassLimit ? quota : { agent, unreserved: quota.unreserved };
+    if (hasLapsed || endedMs === undefined) return { replaces };
+    const pool = poolOfAgentOrDefault(this.#options.world.nodes, agent);
+    const charge = { role, tier, pool, resources, revocable, reserved };
+    return { replaces, inherits: { ...charge, mayPassLimit, wasOverCommitted } };
+  }
+
+  /** Returns the quota of the successors that have no whole hold, and have not been launched. */
+  promises(): readonly PromisedStart[] {
+    const promises = [...this.#replacements.byInstance.values()].flatMap(({ promise }) =>
+      promise ? { ...promise, purpose: PURPOSES.successor } : [],
+    );
+    return this.#options.allocation().unspent(promises);
   }
 
   /** Returns a PodSet's holds in the format of its status, or undefined if there are no holds. */
@@ -263,7 +308,8 @@ export class SuccessorHolds implements HoldSource {
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
-    else this.release(hold);
+    else if (replacement === undefined || replacement.old.pod.guest) this.release(hold);
+    else this.#reviews.drop(Object.assign(replacement, { hasLeftRoom: true }));
   }
 
   /** True if the instance replaces a task that no preemption could evict. */
@@ -303,7 +349,7 @@ export class SuccessorHolds implements HoldSource {
     replacement: Replacement,
     keepsQuota: boolean,
   ): HoldRequest | undefined {
-    const { old, successor, hasGap } = replacement;
+    const { old, successor } = replacement;
     const [live] = whole.victims;
     const isLarger = !fits(whole.resources, old.resources);
     // A guest's successor gets only a partial hold if it is larger or changes role or tier, because
@@ -322,14 +368,7 @@ export class SuccessorHolds implements HoldSource {
     const isSlow = live && clock.monotonicMs() - replacement.stoppedMs >= MAX_STOPPING_MS;
     const fitsWhole = isChecked && this.#hasRoom(whole, replacement);
     if (fitsWhole && isSlow && isStuckTerminating(live.pod, clock.nowMs())) return undefined;
-    if (fitsWhole && !isSlow) {
-      const { nodes, quotas } = this.#options.world;
-      const needsQuota =
-        isLarger ||
-        poolOfAgentOrDefault(nodes, whole.agent) !== poolOfAgentOrDefault(nodes, old.agent);
-      const isLate = (!keepsQuota || (needsQuota && hasGap)) && quotas.size > 0;
-      return isLate ? { ...whole, purpose: PURPOSES.lateSuccessor } : whole;
-    }
+    if (fitsWhole && !isSlow) return whole;
     if (whole.tier === 'revocable' || replacement.isPresumed) return undefined;
     const resources = min(whole.resources, old.resources);
     const terms =
@@ -403,7 +442,7 @@ export class SuccessorHolds implements HoldSource {
   #hasRoom(request: HoldRequest, replacement: Replacement): boolean {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
-    if (figures === undefined) return false;
+    if (figures === undefined || replacement.hasLeftRoom) return false;
     if (replacement.room?.agent !== figures.agent || replacement.room.ledger !== figures.ledger) {
       const oldKey = cacheKey(replacement.old.pod.metadata);
       const tasks = figures.ledger.tasks.filter(

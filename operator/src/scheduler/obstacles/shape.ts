@@ -1,8 +1,8 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { memoize } from '../../../../common/model/memo.ts';
-import type { AllocatorSnapshot } from '../../allocator/types.ts';
-import { holdsIn, rollbackQuotasAt } from '../../placement/clusterFigures.ts';
+import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import { holdsIn, quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { avoiding } from '../../placement/podRules/podCounter.ts';
@@ -12,7 +12,7 @@ import type { ClusterSources } from './simulate.ts';
 
 /**
  * Returns the *shape* of a task: a key that is equal for tasks that all checks treat alike. Two
- * workloads share a shape unless a check reads their own Pods, labels, holds or rollback quota.
+ * workloads share a shape unless a check reads their own Pods, labels, holds or promised quota.
  */
 export function shapeOf(sources: ClusterSources, group: TaskGroup): string {
   const { world, coming, nowMs } = sources;
@@ -25,8 +25,7 @@ export function shapeOf(sources: ClusterSources, group: TaskGroup): string {
   const isOwn =
     countsPods ||
     refusedBy.length > 0 ||
-    holdersIn(gathered.snapshot).has(jobKey) ||
-    rollbackQuotasAt(gathered, world).some((kept) => kept.jobUid === jobUid) ||
+    holdersIn(gathered).has(jobKey) ||
     (cluster.hasPodThatAvoids() && cluster.countPods(avoiding(groupPlacement(group))).size > 0);
   return isOwn ? `${jobUid} ${refusedBy.join()} ${needs}` : needs;
 }
@@ -44,5 +43,9 @@ export const needsOf = memoize(({ jobKey, jobUid: _uid, ...rest }: TaskGroup) =>
 });
 
 const holdersIn = memoize(
-  (snapshot: AllocatorSnapshot) => new Set(holdsIn(snapshot).map(({ heldFor }) => heldFor)),
+  (gathered: GatheredSnapshot) =>
+    new Set([
+      ...holdsIn(gathered.snapshot).map(({ heldFor }) => heldFor),
+      ...quotaLedgerAt(gathered).map(({ jobKey }) => jobKey),
+    ]),
 );

@@ -2,9 +2,8 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
-import { withoutCharged } from '../../capacity/rollbackQuota.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { rollbackQuotasAt } from '../../placement/clusterFigures.ts';
+import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import {
   gatherSimulation,
   type SimulationSources,
@@ -34,7 +33,7 @@ export function simulate(
     world,
     snapshot,
     ...only,
-    kept: withoutCharged(rollbackQuotasAt(gathered, world), gathered),
+    kept: quotaLedgerAt(snapshot === gathered.snapshot ? gathered : { ...gathered, snapshot }),
     role,
     tasks: world.pods.byIndex('jobUid', jobUid).map(taskViewOf),
     nowMs,

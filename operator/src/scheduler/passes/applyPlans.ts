@@ -85,13 +85,10 @@ export async function applyPlans(
   if (workload === undefined || agreed.length === 0) return refusal;
   const { holds } = tools;
   const evicting = agreed.filter(({ plan }) => plan.victims.length > 0);
-  // Other tasks may take quota during the calls to the API server. So the holds start as `waiting`,
-  // until the next pass has checked the quota again.
-  const isUnchecked = evicts && forecast.quota !== undefined;
   holds.expect(
     agreed.map((entry) => ({
       target: requestFor(tools, entry),
-      state: isUnchecked || entry.plan.awaitsQuota ? 'waiting' : 'usable',
+      state: entry.plan.awaitsQuota ? 'waiting' : 'usable',
     })),
   );
   if (evicting.length > 0) await record(tools, workload, { planned: evicting }, forecast);

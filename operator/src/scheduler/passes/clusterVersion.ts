@@ -1,6 +1,5 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
-import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
 import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
@@ -24,7 +23,7 @@ export class VersionWatch {
 
   /** Returns a number that increases when an input of the preemption decisions changes. */
   read(refusedEvictions: EvictionRefusals): number {
-    const { world, workloads, index, clock, holds, shares } = this.#sources;
+    const { world, workloads, index, clock, holds, shares, allocation } = this.#sources;
     const snapshot = shares.refresh();
     const requests = holds.requests();
     const inputs = [
@@ -35,7 +34,7 @@ export class VersionWatch {
       world.budgets.list(),
       snapshot.roles,
       workloads.version,
-      JSON.stringify(rollbackQuotasIn(world)),
+      allocation.snapshot().promises,
       leavingTasks(world, clock.nowMs()).length,
       ...requests.flatMap((request) => [
         `${holdKey(request)}@${request.agent}`,
@@ -44,7 +43,6 @@ export class VersionWatch {
         workloads.get(request.jobKey)?.isPendingKnown,
         !isWhole(request) && pendingGroupOf(workloads, request) === undefined,
       ]),
-      holds.gaps,
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),

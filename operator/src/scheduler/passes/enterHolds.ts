@@ -1,8 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import {
-  fits,
   isEmpty,
-  max,
   min,
   NO_RESOURCES,
   type Resources,
@@ -122,11 +120,7 @@ function successorsFirst(
         .map((pod) => holdKey({ jobKey, instance: taskViewOf(pod).instance })),
     ),
   );
-  // The old Pod of a guest has no mark. Once it has ended, only its successor's hold counts its quota.
-  const hasQuota = ({ replaces, victims }: HoldRequest): boolean =>
-    replaces?.inRole !== undefined && victims.length === 0;
-  const rankOf = (request: HoldRequest): number =>
-    stopped.has(holdKey(request)) || hasQuota(request) ? 0 : 1;
+  const rankOf = (request: HoldRequest): number => (stopped.has(holdKey(request)) ? 0 : 1);
   return requests.toSorted((left, right) => rankOf(left) - rankOf(right));
 }
 
@@ -144,9 +138,7 @@ function enterWhole(
   const verdicts = requests.map((request): CheckedHold => {
     const pending = request.group ?? pendingGroupOf(workloads, request);
     const { replaces } = request;
-    const needs = pending
-      ? fillingHold(pending, request)
-      : substituteFor(workloads, request, request.victims);
+    const needs = pending ?? substituteFor(workloads, request, request.victims);
     const group = replaces === undefined ? needs : { ...needs, replaces };
     groups.add(group);
     // Skip the topology spread check for a gang that is starting. The spread depends on all
@@ -163,28 +155,11 @@ function enterWhole(
     // terminating tasks still use (`deferred`), and waits. Holding that room now would make the
     // agent seem too full for the earlier hold's instance.
     if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
-    // Do not approve a hold while its workload's pending tasks are unknown. Use the hold's initial
-    // state (`purpose.unchecked`) instead. The tasks are unknown if a new leader has not read them
-    // yet, or if the PodSet does not exist yet.
-    const workload = workloads.get(request.jobKey);
-    const isUnread = workload === undefined || workload.isPendingKnown === false;
-    const state =
-      isUnread && verdict.state === 'usable' ? request.purpose.unchecked : verdict.state;
-    return { ...verdict, target: request, state };
+    return { ...verdict, target: request };
   });
   for (const group of groups) forecast.forget(group);
   return verdicts;
 }
-
-/**
- * Enlarges a task group to the size of its hold, so that the quota check covers all of the held
- * room. An update may enlarge the instance after this pass. The larger task would then start in the
- * hold without another quota check.
- */
-const fillingHold = (group: TaskGroup, { resources }: HoldRequest): TaskGroup =>
-  fits(resources, group.resources)
-    ? group
-    : { ...group, resources: max(resources, group.resources) };
 
 /**
  * Returns the part of the held room that terminating tasks still use. Ignores the tasks in

@@ -4,7 +4,7 @@ import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
-import { rollbackQuotasAt } from '../../placement/clusterFigures.ts';
+import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { Budgets, type EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { isReachable } from '../../placement/preemption/candidates.ts';
 import { Forecast } from '../../placement/preemption/forecast.ts';
@@ -106,7 +106,7 @@ function forecastOf(
     index,
     possibleAgents,
     shares,
-    quota: quotaOf({ world, index }, gathered, roles),
+    quota: quotaOfTasks(index, gathered, roles),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
@@ -118,8 +118,8 @@ function forecastOf(
  * Returns the quota that tasks use; holds and offers do not count. `roles` differs from the
  * snapshot's roles only when a user previews another reclaim policy.
  */
-function quotaOf(
-  { world, index }: Pick<PreemptionSources, 'world' | 'index'>,
+function quotaOfTasks(
+  index: PreemptionSources['index'],
   gathered: GatheredSnapshot,
   roles: readonly RoleSpec[],
 ): QuotaUse | undefined {
@@ -131,5 +131,5 @@ function quotaOf(
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  return { ...quotaUseOf(ofTasks, rollbackQuotasAt(gathered, world)), roles };
+  return { ...quotaUseOf(ofTasks, ledgerWithoutHolds(gathered)), roles };
 }

@@ -419,7 +419,9 @@ export class PreemptionPasses {
     }
     if (due.length === 0) return !roomPlan.hasChangedState && useless.length === 0;
     const apply = roomPlan.isWhole ? applyWhole : applyPlans;
-    const refusal = await this.#tolerate(apply(this.#tools, due, state));
+    const refusal = await this.#tolerate(
+      this.#tools.holds.decided.during(due, () => apply(this.#tools, due, state)),
+    );
     if (roomPlan.isWhole) this.#noteHolds();
     if (refusal !== undefined)
       this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { clusterFigures, rollbackQuotasAt } from '../../placement/clusterFigures.ts';
+import { clusterFigures, ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
 import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
@@ -73,7 +73,7 @@ export function gatherNodeDemand(
     ...gathered.snapshot,
     allocations: gathered.snapshot.allocations.filter(({ kind }) => kind === 'task'),
   };
-  const kept = rollbackQuotasAt(gathered, world);
+  const kept = ledgerWithoutHolds(gathered);
   const quota = waiting
     .filter(hasRoom)
     .reduce(

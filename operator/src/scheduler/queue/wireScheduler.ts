@@ -1,7 +1,8 @@
 import type { Metrics } from '../../../../common/ports/metrics.ts';
 import { hasGuarantees } from '../../allocator/poolRoles.ts';
-import { rollbackQuotasIn, withoutCharged } from '../../capacity/rollbackQuota.ts';
+import { rollbackQuotasIn } from '../../capacity/rollbackQuota.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
+import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import { quotaUseOf } from '../../placement/quotaUse.ts';
 import { isOpen, liveVictims } from '../records/preemptionRecords.ts';
@@ -37,12 +38,10 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     shareTree: () => allocation.shareTree(),
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
-    kept: (current = []) => {
-      const kept = rollbackQuotasIn(world);
-      const awaitsQuota = world.quotas.size > 0 && current.some(({ awaited }) => awaited);
-      if (kept.length === 0 && !awaitsQuota) return undefined;
+    kept: () => {
+      if (rollbackQuotasIn(world).length === 0) return undefined;
       const gathered = allocation.snapshot();
-      return quotaUseOf(gathered.snapshot, withoutCharged(kept, gathered));
+      return quotaUseOf(gathered.snapshot, quotaLedgerAt(gathered));
     },
     workloads,
     kube,

@@ -76,6 +76,7 @@ function newLoop(): AllocationLoop {
   };
   const launcher = createLauncher({
     ...shared,
+    whyOverLimit: () => undefined,
     observe: () => undefined,
     cached: () => undefined,
     retentionMs: 60_000,
@@ -233,7 +234,7 @@ describe('pending tasks', () => {
   test('does not evaluate the cluster when no task is waiting', async () => {
     let reads = 0;
     scheduler = newScheduler({
-      kept: () => {
+      guarantees: () => {
         reads += 1;
         return undefined;
       },

@@ -19,6 +19,7 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { JobFault, PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { withoutPoolWait } from '../../../../common/model/pools.ts';
+import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { Logger } from '../../../../common/ports/logger.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import type { AllocationLoop } from '../../offers/allocationLoop.ts';
@@ -102,11 +103,8 @@ export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSour
   readonly log: Logger;
   /** Called when a task has all its held room but cannot run on that agent. */
   readonly onUnusable?: ((hold: Hold) => void) | undefined;
-  /**
-   * Returns the quota in use and the rollback quotas. Returns undefined if the scheduler needs
-   * neither: no job keeps rollback quota, and no hold waits for victims to free quota.
-   */
-  readonly kept?: (holds?: readonly Hold[]) => QuotaUse | undefined;
+  /** Returns the quota that is used and promised, or undefined if no job keeps rollback quota. */
+  readonly kept?: () => QuotaUse | undefined;
   readonly guarantees?: () => GuaranteeInput | undefined;
 }
 
@@ -215,7 +213,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   }
 
   place(round: Round): boolean {
-    const { world, clock, loop, kept, guarantees, starts, onUnusable } = this.#options;
+    const { world, clock, loop, guarantees, starts, onUnusable } = this.#options;
     const { inFlight, capacity } = this.#launches;
     const { lines } = this.#queue;
     const { placed, unusable, isComplete } = placeTasks({
@@ -232,11 +230,9 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       jobShares: gatherJobShares(this.#options, inFlight),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
-      quota: () => ({
-        tiers: round.tiers(),
-        kept: kept?.(round.holds),
-        guarantees: guarantees?.(),
-      }),
+      guarantees,
+      mayUseReservations: (role) =>
+        pathAndAncestors(role).some((path) => loop.state.lastTotals().reserved.has(path)),
       awaitedOffers: (task) =>
         clock.nowMs() - (starts.sinceOf(task) ?? 0) < OFFER_WAIT_MS ? loop.state.offers() : [],
     });

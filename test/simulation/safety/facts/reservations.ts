@@ -1,5 +1,6 @@
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
-import type { ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { QuotaObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
+import { QUOTAS, RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { type Amounts, isWithin, namesIn, type Resource, readAmounts, sum } from './amounts.ts';
 import { type Edit, type Facts, isOpen } from './facts.ts';
 import { Setting } from './setting.ts';
@@ -57,8 +58,11 @@ export class Reservations {
   }
 
   review(): void {
-    for (const setting of this.#settings.values())
-      setting.review(this.#facts, (spec) => this.#mustBind(spec));
+    for (const [name, setting] of this.#settings)
+      setting.review(
+        this.#facts,
+        (spec) => this.#mustBind(spec) && !this.#waitsForPool(name, spec),
+      );
   }
 
   settle(): void {
@@ -83,6 +87,17 @@ export class Reservations {
       const isBound = spec && later === 0 && this.#chosen.get(spec)?.includes(nodeName);
       return isBound ? [toPool(name, spec)] : [];
     });
+  }
+
+  /** A pool's limit can refuse a Reservation. Under such a limit, only its stored binding is certain. */
+  #waitsForPool(name: string, { role }: Spec): boolean {
+    const { api } = this.#facts;
+    const isLimited = ([...api.all(QUOTAS)] as QuotaObject[]).some(
+      ({ spec }) => isWithin(role, spec.role) && spec.pools?.some(({ limits }) => limits),
+    );
+    const isUnbound = ({ metadata, status }: ReservationObject): boolean =>
+      metadata.name === name && !status?.agents?.length;
+    return isLimited && ([...api.all(RESERVATIONS)] as ReservationObject[]).some(isUnbound);
   }
 
   /** Whether the spec leaves no choice of nodes, and these have room for all their Reservations. */

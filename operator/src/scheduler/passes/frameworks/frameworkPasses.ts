@@ -203,7 +203,9 @@ export class FrameworkPasses {
       }
       if (want === undefined) return true;
       if (typeof planned === 'object')
-        await this.#apply(want, planned, pass.state()).then(planned.displace);
+        await this.#tools.holds.decided
+          .during([planned], () => this.#apply(want, planned, pass.state()))
+          .then(planned.displace);
       if (planned !== undefined) return true;
     }
     return false;
@@ -257,8 +259,7 @@ export class FrameworkPasses {
       agent: plan.agent.id,
       instance: 0,
     };
-    // Others may take quota during the calls to the API server, so the next pass must check it.
-    tools.holds.expect([{ target, state: forecast.quota === undefined ? 'usable' : 'waiting' }]);
+    tools.holds.expect([{ target, state: plan.awaitsQuota ? 'waiting' : 'usable' }]);
     await record(tools, workloads.inRole(current, role), { planned: [planned] }, forecast);
     tools.rescind(plan.rescind);
     trigger();

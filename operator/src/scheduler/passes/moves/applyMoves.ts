@@ -62,7 +62,8 @@ export async function applyMoves(
       },
     };
   });
-  return await (isWhole ? applyWhole : applyPlans)(tools, planned, state);
+  const apply = isWhole ? applyWhole : applyPlans;
+  return await tools.holds.decided.during(planned, () => apply(tools, planned, state));
 }
 
 const graceMsOf = ({ task }: PlannedMove): number =>

@@ -1,0 +1,232 @@
+/**
+ * The ledger of promised quota. New work, and a new promise, must fit beside what is used and what
+ * is promised. The ledger is derived, and nothing of it is stored.
+ *
+ * | kind       | promised to                                                                     |
+ * |------------|---------------------------------------------------------------------------------|
+ * | `hold`     | an instance with a hold                                                         |
+ * | `start`    | an instance before or between its holds: a successor, or a plan being stored    |
+ * | `rollback` | a job whose update has made it smaller                                          |
+ *
+ * Under each limit, an instance counts its size less the charge of the live tasks that it replaces.
+ * An entry leaves out what earlier entries count for the same instance, or for a rollback's job.
+ *
+ * Example: role `org/web` preempts 2 CPUs of `org/batch` for an instance with 3. While the victim
+ * stops, the ledger has 3 CPUs under the limit of `org/web`, and 1 under that of `org`.
+ */
+
+import { equalJson } from '../../../common/model/hash.ts';
+import { type AgentId, type FrameworkId, JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { poolOf } from '../../../common/model/pools.ts';
+import {
+  add,
+  fits,
+  isEmpty,
+  min,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
+import { patched } from '../allocator/patchedMap.ts';
+import type {
+  AgentFacts,
+  Allocation,
+  Charge,
+  HeldInstance,
+  RoleConsumption,
+  RoleSpec,
+} from '../allocator/types.ts';
+import { chargeOf, chargeOn, type Limit, limitsOn, totalChargeOf } from './limits.ts';
+import type { RollbackQuota } from './rollbackQuota.ts';
+
+/** One promise under one limit. */
+export interface LedgerEntry extends Promisee {
+  readonly limit: Limit;
+  readonly promised: Resources;
+  /** The room that a hold keeps now. The allocator charges it to roles and pools like a task. */
+  readonly held: Resources;
+  /** The part of `promised` that a successor takes over from its ended task. */
+  readonly inherited: Resources;
+}
+
+interface Promisee {
+  readonly kind: 'hold' | 'start' | 'rollback';
+  readonly jobKey: string;
+  readonly instance?: number;
+  readonly framework?: FrameworkId;
+  /** Unset for a hold, whose quota only a pass can give to a higher rank. */
+  readonly rank?: Pick<TaskGroup, 'role' | 'tier' | 'priority'>;
+}
+
+export type QuotaLedger = readonly LedgerEntry[];
+
+export interface PromisedStart
+  extends Omit<HeldInstance, 'tier'>,
+    Pick<TaskGroup, 'jobKey' | 'role' | 'tier' | 'priority'> {
+  readonly agent: AgentId;
+}
+
+/** The promises that no hold carries. */
+export interface Promises {
+  readonly starts: readonly PromisedStart[];
+  readonly rollbacks: readonly RollbackQuota[];
+  /** The launches in flight of the jobs in `rollbacks`, which counts only cached Pods. */
+  readonly launches: readonly (Allocation & { readonly jobKey: string | undefined })[];
+}
+
+export const NO_PROMISES: Promises = { starts: [], rollbacks: [], launches: [] };
+
+interface Cluster {
+  readonly roles: readonly RoleSpec[];
+  readonly holds: readonly Allocation[];
+  readonly factsOf: (agent: AgentId) => AgentFacts | undefined;
+}
+
+/** Returns the entries of all promises. It reads the tasks only of agents with reservations. */
+export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger {
+  const instances = new Map<string, Resources>();
+  const entries: LedgerEntry[] = [];
+  const enter = (to: Promisee, room: Allocation, instance: HeldInstance): void => {
+    for (const entry of entriesOf(cluster, room, instance)) {
+      const key = `${to.jobKey}#${instance.instance} ${entry.limit.key}`;
+      const promised = subtract(entry.promised, instances.get(key) ?? {});
+      instances.set(key, add(promised, instances.get(key) ?? {}));
+      entries.push({ ...to, ...entry, instance: instance.instance, promised });
+    }
+  };
+  for (const hold of cluster.holds) {
+    const { heldFor: jobKey = '', framework, holder } = hold;
+    if (holder) enter({ kind: 'hold', jobKey, framework }, hold, holder);
+  }
+  for (const start of promises.starts)
+    enter(
+      { kind: 'start', jobKey: start.jobKey, rank: start },
+      { ...start, ...NO_ROOM, heldFor: start.jobKey },
+      start,
+    );
+  const byJob = Map.groupBy(entries, ({ jobKey }) => jobKey);
+  const rollbacks = promises.rollbacks.flatMap((quota) => {
+    const launches = promises.launches
+      .filter(({ jobKey }) => jobKey === quota.jobKey)
+      .map((task) => chargeOn(cluster.factsOf(task.agent)?.agent, task));
+    return rollbackEntriesOf(cluster.roles, quota, (limit) =>
+      add(promisedIn(byJob.get(quota.jobKey) ?? [], limit), totalChargeOf(launches, limit)),
+    );
+  });
+  return [...entries, ...rollbacks].filter(
+    (each) => !isEmpty(each.promised) || !isEmpty(each.held),
+  );
+}
+
+const NO_ROOM = { kind: 'hold', framework: JOBS_FRAMEWORK, resources: {}, revocable: {} } as const;
+
+function entriesOf({ roles, factsOf }: Cluster, room: Allocation, instance: HeldInstance) {
+  const { agent, allocations = [] } = factsOf(room.agent) ?? {};
+  const { tier, replaces, inherits } = instance;
+  const limits = limitsOn(roles, { role: room.role, tier, pool: poolOf(agent).name });
+  if (limits.length === 0) return [];
+  const chargeFor = (size: Size, others: () => readonly Allocation[]) => ({
+    ...chargeOn(agent, asTask(room, size), others),
+    tier,
+  });
+  // Reserved room goes to the tasks first, and then to the holds in their order.
+  const { task: tasks = [], hold: holds = [] } = Object.groupBy(
+    agent?.reservations.length ? allocations : [],
+    ({ kind }) => kind,
+  );
+  const at = holds.findIndex(
+    (each) => each.heldFor === room.heldFor && each.holder?.instance === instance.instance,
+  );
+  const earlier = at < 0 ? holds : holds.slice(0, at);
+  const ending = [...replaces, ...earlier.flatMap(({ holder }) => holder?.replaces ?? [])];
+  const held = chargeFor(room, () => [...tasks, ...earlier.map((each) => asTask(each, each))]);
+  const whole = chargeFor(instance, () => [
+    ...ending.reduce(without, tasks),
+    ...earlier.map((each) => asTask(each, each.holder ?? each)),
+  ]);
+  const replaced = replaces.map((task) => chargeOn(factsOf(task.agent)?.agent, task));
+  return limits.map((limit) => {
+    const promised = subtract(chargeOf(whole, limit), totalChargeOf(replaced, limit));
+    const inherited = min(promised, chargeOf(inherits, limit));
+    return { limit, promised, held: chargeOf(held, limit), inherited };
+  });
+}
+
+type Size = Pick<Allocation, 'resources' | 'revocable'>;
+
+const asTask = (room: Allocation, { resources, revocable }: Size): Allocation => ({
+  ...room,
+  kind: 'task',
+  resources,
+  revocable,
+  reserved: resources,
+});
+
+function without(tasks: Allocation[], task: Allocation): Allocation[] {
+  const at = tasks.findIndex((each) => equalJson(each, task));
+  return at < 0 ? tasks : tasks.toSpliced(at, 1);
+}
+
+function rollbackEntriesOf(
+  roles: readonly RoleSpec[],
+  { jobKey, resources: total, inPools = [], ...rank }: RollbackQuota,
+  countedIn: (limit: Limit) => Resources,
+): QuotaLedger {
+  const entry = { kind: 'rollback', jobKey, rank, held: {}, inherited: {} } as const;
+  return [{ name: undefined, resources: total }, ...inPools].flatMap(({ name: pool, resources }) =>
+    limitsOn(roles, { ...rank, pool })
+      .filter((limit) => limit.pool === pool)
+      .map((limit) => ({ ...entry, limit, promised: subtract(resources, countedIn(limit)) })),
+  );
+}
+
+/** Adds up the entries under one limit. */
+export const promisedIn = (
+  ledger: QuotaLedger,
+  { key }: Pick<Limit, 'key'>,
+  partOf = ({ promised }: LedgerEntry) => promised,
+): Resources => sumOf(ledger.filter(({ limit }) => limit.key === key).map(partOf));
+
+/** A task that starts uses the entries of its instance, and then its job's rollback quota. */
+export function afterStart(
+  ledger: QuotaLedger,
+  task: Charge & { readonly jobKey?: string | undefined },
+  instance?: number,
+): QuotaLedger {
+  const own = ledger.filter(({ jobKey }) => jobKey === task.jobKey);
+  if (own.length === 0) return ledger;
+  const spent = own.filter((entry) => entry.kind !== 'rollback' && entry.instance === instance);
+  return ledger.flatMap((entry) => {
+    const { kind, jobKey, limit, promised } = entry;
+    if (kind !== 'rollback' || jobKey !== task.jobKey) return spent.includes(entry) ? [] : entry;
+    const taken = subtract(chargeOf(task, limit), promisedIn(spent, limit));
+    return { ...entry, promised: subtract(promised, taken) };
+  });
+}
+
+/**
+ * Adds entries to a consumption of the allocator, which counts held room already, except in tiers.
+ * The held room of the entries in `own` is subtracted, because the task in question will use it.
+ */
+export function withPromised(
+  use: RoleConsumption,
+  others: QuotaLedger,
+  own: QuotaLedger = [],
+): RoleConsumption {
+  let { consumed, tierUse = new Map() } = use;
+  const isHere = ({ limit }: LedgerEntry): boolean => limit.pool === use.pool;
+  for (const { limit, promised, held } of others.filter(isHere)) {
+    const { role, tier } = limit;
+    if (tier !== undefined)
+      tierUse = patched(tierUse, [role], (sums) => ({
+        ...sums,
+        [tier]: add(sums?.[tier] ?? {}, promised),
+      }));
+    else if (!fits(promised, held))
+      consumed = patched(consumed, [role], (sum = {}) => add(sum, subtract(promised, held)));
+  }
+  for (const { limit, held } of own.filter(isHere))
+    if (!limit.tier) consumed = patched(consumed, [limit.role], (sum = {}) => subtract(sum, held));
+  return { ...use, consumed, tierUse };
+}

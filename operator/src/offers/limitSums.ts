@@ -1,0 +1,190 @@
+import { type AgentId, agentId, rolePath } from '../../../common/model/ids.ts';
+import { poolOf } from '../../../common/model/pools.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+} from '../../../common/model/resources.ts';
+import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { formatQuantity } from '../../../common/schema/quantity.ts';
+import { chargeReservations } from '../allocator/chargeReservations.ts';
+import { type TierTask, tierExcessSentence } from '../allocator/tierCheck.ts';
+import type {
+  Allocation,
+  AllocatorAgent,
+  Charge,
+  Inherited,
+  RoleSpec,
+} from '../allocator/types.ts';
+import { isLaunchCached, ledgerOf } from '../capacity/ledger.ts';
+import {
+  chargeOf,
+  chargeOn,
+  describeOverrun,
+  findOverrun,
+  type Limit,
+  type LimitUse,
+  scopeKey,
+} from '../capacity/limits.ts';
+import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
+import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
+import { type RoleTable, reportsOverCommitted, roleTableOf } from '../capacity/roleTable.ts';
+import { inChargeOrder, taskAllocation } from '../capacity/snapshot.ts';
+import type { World } from '../runtime/world.ts';
+import { agentOfPod } from '../tasks/agentOfPod.ts';
+import type { Launcher } from '../tasks/launcher.ts';
+import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
+import { AgentCache } from './agents/agentCache.ts';
+
+interface Sources {
+  readonly world: Pick<World, 'pods' | 'nodes' | 'roles' | 'quotas'>;
+  readonly launcher: Pick<Launcher, 'assumed' | 'follow'>;
+  /** Tells which Reservations are in effect on each agent. */
+  readonly agentCache: Pick<AgentCache, 'record' | 'follow'>;
+}
+
+/** What the sums count of one agent. */
+interface Counted {
+  readonly pool: string;
+  readonly charges: ReadonlySet<Charge>;
+}
+
+/**
+ * The running sums against which every start is checked: live Pods, launches in flight and
+ * Reservations. Holds, offers and forecasts play no part, so a mistake in them cannot pass a limit.
+ * A question reads only the agents that have changed since the last one.
+ */
+export class LimitSums implements LimitUse {
+  readonly #sources: Sources;
+  /** By `scopeKey`. */
+  readonly #sums = new Map<string, Resources>();
+  readonly #counted = new Map<string, Counted>();
+  /** Undefined until the first question, so that a cluster without limits keeps no sums. */
+  #changed: Set<string | undefined> | undefined;
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  get roles(): readonly RoleSpec[] {
+    return this.#table().specs;
+  }
+
+  used({ key }: Pick<Limit, 'key'>): Resources {
+    this.#changed ??= this.#follow();
+    for (const agent of this.#changed) if (agent) this.#count(agentId(agent));
+    this.#changed.clear();
+    return this.#sums.get(key) ?? NO_RESOURCES;
+  }
+
+  isOverCommitted({ role }: Limit): boolean {
+    const quota = this.#table().quotaOf.get(rolePath(role));
+    return quota !== undefined && (quota.spec.force === true || reportsOverCommitted(quota));
+  }
+
+  /** Returns what a task adds to the sums. The pool of a task without a node is not known yet. */
+  chargeOf(task: TaskView): Charge {
+    const node = this.#sources.world.nodes.get({ name: task.agent });
+    const others = () =>
+      this.#tasksOn(task.agent)
+        .filter(({ key }) => key !== task.key)
+        .map(taskAllocation);
+    const charge = chargeOn(this.#agentOf(task.agent), taskAllocation(task), others);
+    return { ...charge, pool: node && poolOf(node.status).name };
+  }
+
+  /** The launcher's check. */
+  whyOverLimit(pod: Pod, inherits: Inherited | undefined): string | undefined {
+    const overrun = findOverrun(this, { ...this.chargeOf(taskViewOf(pod)), inherits });
+    return overrun && `the task ${describeOverrun(overrun)}; raise the Quota, or stop other tasks`;
+  }
+
+  /** Says which limit of its tier a framework's task would pass, beside the promises in `ledger`. */
+  whyOverTier(task: TierTask, ledger: QuotaLedger): string | undefined {
+    // Reserved resources count in no other limit.
+    const charge = { ...task, reserved: task.resources };
+    const overrun = findOverrun(this, charge, (limit) => promisedIn(ledger, limit));
+    if (overrun === undefined) return undefined;
+    const { limit, resource, total, promised } = overrun;
+    const requested = amountOf(chargeOf(charge, limit), resource);
+    const consumed = total - promised - requested;
+    const excess = { role: limit.role, tier: task.tier, resource, consumed, requested };
+    const sentence = tierExcessSentence(
+      { ...excess, limit: amountOf(limit.amounts, resource) },
+      this.#table().quotaOf.get(rolePath(limit.role))?.metadata.name,
+    );
+    if (promised === 0) return sentence;
+    return `${sentence}; ${formatQuantity(resource, promised)} ${resource} of the limit is promised to other tasks`;
+  }
+
+  #follow(): Set<string | undefined> {
+    const { world, launcher, agentCache } = this.#sources;
+    const changed = new Set(launcher.assumed().map(agentOfPod));
+    const note = (agent: string | undefined) => void changed.add(agent);
+    world.pods.track((before, after) => {
+      for (const pod of [before, after]) note(pod && agentOfPod(pod));
+    });
+    world.nodes.track((before, after) => note((after ?? before)?.metadata.name));
+    launcher.follow(note);
+    agentCache.follow(note);
+    return changed;
+  }
+
+  #count(id: AgentId): void {
+    const [agent, tasks] = [this.#agentOf(id), this.#tasksOn(id).map(taskAllocation)];
+    const charges = new Set<Charge>(
+      agent?.reservations.length
+        ? [...agent.reservations, ...chargeReservations(agent, tasks)]
+        : tasks.map(outsideReservations),
+    );
+    const before = this.#counted.get(id);
+    const now = { pool: poolOfAgentOrDefault(this.#sources.world.nodes, id), charges };
+    if (before !== undefined) this.#change(before, now, subtract);
+    this.#change(now, before, add);
+    if (charges.size === 0) this.#counted.delete(id);
+    else this.#counted.set(id, now);
+  }
+
+  /** Adds or subtracts the charges that `other` lacks. */
+  #change({ pool, charges }: Counted, other: Counted | undefined, combine: typeof add): void {
+    for (const charge of charges) {
+      if (other?.pool === pool && other.charges.has(charge)) continue;
+      const { tier } = charge;
+      const scopes = pathAndAncestors(charge.role).flatMap((role) => [
+        { role },
+        { role, pool },
+        ...(tier ? [{ role, tier }] : []),
+      ]);
+      for (const scope of scopes) {
+        const key = scopeKey(scope);
+        const sum = combine(this.#sums.get(key) ?? {}, chargeOf({ ...charge, pool }, scope));
+        if (isEmpty(sum)) this.#sums.delete(key);
+        else this.#sums.set(key, sum);
+      }
+    }
+  }
+
+  #tasksOn(agent: AgentId): readonly TaskView[] {
+    const { world, launcher } = this.#sources;
+    const assumed = launcher.assumed(agent).filter((pod) => !isLaunchCached(world.pods, pod));
+    const { tasks } = ledgerOf(world.pods.byIndex('node', agent), assumed);
+    return inChargeOrder(tasks);
+  }
+
+  #agentOf(id: AgentId): AllocatorAgent | undefined {
+    return this.#sources.agentCache.record(id)?.facts.agent;
+  }
+
+  #table(): RoleTable {
+    const { roles, quotas } = this.#sources.world;
+    return roleTableOf(roles.list(), quotas.list());
+  }
+}
+
+/** A task whose Reservation has ended is charged in full. */
+const outsideReservations = (task: Allocation): Charge =>
+  isEmpty(task.reserved ?? NO_RESOURCES) ? task : { ...task, reserved: NO_RESOURCES };

@@ -1,0 +1,231 @@
+/**
+ * Quota that is promised to one job goes to no other work of equal rank, whatever starts that work.
+ *
+ * In every row the service `other` runs with 1 CPU, and the service `first` is promised 2. A rival
+ * then asks for 1 more. It must wait under a limit of 3, and it fits under a limit of 4.
+ */
+
+import { describe, expect, test } from '@jest/globals';
+import {
+  type LimitKind,
+  onNode,
+  PRODUCTION,
+  runningCpus,
+  SIBLING,
+  setLimit,
+  startWithLimit,
+  untilCpus,
+  untilLeader,
+  WEB,
+  watchPods,
+} from './limitFixtures.ts';
+import { PROMISES, type QuotaPromise } from './promises.ts';
+import { RIVALS, type Rival } from './rivals.ts';
+
+interface Row {
+  /** Under the limit of a parent, the rival and `other` are in a sibling role. */
+  readonly limit: LimitKind;
+  readonly promise: keyof typeof PROMISES;
+  readonly rival: keyof typeof RIVALS;
+}
+
+interface Setting {
+  readonly limitCpus: number;
+  /** If true, the leader is killed just before the rival arrives. */
+  readonly changesLeader?: boolean;
+  /** If true, node-1 is reserved for the role of `first`, and the victim has that role too. */
+  readonly isReserved?: boolean;
+}
+
+const ROW = '$limit limit, $promise against $rival';
+const MOVES = { move: true, sharing: { reclaim: 'Never', afterMs: 2000, minRunMs: 0 } } as const;
+/** Covers a framework's default filter of 5 s, and the start of a Pod. */
+const START_SECONDS = 8;
+
+/** Makes the promise, and starts the rival while the promise is open. */
+async function startContest(row: Row, { limitCpus, changesLeader, isReserved }: Setting) {
+  const config = row.promise === 'move' ? MOVES : {};
+  const world = await startWithLimit(row.limit, limitCpus, { nodes: [2, 16], config });
+  const rivalRole = row.limit === 'parent' ? SIBLING : WEB;
+  world.service('other', rivalRole, 1, { ...PRODUCTION, spec: onNode('node-2') });
+  await untilCpus(world, 'other', 1);
+  if (isReserved) {
+    const spec = { role: WEB, agent: 'node-1', resources: { cpus: 2 } };
+    world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
+    await world.pass(2);
+  }
+  const seen = watchPods(world);
+  const promise: QuotaPromise = PROMISES[row.promise];
+  const stopSeconds = changesLeader ? 24 : 12;
+  await promise.open(world, { stopSeconds, victimRole: isReserved ? WEB : 'batch' });
+  await world.pass(2);
+  if (changesLeader) {
+    world.leader.clock.kill();
+    world.startOperator();
+  }
+  const rival: Rival = await RIVALS[row.rival](world, rivalRole);
+  await untilLeader(world);
+  await world.pass(START_SECONDS);
+
+  const outcome = () => ({
+    firstCpus: runningCpus(world, 'first'),
+    rivalHasCpu: rival.hasCpu(),
+    failures: rival.failures?.() ?? [],
+    peakCpus: seen.peakCpus,
+    stopped: seen.stopped.toSorted(),
+  });
+  const usePromise = async () => {
+    promise.claim?.(world);
+    await world.clock.runUntil(() => runningCpus(world, 'first') === 2, 45_000);
+    await world.pass(2);
+  };
+  return { world, rival, outcome, usePromise };
+}
+
+/** Returns the Pods that must stop. `other` stops only for the given rival. */
+const dueStops = ({ promise, rival }: Row, stopsOther: Row['rival']) =>
+  [...PROMISES[promise].stops, ...(rival === stopsOther ? ['other'] : [])].toSorted();
+
+async function expectRivalWaits(row: Row, setting: Partial<Setting> = {}): Promise<void> {
+  const { world, rival, outcome, usePromise } = await startContest(row, {
+    limitCpus: 3,
+    ...setting,
+  });
+  await usePromise();
+  const kept = { firstCpus: 2, failures: [] };
+  expect(outcome()).toEqual({
+    ...kept,
+    rivalHasCpu: false,
+    peakCpus: 3,
+    stopped: dueStops(row, 'resize'),
+  });
+
+  setLimit(world, row.limit, 4);
+  if (rival.retry) {
+    await untilCpus(world, 'other', 1);
+    await world.pass(1);
+    rival.retry();
+    await world.pass(START_SECONDS);
+  }
+  await world.until(rival.hasCpu, 15);
+  expect(outcome()).toMatchObject(kept);
+}
+
+async function expectRivalFits(row: Row, setting: Partial<Setting> = {}): Promise<void> {
+  const { outcome, usePromise } = await startContest(row, { limitCpus: 4, ...setting });
+  expect(outcome().firstCpus).toBeLessThan(2);
+  expect(outcome()).toMatchObject({ rivalHasCpu: true });
+  await usePromise();
+  expect(outcome()).toMatchObject({
+    firstCpus: 2,
+    rivalHasCpu: true,
+    failures: [],
+    stopped: dueStops(row, 'update'),
+  });
+}
+
+const ALL_COMBINATIONS: readonly Row[] = (['role', 'tier', 'pool'] as const)
+  .flatMap((limit) =>
+    (['growth', 'preemption', 'rollback'] as const).flatMap((promise) =>
+      (['job', 'Deployment', 'update', 'framework', 'other scheduler'] as const).map((rival) => ({
+        limit,
+        promise,
+        rival,
+      })),
+    ),
+  )
+  .filter(({ limit, rival }) => limit !== 'pool' || rival !== 'other scheduler');
+
+describe('a rival waits until the limit is raised', () => {
+  test.each<Row>([
+    ...ALL_COMBINATIONS,
+    { limit: 'parent', promise: 'growth', rival: 'Deployment' },
+    { limit: 'parent', promise: 'growth', rival: 'gang' },
+    { limit: 'parent', promise: 'preemption', rival: 'framework' },
+    { limit: 'parent', promise: 'preemption', rival: 'resize' },
+    { limit: 'parent', promise: 'rollback', rival: 'job' },
+    { limit: 'role', promise: 'preempting growth', rival: 'job' },
+    { limit: 'tier', promise: 'preempting growth', rival: 'Deployment' },
+    { limit: 'pool', promise: 'preempting growth', rival: 'framework' },
+    { limit: 'parent', promise: 'preempting growth', rival: 'update' },
+    { limit: 'role', promise: 'gang', rival: 'framework' },
+    { limit: 'tier', promise: 'gang', rival: 'update' },
+    { limit: 'pool', promise: 'gang', rival: 'gang' },
+    { limit: 'parent', promise: 'gang', rival: 'other scheduler' },
+    { limit: 'role', promise: 'move', rival: 'update' },
+    { limit: 'tier', promise: 'move', rival: 'job' },
+    { limit: 'pool', promise: 'move', rival: 'Deployment' },
+    { limit: 'parent', promise: 'move', rival: 'framework' },
+    { limit: 'role', promise: 'preemption', rival: 'gang' },
+    { limit: 'tier', promise: 'rollback', rival: 'gang' },
+    { limit: 'role', promise: 'rollback', rival: 'resize' },
+    { limit: 'tier', promise: 'growth', rival: 'resize' },
+    { limit: 'pool', promise: 'gang', rival: 'resize' },
+    { limit: 'pool', promise: 'growth', rival: 'Reservation' },
+    { limit: 'pool', promise: 'preemption', rival: 'Reservation' },
+  ])(ROW, (row) => expectRivalWaits(row));
+});
+
+describe('a rival waits under a new leader', () => {
+  test.each<Row>([
+    { limit: 'role', promise: 'growth', rival: 'job' },
+    { limit: 'tier', promise: 'preemption', rival: 'Deployment' },
+    { limit: 'pool', promise: 'rollback', rival: 'update' },
+    { limit: 'parent', promise: 'preemption', rival: 'framework' },
+    { limit: 'role', promise: 'gang', rival: 'other scheduler' },
+    { limit: 'parent', promise: 'move', rival: 'gang' },
+    { limit: 'pool', promise: 'preempting growth', rival: 'job' },
+  ])(ROW, (row) => expectRivalWaits(row, { changesLeader: true }));
+});
+
+describe('a rival that fits starts while the promise is open', () => {
+  test.each<Row>([
+    { limit: 'role', promise: 'growth', rival: 'framework' },
+    { limit: 'tier', promise: 'growth', rival: 'update' },
+    { limit: 'parent', promise: 'growth', rival: 'resize' },
+    { limit: 'role', promise: 'preemption', rival: 'other scheduler' },
+    { limit: 'tier', promise: 'preemption', rival: 'framework' },
+    { limit: 'pool', promise: 'preemption', rival: 'Reservation' },
+    { limit: 'tier', promise: 'rollback', rival: 'job' },
+    { limit: 'pool', promise: 'rollback', rival: 'framework' },
+    { limit: 'pool', promise: 'preempting growth', rival: 'update' },
+    { limit: 'parent', promise: 'gang', rival: 'Deployment' },
+    { limit: 'role', promise: 'move', rival: 'gang' },
+  ])(ROW, (row) => expectRivalFits(row));
+});
+
+describe('a promise inside a Reservation', () => {
+  test.each<Row>([
+    { limit: 'role', promise: 'growth', rival: 'framework' },
+    { limit: 'pool', promise: 'preemption', rival: 'job' },
+    { limit: 'parent', promise: 'gang', rival: 'update' },
+  ])(`blocks no rival: ${ROW}`, (row) => expectRivalFits(row, { isReserved: true }));
+
+  test.each<Row>([
+    { limit: 'role', promise: 'preemption', rival: 'job' },
+    { limit: 'parent', promise: 'growth', rival: 'job' },
+  ])(`is kept although the Reservation exceeds the limit: ${ROW}`, async (row) => {
+    const { outcome, usePromise } = await startContest(row, { limitCpus: 1, isReserved: true });
+    await usePromise();
+    expect(outcome()).toMatchObject({
+      firstCpus: 2,
+      rivalHasCpu: false,
+      stopped: PROMISES[row.promise].stops,
+    });
+  });
+});
+
+// Only the limit of a pool keeps a Reservation from binding: docs/concepts/reservations.md.
+describe('a new Reservation takes effect, and the promised task waits for a higher limit', () => {
+  test.each<Row>([
+    { limit: 'role', promise: 'preemption', rival: 'Reservation' },
+    { limit: 'parent', promise: 'growth', rival: 'Reservation' },
+  ])(ROW, async (row) => {
+    const { world, outcome } = await startContest(row, { limitCpus: 3 });
+    await world.pass(10);
+    expect(outcome().rivalHasCpu).toBe(true);
+    expect(outcome().peakCpus).toBeLessThanOrEqual(2);
+    setLimit(world, row.limit, 4);
+    await untilCpus(world, 'first', 2);
+  });
+});
