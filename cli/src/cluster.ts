@@ -84,6 +84,11 @@ export class Cluster {
     return objectsIn(await kubectl(args, text));
   }
 
+  /** Returns the API server's response to a GET of `path`, which may have a query. */
+  getRaw(path: string): Promise<string> {
+    return kubectl(this.argsOf('get', `--raw=${path}`));
+  }
+
   /** Whether the user may perform `verb` on `object`, such as `delete` on `deployment/web`. */
   async may(verb: string, object: string): Promise<boolean> {
     const answer = await kubectl(this.argsOf('auth', 'can-i', verb, object)).catch(() => 'no');

@@ -1,6 +1,5 @@
 import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Cluster } from '../cluster.ts';
-import { kubectl } from '../kubectl.ts';
 import type { KubeObject } from '../objects.ts';
 import { type Unread, unreadOf } from './unread.ts';
 
@@ -60,7 +59,7 @@ export class Inventory {
     const { unread } = whole;
     if (unread?.reason !== 'Forbidden') return whole;
     // The API server checks permissions before it looks for the API. Every user may ask for that.
-    const absence = await this.#get(rootOf(kind)).then(
+    const absence = await this.#cluster.getRaw(rootOf(kind)).then(
       () => undefined,
       (error: unknown) => unreadOf(unread.what, error),
     );
@@ -81,10 +80,6 @@ export class Inventory {
     return { items: readIn.flatMap((name) => read.get(name) ?? []), unread: { ...unread, readIn } };
   }
 
-  #get(path: string): Promise<string> {
-    return kubectl(this.#cluster.argsOf('get', `--raw=${path}`));
-  }
-
   async #namespacesToTry(): Promise<readonly string[]> {
     const { items, unread } = await this.list(
       NAMESPACES,
@@ -103,7 +98,7 @@ export class Inventory {
     let token = '';
     try {
       do {
-        const page = JSON.parse(await this.#get(pathOf(kind, scope, token))) as Page<T>;
+        const page = JSON.parse(await this.#cluster.getRaw(pathOf(kind, scope, token))) as Page<T>;
         for (const object of page.items ?? []) {
           const record = reduce(object);
           if (record !== undefined) items.push(record);
