@@ -26,7 +26,7 @@ export async function startStoredAgent(
   task: StoredTask,
 ): Promise<StoredAgent> {
   const home = await mkdtemp(join(tmpdir(), 'mezzo-compat-'));
-  const logs = join(home, `default_${task.pod}_${task.uid}`, 'task');
+  const logs = join(home, `${task.namespace}_${task.pod}_${task.uid}`, 'task');
   await mkdir(logs, { recursive: true });
   await writeFile(join(logs, '0.log'), 'T stdout F tock\n');
   const common = { node: NODE, host: '127.0.0.1', port: 0, clock, log: silentLog };

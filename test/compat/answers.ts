@@ -8,6 +8,7 @@ import { type AllAnswers, ask, send } from './asking.ts';
 import { commandAnswers } from './commandAnswers.ts';
 import { isSince, type Release } from './release.ts';
 import {
+  ADMIT_REQUEST,
   agentRequests,
   executorRequests,
   GATE_REQUEST,
@@ -86,7 +87,11 @@ async function laterAnswers(cluster: ServedCluster, release: Release): Promise<A
   const store = await startServer({ ...loopback, app });
   const webhook = await startServer({ ...loopback, app: createGateWebhook(silentLog) });
   const hasGuests = isSince(release, '8c42a8d9');
-  const timed = hasGuests ? [...TIMED_REQUESTS, RECLAIM_REQUEST] : TIMED_REQUESTS;
+  const timed = [
+    ...TIMED_REQUESTS,
+    ...(hasGuests ? [RECLAIM_REQUEST] : []),
+    ...(isSince(release, '12068233') ? [ADMIT_REQUEST] : []),
+  ];
   try {
     return {
       operator: {

@@ -1,10 +1,21 @@
 import { readFile } from 'node:fs/promises';
 import { Cluster, type Manifest } from '../../cli/src/cluster.ts';
 import type { KubeObject } from '../../cli/src/objects.ts';
+import { lazy } from '../../common/model/memo.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { LEASES } from '../../common/schema/kubeKinds.ts';
+import { KIND_TABLE } from '../../common/schema/kindTable.ts';
+import { LEASES, NODES } from '../../common/schema/kubeKinds.ts';
+import { customResourceDefinitionOf } from '../../tools/generate/customResourceDefinition.ts';
 import type { ServedCluster } from './servedCluster.ts';
 import { STORED_KINDS } from './storedCluster.ts';
+
+const CRD_RESOURCE = 'customresourcedefinitions';
+const installedCrds = lazy(
+  () => KIND_TABLE.map(customResourceDefinitionOf) as readonly object[] as readonly KubeObject[],
+);
+
+/** The path of a list, with its API group, namespace and plural. */
+const LIST_PATH = /^\/(?:api|apis\/([^/]+))\/[^/]+(?:\/namespaces\/([^/]+))?\/([^/]+)$/;
 
 /** The kind behind a name that kubectl accepts: `pods`, `roles.mezzo.dev`, `Role.v1.mezzo.dev`. */
 function refOf(resource: string): ResourceRef {
@@ -42,6 +53,7 @@ export class ClusterInMemory extends Cluster {
     kinds: string,
     ...flags: readonly string[]
   ): Promise<readonly T[]> {
+    if (kinds === CRD_RESOURCE) return installedCrds() as readonly T[];
     const labelSelector = flags
       .find((flag) => flag.startsWith('--selector='))
       ?.replace('--selector=', '');
@@ -62,9 +74,23 @@ export class ClusterInMemory extends Cluster {
     return names.flatMap((both) => {
       const [resource = '', name = ''] = both.split('/');
       if (resource.startsWith(LEASES.plural)) return [this.#lease(name) as T];
+      if (resource === CRD_RESOURCE)
+        return installedCrds().filter(({ metadata }) => metadata.name === name) as T[];
       const ref = refOf(resource);
       return (this.#served.api.peek(ref, this.#key(ref, name)) as T | undefined) ?? [];
     });
+  }
+
+  /** Serves only lists, each in one page. A kind that is not stored has no objects. */
+  override async getRaw(pathAndQuery: string): Promise<string> {
+    const [path = '', query] = pathAndQuery.split('?');
+    const [, group = '', namespace, plural] = LIST_PATH.exec(path) ?? [];
+    const ref = [...STORED_KINDS, NODES, LEASES].find(
+      (kind) => kind.group === group && kind.plural === plural,
+    );
+    const selectors = [...new URLSearchParams(query)].filter(([name]) => name.endsWith('Selector'));
+    const scope = { ...Object.fromEntries(selectors), ...(namespace && { namespace }) };
+    return JSON.stringify({ items: ref ? this.#served.api.list(ref, scope).items : [] });
   }
 
   override async patch(kind: string, name: string, patch: object): Promise<KubeObject> {

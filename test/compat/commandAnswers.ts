@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { written } from '../../cli/src/print.ts';
+import { NAMESPACES } from '../../common/schema/kubeKinds.ts';
+import { ADHOC_JOBS, API_VERSION } from '../../common/schema/mezzoKinds.ts';
 import { type Answer, type Answers, jsonFields } from './asking.ts';
 import type { Release } from './release.ts';
 import { runCommand } from './runCommand.ts';
@@ -28,9 +30,15 @@ const OVERVIEWS = [
   'quota list',
   'agent list',
   'framework list -A',
-  'framework why persistent-counter',
   'offers',
   'completion bash',
+];
+
+/** Changes of a paused update and a failed job, which the objects have since 8c42a8d9. */
+const SHOP_CHANGES = [
+  ...['approve', 'pause', 'resume', 'abort'].map((verb) => `job ${verb} checkout -n shop`),
+  'job rollback checkout -n shop --to 1',
+  'job retry schema -n shop --mark-succeeded',
 ];
 
 const AGENT_CHANGES = ['freeze', 'drain', 'activate'].map((verb) => `agent ${verb} mezzo-node-1`);
@@ -48,6 +56,7 @@ const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
     'task history migrate -n shop',
     'task history tick',
     ...OVERVIEWS,
+    'framework why persistent-counter',
     'framework why tick-tock',
     ...IMPORTS,
     'job update -f @job.json --timeout 0s',
@@ -79,6 +88,7 @@ const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
     'task history deployment/search -n data',
     ...OVERVIEWS,
     'what-if --reclaim FairShare',
+    'framework why persistent-counter',
     'framework why keeper',
     'journal list -A --last 500',
     'usage',
@@ -89,12 +99,7 @@ const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
     'job scale filler --replicas 2',
     'job restart urgent',
     'job set image embed busybox:1.37',
-    'job approve checkout -n shop',
-    'job pause checkout -n shop',
-    'job resume checkout -n shop',
-    'job abort checkout -n shop',
-    'job rollback checkout -n shop --to 1',
-    'job retry schema -n shop --mark-succeeded',
+    ...SHOP_CHANGES,
     'job run report --set CUSTOMER=acme',
     'job kill giant',
     'cron run extract',
@@ -104,18 +109,88 @@ const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
     'stage delete stage-one',
     ...AGENT_CHANGES,
   ],
+  '12068233': [
+    'job status checkout -n shop',
+    'job status flex -n lab',
+    'job history site -n shop',
+    'job history site -n shop --revision 1',
+    'job wait db -n shop --timeout 0s',
+    'job graph seed -n shop',
+    'job why borrower',
+    'job why deployment/pinned -n lab',
+    'job why job/tune-workers -n lab',
+    'task status -A',
+    'task history site -n shop',
+    'task history deployment/cache -n ci',
+    ...OVERVIEWS,
+    'top jobs -A --role lab',
+    'what-if -f @pooledJob.json',
+    'what-if --reclaim Guarantee',
+    'framework why keeper -n fw',
+    'journal list -A --last 500',
+    'usage',
+    'usage --by-pool',
+    'stage list',
+    'survey',
+    'doctor',
+    'doctor --admit legacy',
+    'check-rollback 8c42a8d9',
+    ...IMPORTS,
+    'import statefulset @statefulset.json --role shop',
+    'import kueue @kueue.yaml',
+    'job update -f @job.json --timeout 0s',
+    'job scale flex 2 -n lab',
+    'job restart site -n shop',
+    'job set image embed busybox:1.37',
+    ...SHOP_CHANGES,
+    'job run report -n legacy',
+    'job kill borrower',
+    'cron run nightly -n shop --scheduled-time 2026-12-31T02:00:00Z',
+    'cron suspend nightly -n shop',
+    'cron resume nightly -n shop',
+    'job stop unfinished',
+    'stage extend stage-one --ttl 100h',
+    'stage delete stage-one',
+    ...AGENT_CHANGES,
+    'survey --plan',
+  ],
 };
 
 const withPath = (word: string): string =>
   word.startsWith('@') ? join(import.meta.dirname, 'inputs', word.slice(1)) : word;
 
+/** Changes before a command that would find nothing to work on in the stored objects. */
+const PREPARATIONS: { readonly [line: string]: (served: ServedCluster) => void } = {
+  'job stop unfinished': ({ api }) => {
+    const job = {
+      apiVersion: API_VERSION,
+      kind: ADHOC_JOBS.kind,
+      metadata: { namespace: 'default', name: 'unfinished' },
+      spec: {
+        role: 'batch',
+        template: { image: 'busybox:1.36', resources: { cpus: '20m', mem: '16Mi' } },
+      },
+    };
+    api.create(ADHOC_JOBS, job);
+  },
+  // A plan needs a namespace that has Pods and no role.
+  'survey --plan': ({ api }) => {
+    api.patch(NAMESPACES, { name: 'sim' }, 'merge', {
+      metadata: { labels: null, annotations: null },
+    });
+  },
+};
+
 /** The exit code of each command, and the fields that it prints with `--output json`. */
 export async function commandAnswers(served: ServedCluster, release: Release): Promise<Answers> {
   const answers: { [line: string]: Answer } = {};
   for (const line of COMMAND_LINES[release]) {
+    PREPARATIONS[line]?.(served);
     const running = runCommand(served, [...line.split(' ').map(withPath), '--output=json']);
-    // Only this one waits for the clock; reports of usage and offers must not expire meanwhile.
-    const answer = await (line.startsWith('what-if') ? served.whileTimePasses(running) : running);
+    // Only predictions wait for the clock; reports of usage and offers must not expire meanwhile.
+    const answer = await (/^(what-if|doctor --admit)/.test(line)
+      ? served.whileTimePasses(running)
+      : running);
     answers[line] = {
       status: answer.exitCode ?? (answer.failed === true ? 1 : 0),
       type: 'application/json',

@@ -9,7 +9,7 @@ import type { Bundle, Program } from '../../images/bundle.ts';
 import type { AllAnswers } from './asking.ts';
 
 /** The releases, oldest first. README.md says how to add the next. */
-export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9'] as const;
+export const RELEASES = ['2b77a2c', 'd61e1363', '8c42a8d9', '12068233'] as const;
 export type Release = (typeof RELEASES)[number];
 
 export const isRelease = (name: unknown): name is Release =>
@@ -18,6 +18,14 @@ export const isRelease = (name: unknown): name is Release =>
 /** Whether a release has what `first` introduced. */
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
+
+/** The number of Mezzo's own kinds in each release. */
+export const KIND_COUNTS: Readonly<Record<Release, number>> = {
+  '2b77a2c': 9,
+  d61e1363: 9,
+  '8c42a8d9': 11,
+  '12068233': 12,
+};
 
 /** Path of a file that was recorded from a release. */
 export const releasedFile = (release: Release, name: string): string =>

@@ -13,6 +13,7 @@ const FRAMEWORK = 'mezzo-1-0000';
 /** The task of that framework. */
 export interface StoredTask {
   readonly id: string;
+  readonly namespace: string;
   readonly pod: string;
   readonly uid: string;
 }
@@ -20,18 +21,27 @@ export interface StoredTask {
 export const TASKS: Readonly<Record<Release, StoredTask>> = {
   '2b77a2c': {
     id: 'tick-tock.tock-1.99a6b7bb-5362-448b-b669-5454ce13c56e',
+    namespace: 'default',
     pod: 'tick-tock-tock-1-99a6b7bb-5362-448b-b669-5454ce13c-thkwvqd55zb4',
     uid: 'b85c5f83-4512-4f73-9d58-6d0bb0209927',
   },
   d61e1363: {
     id: 'tock-1798274382382',
+    namespace: 'default',
     pod: 'tock-1798274382382-yw4deqwhaumn',
     uid: '9b026e58-6e69-4ab0-8b8d-41f1ac9fb159',
   },
   '8c42a8d9': {
     id: 'keeper-1',
+    namespace: 'default',
     pod: 'keeper-1-k447loae57yt',
     uid: '7cfe07e6-2055-47d6-87ff-22f28ca53d60',
+  },
+  '12068233': {
+    id: 'keep-1',
+    namespace: 'fw',
+    pod: 'keep-1-2kcnl6n3cp2h',
+    uid: '8cbc325a-1f20-49a2-a76a-1a0391f7c0a4',
   },
 };
 
@@ -120,6 +130,7 @@ export const RETURNS: Readonly<Record<Release, Asked>> = {
   // The recording has offers. In role `*` it gets none any more, since its namespace has a role.
   d61e1363: resubscription(FRAMEWORK, { name: 'tick-tock', role: 'shop' }),
   '8c42a8d9': resubscription(FRAMEWORK, { name: 'keeper', role: 'eng/batch' }),
+  '12068233': resubscription(FRAMEWORK, { name: 'keeper', role: 'batch' }),
 };
 
 /** What only the operator serves. */
@@ -133,14 +144,18 @@ export const VIEW_REQUESTS: readonly Asked[] = gets(
   '/api/tasks',
 );
 
+/** A node agent's report of the usage of one Pod. */
+export const usageReport = (node: string, uid: string, atMs: number): Asked =>
+  post('/agent/v1/report', {
+    node,
+    atMs,
+    nodeUsage: { cpuMillis: 1, memoryBytes: 1 },
+    pods: [{ uid, cpuMillis: 50, memoryBytes: 1_048_576 }],
+  });
+
 /** What the agents ask the operator: while a release is rolled out, those of the former one still do. */
 export const relayRequests = (task: StoredTask, nowMs: number): readonly Asked[] => [
-  post('/agent/v1/report', {
-    node: NODE,
-    atMs: nowMs,
-    nodeUsage: { cpuMillis: 1, memoryBytes: 1 },
-    pods: [{ uid: task.uid, cpuMillis: 50, memoryBytes: 1_048_576 }],
-  }),
+  usageReport(NODE, task.uid, nowMs),
   post('/agent/v1/view', { node: NODE, authorization: 'Bearer local' }),
   post('/agent/v1/executor-calls', { node: NODE, peer: '10.0.0.1', call: { type: 'SUBSCRIBE' } }),
   {
@@ -178,10 +193,10 @@ export function agentRequests({ id, uid }: StoredTask): readonly Asked[] {
 }
 
 /** Routes of the operator since d61e1363. */
-export const laterRequests = ({ pod, uid }: StoredTask): readonly Asked[] => [
+export const laterRequests = ({ namespace, pod, uid }: StoredTask): readonly Asked[] => [
   ...gets('/api/health', '/api/journal?limit=300', `/api/why-no-offers?framework=${FRAMEWORK}`),
   ...gets(`/api/usage?pod=${uid}`),
-  { method: 'GET', path: `/api/usage?task=default/${pod}`, variant: 'of tasks' },
+  { method: 'GET', path: `/api/usage?task=${namespace}/${pod}`, variant: 'of tasks' },
 ];
 
 /** A job of which one instance fits. */
@@ -208,6 +223,9 @@ export const JOURNAL_REQUESTS: readonly Asked[] = [
 
 /** The route of the operator since 8c42a8d9. It answers only while the clock advances. */
 export const RECLAIM_REQUEST: Asked = post('/api/what-if/reclaim', { reclaim: 'FairShare' });
+
+/** The route of the operator since 12068233. It answers only while the clock advances. */
+export const ADMIT_REQUEST: Asked = post('/api/what-if/admit', { namespace: 'legacy' });
 
 /** The request of the API server to the operator's webhook, since 8c42a8d9. */
 export const GATE_REQUEST: Asked = post('/gate', {

@@ -2,8 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { DEFAULT_SHARING } from '../../common/model/sharing.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import { createSqlJournal } from '../../operator/src/journal/store/sqlJournal.ts';
+import type { ConfigChanges } from '../support/testOperator.ts';
 import { serveOperator } from '../support/wholeOperator.ts';
 import { isSince, type Release, storedObjects, writeStoredJournal } from './release.ts';
 import { openStoredCluster, type StoredCluster } from './storedCluster.ts';
@@ -17,13 +19,18 @@ export interface ServedCluster extends StoredCluster {
   whileTimePasses<T>(work: Promise<T>): Promise<T>;
 }
 
+/** The settings of the operator that stored the objects, where they were not the defaults. */
+const SETTINGS: Partial<Record<Release, ConfigChanges>> = {
+  '12068233': { sharing: { ...DEFAULT_SHARING, reclaim: 'FairShare' } },
+};
+
 /** Today's operator over the objects and the journal of a release, with its HTTP API on loopback. */
 export async function serveStoredCluster(release: Release): Promise<ServedCluster> {
   const folder = await mkdtemp(join(tmpdir(), 'mezzo-compat-'));
   const path = join(folder, 'journal.db');
   if (isSince(release, 'd61e1363')) await writeStoredJournal(release, path);
   const journal = createSqlJournal({ kind: 'file', path });
-  const cluster = await openStoredCluster(await storedObjects(release), journal);
+  const cluster = await openStoredCluster(await storedObjects(release), journal, SETTINGS[release]);
   const { clock, operator } = cluster;
   // `mezzo` sends no token to an operator on its own machine.
   const server = await serveOperator(operator, clock, { journal, anonymousPrincipal: 'local' });

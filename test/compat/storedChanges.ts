@@ -56,3 +56,12 @@ export const GIANT_NEEDS_A_ROLE: readonly RegExp[] = [
   /^ServiceJob giant: status\.conditions\.Ready\.reason: .* became "NamespaceNotAllowed"$/,
   /^ServiceJob giant: status\.(conditions\.Reconciling|pending\.(heldBack|position)): .* became nothing$/,
 ];
+
+/** Changes that follow because only the operator runs over the stored objects. */
+export const WITHOUT_MEZZOS_PODS: readonly RegExp[] = [
+  // No node agent reports.
+  /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
+  /^Role \S+: status\.used: /,
+  // Mezzo's own Pods are not among the objects, and the nodes are smaller by their requests.
+  /^Agent \S+: status\.foreign\./,
+];

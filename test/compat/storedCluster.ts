@@ -6,6 +6,7 @@ import {
   BATCH_JOBS,
   CONFIG_MAPS,
   CONTROLLER_REVISIONS,
+  DEPLOYMENTS,
   DISRUPTION_BUDGETS,
   LEASES,
   NAMESPACES,
@@ -13,13 +14,16 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PERSISTENT_VOLUMES,
   PODS,
+  REPLICA_SETS,
   ROLE_BINDINGS,
   SERVICES,
+  STATEFUL_SETS,
 } from '../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
-import type { AgentObject } from '../../common/schema/mezzoKinds.ts';
+import type { AgentObject, PoolObject } from '../../common/schema/mezzoKinds.ts';
 import { JournalBuffer } from '../../operator/src/journal/journalBuffer.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import type { Lease } from '../../operator/src/runtime/lease.ts';
 import { hostGuests } from '../simulation/guests/controllers.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
@@ -28,16 +32,16 @@ import { FakeClock } from '../support/fakeClock.ts';
 import { silentLog } from '../support/frameworkHarness.ts';
 import { NO_METRICS, nodeOf } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { startOperatorIn, WHOLE_CONFIG } from '../support/testOperator.ts';
-
-const DEPLOYMENTS = { ...BATCH_JOBS, group: 'apps', kind: 'Deployment', plural: 'deployments' };
+import { type ConfigChanges, startOperatorIn, WHOLE_CONFIG } from '../support/testOperator.ts';
+import { type Release, storedObjects } from './release.ts';
 
 /** Kinds whose objects Mezzo creates, owns or follows, and the owners of guests. */
 export const STORED_KINDS: readonly ResourceRef[] = [
   ...KIND_TABLE.map(({ ref }) => ref),
   NAMESPACES,
   DEPLOYMENTS,
-  { ...DEPLOYMENTS, kind: 'ReplicaSet', plural: 'replicasets' },
+  REPLICA_SETS,
+  STATEFUL_SETS,
   BATCH_JOBS,
   PERSISTENT_VOLUMES,
   PERSISTENT_VOLUME_CLAIMS,
@@ -65,18 +69,19 @@ export interface StoredCluster {
 export async function openStoredCluster(
   objects: readonly KubeObject[],
   journal?: Journal,
+  config?: ConfigChanges,
 ): Promise<StoredCluster> {
   const lease = objects.find(({ kind }) => kind === 'Lease') as KubeObject & {
     readonly spec: { readonly renewTime: string };
   };
   const clock = new FakeClock({ startMs: Date.parse(lease.spec.renewTime) });
   const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
-  api.register({ ref: DEPLOYMENTS });
   hostGuests(api);
   void new GarbageCollector(api, clock, () => 1_000);
   const pods = objects.filter(({ kind }) => kind === 'Pod') as Pod[];
   const agents = objects.filter(({ kind }) => kind === 'Agent') as AgentObject[];
-  for (const agent of agents) api.restore(NODES, nodeUnder(agent, pods));
+  const pools = objects.filter(({ kind }) => kind === 'Pool') as PoolObject[];
+  for (const agent of agents) api.restore(NODES, nodeUnder(agent, pods, pools));
   for (const ref of [...STORED_KINDS, LEASES])
     for (const object of objects) if (object.kind === ref.kind) api.restore(ref, object);
   // Tasks of cron jobs end; all others run until they are stopped.
@@ -98,7 +103,7 @@ export async function openStoredCluster(
     });
   const operator = await startOperatorIn(api, clock, {
     ...(buffer && { journal: buffer }),
-    config: { runner: { image: 'mezzo:today', pullSecrets: [], volume: 'copy' } },
+    config: { runner: { image: 'mezzo:today', pullSecrets: [], volume: 'copy' }, ...config },
     metrics: { ...NO_METRICS, illegalTransition: (from, to) => illegal.push(`${from} to ${to}`) },
   });
   return {
@@ -112,8 +117,32 @@ export async function openStoredCluster(
   };
 }
 
+/** Opens the objects of a release a second before a distant time, without simulating the days between. */
+export async function openShortlyBefore(release: Release, atMs: number): Promise<StoredCluster> {
+  const renewTime = new Date(atMs - 60_000).toISOString();
+  const objects = (await storedObjects(release)).map((object) =>
+    object.kind === 'Lease'
+      ? { ...object, spec: { ...(object as Lease).spec, renewTime } }
+      : object,
+  );
+  const cluster = await openStoredCluster(objects);
+  await cluster.clock.advance(atMs - 1_000 - cluster.clock.nowMs());
+  return cluster;
+}
+
+/** Returns the node labels that put an agent into a pool, such as `reserved` or `kind/spot`. */
+function poolLabels(pool: string, pools: readonly PoolObject[]): Record<string, string> {
+  const [name, value = ''] = pool.split('/');
+  const { selector, byLabel } = pools.find(({ metadata }) => metadata.name === name)?.spec ?? {};
+  return { ...selector, ...(byLabel && { [byLabel]: value }) };
+}
+
 /** The node an agent stands for; nodes are not Mezzo's and not among what it stored. Pods name theirs. */
-function nodeUnder({ metadata, status }: AgentObject, pods: readonly Pod[]): Node {
+function nodeUnder(
+  { metadata, status }: AgentObject,
+  pods: readonly Pod[],
+  pools: readonly PoolObject[],
+): Node {
   const { cpus = '', mem = '', disk = '' } = status?.capacity ?? {};
   const amounts = { cpu: cpus, memory: mem, 'ephemeral-storage': disk, pods: '110' };
   const onIt = pods.find(({ spec }) => spec.nodeName === metadata.name);
@@ -122,6 +151,7 @@ function nodeUnder({ metadata, status }: AgentObject, pods: readonly Pod[]): Nod
   );
   const labels = {
     ...Object.fromEntries(place),
+    ...poolLabels(status?.pool ?? '', pools),
     'kubernetes.io/os': 'linux',
     'kubernetes.io/hostname': metadata.name,
   };

@@ -82,6 +82,8 @@ test.each<[string, string, object, readonly string[]]>([
     [],
   ],
   ['a Stage', 'd61e1363', object('Stage', {}), ['KindUnknown']],
+  ['a Pool', '8c42a8d9', object('Pool', {}), ['KindUnknown']],
+  ['a later field', '12068233', job({ later: 1 }), ['LeftAlone spec.later']],
   ['a PodSet', 'd61e1363', object('PodSet', {}), []],
   ['a gated Pod', 'd61e1363', GATED, ['StaysGated']],
   ['a Pod with another gate', 'd61e1363', object('Pod', { schedulingGates: [{ name: 'a' }] }), []],
@@ -113,7 +115,7 @@ test("a release with today's chart leaves objects with later settings alone", ()
 });
 
 test('names the known releases for an unknown one', async () => {
-  await expect(readRelease('0.1.0')).rejects.toThrow(/use one of 2b77a2c, .*d61e1363/);
+  await expect(readRelease('0.1.0')).rejects.toThrow(/use one of .*2b77a2c, .*d61e1363/);
 });
 
 test.each(RELEASES)(

@@ -10,6 +10,13 @@ import { queriesOf, queryLosses } from '../chartQueries.ts';
 import { MOVED } from '../movedEffects.ts';
 import { isSince, RELEASES, type Release, releasedChart, releasedChartFiles } from '../release.ts';
 
+const ON_8C42A8D9 = ['on.yaml', 'on-d61e1363.yaml', 'on-8c42a8d9.yaml'];
+const OTHERS_8C42A8D9 = [
+  ['off.yaml', 'off-8c42a8d9.yaml'],
+  ['partly.yaml', 'partly-d61e1363.yaml', 'partly-8c42a8d9.yaml'],
+  ['less-8c42a8d9.yaml'],
+];
+
 // Instead of one rendering per value: few, in which values do not hide each other. Together the files set every value.
 const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
   '2b77a2c': [['on.yaml'], ['off.yaml'], ['partly.yaml']],
@@ -18,12 +25,8 @@ const RENDERINGS: Readonly<Record<Release, readonly (readonly string[])[]>> = {
     ['off.yaml'],
     ['partly.yaml', 'partly-d61e1363.yaml'],
   ],
-  '8c42a8d9': [
-    ['on.yaml', 'on-d61e1363.yaml', 'on-8c42a8d9.yaml'],
-    ['off.yaml', 'off-8c42a8d9.yaml'],
-    ['partly.yaml', 'partly-d61e1363.yaml', 'partly-8c42a8d9.yaml'],
-    ['less-8c42a8d9.yaml'],
-  ],
+  '8c42a8d9': [ON_8C42A8D9, ...OTHERS_8C42A8D9],
+  '12068233': [[...ON_8C42A8D9, 'on-12068233.yaml'], ...OTHERS_8C42A8D9],
 };
 const pathOf = (file: string): string => join(import.meta.dirname, '..', 'values', file);
 

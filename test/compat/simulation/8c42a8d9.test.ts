@@ -20,13 +20,16 @@ import {
   SERVICE_JOBS,
   STAGES,
 } from '../../../common/schema/mezzoKinds.ts';
-import type { Lease } from '../../../operator/src/runtime/lease.ts';
-import { isGated, isRunning } from '../../simulation/guests/guestFacts.ts';
-import { storedObjects } from '../release.ts';
+import { isRunning } from '../../simulation/guests/guestFacts.ts';
+import { clusterSteps, keyOf } from '../clusterSteps.ts';
 import { resubscription } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
-import { GIANT_NEEDS_A_ROLE, LONGER_THAN_ANY_TIMEOUT_MS } from '../storedChanges.ts';
-import { openStoredCluster } from '../storedCluster.ts';
+import {
+  GIANT_NEEDS_A_ROLE,
+  LONGER_THAN_ANY_TIMEOUT_MS,
+  WITHOUT_MEZZOS_PODS,
+} from '../storedChanges.ts';
+import { openShortlyBefore } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
 // The promises to users of 8c42a8d9, numbered as in README.md. Promise 11 is in journal.test.ts.
@@ -47,20 +50,10 @@ async function start(): Promise<void> {
   keeper = await cluster.subscribe(request, 'system:serviceaccount:default:keeper');
 }
 
-/** Parses `namespace/name` or `name`. */
-function keyOf(path: string) {
-  const [name = '', namespace] = path.split('/').toReversed();
-  return namespace === undefined ? { name } : { name, namespace };
-}
-
-const get = (ref: ResourceRef, path: string) => cluster.api.get(ref, keyOf(path));
-const statusOf = (ref: ResourceRef, path: string) =>
-  (get(ref, path) as { readonly status?: object }).status;
-const podsIn = (namespace: string) => cluster.api.list(PODS, { namespace }).items as Pod[];
-const searchPods = () => ({
-  running: podsIn('data').filter(isRunning).length,
-  gated: podsIn('data').filter(isGated).length,
-});
+const { get, statusOf, countPods, jobRow, pass, patch, endPod, removePod } = clusterSteps(
+  () => cluster,
+);
+const searchPods = () => countPods('data/search');
 
 /** Changes that follow from time, from the stand-ins of this cluster, or from fields of later versions. */
 const EXPECTED_CHANGES: readonly RegExp[] = [
@@ -68,11 +61,7 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   ...GIANT_NEEDS_A_ROLE,
   // The Pod of an ended task is deleted after a while.
   /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0) is gone$/,
-  // No node agent reports.
-  /^Agent \S+: status\.(conditions\.(Ready|Lending)\.\w+|revocablePublished\.cpus): /,
-  /^Role \S+: status\.used: /,
-  // Mezzo's own Pods are not among the objects, and the nodes are smaller by their requests.
-  /^Agent \S+: status\.foreign\./,
+  ...WITHOUT_MEZZOS_PODS,
   /^ServiceJob giant: status\.\S+: .* became .*the largest has 1630m/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: (status\.subscribedAt|spec\.suppressedRoles): /,
@@ -151,8 +140,7 @@ describe('six minutes after the upgrade', () => {
   });
 
   test('5, 6, 9: tasks and guests are charged to the same roles, and r1 and r2 as revocable', () => {
-    const rowOf = (name: string) => cluster.operator.views.jobs().find(({ job }) => job === name);
-    expect(['search', 'billing', 'ranks', 'training', 'r1', 'r2'].map(rowOf)).toMatchObject([
+    expect(['search', 'billing', 'ranks', 'training', 'r1', 'r2'].map(jobRow)).toMatchObject([
       { role: 'org/data', allocated: { cpus: 100 }, gated: { pods: 2 } },
       { role: 'legacy', allocated: { cpus: 1_100 } },
       { role: 'research', tasks: 2 },
@@ -167,13 +155,6 @@ describe('after the upgrade', () => {
   beforeEach(start);
   afterEach(() => cluster.stop());
 
-  const pass = (seconds: number) => cluster.clock.advance(seconds * 1_000);
-  const patch = (ref: ResourceRef, path: string, changes: object) =>
-    cluster.api.patch(ref, keyOf(path), 'merge', changes);
-  const endPod = (path: string, status: object) =>
-    cluster.api.patch(PODS, keyOf(path), 'merge', { status }, { subresource: 'status' });
-  const removePod = (path: string) =>
-    cluster.api.delete(PODS, keyOf(path), { gracePeriodSeconds: 0 });
   const exited = (exitCode: number) => ({
     phase: exitCode === 0 ? 'Succeeded' : 'Failed',
     containerStatuses: [
@@ -309,18 +290,10 @@ describe('after the upgrade', () => {
 
 test('8: stage-one keeps its parameter until it expires, and shared stays', async () => {
   const expiresMs = Date.parse('2027-01-02T09:05:47Z');
-  // The operator starts a minute before the expiry, which saves three days of simulation.
-  const renewTime = new Date(expiresMs - 60_000).toISOString();
-  const objects = (await storedObjects('8c42a8d9')).map((object) =>
-    object.kind === 'Lease'
-      ? { ...object, spec: { ...(object as Lease).spec, renewTime } }
-      : object,
-  );
-  const later = await openStoredCluster(objects);
+  const later = await openShortlyBefore('8c42a8d9', expiresMs);
   const { api, clock } = later;
   const namesOf = (ref: ResourceRef) => [...api.all(ref)].map(({ metadata }) => metadata.name);
 
-  await clock.advance(expiresMs - 1_000 - clock.nowMs());
   expect(namesOf(STAGES)).toEqual(['shared', 'stage-one']);
   expect(api.get(CONFIG_MAPS, keyOf('stage-one/mezzo-stage'))).toMatchObject({
     data: { CURRENCY: 'francs' },

@@ -13,12 +13,13 @@ import { type Release, releasedFile, writeStoredJournal } from '../release.ts';
 import { runCommand } from '../runCommand.ts';
 import { type ServedCluster, serveStoredCluster } from '../servedCluster.ts';
 
-// Promise 7 to users of d61e1363, and promise 11 to users of 8c42a8d9; see README.md.
+// Promise 7 to users of d61e1363, and promise 11 to users of later releases; see README.md.
 
 /** `histories` counts the commands in `journal.txt`, and `job` is a ServiceJob that runs. */
 const JOURNALS = [
   { release: 'd61e1363', count: 336, histories: 4, job: 'hello' },
   { release: '8c42a8d9', count: 446, histories: 5, job: 'urgent' },
+  { release: '12068233', count: 224, histories: 5, job: 'embed' },
 ] as const;
 
 const ALL = { limit: 1_000 };

@@ -12,7 +12,7 @@ import { processRules } from '../../../common/schema/crd/processes.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
 import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
-import { isSince, RELEASES, type Release, releasedChartFiles } from '../release.ts';
+import { KIND_COUNTS, RELEASES, type Release, releasedChartFiles } from '../release.ts';
 
 const IMAGE_RULE = `there is a new rule, self.matches(${celString(PULLABLE.source)})`;
 const NEVER_PULLED = 'no node has ever pulled what it refuses, and stored objects may keep it';
@@ -225,6 +225,7 @@ const HARMLESS: Readonly<Record<Release, Findings>> = {
     ]),
   },
   '8c42a8d9': POOL_RULES,
+  '12068233': {},
 };
 
 test.each(RELEASES)(
@@ -233,7 +234,7 @@ test.each(RELEASES)(
     const released = [...(await releasedChartFiles(release))].filter(([path]) =>
       path.startsWith('files/crds/'),
     );
-    expect(released).toHaveLength(isSince(release, '8c42a8d9') ? 11 : 9);
+    expect(released).toHaveLength(KIND_COUNTS[release]);
     const losses: string[] = [];
     for (const [path, text] of released) {
       const file = join(REPOSITORY, 'crds', path.slice('files/crds/'.length));

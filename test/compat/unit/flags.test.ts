@@ -25,6 +25,7 @@ const variableOf = (flag: string): string =>
 
 describe('operator', () => {
   const SERVED = ['--journal', 'https://journal.test:8080'];
+  const GANG_KINDS = ['JobSet', 'LeaderWorkerSet', 'RayCluster', 'PyTorchJob', 'MPIJob'];
 
   test('without flags', () => {
     expect(meaningOf(parseFlags([], {}))).toMatchObject({
@@ -71,6 +72,10 @@ describe('operator', () => {
       stageLabels: 'pod-security.kubernetes.io/enforce=baseline',
       placeholderClass: undefined,
       maxPlaceholders: 1_000,
+      probeGate: false,
+      gangsOf: [],
+      topologyLevels: [],
+      move: false,
     });
   });
 
@@ -156,6 +161,10 @@ describe('operator', () => {
     ['--stage-labels', ['a=b,c='], { stageLabels: 'a=b,c=' }],
     ['--placeholder-class', ['c'], { placeholderClass: 'c' }],
     ['--max-placeholders', ['10000'], { maxPlaceholders: 10_000 }],
+    ['--probe-gate', ['true'], { probeGate: true }],
+    ['--gangs-of', [GANG_KINDS.join()], { gangsOf: GANG_KINDS }],
+    ['--topology-levels', ['a.test/block,rack'], { topologyLevels: ['a.test/block', 'rack'] }],
+    ['--move', [], { move: true }],
   ])('%s %j', (flag, values, meaning) => {
     expect(meaningOf(parseFlags([flag, ...values], {}))).toMatchObject(meaning);
   });
@@ -173,6 +182,7 @@ describe('operator', () => {
     ['MEZZO_CLUSTER_DOMAIN', 'a.test', { clusterDomain: 'a.test' }],
     ['MEZZO_STAGE_OWNER_ROLE', 'admin', { stageOwnerRole: 'admin' }],
     ['MEZZO_STAGE_LABELS', 'a=b', { stageLabels: 'a=b' }],
+    ['MEZZO_PROBE_GATE', 'true', { probeGate: true }],
   ])('%s=%s', (name, value, meaning) => {
     expect(meaningOf(parseFlags([], { [name]: value }))).toMatchObject(meaning);
   });
@@ -245,6 +255,8 @@ describe('ungate', () => {
     [['--now', '--kubeconfig', '/k'], {}, { now: true, kubeconfig: '/k', namespaces: undefined }],
     [['--after-seconds', '1', '--namespaces', 'a'], {}, { afterSeconds: 1, namespaces: ['a'] }],
     [[], WATCHDOG, { afterSeconds: 30, namespaces: ['a', 'b'] }],
+    [['--release-namespace', 'ns'], WATCHDOG, { releaseNamespace: 'ns' }],
+    [[], { ...WATCHDOG, MEZZO_UNGATE_RELEASE_NAMESPACE: 'ns' }, { releaseNamespace: 'ns' }],
     [['--list'], WATCHDOG, { list: true, afterSeconds: undefined }],
   ])('%j with %j', (args, variables, meaning) => {
     expect(meaningOf(parseUngateFlags(args, variables))).toMatchObject(meaning);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
-import { isSince, RELEASES, storedObjects } from '../release.ts';
+import { KIND_COUNTS, RELEASES, storedObjects } from '../release.ts';
 
 const stored = await Promise.all(
   RELEASES.map(async (release) => ({ release, objects: await storedObjects(release) })),
@@ -25,7 +25,6 @@ describe.each(stored)('stored by $release', ({ release, objects }) => {
 
   test('all kinds of that release are among them', () => {
     const kinds = new Set(objects.map(({ kind }) => kind));
-    const newer = KIND_TABLE.map(({ ref }) => ref.kind).filter((kind) => !kinds.has(kind));
-    expect(newer).toEqual(isSince(release, '8c42a8d9') ? ['Pool'] : ['Pool', 'PodSet', 'Stage']);
+    expect(KIND_TABLE.filter(({ ref }) => kinds.has(ref.kind))).toHaveLength(KIND_COUNTS[release]);
   });
 });
