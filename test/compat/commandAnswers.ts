@@ -125,7 +125,6 @@ const COMMAND_LINES: Readonly<Record<Release, readonly string[]>> = {
     ...OVERVIEWS,
     'top jobs -A --role lab',
     'what-if -f @pooledJob.json',
-    'what-if --reclaim Guarantee',
     'framework why keeper -n fw',
     'journal list -A --last 500',
     'usage',

@@ -11,6 +11,7 @@ import {
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
+  type AgentObject,
   API_VERSION,
   FRAMEWORKS,
   POD_SETS,
@@ -20,10 +21,11 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { send } from '../asking.ts';
 import { clusterSteps, keyOf } from '../clusterSteps.ts';
+import { storedObjects } from '../release.ts';
 import { resubscription, usageReport } from '../requests.ts';
 import { runCommand } from '../runCommand.ts';
 import { LONGER_THAN_ANY_TIMEOUT_MS, WITHOUT_MEZZOS_PODS } from '../storedChanges.ts';
-import { openShortlyBefore } from '../storedCluster.ts';
+import { openShortlyBefore, openStoredCluster } from '../storedCluster.ts';
 import { eventsIn, type UpgradedCluster, upgradeFrom } from '../upgradedCluster.ts';
 
 // The promises to users of 12068233, numbered as in README.md. Promise 11 is in journal.test.ts.
@@ -146,9 +148,7 @@ describe('after the upgrade', () => {
     expect(podsNamed('lab/pinned').map(admittedAs)).toMatchObject([{ pin }, { pin }, { pin }]);
   });
 
-  // Only the stored pin shows that the affinity of the running worker is not its author's. Without
-  // it, the new worker would form a part of its own.
-  test('2, 3: a new worker of train joins the pinned one in kind/spot, although reserved has room', async () => {
+  test('3: a new worker of train joins the others in kind/spot, although reserved has room', async () => {
     limitLabInReserved('500m');
     replaceGuest('lab/train-workers-4hrp4', 'lab/train-workers-next');
     await pass(15);
@@ -251,6 +251,25 @@ describe('after the upgrade', () => {
     }
     expect(jobRow('billing')?.sizing?.measuredMs).toBeGreaterThan(282_000);
   });
+});
+
+test('2: a released Pod whose pool lost its node before the binding is reported as pinned', async () => {
+  const objects = (await storedObjects('12068233')).map((object) => {
+    if (object.metadata.name === RESERVED_NODE)
+      return { ...object, status: { ...(object as AgentObject).status, pool: 'kind/spot' } };
+    if (object.metadata.name !== 'pinned-56b9459bbd-vwt7p') return object;
+    const { nodeName: _node, ...spec } = (object as Pod).spec;
+    return { ...object, spec, status: { phase: 'Pending' } };
+  });
+  const relabelled = await openStoredCluster(objects);
+  relabelled.api.delete(PODS, keyOf('lab/pinned-56b9459bbd-nl9lp'));
+  await relabelled.clock.advance(20_000);
+  const podSet = relabelled.api.get(POD_SETS, keyOf('lab/deployment-pinned-go9vlnge'));
+  await relabelled.stop();
+  const summary = expect.stringContaining(
+    'pinned it to the nodes with example.com/capacity In reserved',
+  );
+  expect(podSet).toMatchObject({ status: { pending: { summary } } });
 });
 
 test('10: stage-one keeps its aliases and its parameter until it expires', async () => {
