@@ -1,3 +1,4 @@
+import { errorMessage } from '../model/errorMessage.ts';
 import { KubeApiError, type KubeErrorCode } from '../ports/kubeApi.ts';
 
 /**
@@ -94,6 +95,12 @@ export function toOperatorError(error: unknown): OperatorError {
   return new OperatorError('bug', `a value that is not an Error was thrown: ${String(error)}`, {
     cause: error,
   });
+}
+
+/** Returns the log fields of a caught value: its message and, if it is a bug, its stack. */
+export function errorFields(error: unknown): { readonly error: string; readonly stack?: string } {
+  const isBug = error instanceof Error && toOperatorError(error).code === 'bug';
+  return { error: errorMessage(error), ...(isBug && { stack: error.stack ?? error.name }) };
 }
 
 /** The pause before a retry: `ownMs`, or the `Retry-After` of the API server if that is longer. */

@@ -1,10 +1,10 @@
-import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { NAMESPACE_ADMIT } from '../../../common/model/guest.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { SelfChecks } from '../../../common/schema/http/operatorHealth.ts';
 import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { errorFields } from '../../../common/system/errors.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 
 /** `inconclusive`: the Pod was refused for a reason other than the gate, such as a ResourceQuota. */
@@ -24,6 +24,7 @@ interface Attempt {
   readonly result: GateProbeResult;
   readonly namespace?: string;
   readonly error?: string;
+  readonly stack?: string;
 }
 
 export const GATE_PROBE_INTERVAL_MS = 30_000;
@@ -62,7 +63,7 @@ export class GateProbe {
   /** Reports nothing while no namespace is admitted. Never rejects. */
   async run(): Promise<void> {
     const attempt = await this.#tryNamespaces().catch(
-      (error: unknown): Attempt => ({ result: 'inconclusive', error: errorMessage(error) }),
+      (error: unknown): Attempt => ({ result: 'inconclusive', ...errorFields(error) }),
     );
     if (attempt === undefined) return;
     const { result, ...fields } = attempt;
@@ -96,8 +97,12 @@ export class GateProbe {
       const pod = await kube.create(PODS, probePod(namespace, image), { dryRun: true });
       return { result: hasAdmissionGate(pod) ? 'gated' : 'failed', namespace };
     } catch (thrown) {
-      const error = errorMessage(thrown);
-      return { result: error.includes(WEBHOOK_NAME) ? 'failed' : 'inconclusive', namespace, error };
+      const fields = errorFields(thrown);
+      return {
+        result: fields.error.includes(WEBHOOK_NAME) ? 'failed' : 'inconclusive',
+        namespace,
+        ...fields,
+      };
     }
   }
 }

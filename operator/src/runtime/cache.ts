@@ -2,7 +2,9 @@ import { BoundedMap } from '../../../common/model/boundedMap.ts';
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { KubeObject, ObjectKey, WatchEvent } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import { errorFields } from '../../../common/system/errors.ts';
 import { cacheKey, type Indexer, ObjectIndex } from './objectIndex.ts';
+import { UnreadableObject } from './readObject.ts';
 import { compareVersions, newestVersion } from './resourceVersion.ts';
 
 /**
@@ -374,7 +376,7 @@ export class Cache<T extends KubeObject> implements CacheReader<T> {
           kind: raw.kind,
           key,
           resourceVersion: versionOf(raw),
-          error: message,
+          ...(error instanceof UnreadableObject ? { error: message } : errorFields(error)),
         });
         onUnreadable?.({ raw, message });
       }

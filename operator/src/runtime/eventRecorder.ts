@@ -1,10 +1,9 @@
-import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import type { IdSource } from '../../../common/ports/idSource.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import { EVENTS } from '../../../common/schema/kubeKinds.ts';
-import { pauseAfter } from '../../../common/system/errors.ts';
+import { errorFields, pauseAfter } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { EventBudget } from './eventBudget.ts';
 import {
@@ -203,7 +202,7 @@ export class EventRecorder {
           this.#options.log.debug('event dropped', {
             reason: series.input.reason,
             regarding: series.input.regarding.name,
-            error: errorMessage(error),
+            ...errorFields(error),
           });
           return;
         }

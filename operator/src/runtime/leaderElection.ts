@@ -1,9 +1,9 @@
-import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import { LEASES } from '../../../common/schema/kubeKinds.ts';
+import { errorFields } from '../../../common/system/errors.ts';
 import {
   acquiredLease,
   LEADER_ADDRESS_ANNOTATION,
@@ -257,7 +257,7 @@ export class LeaderElection implements Leadership {
         log.warn('lease not written', {
           state: this.#state.kind,
           code: isKubeError(error) ? error.code : 'bug',
-          error: errorMessage(error),
+          ...errorFields(error),
         });
     } finally {
       cancel();
@@ -390,7 +390,7 @@ export class LeaderElection implements Leadership {
       await api.update(LEASES, released, { signal: deadline.signal });
     } catch (error) {
       log.info('could not release the lease; it will expire', {
-        error: errorMessage(error),
+        ...errorFields(error),
       });
     } finally {
       cancel();

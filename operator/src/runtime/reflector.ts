@@ -1,5 +1,4 @@
 import { type BackOff, backOffMs } from '../../../common/model/backOff.ts';
-import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { type CancelTimer, type Clock, sleep } from '../../../common/ports/clock.ts';
 import {
   isKubeError,
@@ -11,6 +10,7 @@ import {
 } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
+import { errorFields } from '../../../common/system/errors.ts';
 import type { Cache, HistoryStep } from './cache.ts';
 import { type ReflectorEvent, type ReflectorState, reflectorStep } from './reflectorStep.ts';
 import { compareVersions } from './resourceVersion.ts';
@@ -319,7 +319,7 @@ export class Reflector<T extends KubeObject> {
     this.#options.log.warn(message, {
       plural: this.#options.ref.plural,
       code,
-      error: errorMessage(error),
+      ...errorFields(error),
     });
     return { code, retryAfterMs };
   }

@@ -19,3 +19,8 @@ test('continues with other items after a failure, but stops when the API server 
   await expect(tryEach([1, 2, 3, 4, 5, 6, 7, 8], work, 2)).rejects.toBe(refusal);
   expect(begun.length).toBeLessThan(7);
 });
+
+test('an earlier conflict does not hide a bug', async () => {
+  const bug = new TypeError('x is undefined');
+  await expect(tryEach([conflict, bug], (item) => Promise.reject(item))).rejects.toBe(bug);
+});

@@ -5,7 +5,8 @@ import { toOperatorError } from '../../../common/system/errors.ts';
  * Runs `work` for each item, `concurrency` at a time, and continues if some fail: a Pod that a
  * webhook protects must not block the others. When the API server is overloaded, the remaining
  * items are left to the next reconcile.
- * Errors: throws the overload error, else the first retryable error, else the first error.
+ * Errors: throws the overload error, else the first bug, else the first retryable error, else
+ * the first error.
  */
 export async function tryEach<T>(
   items: Iterable<T>,
@@ -27,5 +28,6 @@ export async function tryEach<T>(
   };
   await Promise.all(Array.from({ length: workers }, worker));
   if (errors.length === 0) return;
-  throw refusal ?? errors.find((error) => toOperatorError(error).retryable) ?? errors[0];
+  const bug = errors.find((error) => toOperatorError(error).code === 'bug');
+  throw refusal ?? bug ?? errors.find((error) => toOperatorError(error).retryable) ?? errors[0];
 }
