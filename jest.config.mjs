@@ -4,6 +4,7 @@ const project = (displayName, paths) => ({
   displayName,
   testMatch: paths.map((path) => `<rootDir>/${path}`),
   testEnvironment: 'node',
+  setupFilesAfterEnv: ['<rootDir>/test/support/failures/afterEachTest.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   transform: {
     '^.+\\.ts$': [

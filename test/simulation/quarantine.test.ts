@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { allowErrors } from '../support/failures/judgedLog.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { OneJobWorld, SHOP } from './oneJobWorld.ts';
@@ -15,7 +16,12 @@ class RestorableServer {
   readonly client: KubeApi;
   #isRestored = false;
 
-  constructor({ all }: OneJobWorld) {
+  constructor({ all, clock }: OneJobWorld) {
+    allowErrors(
+      clock,
+      'the history of the API server went backward',
+      'HistoryWentBackwards: the API server was restored from a backup; no tasks are killed during the quarantine',
+    );
     const client = directClient(all.api);
     const [list, watch] = [client.list.bind(client), client.watch.bind(client)];
     client.list = async (ref, options, signal) => {

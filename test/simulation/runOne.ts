@@ -1,3 +1,4 @@
+import { RunFailure } from '../support/failures/runFailure.ts';
 import { RecountError } from '../support/recount/recount.ts';
 import type { History } from './history.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
@@ -11,13 +12,13 @@ export interface RunRequest {
   readonly checkDeterminism: boolean;
 }
 
-/** A recount that differs ends the run at that step. */
-function endedByRecount({ seed }: RunRequest, error: unknown, history?: History): RunResult {
-  if (!(error instanceof RecountError)) throw error;
+/** A recount that differs, an error in the log or a judge that throws ends the run at that step. */
+function endedEarly({ seed }: RunRequest, error: unknown, history?: History): RunResult {
+  if (!(error instanceof RecountError || error instanceof RunFailure)) throw error;
   const { atMs, message } = error;
   return {
     seed: String(seed),
-    violations: [{ oracle: 'recount', atMs, message }],
+    violations: [{ oracle: error instanceof RunFailure ? error.source : 'recount', atMs, message }],
     hash: history?.hash() ?? '',
     history: history?.lines ?? [],
     events: history?.count ?? 0,
@@ -39,7 +40,7 @@ export async function runOne(request: RunRequest): Promise<RunResult> {
         onHistory: (begun) => void (history = begun),
         ...(plant !== undefined && { sabotage: plant.wrap }),
       })
-      .catch((error: unknown) => endedByRecount(request, error, history));
+      .catch((error: unknown) => endedEarly(request, error, history));
   const first = await run();
   if (!request.checkDeterminism) return first;
   const second = await run();

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { allowErrors } from '../support/failures/judgedLog.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
@@ -31,6 +32,7 @@ test('a second Mezzo installation reports that it is on standby, and leads while
   expect(second.isLeader()).toBe(true);
   expect(second.readiness()).toEqual([]);
 
+  allowErrors(clock, 'leadership lost');
   const again = start('first again', 'mezzo-system');
   await clock.advance(20_000);
   expect([again.isLeader(), second.isLeader()]).toEqual([true, false]);

@@ -4,6 +4,7 @@ import type { Rng } from '../../common/ports/rng.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, POD_SETS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { allowErrors } from '../support/failures/judgedLog.ts';
 import { type NetworkConditions, NO_FAULTS } from '../support/fakeApi/conditions.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
@@ -134,6 +135,8 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     });
   });
   for (const replica of replicas) clock.setTimer(plan.int(3000), () => replica.start());
+  // Pauses and partitions outlast the lease.
+  allowErrors(clock, 'leadership lost');
   startFaults({ api, clock, rng: stream('faults'), history, fleet, kubelets, replicas, activeMs });
 
   await clock.runUntil(() => oracles.violations.length > 0, activeMs);

@@ -11,8 +11,9 @@ import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/
 import type { Offer } from '../../operator/src/offers/types.ts';
 import { ChangeCauses } from '../../operator/src/runtime/changeCauses.ts';
 import { type WorkResult } from '../../operator/src/runtime/workQueue.ts';
+import { judgedLog } from './failures/judgedLog.ts';
 import type { FakeClock } from './fakeClock.ts';
-import { silentLog, TEST_CONFIG } from './frameworkHarness.ts';
+import { TEST_CONFIG } from './frameworkHarness.ts';
 import { EventList, NO_METRICS, type OperatorWorld } from './operatorWorld.ts';
 
 /**
@@ -38,7 +39,7 @@ export class ControllersByHand {
       world: all.world,
       kube: options.kube ?? all.kube,
       clock,
-      log: silentLog,
+      log: judgedLog(clock),
       metrics: { ...NO_METRICS, ...options.metrics },
       recorder: this.events,
       causes: new ChangeCauses([all.world.serviceJobs]),

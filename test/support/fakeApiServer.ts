@@ -12,6 +12,8 @@ import {
   type WatchEvent,
   type WatchOptions,
 } from '../../common/ports/kubeApi.ts';
+import { describeThrown } from './failures/judgeLogEntry.ts';
+import { failRun } from './failures/runFailure.ts';
 import { applyPatch, type Owners, ownersAfterWrite } from './fakeApi/apply.ts';
 import { kubeError } from './fakeApi/errors.ts';
 import { frozenCopy } from './fakeApi/json.ts';
@@ -99,7 +101,7 @@ export class FakeApiServer {
 
   /**
    * Registers a listener that is called after each commit, in order. Used by the garbage collector,
-   * kubelets, oracles and histories.
+   * kubelets, oracles and histories. A listener that throws fails the run, but not the write.
    */
   onCommit(listener: (commit: Commit) => void): void {
     this.#listeners.push(listener);
@@ -385,7 +387,13 @@ export class FakeApiServer {
     const change: Change = { rv, type, key: keyOf(namespace, name), object: stored, previous };
     store.commit(change);
     const commit: Commit = { change, ref: store.options.ref, by: options.by ?? 'server' };
-    for (const listener of this.#listeners) listener(commit);
+    for (const listener of this.#listeners) {
+      try {
+        listener(commit);
+      } catch (error) {
+        failRun(this.clock, 'harness', `a commit listener threw: ${describeThrown(error)}`);
+      }
+    }
     return stored;
   }
 

@@ -1,4 +1,5 @@
 import type { CancelTimer, Clock } from '../../common/ports/clock.ts';
+import { throwFailureOf } from './failures/runFailure.ts';
 import { type HeapTimer, TimerHeap } from './timerHeap.ts';
 
 /** The real `setImmediate`, taken before any test could replace it. */
@@ -101,6 +102,7 @@ export class FakeClock implements Clock {
   /** Lets ready promise continuations run without moving time. */
   async settle(): Promise<void> {
     await turn();
+    throwFailureOf(this);
   }
 
   async #run(untilMs: number, predicate: (() => boolean) | undefined): Promise<boolean> {
@@ -111,6 +113,8 @@ export class FakeClock implements Clock {
     try {
       await turn();
       for (;;) {
+        // A crash comes first, because it may be the reason why a check fails.
+        throwFailureOf(this);
         for (const check of this.#checks) check();
         if (predicate?.()) return true;
         const next = this.#timers.peek();
@@ -146,7 +150,7 @@ export class FakeClock implements Clock {
  * `kill`, no timer fires.
  */
 export class ProcessClock implements Clock {
-  readonly #world: FakeClock;
+  readonly world: FakeClock;
   readonly #rate: number;
   readonly #offsetMs: number;
   readonly #bornMs: number;
@@ -154,7 +158,7 @@ export class ProcessClock implements Clock {
   #state: 'running' | 'paused' | 'killed' = 'running';
 
   constructor(world: FakeClock, options: ProcessClockOptions) {
-    this.#world = world;
+    this.world = world;
     this.#rate = options.rate ?? 1;
     this.#offsetMs = options.offsetMs ?? 0;
     this.#bornMs = world.monotonicMs();
@@ -165,12 +169,12 @@ export class ProcessClock implements Clock {
   }
 
   nowMs(): number {
-    const drift = (this.#world.monotonicMs() - this.#bornMs) * (this.#rate - 1);
-    return Math.floor(this.#world.nowMs() + this.#offsetMs + drift);
+    const drift = (this.world.monotonicMs() - this.#bornMs) * (this.#rate - 1);
+    return Math.floor(this.world.nowMs() + this.#offsetMs + drift);
   }
 
   monotonicMs(): number {
-    return (this.#world.monotonicMs() - this.#bornMs) * this.#rate;
+    return (this.world.monotonicMs() - this.#bornMs) * this.#rate;
   }
 
   setTimer(delayMs: number, fire: () => void): CancelTimer {
@@ -186,7 +190,7 @@ export class ProcessClock implements Clock {
     };
     // Round up to whole milliseconds, at least one, as Node's timers do. A delay below the rounding
     // error would never elapse.
-    const cancel = this.#world.setTimer(Math.max(1, Math.ceil(delayMs / this.#rate)), run);
+    const cancel = this.world.setTimer(Math.max(1, Math.ceil(delayMs / this.#rate)), run);
     return () => {
       done = true;
       cancel();
@@ -195,7 +199,7 @@ export class ProcessClock implements Clock {
 
   /** Calls `check` after each step of the world, while the process runs. */
   afterEachStep(check: () => void): void {
-    const stop = this.#world.afterEachStep(() => {
+    const stop = this.world.afterEachStep(() => {
       if (this.#state === 'running') check();
       if (this.#state === 'killed') stop();
     });
@@ -214,7 +218,7 @@ export class ProcessClock implements Clock {
     this.#state = 'running';
     const held = this.#held;
     this.#held = [];
-    for (const run of held) this.#world.setTimer(0, run);
+    for (const run of held) this.world.setTimer(0, run);
   }
 
   kill(): void {

@@ -28,6 +28,7 @@ import type {
 } from '../../operator/src/mesos/frameworks/types.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
+import { judgedLog } from './failures/judgedLog.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { timestamp } from './fakeApi/objectRules.ts';
@@ -199,7 +200,7 @@ export class FrameworkHarness {
       clock: this.clock,
       ids: this.ids,
       rng: createSeededRng('frameworks'),
-      log: silentLog,
+      log: judgedLog(this.api.clock),
       config: { ...this.#config, epoch },
     });
   }
@@ -208,7 +209,7 @@ export class FrameworkHarness {
     ref: ResourceRef,
     indexers: { readonly [name: string]: (object: T) => readonly string[] } = {},
   ): Cache<T> {
-    const cache = new Cache<T>({ log: silentLog, indexers });
+    const cache = new Cache<T>({ log: judgedLog(this.api.clock), indexers });
     const options = { resourceVersion: '0', timeoutSeconds: 3_600 };
     this.#stopFeeds.push(this.api.watch(ref, options, (event) => cache.applyWatch(event)));
     return cache;

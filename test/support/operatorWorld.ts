@@ -20,10 +20,10 @@ import { BUDGET_CACHE, podCacheIn } from '../../operator/src/manager/watches.ts'
 import { Cache, type CacheOptions } from '../../operator/src/runtime/cache.ts';
 import type { Recorder } from '../../operator/src/runtime/recorder.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
+import { judgedLog } from './failures/judgedLog.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from './fakeApiServer.ts';
-import { silentLog } from './frameworkHarness.ts';
 
 /**
  * Caches that a fake API server updates immediately, so that controllers always see the server's
@@ -71,7 +71,7 @@ export class OperatorWorld {
     ref: ResourceRef,
     options: Omit<CacheOptions<T>, 'log'> = {},
   ): Cache<T> {
-    const cache = new Cache<T>({ log: silentLog, ...options });
+    const cache = new Cache<T>({ log: judgedLog(this.api.clock), ...options });
     const all = { resourceVersion: '0', timeoutSeconds: 3_600 };
     this.api.watch(ref, all, (event) => cache.applyWatch(event));
     return cache;

@@ -6,10 +6,12 @@ import {
 } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { seededIds } from '../simulation/process.ts';
+import { judgedLog } from './failures/judgedLog.ts';
+import { judgedPort } from './failures/judgedPort.ts';
+import { isForeseen, isProgrammingError } from './failures/judgeLogEntry.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import type { FakeApiServer } from './fakeApiServer.ts';
 import { FakeClock, ProcessClock } from './fakeClock.ts';
-import { silentLog } from './frameworkHarness.ts';
 import { NO_METRICS } from './operatorWorld.ts';
 import { recountsOf } from './recount/recounts.ts';
 
@@ -44,18 +46,19 @@ export interface TestOperatorOptions extends Partial<Omit<OperatorOptions, 'conf
 /**
  * Composes the whole operator for tests, simulations and benchmarks. By default its randomness is
  * seeded, it records no logs or metrics, and frameworks may do everything that needs no privilege.
- * On a simulated clock, its running sums are recounted after each step.
+ * On a simulated clock, its running sums are recounted after each step. An unexpected error in its
+ * log fails the run.
  */
 export function createTestOperator({
   config,
   recounts = true,
   ...ports
 }: TestOperatorOptions & Pick<OperatorOptions, 'kube' | 'clock'>): Operator {
+  const { clock, kube, log, webhook } = ports;
   const name = config?.identity ?? 'operator';
   const operator = createOperator({
     rng: createSeededRng(name),
     ids: seededIds(createSeededRng(`ids of ${name}`)),
-    log: silentLog,
     metrics: NO_METRICS,
     authorizer: {
       mayOffer: () => Promise.resolve({ kind: 'allowed' }),
@@ -68,8 +71,10 @@ export function createTestOperator({
       frameworks: { ...WHOLE_CONFIG.frameworks, ...config?.frameworks },
     },
     ...ports,
+    log: judgedLog(clock, log),
+    kube: judgedPort(clock, kube, isForeseen),
+    ...(webhook && { webhook: judgedPort(clock, webhook, (error) => !isProgrammingError(error)) }),
   });
-  const { clock } = ports;
   if (recounts && (clock instanceof FakeClock || clock instanceof ProcessClock))
     clock.afterEachStep(recountsOf(operator, clock, name));
   return operator;

@@ -15,11 +15,11 @@ import { appOptions } from '../../operator/src/manager/appOptions.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import type { OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
+import { judgedLog } from './failures/judgedLog.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { GarbageCollector } from './fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
 import { FakeApiServer } from './fakeApiServer.ts';
-import { silentLog } from './frameworkHarness.ts';
 import { createLooseClock } from './looseClock.ts';
 import { nodeOf } from './operatorWorld.ts';
 import { executorProcess, startAgentRelays } from './pretendAgents.ts';
@@ -73,7 +73,13 @@ export async function startWholeOperator({
     api.create(NODES, readyNode(`node-${index}`, index));
   const buffer =
     journal &&
-    new JournalBuffer({ journal, clock, log: silentLog, scheduler: 'whole', onLost: () => {} });
+    new JournalBuffer({
+      journal,
+      clock,
+      log: judgedLog(clock),
+      scheduler: 'whole',
+      onLost: () => {},
+    });
   const operator = createTestOperator({
     ...(buffer === undefined ? {} : { journal: buffer }),
     kube: directClient(api, 'operator'),
@@ -137,7 +143,7 @@ export async function serveOperator(
   const options = appOptions(operator, {
     ...others,
     clock,
-    log: silentLog,
+    log: judgedLog(clock),
     metrics: createMetrics(),
     authenticator: createAuthenticator({ bearer: ANY_TOKEN, basic: undefined, anonymousPrincipal }),
     access: access ?? { may: () => Promise.resolve({ kind: 'allowed' }) },
@@ -149,6 +155,12 @@ export async function serveOperator(
     agents: { serviceAccount: 'agent', allowAnonymous: true },
   });
   const app = createApp(options);
-  const server = await startServer({ app, host: '127.0.0.1', port: 0, clock, log: silentLog });
+  const server = await startServer({
+    app,
+    host: '127.0.0.1',
+    port: 0,
+    clock,
+    log: judgedLog(clock),
+  });
   return Object.assign(server, { app });
 }

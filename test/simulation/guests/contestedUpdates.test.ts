@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { Deployment } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -8,7 +9,8 @@ const NEW_IMAGE = { template: { image: 'app:2' } };
 
 /** Three services fill the cluster. By default their Pods end faster than the API server answers. */
 async function fullCluster(outsiders = 3, stopSeconds = 0) {
-  const world = await GuestWorld.start({ nodes: [2, 2, 2] });
+  // On the slow server, a shorter lease would expire behind the lists that check quiet watches.
+  const world = await GuestWorld.start({ nodes: [2, 2, 2], config: leaseOf(15_000) });
   for (const name of JOBS) world.service(name, 'web', 2, { tier: 'production', stopSeconds });
   const running = () => JOBS.flatMap((name) => world.runningTasks(name));
   await world.until(() => running().length === 6);

@@ -133,7 +133,8 @@ describe('Pods that were pending before their namespace was admitted', () => {
     const early = world.run(Deployment, 'early/work', 2, plan);
     await world.pass(5);
     const binders = new Set<string | undefined>();
-    world.api.onCommit(({ change, by }) => {
+    world.api.onCommit(({ ref, change, by }) => {
+      if (ref.plural !== PODS.plural) return;
       const [before, after] = [change.previous, change.object] as (Pod | undefined)[];
       if (after?.metadata.namespace === 'early' && after.spec.nodeName && !before?.spec.nodeName)
         binders.add(by);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
+import { allowErrors } from '../../support/failures/judgedLog.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission } from '../../support/fakeApiServer.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
@@ -253,6 +254,7 @@ describe('faults', () => {
     world.quota('web', { limits: { cpus: 4 } });
     const shop = await world.deploy('web/shop', 2);
     const { clock } = world.leader;
+    allowErrors(clock, 'leadership lost');
     clock.pause();
     shop.scale(8);
     await world.until(() => shop.running.length === 4, 30);
@@ -265,6 +267,7 @@ describe('faults', () => {
     'Pods are released after the API server was away for %i s in mid-release',
     async (seconds) => {
       const world = await GuestWorld.start({ nodes: [2, 2] });
+      allowErrors(world.clock, 'leadership lost');
       world.network.faultOf = (what) => {
         if (what.startsWith('patch pods ') && podWrites(world) === 2) world.network.disconnect();
         return undefined;

@@ -33,6 +33,12 @@ test.each<{ name: string; faulty: Failures; sound: Failures; verdict: Record<str
     sound: [],
     verdict: { kind: 'survived', changed: 2 },
   },
+  {
+    name: 'survives a judge that throws',
+    faulty: [['harness']],
+    sound: [],
+    verdict: { kind: 'survived', changed: 1 },
+  },
 ])('a planted fault $name', async ({ faulty, sound, verdict }) => {
   const run = { withFault: runWith(faulty), withoutFault: runWith(sound) };
   expect(await huntFault({ scenario: 'faults' }, [0, 1, 2], run)).toMatchObject(verdict);

@@ -6,8 +6,8 @@ import type { RunResult } from '../world.ts';
 import type { Fault } from './faults.ts';
 import { whyNotPlantable } from './plantFault.ts';
 
-/** These report the operator's own exceptions and checks, which say nothing about the oracles. */
-const NOT_A_CATCH: ReadonlySet<Oracle> = new Set(['crash', 'lifecycle']);
+/** These report exceptions and the operator's own checks, which say nothing about the oracles. */
+const NOT_A_CATCH: ReadonlySet<Oracle> = new Set(['crash', 'harness', 'lifecycle']);
 
 type Run = (request: RunRequest) => Promise<Pick<RunResult, 'violations' | 'hash'>>;
 
