@@ -28,6 +28,11 @@ const HELD = { firesWithinMs: 13 * 60_000 };
 export const alerts: Drill = {
   judges:
     'an operator gets into all the trouble it has alerts for: in Prometheus each fires once, and resolves',
+  allowedErrors: [
+    'the journal cannot be written; entries are buffered',
+    'the journal cannot be searched for deletions that no operator saw',
+    'old entries of the journal cannot be removed',
+  ],
   async run(say) {
     const all = await OperatorCluster.start({ fakeNodes: 6 });
     let prometheus: Prometheus | undefined;

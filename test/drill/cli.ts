@@ -1,6 +1,9 @@
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { throwAnyFailure } from '../support/failures/runFailure.ts';
 import { alerts } from './alerts.ts';
 import { diamond } from './diamond.ts';
-import type { Drill, Finding } from './drill.ts';
+import { type Drill, equal, type Finding } from './drill.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
@@ -11,6 +14,7 @@ import { karpenter } from './karpenter/karpenter.ts';
 import { kill } from './kill.ts';
 import { kueue } from './kueue/kueue.ts';
 import { move } from './move.ts';
+import { operatorLogs } from './operatorLogs.ts';
 import { installed } from './package.ts';
 import { platforms } from './platforms.ts';
 import { poolDrill } from './pools/poolDrill.ts';
@@ -62,6 +66,8 @@ const DRILLS: { readonly [name: string]: Drill } = {
   yarn: poolDrill(YARN),
 };
 
+const MAX_ERRORS_SHOWN = 10;
+
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const list = (): string =>
   Object.entries(DRILLS)
@@ -90,7 +96,17 @@ function show(findings: readonly Finding[]): void {
 
 /** Runs the drill in this process. */
 async function work(drill: Drill, args: readonly string[]): Promise<void> {
-  const findings = await drill.run(print, args);
+  operatorLogs.watch(join(tmpdir(), '*'));
+  const findings: Finding[] = [];
+  try {
+    findings.push(...(await drill.run(print, args)));
+    throwAnyFailure();
+  } finally {
+    // If the drill throws, these errors may be the reason.
+    const { count, errors } = operatorLogs.close(drill.allowedErrors ?? []);
+    for (const error of errors.slice(0, MAX_ERRORS_SHOWN)) print(`the operator logged: ${error}`);
+    findings.push(equal(`unexpected errors in operator logs (${count} read)`, errors.length, 0));
+  }
   show(findings);
   process.exit(findings.every(({ isRight }) => isRight) ? 0 : 1);
 }

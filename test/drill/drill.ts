@@ -18,9 +18,14 @@ export interface Drill {
    * arguments after the drill's name.
    */
   run(say: (line: string) => void, args?: readonly string[]): Promise<readonly Finding[]>;
+  /** The messages of the errors that the drill makes the operator log. Any other one fails it. */
+  readonly allowedErrors?: readonly string[];
   /** Stops anything that is still running after the drill's process has exited. */
   readonly clean?: () => Promise<unknown>;
 }
+
+/** The errors of an operator that cannot renew its lease. */
+export const LEASE_LOST = ['leadership lost', 'this process must end'];
 
 const CHECK_MS = 2_000;
 

@@ -14,6 +14,7 @@ import { COURSES, NOTES } from './guideNotes.ts';
 import { isReadOnly } from './guidePage.ts';
 import { GuideShell } from './guideShell.ts';
 import { faultOf, readingsOf, type Step, stepsOf } from './guideSteps.ts';
+import { operatorLogs } from './operatorLogs.ts';
 
 /** Longer than the wait for the next run of a CronJob. */
 const PATIENCE_MS = 3 * 60_000;
@@ -40,6 +41,7 @@ export const guides: Drill = {
       ({ readings }) => pages.length === 0 || readings.some(({ page }) => pages.includes(page)),
     );
     const env = await readersEnvironment(say);
+    operatorLogs.watch(clusterDir(CLUSTER));
     const wrong = new Map<string, readonly string[]>();
     for (const { only, readings } of courses) {
       await endCluster(clusterDir(CLUSTER));

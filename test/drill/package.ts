@@ -10,6 +10,7 @@ import { endCluster } from '../../local-cluster/up/endCluster.ts';
 import { until } from '../e2e/until.ts';
 import { ForeignProgram } from '../support/foreignProgram.ts';
 import type { Drill, Finding } from './drill.ts';
+import { operatorLogs } from './operatorLogs.ts';
 import { clusterIn, environmentOutside, programIn } from './outside.ts';
 
 /** Oldest Node versions supported by a local cluster and by the client package. */
@@ -26,6 +27,7 @@ const PATIENCE = { timeoutMs: 20 * 60_000 };
 export const installed: Drill = {
   judges: `the package, installed from a file and from a git URL, does with Node ${NODES.cluster} what the pages promise; Node ${NODES.client} imports its client`,
   async run(say) {
+    operatorLogs.watch(clusterDir(CLUSTER));
     const [node, oldNode] = await Promise.all([nodeOf(NODES.cluster), nodeOf(NODES.client)]);
     const env = environmentOutside(process.env, { checkout: REPOSITORY, node });
     const page = await readFile(join(REPOSITORY, PAGE), 'utf8');

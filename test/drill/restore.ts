@@ -7,7 +7,7 @@ import {
   OperatorCluster,
   template,
 } from '../integration/operator/operatorCluster.ts';
-import { atMost, type Drill, type Finding, none, wrongInTheEnd } from './drill.ts';
+import { atMost, type Drill, type Finding, LEASE_LOST, none, wrongInTheEnd } from './drill.ts';
 import { PodRecord, taskOf } from './podRecord.ts';
 import { Replicas } from './replicas.ts';
 
@@ -28,6 +28,11 @@ const BACKED_UP = { steady: 6, shrinking: 6 };
 export const restore: Drill = {
   judges:
     'an etcd backup is restored under a running cluster, and the leader dies: no task is killed for a while, then all is as written',
+  allowedErrors: [
+    ...LEASE_LOST,
+    'the history of the API server went backward',
+    'HistoryWentBackwards: the API server was restored from a backup; no tasks are killed during the quarantine',
+  ],
   async run(say) {
     const all = await OperatorCluster.start({ fakeNodes: 4 });
     const flags = [`--quarantine-seconds=${QUARANTINE_SECONDS}`];

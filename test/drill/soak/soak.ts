@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startTestCluster } from '../../../local-cluster/testCluster.ts';
 import type { Drill } from '../drill.ts';
+import { LEASE_LOST } from '../drill.ts';
+import { operatorLogs } from '../operatorLogs.ts';
 import { judgeSoak, MEMORY_FROM_MINUTES } from './judgeSoak.ts';
 import { historyOf, type Observation } from './observation.ts';
 import { RECORD_FILE, SoakRun } from './soakRun.ts';
@@ -13,6 +15,7 @@ const OPTIONS = { minutes: { type: 'string', default: '60' }, judge: { type: 'st
 export const soak: Drill = {
   judges:
     'the promises of docs/promises.md on real kubelets, while the operator, a node agent, a kubelet and the API server are killed in turn',
+  allowedErrors: LEASE_LOST,
   async run(say, args = []) {
     const { values } = parseArgs({ args: [...args], options: OPTIONS });
     const dir = values.judge ?? (await record(Number(values.minutes), say));
@@ -27,6 +30,7 @@ async function record(minutes: number, say: (line: string) => void): Promise<str
     throw new Error('--minutes must be a number from 4 to 240');
   // The drill's own temporary folder is deleted when it ends.
   const dir = await mkdtemp(join(dirname(tmpdir()), 'mezzo-soak-'));
+  operatorLogs.watch(dir);
   say(`observations and logs are kept in ${dir}`);
   if (minutes < MEMORY_FROM_MINUTES)
     say(`memory is judged only in a soak of ${MEMORY_FROM_MINUTES} minutes or more`);
