@@ -14,6 +14,7 @@ import { waitFor } from '../support/waitFor.ts';
 import { isTerminal } from './podFacts.ts';
 import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { startRealOperator } from './realOperator.ts';
+import { watchSafety } from './safety/safety.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
 
 /** The simulated behaviour of a task, keyed by its image name. */
@@ -59,11 +60,14 @@ type Change = Partial<Spec> & { readonly image?: string };
 
 /**
  * Test fixture: a ServiceJob with four instances, the whole operator, and nodes on which a task's
- * image name determines its behaviour.
+ * image name determines its behaviour. An unsafe write of the operator fails the test.
  */
 export class Shop {
   readonly clock = new FakeClock();
   readonly all = new OperatorWorld(this.clock);
+  readonly books = watchSafety(this.all.api, ({ oracle, message }) => {
+    throw new Error(`the oracle "${oracle}" objects: ${message}`);
+  }).books;
   /** Lowest number of ready instances since `watchReady`. */
   fewestReady = Number.POSITIVE_INFINITY;
   /** Images whose new tasks no longer start. */
@@ -100,7 +104,7 @@ export class Shop {
       api.register({
         ...kind,
         onCreate: (object) => {
-          this.admit(kind.ref, object);
+          this.#admit(kind.ref, object);
           const mutated = kind.ref === PODS ? this.mutate(object as Pod) : object;
           return kind.onCreate?.(mutated) ?? mutated;
         },
@@ -139,12 +143,21 @@ export class Shop {
     });
   }
 
+  #admit(ref: ResourceRef, object: KubeObject): void {
+    try {
+      this.admit(ref, object);
+    } catch (error) {
+      this.books.facts.noteFailedWrite(`create ${ref.plural} ${object.metadata.name}`);
+      throw error;
+    }
+  }
+
   start(identity: string): ProcessClock {
     const refusal = (what: string) => this.refusal(what, identity);
     const transport = new SlowTransport(this.clock, refusal, (what) =>
       this.hangs(what) ? Infinity : this.callMs,
     );
-    const kube = new FakeKubeClient(this.all.api, 'test', transport);
+    const kube = new FakeKubeClient(this.all.api, `operator-${identity}`, transport);
     const webhook: Webhook = {
       post: (url, question) => {
         this.asked.push(question);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { CONTROLLER_REVISIONS, PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { isOperator } from './safety/facts/podRecord.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const four = (image: string): readonly string[] => [image, image, image, image];
@@ -198,7 +199,7 @@ test('an update has the same result if the operator is killed after any one of i
     await shop.untilRolledOut('good:1');
     let writes = 0;
     shop.all.api.onCommit(({ by, ref }) => {
-      if (by !== 'test' || ref.plural === 'leases' || ref.plural === 'events') return;
+      if (!isOperator(by) || ref.plural === 'leases' || ref.plural === 'events') return;
       writes += 1;
       if (writes === last) shop.replaceOperator('next');
     });

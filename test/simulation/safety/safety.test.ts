@@ -251,6 +251,22 @@ describe('victims', () => {
   const URGENT = { role: 'eng', tier: 'production' };
 
   test.each([
+    { instances: 0, nodes: ['node-2'], expected: [] },
+    { instances: 9, nodes: ['node-1', 'node-2'], expected: NOBODY },
+  ])(
+    'counts the nodes of a perAgent job instead of its $instances instances',
+    async ({ instances, nodes, expected }) => {
+      cluster.job('logs', { ...URGENT, perAgent: true, instances });
+      for (const [at, node] of nodes.entries()) cluster.launch(`logs-${at}`, { node });
+      cluster.job('batch');
+      cluster.launch('batch-0');
+      await cluster.lead(10);
+      cluster.stop('batch-0', 'preempt');
+      expect(cluster.found).toEqual(expected);
+    },
+  );
+
+  test.each([
     { waits: 'nothing', job: { instances: 0 }, victims: 1, expected: NOBODY },
     { waits: 'a job of the same rank', job: { role: 'ops' }, victims: 1, expected: NOBODY },
     { waits: 'a job that fits no node', job: { ...URGENT, cpus: 5 }, victims: 1, expected: NOBODY },

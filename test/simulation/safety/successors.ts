@@ -109,7 +109,7 @@ function patienceMs(facts: Facts, { old, stoppedMs }: Gap): number {
 }
 
 /**
- * A creation that the network failed shows that the successor had room. The pause before the next
+ * A creation that failed shows that the successor had room. The pause before the next
  * try doubles, so it is about as long as all earlier pauses together.
  */
 function nextTryMs({ failedCreations }: Facts, { old, stoppedMs }: Gap): number {

@@ -79,6 +79,12 @@ function revisionOf({ spec }: JobObject): string {
 export const countFinished = (pods: readonly PodRecord[]): number =>
   new Set(pods.filter(hasFinished).map((record) => instanceOf(record) ?? record)).size;
 
+/** A job with `perAgent` ignores `instances`, and wants at most one on each node. Source: docs/guide/placement.md. */
+const maxInstances = (facts: Facts, { spec }: JobObject, sinceMs: number): number =>
+  'perAgent' in spec && spec.perAgent === true
+    ? facts.nodeNames.filter((name) => facts.nodeVersions(name, sinceMs).length > 0).length
+    : (spec.instances ?? 1);
+
 function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, sinceMs: number) {
   const [recent, all] = [versions.since(sinceMs), versions.since(-Infinity)];
   if (recent.length === 0) return [];
@@ -100,7 +106,8 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   const done = isAdhoc ? countFinished(pods.filter((record) => !recentPods.includes(record))) : 0;
   const waiter: Waiter = {
     owner,
-    count: Math.max(...recent.map(({ spec }) => spec.instances ?? 1)) - staying.length - done,
+    count:
+      Math.max(...recent.map((job) => maxInstances(facts, job, sinceMs))) - staying.length - done,
     ranks: recent.map(jobRank),
     sizes: all.map(sizeOf),
     isUpdating: replaced.length > 0 || pods.some((record) => stopIntent(record) === 'restart'),

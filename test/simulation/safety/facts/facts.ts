@@ -77,7 +77,7 @@ export class Facts {
   topLevelReclaim = 'Never';
   /** When a Secret last changed, which begins a new update of the jobs that follow it. */
   secretChangedMs = 0;
-  /** When the network failed the creation of a Pod, by the name of that Pod. */
+  /** When the network or admission failed the creation of a Pod, by the name of that Pod. */
   readonly failedCreations: { readonly name: string; readonly atMs: number }[] = [];
   /** The operator that wrote last, and the time of its first write since another one wrote. */
   leader: { readonly name: string; readonly sinceMs: number } | undefined;
