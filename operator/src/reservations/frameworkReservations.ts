@@ -6,7 +6,7 @@ import { isKubeError, type KubeApi, type KubeErrorCode } from '../../../common/p
 import type { Logger } from '../../../common/ports/logger.ts';
 import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
-import { pauseAfter } from '../../../common/system/errors.ts';
+import { OperatorError, pauseAfter } from '../../../common/system/errors.ts';
 import type { World } from '../runtime/world.ts';
 import {
   annotationsWith,
@@ -237,7 +237,8 @@ class Writer implements FrameworkReservations {
 
   #assertUnchanged(now: ReservationObject, from: Resources): void {
     if (!isUnchanged(now, from))
-      throw new Error(
+      throw new OperatorError(
+        'conflict',
         `reservation ${now.metadata.name} has changed in the meantime; try again with a new offer`,
       );
   }

@@ -10,6 +10,7 @@ import {
   ROLES,
 } from '../../../../../common/schema/mezzoKinds.ts';
 import { ControllersByHand } from '../../../../../test/support/controllers.ts';
+import { allowErrors } from '../../../../../test/support/failures/judgedLog.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
   ALICE,
@@ -305,6 +306,7 @@ test('an operation that changes two objects finishes when both are written, and 
   await master.accept(reserve('r1', 1));
   await master.accept(reserve('r2', 1));
   for (const operationStatus of master.sent()) await master.acknowledge(operationStatus);
+  allowErrors(clock, 'reservation of a framework could not be written');
   let left = 1;
   onWrite = (what) => {
     if (what === 'update Reservation') left -= 1;
