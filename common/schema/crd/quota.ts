@@ -156,7 +156,9 @@ export const QuotaStatus = StatusBase.extend({
   consumed: ResourceAmounts.optional().describe(
     'Resources counted against the quota: allocations of tasks, and reservations whether used or not. Offers are not counted here.',
   ),
-  headroom: ResourceAmounts.optional().describe('Resources remaining until the limit is reached.'),
+  headroom: ResourceAmounts.optional().describe(
+    'Resources remaining until the limit is reached, less those promised to tasks that will start.',
+  ),
   pools: byPool('Consumption and headroom in each existing pool that the quota names.', {
     consumed: ResourceAmounts.describe('Resources counted against the quota of the pool.'),
     headroom: ResourceAmounts.describe(

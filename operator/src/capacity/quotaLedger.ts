@@ -21,7 +21,6 @@ import type { TaskGroup } from '../../../common/model/job.ts';
 import { poolOf } from '../../../common/model/pools.ts';
 import {
   add,
-  fits,
   isEmpty,
   min,
   type Resources,
@@ -205,10 +204,11 @@ export function afterStart(
   });
 }
 
-/**
- * Adds entries to a consumption of the allocator, which counts held room already, except in tiers.
- * The held room of the entries in `own` is subtracted, because the task in question will use it.
- */
+/** Returns what a consumption lacks of an entry. It has the held room already, except in tiers. */
+export const beyondConsumed = ({ limit, promised, held }: LedgerEntry): Resources =>
+  limit.tier === undefined ? subtract(promised, held) : promised;
+
+/** Adds entries to a consumption. It subtracts the held room of `own`, which the asker will use. */
 export function withPromised(
   use: RoleConsumption,
   others: QuotaLedger,
@@ -216,15 +216,12 @@ export function withPromised(
 ): RoleConsumption {
   let { consumed, tierUse = new Map() } = use;
   const isHere = ({ limit }: LedgerEntry): boolean => limit.pool === use.pool;
-  for (const { limit, promised, held } of others.filter(isHere)) {
-    const { role, tier } = limit;
-    if (tier !== undefined)
-      tierUse = patched(tierUse, [role], (sums) => ({
-        ...sums,
-        [tier]: add(sums?.[tier] ?? {}, promised),
-      }));
-    else if (!fits(promised, held))
-      consumed = patched(consumed, [role], (sum = {}) => add(sum, subtract(promised, held)));
+  for (const entry of others.filter(isHere)) {
+    const [{ role, tier }, more] = [entry.limit, beyondConsumed(entry)];
+    if (isEmpty(more)) continue;
+    if (tier === undefined) consumed = patched(consumed, [role], (sum = {}) => add(sum, more));
+    else
+      tierUse = patched(tierUse, [role], (of) => ({ ...of, [tier]: add(of?.[tier] ?? {}, more) }));
   }
   for (const { limit, held } of own.filter(isHere))
     if (!limit.tier) consumed = patched(consumed, [limit.role], (sum = {}) => subtract(sum, held));

@@ -1,5 +1,6 @@
 import { totalsIn } from '../capacity/clusterTotals.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
+import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { createPoolController } from '../platform/pool/poolController.ts';
 import { createQuotaController } from '../platform/role/quotaController.ts';
 import type { RefreshOptions } from '../platform/role/refreshes.ts';
@@ -22,6 +23,7 @@ export const roleControllers = (
   }),
   createQuotaController({
     ...options,
+    ledger: () => quotaLedgerAt(allocation.snapshot()),
     totals: (withoutHolds) =>
       (withoutHolds && allocation.snapshot().snapshot.sums?.withoutHolds().sums?.totals()) ||
       allocation.totals(),

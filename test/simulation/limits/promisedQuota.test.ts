@@ -6,6 +6,7 @@
  */
 
 import { describe, expect, test } from '@jest/globals';
+import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
 import {
   type LimitKind,
   onNode,
@@ -192,6 +193,18 @@ describe('a rival that fits starts while the promise is open', () => {
     { limit: 'parent', promise: 'gang', rival: 'Deployment' },
     { limit: 'role', promise: 'move', rival: 'gang' },
   ])(ROW, (row) => expectRivalFits(row));
+});
+
+describe("a Quota's headroom, by which the chart refuses resizes, leaves out the promise", () => {
+  test.each<Row>([
+    { limit: 'role', promise: 'rollback', rival: 'job' },
+    { limit: 'tier', promise: 'preemption', rival: 'job' },
+    { limit: 'pool', promise: 'rollback', rival: 'job' },
+  ])('$limit limit, $promise', async (row) => {
+    const { world } = await startContest(row, { limitCpus: 3 });
+    const { status } = [...world.api.all(QUOTAS)][0] as QuotaObject;
+    expect((status?.tiers?.[0] ?? status?.pools?.[0] ?? status)?.headroom).toEqual({ cpus: '0' });
+  });
 });
 
 describe('a promise inside a Reservation', () => {

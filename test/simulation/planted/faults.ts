@@ -218,6 +218,22 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'sharing',
   },
   {
+    name: 'startsPassLimits',
+    bug: 'the check of a start finds no limit',
+    file: 'capacity/limits.ts',
+    text: 'if (total > amount)',
+    replacement: 'if (total < 0)',
+    scenario: 'untidy',
+  },
+  {
+    name: 'limitSumsMissLaunches',
+    bug: 'the sums of the limits do not follow the launches in flight',
+    file: 'offers/limitSums.ts',
+    text: 'launcher.follow(note);',
+    replacement: '',
+    scenario: 'faults',
+  },
+  {
     name: 'rollbackQuotaMissesEnds',
     bug: "the sum of an updating job's tasks keeps the tasks that have ended",
     file: 'capacity/rollbackQuota.ts',

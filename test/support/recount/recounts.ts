@@ -2,6 +2,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
+import { recountLimitSums } from './recountLimitSums.ts';
 import { recountObstacles } from './recountObstacles.ts';
 import { recountOpenSlots } from './recountOpenSlots.ts';
 import { recountPoolSums } from './recountPoolSums.ts';
@@ -14,6 +15,7 @@ const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
   recountTaskSums,
   recountPoolSums,
+  recountLimitSums,
   recountTotals,
   recountTopologies,
   recountUpdates,

@@ -756,7 +756,9 @@ spec:
                     type: string
                     maxLength: 32
                 headroom:
-                  description: Resources remaining until the limit is reached.
+                  description: >-
+                    Resources remaining until the limit is reached, less those promised to tasks that will
+                    start.
                   type: object
                   maxProperties: 32
                   additionalProperties:

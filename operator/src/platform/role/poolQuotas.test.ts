@@ -29,6 +29,7 @@ async function statusAfter(...edits: readonly Edit[]) {
   all.make(POOLS, 'h100', { selector: { model: 'H100' } });
   all.make(POOLS, 'gpu', { byLabel: 'model' });
   const controller = createQuotaController({
+    ledger: () => [],
     world,
     kube,
     clock,

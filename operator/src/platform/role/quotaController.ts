@@ -1,6 +1,7 @@
 import type { Resources } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
 import { reservedShares } from '../../reservations/reservedShares.ts';
@@ -16,6 +17,7 @@ import { clusterUse, type QuotaTotals } from './scopeUse.ts';
 interface QuotaControllerOptions extends RefreshOptions {
   /** Returns the current totals. Held room counts as consumed unless `withoutHolds` is true. */
   readonly totals: (withoutHolds: boolean) => QuotaTotals;
+  readonly ledger: () => QuotaLedger;
 }
 
 /** Judges Quotas and updates their status. An edit takes effect only once it is judged. */
@@ -54,6 +56,7 @@ async function writeQuota(
   const figures = {
     table: roleTableOf(world.roles.list(), world.quotas.list()),
     ...clusterUse(totals),
+    ledger: options.ledger(),
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
       reservedShares(

@@ -10,9 +10,11 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../../common/schema/quantity.ts';
-import type { TierAmounts } from '../../allocator/types.ts';
+import type { QuotaScope, TierAmounts } from '../../allocator/types.ts';
 import { formatWithZeros, shadowedBy } from '../../capacity/amountsInStatus.ts';
 import type { ReservedShare } from '../../capacity/describeReserved.ts';
+import { scopeKey } from '../../capacity/limits.ts';
+import { beyondConsumed, promisedIn, type QuotaLedger } from '../../capacity/quotaLedger.ts';
 import {
   type QuotaValues,
   quotaAsked,
@@ -25,10 +27,11 @@ import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { decidePoolNames } from './decidePoolNames.ts';
 import { GuaranteeTrees } from './guaranteeTrees.ts';
 import type { QuotaVerdict } from './judgeQuotas.ts';
-import { type ClusterUse, isLive, livePools, type ScopeUse, useOfPool } from './scopeUse.ts';
+import { type ClusterUse, isLive, livePools, useOfPool } from './scopeUse.ts';
 
 export interface QuotaFigures extends ClusterUse {
   readonly table: RoleTable;
+  readonly ledger: QuotaLedger;
   readonly poolObjects: readonly PoolObject[];
   /** Returns the Reservations that count against these limits of the Quota's role. */
   readonly reservedShares: (limits: Resources, pool?: string) => readonly ReservedShare[];
@@ -57,11 +60,11 @@ export function quotaStatus(
   const inEffect = effectAfter(quota, verdict);
   const decided = { ...quota, status: { ...quota.status, inEffect } };
   const values = quotaInEffect(decided);
-  const tierUse = figures.tierUse?.get(quota.spec.role) ?? {};
+  const { role } = quota.spec;
   const over = overCommitted(quota.spec.role, values, figures);
   const pools = existing(values, figures.poolObjects).map((pool) => ({
     name: pool.name,
-    ...consumption(quota.spec.role, pool, useOfPool(figures, pool.name)),
+    ...consumption({ role, pool: pool.name }, pool, figures),
   }));
   const unknown = table.withoutRole.has(quota.spec.role)
     ? roleNotFound(quota.spec.role)
@@ -73,20 +76,30 @@ export function quotaStatus(
     observedGeneration: generation,
     conditions: withCondition(conditions, over, generation, nowIso),
     inEffect,
-    ...consumption(quota.spec.role, values, figures),
+    ...consumption({ role }, values, figures),
     ...(pools.length > 0 && { pools }),
-    ...(values.tierLimits === undefined ? {} : { tiers: tierRows(values.tierLimits, tierUse) }),
+    ...(values.tierLimits === undefined
+      ? {}
+      : { tiers: tierRows(role, values.tierLimits, figures) }),
   };
 }
 
 const existing = ({ pools = [] }: QuotaValues, objects: readonly PoolObject[]) =>
   pools.filter(({ name }) => poolNamed(objects, name) !== undefined);
 
-function consumption(role: string, { limits, guarantees }: QuotaValues, use: ScopeUse) {
-  const consumed = use.consumed.get(role) ?? {};
+/** The chart's policy refuses a resize beyond `headroom`, so that leaves out the promised quota. */
+function consumption(
+  scope: QuotaScope,
+  { limits, guarantees }: QuotaValues,
+  figures: QuotaFigures,
+) {
+  const { role, tier, pool } = scope;
+  const use = pool === undefined ? figures : useOfPool(figures, pool);
+  const consumed = (tier ? figures.tierUse?.get(role)?.[tier] : use.consumed.get(role)) ?? {};
+  const promised = promisedIn(figures.ledger, { key: scopeKey(scope) }, beyondConsumed);
   return {
     consumed: formatWithZeros({ ...limits, ...guarantees }, consumed),
-    headroom: formatWithZeros(limits, subtract(limits, consumed)),
+    headroom: formatWithZeros(limits, subtract(subtract(limits, consumed), promised)),
   };
 }
 
@@ -115,20 +128,13 @@ function accepted({ spec }: QuotaObject, over: ConditionValue): ConditionValue {
   return { ...IN_EFFECT, message: [first, ...notes].join('; ') };
 }
 
-function tierRows(limits: TierAmounts, use: TierAmounts): NonNullable<QuotaStatus['tiers']> {
-  return TIERS.flatMap((tier) => {
-    const most = limits[tier];
-    if (most === undefined) return [];
-    const has = use[tier] ?? {};
-    return [
-      {
-        tier,
-        consumed: formatWithZeros(most, has),
-        headroom: formatWithZeros(most, subtract(most, has)),
-      },
-    ];
+const tierRows = (role: string, tierLimits: TierAmounts, figures: QuotaFigures) =>
+  TIERS.flatMap((tier) => {
+    const limits = tierLimits[tier];
+    return limits
+      ? { tier, ...consumption({ role, tier }, { limits, guarantees: {} }, figures) }
+      : [];
   });
-}
 
 function effectAfter(
   quota: QuotaObject,

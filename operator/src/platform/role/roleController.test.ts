@@ -62,7 +62,7 @@ const totals = () => ({
   consumption: { roles: [], consumed },
   liveCapacity: liveCapacity(all.world, new Set()),
 });
-const quotaController = () => createQuotaController({ ...tools(), totals });
+const quotaController = () => createQuotaController({ ledger: () => [], ...tools(), totals });
 const reconcile = async (key: string): Promise<void> => {
   const [kind, name = ''] = key.split('/');
   await (kind === 'Role' ? roleController() : quotaController()).reconcile(name);
