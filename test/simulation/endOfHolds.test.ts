@@ -100,6 +100,21 @@ test.each([
   },
 );
 
+test('holds stay the same objects until they change', async () => {
+  const { world, spec } = await startLoading();
+  const { holds } = world.leader.operator.parts().controllers;
+  const lists = () => [holds.list(), holds.requests(), holds.allRequests()];
+  const before = lists();
+  world.apply({ kind: 'node', name: 'spare', cpus: 1 });
+  await world.deploy('web/bystander', 1);
+  await world.pass(5);
+  expect(lists().map((list, at) => list === before[at])).toEqual([true, true, true]);
+  world.service('rival', 'web', 1, { tier: 'production', spec });
+  await untilRuns(world, 'rival');
+  const former = new Set<object>(before[0]);
+  expect(holds.list().map((hold) => former.has(hold))).toEqual([true, true]);
+});
+
 test('the holds of a move do not return after their tasks have ended', async () => {
   const world = await startWithMoves();
   const web = await world.deploy('web/a', 3, { tier: 'production', stopSeconds: 10 });

@@ -48,6 +48,7 @@ export class PodSetWorkloads implements WorkloadSource {
   readonly changes = new Channel();
   readonly #options: Options;
   readonly #views = new Map<string, PodSetView>();
+  readonly #workloads = new WeakMap<PodSetObject, Workload>();
   version = 0;
 
   constructor(options: Options) {
@@ -58,6 +59,8 @@ export class PodSetWorkloads implements WorkloadSource {
     if (!equalJson(view?.gang, this.#views.get(key)?.gang)) this.version += 1;
     if (view === undefined) this.#views.delete(key);
     else this.#views.set(key, view);
+    const object = this.objectOf(key);
+    if (object) this.#workloads.delete(object);
   }
 
   /** Returns the stored object of a PodSet, or the one that would be stored. */
@@ -80,7 +83,13 @@ export class PodSetWorkloads implements WorkloadSource {
     return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
-  #workloadOf(object: PodSetObject): Workload<GuestDemand> {
+  #workloadOf(object: PodSetObject): Workload {
+    const workload = this.#workloads.get(object) ?? this.#newWorkload(object);
+    this.#workloads.set(object, workload);
+    return workload;
+  }
+
+  #newWorkload(object: PodSetObject): Workload<GuestDemand> {
     const { kube, clock } = this.#options;
     const key = keyOfPodSet(object);
     const view = this.#views.get(key);

@@ -4,7 +4,7 @@ import {
   type FrameworkId,
   JOBS_FRAMEWORK,
 } from '../../../common/model/ids.ts';
-import type { Node } from '../../../common/schema/kubeObjects.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import type { InverseAnswerRow } from '../allocator/inverseOfferBook.ts';
 import type { ShareTree } from '../allocator/shareTree.ts';
 import type {
@@ -137,6 +137,16 @@ export class AllocationState {
    */
   followAgents(follower: (agent: AgentId) => void): () => void {
     return this.#parts.agentCache.follow(follower);
+  }
+
+  /** Calls `watcher` whenever the result of `agent` or `lastFigures` may change. */
+  watchAgents(watcher: (agent: AgentId) => void): void {
+    this.#parts.agentCache.watch(watcher);
+  }
+
+  /** The Pods that are being created or released. */
+  launches(): readonly Pod[] {
+    return this.#parts.options.launcher.assumed();
   }
 
   /** Returns the holds whose instance is not running yet. */

@@ -134,7 +134,8 @@ const bookings: HoldSource = {
     const [agent, role] = [agentId('node-1'), rolePath('research')];
     const target = { purpose: BOOKING, agent, role, instance: 0, victims: [] };
     const resources = { cpus: 4_000, mem: 2 ** 26 };
-    for (const name of booked) book.add({ ...target, jobKey: `Notebook/apps/${name}`, resources });
+    for (const name of book.table.poll(() => [...booked]))
+      book.add({ ...target, jobKey: `Notebook/apps/${name}`, resources });
   },
 };
 

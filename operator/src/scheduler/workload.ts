@@ -98,7 +98,7 @@ export interface Mobility {
   readonly leavesFirst?: boolean;
 }
 
-/** Looks up the current version of workloads. */
+/** Looks up the current version of workloads. An unchanged workload stays the same object. */
 export interface Workloads {
   get(key: string): Workload | undefined;
   /**

@@ -12,8 +12,10 @@ const REMOVAL_MS = 15_000;
  * True for a Pod that should have been removed by now. The deletion timestamp is the end of the
  * grace period.
  */
-export const isStuckTerminating = ({ metadata }: Pod, nowMs: number): boolean =>
-  (timeOf(metadata.deletionTimestamp) ?? nowMs) + REMOVAL_MS < nowMs;
+export const isStuckTerminating = (pod: Pod, nowMs: number): boolean => stuckAfterMs(pod) < nowMs;
+
+export const stuckAfterMs = ({ metadata }: Pod): number =>
+  (timeOf(metadata.deletionTimestamp) ?? Number.POSITIVE_INFINITY) + REMOVAL_MS;
 
 /** Returns the finalizers of a Pod that Mezzo does not own. */
 export const otherFinalizersOf = ({ metadata }: Pod): readonly string[] =>

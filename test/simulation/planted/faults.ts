@@ -251,9 +251,9 @@ export const FAULTS: readonly Fault[] = [
   },
   {
     name: 'successorHoldMissesAgent',
-    bug: "a successor's hold is not decided again when its agent or the old Pod changes",
-    file: 'scheduler/holds/successorReviews.ts',
-    text: 'this.#reviews.delete(replacement);',
+    bug: 'a hold is not derived again when its agent or one of its Pods changes',
+    file: 'scheduler/holds/holdTable.ts',
+    text: 'row.inputs = undefined;',
     replacement: '',
     scenario: 'everything',
   },

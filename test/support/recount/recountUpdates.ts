@@ -5,7 +5,6 @@ import { parseResources } from '../../../common/schema/quantity.ts';
 import { rolesIn } from '../../../operator/src/allocator/poolRoles.ts';
 import { hasClusterQuota } from '../../../operator/src/allocator/quotaCheck.ts';
 import { heldPodsOf } from '../../../operator/src/capacity/heldPods.ts';
-import { holdKey } from '../../../operator/src/capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../../operator/src/capacity/poolBook.ts';
 import { roleTableOf } from '../../../operator/src/capacity/roleTable.ts';
 import { heldInPoolsOf, rollbackQuotasIn } from '../../../operator/src/capacity/rollbackQuota.ts';
@@ -13,13 +12,10 @@ import type { World } from '../../../operator/src/runtime/world.ts';
 import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import type { Recount } from './recount.ts';
 
-/** Recounts the room of updates: the successors' holds, their Pods, and the rollback quotas. */
-export const recountUpdates: Recount = ({ world, controllers }) => {
+/** Recounts the room of updates: the Pods of held instances, and the rollback quotas. */
+export const recountUpdates: Recount = ({ world }) => {
   let checked: readonly unknown[] = [];
   return ({ hasPodChange }) => {
-    for (const [kept, decided] of controllers.holds.successors.recount())
-      if (!equalJson(kept, decided))
-        return `the hold of ${kept ? holdKey(kept) : 'a successor without room'} is outdated`;
     const lists = [
       world.serviceJobs.list(),
       world.roles.list(),

@@ -2,6 +2,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
+import { recountHolds } from './recountHolds.ts';
 import { recountLimitSums } from './recountLimitSums.ts';
 import { recountObstacles } from './recountObstacles.ts';
 import { recountOpenSlots } from './recountOpenSlots.ts';
@@ -19,6 +20,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTotals,
   recountTopologies,
   recountUpdates,
+  recountHolds,
   recountObstacles,
   recountOpenSlots,
 ];

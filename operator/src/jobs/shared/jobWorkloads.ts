@@ -130,7 +130,9 @@ export class JobWorkloads implements WorkloadSource {
   #select(among: ReturnType<typeof filtersBy>): readonly Workload[] {
     return JOB_KINDS.flatMap((kind) => {
       const jobs: readonly JobObject[] = this.#options.world[KINDS[kind].cache].list();
-      return among[kind](jobs).map((job) => this.#workloadOf(kind, job));
+      return among[kind](jobs).flatMap(
+        ({ metadata: { namespace = '', name } }) => this.get(jobKeyOf(kind, namespace, name)) ?? [],
+      );
     });
   }
 

@@ -71,12 +71,20 @@ export class VolumeHolds implements HoldSource {
       else this.#vacancies.set(key, vacancies);
     }
     this.#changed.clear();
-    const jobs = [...this.#vacancies.keys()].flatMap((key) => workloads.get(key) ?? []);
+    book.table.poll(() => [this.#changed.size]);
+    const jobs = book.table.poll(() =>
+      [...this.#vacancies.keys()].flatMap((key) => workloads.get(key) ?? []),
+    );
     for (const workload of jobs.toSorted(byRank))
       for (const vacancy of this.#vacancies.get(workload.key) ?? []) {
         if (book.has({ ...vacancy, jobKey: workload.key })) continue;
-        const request = this.#requestOf(workload, vacancy, book.holds);
-        if (request !== undefined) book.add(request);
+        const holds = book.holds.filter(({ agent, guard }) => agent === vacancy.agent || guard);
+        const key = `volume ${workload.key} ${vacancy.instance}`;
+        const request = book.table.row(key, [workload, vacancy, holds], ({ topics }) => {
+          topics.push(vacancy.agent);
+          return this.#requestOf(workload, vacancy, holds);
+        });
+        book.add(request);
       }
   }
 

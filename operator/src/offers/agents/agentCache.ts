@@ -77,6 +77,7 @@ export class AgentCache {
   #totals = countTotals([], []);
   /** The agents that changed since `#totals`, with the facts that it counts. */
   readonly #counted = new Map<AgentId, AgentFacts>();
+  readonly #watchers: ((agent: AgentId) => void)[] = [];
   readonly #followers = new Set<(agent: AgentId) => void>();
 
   constructor(sources: AgentCacheSources) {
@@ -117,7 +118,14 @@ export class AgentCache {
     return () => this.#followers.delete(follower);
   }
 
+  /** Like `follow`, but also calls the watcher as soon as a record becomes invalid. */
+  watch(watcher: (agent: AgentId) => void): void {
+    this.#watchers.push(watcher);
+    this.#followers.add(watcher);
+  }
+
   invalidate(agent: AgentId): void {
+    for (const watcher of this.#watchers) watcher(agent);
     this.#invalid.add(agent);
     this.#onlyOffers.delete(agent);
   }

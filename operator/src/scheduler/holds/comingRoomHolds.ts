@@ -39,6 +39,6 @@ export class ComingRoomHolds implements HoldSource {
   }
 
   addTo(book: HoldBook): void {
-    for (const request of this.requests()) book.add(request);
+    for (const request of book.table.poll(() => this.requests())) book.add(request);
   }
 }

@@ -1,9 +1,8 @@
-import type { AgentId } from '../../../../common/model/ids.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { min } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
-import { PURPOSES } from '../../capacity/hold.ts';
+import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
@@ -15,7 +14,7 @@ import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 interface Options {
   readonly world: World;
   readonly workloads: Workloads;
-  readonly allocation: () => Pick<AllocationState, 'agent' | 'unspent'>;
+  readonly allocation: () => Pick<AllocationState, 'agent' | 'unspent' | 'launches'>;
 }
 
 /**
@@ -77,7 +76,7 @@ export class GatheredHolds implements HoldSource {
       const workload = workloads.get(jobKey);
       const record = this.#assumed.get(jobKey) ?? workload?.records.gathering;
       if (workload === undefined || record === undefined) return [];
-      return { workload, record, places: requestsOf(workload, record) };
+      return { workload, record, places: keptRequestsOf(workload)(record) };
     });
     const unspent = new Set(allocation().unspent(gatherers.flatMap(({ places }) => places)));
     return gatherers
@@ -97,30 +96,42 @@ export class GatheredHolds implements HoldSource {
   }
 
   addTo(book: HoldBook): void {
-    const requests = this.gatherers((request) => book.has(request)).flatMap(({ places }) => places);
-    if (requests.length === 0) return;
-    const others = this.#options.allocation().unspent(book.holds);
-    const othersOn = Map.groupBy(others, ({ agent }) => agent);
-    for (const [id, here] of Map.groupBy(requests, ({ agent }) => agent)) {
-      const { agent, taken = [] } = this.#read(id) ?? {};
-      if (agent === undefined) continue;
-      taken.push(...(othersOn.get(id) ?? []).map(holdAllocation));
-      for (const request of here) {
-        const needs = request.resources;
-        const resources = min(needs, roomFor(agent, request.role, taken).resources);
-        const hold = book.add({ ...request, resources, needs });
-        if (hold !== undefined) taken.push(holdAllocation(hold));
-      }
+    const { world, workloads, allocation } = this.#options;
+    const assumed = () =>
+      [...this.#assumed].flatMap(([key, record]) => [workloads.get(key), record]);
+    if (book.table.poll(() => [...workloads.gathering(), ...assumed()]).length === 0) return;
+    book.table.poll(() => allocation().launches());
+    const gatherers = this.gatherers((request) => book.has(request));
+    // A place is left out while its instance has a task, so any Pod of the workload may change it.
+    for (const {
+      workload: { key },
+    } of gatherers)
+      book.table.row(key, [], (on) => on.topics.push(key));
+    const holdsOn = Map.groupBy(allocation().unspent(book.holds), ({ agent }) => agent);
+    const places = Map.groupBy(
+      gatherers.flatMap((each) => each.places),
+      ({ agent }) => agent,
+    );
+    for (const place of [...places.values()].flat()) {
+      const others = entryOf(holdsOn, place.agent, () => []);
+      const request = book.table.row(holdKey(place), [place, ...others], ({ topics }) => {
+        topics.push(place.agent);
+        const node = world.nodes.get({ name: place.agent });
+        if (node === undefined) return undefined;
+        const { agent, ledger } = allocation().agent(node);
+        const taken = [...ledger.tasks.map(taskAllocation), ...others.map(holdAllocation)];
+        const resources = min(place.resources, roomFor(agent, place.role, taken).resources);
+        return { ...place, resources, needs: place.resources };
+      });
+      const hold = book.add(request);
+      if (hold !== undefined) others.push(hold);
     }
   }
-
-  #read(name: AgentId): { agent: AllocatorAgent; taken: Allocation[] } | undefined {
-    const node = this.#options.world.nodes.get({ name });
-    if (node === undefined) return undefined;
-    const { agent, ledger } = this.#options.allocation().agent(node);
-    return { agent, taken: ledger.tasks.map(taskAllocation) };
-  }
 }
+
+const keptRequestsOf = memoize((workload: Workload) =>
+  memoize((record: Gathering) => requestsOf(workload, record)),
+);
 
 function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
   const { key: jobKey, role, tier } = workload;

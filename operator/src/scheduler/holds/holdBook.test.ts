@@ -1,9 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
+import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { taskPod } from '../../../../test/support/operatorWorld.ts';
 import { type HoldState, PURPOSES } from '../../capacity/hold.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { HoldBook, type HoldRequest } from './holdBook.ts';
+import { HoldTable } from './holdTable.ts';
 
 const REQUEST: HoldRequest = {
   purpose: PURPOSES.preemption,
@@ -16,10 +18,11 @@ const REQUEST: HoldRequest = {
 };
 const victimOn = (agent: string) => taskViewOf(taskPod({ job: 'batch', cpus: '2', agent }));
 const bookWith = (state: HoldState) =>
-  new HoldBook(
-    () => ({ state }),
-    () => ({}),
-  );
+  new HoldBook(new HoldTable(new FakeClock()), {
+    verdictOn: () => ({ state }),
+    reservedForOthers: () => ({}),
+    maybeEnd: () => false,
+  });
 
 interface Row {
   readonly name: string;

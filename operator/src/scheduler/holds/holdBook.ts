@@ -1,4 +1,3 @@
-import { attached } from '../../../../common/model/attached.ts';
 import type { Replaced, TaskGroup } from '../../../../common/model/job.ts';
 import {
   fits,
@@ -11,6 +10,7 @@ import {
 import { type Hold, type HoldState, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { HoldTable } from './holdTable.ts';
 
 /** The room that a source wants to hold for one instance. */
 export interface HoldRequest extends HoldTarget {
@@ -29,7 +29,7 @@ export interface HoldRequest extends HoldTarget {
   readonly replaces?: Replaced | undefined;
 }
 
-/** One reason to hold room, such as preemptions. It adds its hold requests to a `HoldBook`. */
+/** One reason to hold room, such as preemptions. It reads everything through `book.table`. */
 export interface HoldSource {
   addTo(book: HoldBook): void;
 }
@@ -48,26 +48,23 @@ export interface Decided {
 /** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */
 type ReservedForOthers = (victims: readonly TaskView[], hold: HoldTarget) => Resources;
 
-/** A request keeps its hold object while its verdict stays, so readers can skip unchanged holds. */
-const lastHolds = attached<HoldRequest, Decided & { readonly key: string; readonly hold: Hold }>();
+interface HoldRules {
+  readonly verdictOn: (request: HoldRequest) => Decided;
+  readonly reservedForOthers: ReservedForOthers;
+  /** Ends the hold if it is over, and then returns true. */
+  readonly maybeEnd: (request: HoldRequest) => boolean;
+}
 
 /** Collects the requests of all sources in order, and turns each request into a hold. */
 export class HoldBook {
+  readonly table: HoldTable;
   readonly #requests = new Map<string, HoldRequest>();
   readonly #holds: Hold[] = [];
-  readonly #verdictOn: (request: HoldRequest) => Decided;
-  readonly #reservedForOthers: ReservedForOthers;
+  readonly #rules: HoldRules;
 
-  readonly #isOver: (request: HoldRequest) => boolean;
-
-  constructor(
-    verdictOn: (request: HoldRequest) => Decided,
-    reservedForOthers: ReservedForOthers,
-    isOver = (_request: HoldRequest) => false,
-  ) {
-    this.#isOver = isOver;
-    this.#reservedForOthers = reservedForOthers;
-    this.#verdictOn = verdictOn;
+  constructor(table: HoldTable, rules: HoldRules) {
+    this.table = table;
+    this.#rules = rules;
   }
 
   get requests(): readonly HoldRequest[] {
@@ -87,17 +84,18 @@ export class HoldBook {
    * Turns the request into a hold, and returns the hold. An instance has at most one hold, so a
    * second request for the same instance is ignored and returns undefined.
    */
-  add(request: HoldRequest): Hold | undefined {
-    const last = lastHolds.get(request);
-    const key = last?.key ?? holdKey(request);
-    if (this.#isOver(request) || this.#requests.has(key)) return undefined;
+  add(request: HoldRequest | undefined): Hold | undefined {
+    if (request === undefined || this.#rules.maybeEnd(request)) return undefined;
+    const verdict = this.#rules.verdictOn(request);
+    const { key, hold } = this.table.row(request, [verdict.state, verdict.deferred], (on) => {
+      on.topics.push(request.agent, holdKey(request));
+      return {
+        key: holdKey(request),
+        hold: holdOf(request, verdict, this.#rules.reservedForOthers),
+      };
+    });
+    if (this.#requests.has(key)) return undefined;
     this.#requests.set(key, request);
-    const verdict = this.#verdictOn(request);
-    const isSame = last?.state === verdict.state && last.deferred === verdict.deferred;
-    const hold = isSame ? last.hold : holdOf(request, verdict, this.#reservedForOthers);
-    // The room that victims of other roles free depends on the agent's reservations too.
-    if (!isSame && request.victims.every(({ role }) => role === request.role))
-      lastHolds.set(request, { ...verdict, key, hold });
     if (hold.state !== 'idle') this.#holds.push(hold);
     return hold;
   }

@@ -26,17 +26,22 @@
 import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
+import { HoldTable, isSameList, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { DecidedStarts } from './promisedStarts.ts';
@@ -51,7 +56,7 @@ export interface HoldsOptions {
   readonly move?: boolean | undefined;
   readonly allocation: () => Pick<
     AllocationState,
-    'agent' | 'followAgents' | 'lastFigures' | 'snapshot' | 'unspent'
+    'agent' | 'watchAgents' | 'launches' | 'lastFigures' | 'snapshot' | 'unspent'
   >;
 }
 
@@ -61,7 +66,16 @@ export interface Verdict extends Decided {
 
 const MAX_ENDED = 10_000;
 
-/** Lists the held room of all sources, and owns the state of each hold. */
+interface Lists {
+  readonly holds: readonly Hold[];
+  readonly requests: readonly HoldRequest[];
+  readonly allRequests: readonly HoldRequest[];
+}
+
+/**
+ * Lists the held room of all sources, and owns the state of each hold.
+ * Guarantees: a list, a request and a hold stay the same object until they change.
+ */
 export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
@@ -75,6 +89,10 @@ export class Holds {
   readonly #options: HoldsOptions;
   /** The `id` of each hold that has ended recently. */
   readonly #ended = new BoundedMap<string, true>(MAX_ENDED);
+  readonly #table: HoldTable;
+  #lists: Lists | undefined;
+  /** Increases with each change of `#ended` or `#verdicts`. */
+  #version = 0;
   #verdicts = new Map<string, Decided>();
 
   /**
@@ -83,6 +101,7 @@ export class Holds {
    */
   constructor(options: HoldsOptions, laterSources: readonly HoldSource[] = []) {
     this.#options = options;
+    this.#table = new HoldTable(options.clock);
     this.comingRoom = new ComingRoomHolds(options.clock);
     this.successors = new SuccessorHolds(options);
     this.gathered = new GatheredHolds(options);
@@ -113,6 +132,7 @@ export class Holds {
   /** Ends a hold for good. The instance also loses the holds that this one has superseded. */
   end(request: HoldRequest): void {
     if (request.id !== undefined) this.#ended.set(request.id, true);
+    this.#version += 1;
     this.comingRoom.release(request);
     this.successors.release(request);
   }
@@ -123,9 +143,7 @@ export class Holds {
 
   /** Returns the room that is held now. */
   list(): readonly Hold[] {
-    const book = this.#read();
-    this.gathered.addTo(book);
-    return book.holds;
+    return this.#read().holds;
   }
 
   /**
@@ -138,9 +156,7 @@ export class Holds {
 
   /** Like `requests`, but includes the requests for gathered room. */
   allRequests(): readonly HoldRequest[] {
-    const book = this.#read();
-    this.gathered.addTo(book);
-    return book.requests;
+    return this.#read().allRequests;
   }
 
   /**
@@ -149,6 +165,7 @@ export class Holds {
    */
   judge(verdicts: readonly Verdict[]): ReadonlySet<RolePath> {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
+    this.#version += 1;
     this.#verdicts = new Map(
       verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
     );
@@ -160,25 +177,59 @@ export class Holds {
    * these states.
    */
   expect(verdicts: readonly Verdict[]): void {
+    this.#version += 1;
     for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), { state });
   }
 
-  #read(): HoldBook {
-    const book = new HoldBook(
-      (request) => this.#verdictOn(request),
-      (victims, hold) => reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
-      (request) => this.#isOver(request),
-    );
-    for (const source of this.#sources) source.addTo(book);
-    return book;
+  /** If the table is current, returns its lists and the same lists derived from nothing. */
+  recount(): readonly [kept: Lists, derived: Lists] | undefined {
+    if (!this.#lists || !this.#table.isCurrent) return undefined;
+    return [this.#lists, this.#derive(new HoldTable(this.#options.clock))];
   }
 
-  #isOver(request: HoldRequest): boolean {
+  #read(): Lists {
+    if (this.#lists === undefined) this.#watch();
+    if (!this.#table.isCurrent) this.#table.update(() => (this.#lists = this.#derive(this.#table)));
+    return this.#lists as Lists;
+  }
+
+  #derive(table: HoldTable): Lists {
     const { world, workloads } = this.#options;
-    if (request.id !== undefined && this.hasEnded(request.id)) return true;
-    const isOver = isUsed(world, request) || workloads.get(request.jobKey)?.isBlocked === true;
-    if (isOver) this.end(request);
-    return isOver;
+    table.poll(() => [this.#version]);
+    const blocked = new Map<string, readonly unknown[]>();
+    const isBlocked = (key: string) =>
+      entryOf(blocked, key, () => table.poll(() => [workloads.get(key)?.isBlocked]))[0] === true;
+    const book = new HoldBook(table, {
+      verdictOn: (request) => this.#verdictOn(request),
+      reservedForOthers: (victims, hold) =>
+        reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
+      maybeEnd: (request) => {
+        if (request.id !== undefined && this.hasEnded(request.id)) return true;
+        const isOver = isUsed(world, request) || isBlocked(request.jobKey);
+        if (isOver) this.end(request);
+        return isOver;
+      },
+    });
+    for (const source of this.#sources) source.addTo(book);
+    const requests = reuse(this.#lists?.requests, book.requests);
+    this.gathered.addTo(book);
+    const allRequests = reuse(this.#lists?.allRequests, book.requests);
+    return { holds: reuse(this.#lists?.holds, book.holds), requests, allRequests };
+  }
+
+  #watch(): void {
+    const [{ world, allocation }, table] = [this.#options, this.#table];
+    this.#lists = { holds: [], requests: [], allRequests: [] };
+    allocation().watchAgents((agent) => table.touch(agent));
+    for (const cache of [world.roles, world.quotas]) cache.track(() => table.touch(QUOTAS));
+    world.pods.track((...versions) => {
+      for (const pod of table.isEmpty ? [] : versions.filter((each) => each !== undefined)) {
+        table.touch(cacheKey(pod.metadata));
+        const jobKey = jobOfPod(pod)?.key;
+        table.touch(jobKey);
+        if (jobKey) table.touch(holdKey({ jobKey, instance: taskViewOf(pod).instance }));
+      }
+    });
   }
 
   #figuresOf({ agent }: HoldTarget): AgentFigures | undefined {
@@ -190,6 +241,9 @@ export class Holds {
     return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
   }
 }
+
+const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>
+  former && isSameList(former, list) ? former : list;
 
 const verdictKeys = attached<HoldTarget, string>();
 

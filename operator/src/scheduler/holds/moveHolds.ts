@@ -2,7 +2,7 @@ import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import { isWritten, type TaskGroup } from '../../../../common/model/job.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { PURPOSES } from '../../capacity/hold.ts';
+import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { newTaskOf, type OpenMove, oldTaskOf, openMoves } from '../records/moveRecords.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
@@ -16,9 +16,17 @@ interface Options {
 /** Holds the new place of each task that moves. `preemptionHolds` holds the room that it leaves. */
 export const moveHolds = (options: Options): HoldSource => ({
   addTo(book) {
-    for (const open of openMoves(options.workloads))
-      if (newTaskOf(options.world, open.move)?.terminal !== true)
-        book.add(requestOf(options, open));
+    const { world, workloads } = options;
+    book.table.poll(() => workloads.preempting());
+    for (const open of openMoves(workloads)) {
+      const { record, move } = open;
+      const inputs = book.table.poll(() => [record.phase, workloads.get(move.job)]);
+      const request = book.table.row(moveKey(record, move), inputs, ({ topics }) => {
+        topics.push(move.pod, holdKey({ jobKey: move.job, instance: move.instance }));
+        return newTaskOf(world, move)?.terminal ? undefined : requestOf(options, open);
+      });
+      book.add(request);
+    }
   },
 });
 

@@ -1,12 +1,13 @@
 import { agentId } from '../../../../common/model/ids.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
-import { PURPOSES } from '../../capacity/hold.ts';
+import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn } from '../records/preemptionRecords.ts';
 import type { Preemption, Workload, Workloads } from '../workload.ts';
 import { guardOf } from './guardOf.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
+import { QUOTAS } from './holdTable.ts';
 
 interface Options {
   readonly world: World;
@@ -19,10 +20,18 @@ interface Options {
  */
 export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
   addTo(book) {
-    for (const workload of workloads.preempting())
-      for (const record of workload.records.preemptions)
-        if (isOpen(record) && ranOn(world, record) === undefined)
-          book.add(requestOf(world, workload, record));
+    for (const workload of book.table.poll(() => workloads.preempting()))
+      for (const record of workload.records.preemptions.filter(isOpen)) {
+        const { key: jobKey, role, tier, priority } = workload;
+        // Only the phase of an open record changes, but an update may change its task.
+        const inputs = [record.phase, role, tier, priority, workload.isUpdating && workload];
+        const request = book.table.row(recordKey(workload, record), inputs, ({ topics }) => {
+          const pods = (record.moves ?? record.victims).map(({ pod }) => pod);
+          topics.push(QUOTAS, record.agent, holdKey({ ...record, jobKey }), ...pods);
+          return ranOn(world, record) ? undefined : requestOf(world, workload, record);
+        });
+        book.add(request);
+      }
   },
 });
 

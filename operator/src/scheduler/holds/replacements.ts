@@ -2,14 +2,12 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
-import type { Resources } from '../../../../common/model/resources.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
-import type { AgentFigures } from '../../capacity/snapshot.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
@@ -58,14 +56,6 @@ export interface Replacement {
   promise?: PromisedStart | undefined;
   /** True if other tasks may have taken the quota of the old task since it ended. */
   hasLapsed: boolean;
-  /**
-   * Caches the room that the successor can use. `agent` and `ledger` are the inputs of that
-   * computation.
-   */
-  room?: Pick<AgentFigures, 'agent' | 'ledger'> & {
-    readonly resources: Resources;
-    readonly slots: number;
-  };
 }
 
 export type OldGuest = OldTask & { readonly jobKey: string | undefined };
@@ -87,6 +77,8 @@ const MAX_REPLACEMENTS = 10_000;
 export class Replacements {
   /** The keys come from `holdKey`. */
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+  /** Increase this with each change of `byInstance` or its entries, so that the holds follow. */
+  version = 0;
   readonly #sources: Sources;
   /** The holds that a former leader stored in PodSets, by the uid of the old Pod. */
   readonly #stored = new Map<string | undefined, Pick<Hold, 'jobKey' | 'instance'>>();
@@ -105,6 +97,7 @@ export class Replacements {
    */
   inherit(): void {
     const { world, clock } = this.#sources;
+    this.version += 1;
     this.#inheritStored();
     const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
       this.#isOld(pod) ? 'old' : 'others',
@@ -223,7 +216,7 @@ export class Replacements {
       // A task of a later generation completes the replacement, even if that task has already
       // ended. A new leader may never have seen it running.
       const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
-      if (!old.terminal || isSuccessor) this.byInstance.delete(key);
+      if ((!old.terminal || isSuccessor) && this.byInstance.delete(key)) this.version += 1;
     }
   }
 
@@ -231,6 +224,7 @@ export class Replacements {
     const key = holdKey({ jobKey: facts.jobKey, instance: facts.old.instance });
     const stoppedMs = this.#sources.clock.monotonicMs();
     const wasOverCommitted = isOverCommitted(this.#sources.world, facts.old.role);
+    this.version += 1;
     this.byInstance.set(key, { ...facts, stoppedMs, wasOverCommitted, hasLapsed: false });
   }
 }

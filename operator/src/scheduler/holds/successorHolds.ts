@@ -18,10 +18,11 @@ import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { isStuckTerminating } from '../../tasks/terminating.ts';
+import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
+import { type Dependencies, QUOTAS } from './holdTable.ts';
 import { promisedStart } from './promisedStarts.ts';
 import {
   isOverCommitted,
@@ -31,7 +32,6 @@ import {
   Replacements,
 } from './replacements.ts';
 import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
-import { SuccessorReviews } from './successorReviews.ts';
 
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
@@ -93,6 +93,14 @@ const demandsByInstance = memoize(
   (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
 );
 
+/** Returns what the hold of one successor reads of its workload. */
+function factsOf(workload: Workload | undefined, { instance }: Replacement['old']) {
+  if (workload === undefined) return [];
+  const { uid, role, tier, priority, isUpdating, pending } = workload;
+  const { task, notBeforeMs } = demandsByInstance(pending).get(instance) ?? {};
+  return [uid, role, tier, priority, isUpdating, workload.needs(instance), task, notBeforeMs];
+}
+
 /** The room that a guest has left to its successor. */
 export interface Vacancy
   extends Pick<Replacement, 'jobKey' | 'old' | 'isRoomless' | 'isUnusable' | 'heir'> {
@@ -103,10 +111,7 @@ interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
-  readonly allocation: () => Pick<
-    AllocationState,
-    'lastFigures' | 'agent' | 'followAgents' | 'unspent'
-  >;
+  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'unspent'>;
 }
 
 /**
@@ -119,64 +124,62 @@ interface Options {
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
   readonly #replacements: Replacements;
-  readonly #reviews: SuccessorReviews;
 
   constructor(options: Options) {
     this.#options = options;
     this.#replacements = new Replacements(options);
-    this.#reviews = new SuccessorReviews(options);
   }
 
   inherit(): void {
     this.#replacements.inherit();
-    this.#reviews.clear();
   }
 
-  /** Adds the successors' holds to `book`. Only those with a changed input are decided again. */
   addTo(book: HoldBook): void {
     const { workloads, clock } = this.#options;
+    book.table.poll(() => [this.#replacements.version]);
     const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
     if (byJob.size === 0) return;
-    const victims = openVictimsOf(workloads.preempting());
-    const nowMs = clock.monotonicMs();
+    const victims = openVictimsOf(book.table.poll(() => workloads.preempting()));
     for (const [jobKey, replacements] of byJob) {
-      const workload = workloads.get(jobKey);
+      const [workload] = book.table.poll(() => [workloads.get(jobKey)]);
       for (const replacement of replacements) {
-        const isVictim = victims.has(replacement.old.pod.metadata.uid);
-        const known = isVictim ? undefined : this.#reviews.current(replacement, workload, nowMs);
-        const request = known ? known.request : this.#review(replacement, workload, isVictim);
-        if (request !== undefined) book.add(request);
+        const { old, hasLapsed, isForRollout, isUnusable, hasLeftRoom } = replacement;
+        const isVictim = victims.has(old.pod.metadata.uid);
+        const flags = [isVictim, hasLapsed, isForRollout, isUnusable, hasLeftRoom];
+        const request = book.table.row(replacement, [flags, factsOf(workload, old)], (on) => {
+          const startMs = { monotonic: clock.monotonicMs(), wall: clock.nowMs() };
+          const next = this.#advance(replacement, workload, isVictim);
+          this.#noteDependencies(replacement, on, startMs);
+          // A lapse that has just begun changes the next decision.
+          if (hasLapsed !== replacement.hasLapsed) on.untilMs = -Infinity;
+          return next;
+        });
+        if (request === 'over') this.release({ jobKey, instance: old.instance });
+        else book.add(request);
       }
     }
   }
 
-  /** Pairs each request that `addTo` would reuse with a new decision. It changes nothing. */
-  *recount(): Generator<readonly [HoldRequest | undefined, HoldRequest | undefined | 'over']> {
-    const { workloads, clock } = this.#options;
-    for (const replacement of this.#replacements.byInstance.values()) {
-      const workload = workloads.get(replacement.jobKey);
-      const known = this.#reviews.current(replacement, workload, clock.monotonicMs());
-      if (known) yield [known.request, this.#advance({ ...replacement }, workload, false)];
-    }
-  }
-
-  #review(replacement: Replacement, workload: Workload | undefined, isVictim: boolean) {
-    const { jobKey, old, stoppedMs, hasLapsed } = replacement;
-    this.#reviews.drop(replacement);
-    const request = this.#advance(replacement, workload, isVictim);
-    if (request === 'over') {
-      this.release({ jobKey, instance: old.instance });
-      return undefined;
-    }
-    const { endedMs } = replacement;
-    // A slow stop is decided each time, because no event reports that its Pod has become stuck.
-    const untilMs = endedMs === undefined ? stoppedMs + MAX_STOPPING_MS : endedMs + MAX_VACANT_MS;
-    // A lapse that has just begun changes the next decision. The hold of a guest depends on
-    // its owner's other Pods too, so it is decided each time.
-    const isSettled = hasLapsed === replacement.hasLapsed;
-    if (isSettled && old.pod.guest === undefined)
-      this.#reviews.keep(replacement, { request, workload, untilMs });
-    return request;
+  #noteDependencies(
+    replacement: Replacement,
+    on: Dependencies,
+    nowMs: Record<'monotonic' | 'wall', number>,
+  ): void {
+    const { old, successor, stoppedMs, endedMs, claimedMs = Infinity, dueMs = 0 } = replacement;
+    on.topics.push(QUOTAS, old.agent, successor.agent, cacheKey(old.pod.metadata));
+    const { holdMs = 0 } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+    const waits = [
+      MAX_VACANT_MS,
+      MAX_PREEMPTING_VACANT_MS,
+      MAX_STOPPING_MS,
+      MAX_ROLLOUT_MS,
+      holdMs,
+    ];
+    const times = [claimedMs + MAX_VACANT_MS, ...waits.map((ms) => (endedMs ?? stoppedMs) + ms)];
+    on.untilMs = Math.min(...times.filter((atMs) => atMs > nowMs.monotonic));
+    const live = this.#liveTask(replacement);
+    const wallMs = live ? stuckAfterMs(live.pod) + 1 : dueMs + MAX_VACANT_MS;
+    if (wallMs > nowMs.wall) on.untilWallMs = wallMs;
   }
 
   /** Records the progress of a replacement in it, and returns the hold that it needs now. */
@@ -299,6 +302,7 @@ export class SuccessorHolds implements HoldSource {
   noteRollout(vacancy: Vacancy): void {
     const replacement = this.#replacements.byInstance.get(holdKey(vacancy));
     if (replacement !== undefined) replacement.isForRollout = true;
+    this.#replacements.version += 1;
   }
 
   /**
@@ -309,7 +313,8 @@ export class SuccessorHolds implements HoldSource {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
     else if (replacement === undefined || replacement.old.pod.guest) this.release(hold);
-    else this.#reviews.drop(Object.assign(replacement, { hasLeftRoom: true }));
+    else replacement.hasLeftRoom = true;
+    this.#replacements.version += 1;
   }
 
   /** True if the instance replaces a task that no preemption could evict. */
@@ -328,6 +333,7 @@ export class SuccessorHolds implements HoldSource {
   /** Ends the hold of an instance. */
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
     this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
+    this.#replacements.version += 1;
   }
 
   #noteClaim(replacement: Replacement, pending: Demand | undefined): void {
@@ -443,16 +449,13 @@ export class SuccessorHolds implements HoldSource {
     const { agent, role, jobKey, instance, resources } = request;
     const figures = agentTakingSuccessors(this.#options.world, this.#options.allocation(), agent);
     if (figures === undefined || replacement.hasLeftRoom) return false;
-    if (replacement.room?.agent !== figures.agent || replacement.room.ledger !== figures.ledger) {
-      const oldKey = cacheKey(replacement.old.pod.metadata);
-      const tasks = figures.ledger.tasks.filter(
-        (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
-      );
-      const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
-      const ownSlots = figures.ledger.tasks.length - tasks.length;
-      const slots = slotsLeft(this.#options.world, agent, figures.ledger) + ownSlots;
-      replacement.room = { ...figures, ...roomFor(figures.agent, role, others), slots };
-    }
-    return replacement.room.slots > 0 && fits(resources, replacement.room.resources);
+    const oldKey = cacheKey(replacement.old.pod.metadata);
+    const tasks = figures.ledger.tasks.filter(
+      (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
+    );
+    const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+    const ownSlots = figures.ledger.tasks.length - tasks.length;
+    const slots = slotsLeft(this.#options.world, agent, figures.ledger) + ownSlots;
+    return slots > 0 && fits(resources, roomFor(figures.agent, role, others).resources);
   }
 }

@@ -1,6 +1,7 @@
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
+import { isSameList } from '../holds/holdTable.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PreemptionSources } from './gatherPreemption.ts';
 import { leavingTasks } from './gatherPreemption.ts';
@@ -47,11 +48,8 @@ export class VersionWatch {
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),
     ];
-    if (!isSame(inputs, this.#inputs)) this.#version += 1;
+    if (!isSameList(inputs, this.#inputs)) this.#version += 1;
     this.#inputs = inputs;
     return this.#version;
   }
 }
-
-const isSame = (left: readonly unknown[], right: readonly unknown[]): boolean =>
-  left.length === right.length && left.every((item, at) => item === right[at]);

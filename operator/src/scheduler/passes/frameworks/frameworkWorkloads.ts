@@ -1,6 +1,7 @@
 import { frameworkId, type RolePath, rolePath } from '../../../../../common/model/ids.ts';
 import type { FrameworkTier, PendingTask } from '../../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../../common/model/keys.ts';
+import { memoize } from '../../../../../common/model/memo.ts';
 import { NO_RESOURCES, type Resources } from '../../../../../common/model/resources.ts';
 import { ANY_DEVICE } from '../../../../../common/model/taints.ts';
 import type { Clock } from '../../../../../common/ports/clock.ts';
@@ -75,6 +76,7 @@ export class FrameworkWorkloads implements WorkloadSource {
   readonly kinds = [FRAMEWORKS.kind];
   readonly version = 0;
   readonly #options: Options;
+  readonly #stored = memoize((object: FrameworkObject) => this.inRole(object, storedRole(object)));
 
   constructor(options: Options) {
     this.#options = options;
@@ -82,7 +84,7 @@ export class FrameworkWorkloads implements WorkloadSource {
 
   get(key: string): Workload | undefined {
     const object = this.#options.world.frameworks.get(parseJobKey(key));
-    return object && this.inRole(object, storedRole(object));
+    return object && this.#stored(object);
   }
 
   /**
@@ -93,7 +95,7 @@ export class FrameworkWorkloads implements WorkloadSource {
   preempting(): readonly Workload[] {
     return reclaimingAmong(this.#options.world.frameworks.list())
       .filter((object) => this.usedOfHold(object) === undefined && this.#mayWant(object))
-      .map((object) => this.inRole(object, storedRole(object)));
+      .map(this.#stored);
   }
 
   gathering(): readonly Workload[] {
