@@ -470,6 +470,7 @@ function isFormerTask(found: Pod, wanted: Pod): boolean {
 function verdictOf(error: unknown): Attempt {
   const known = toOperatorError(error);
   if (known.code === 'notLeader') return { kind: 'stopped' };
+  if (known.code === 'bug') throw error;
   if (!isKubeError(error)) {
     return { kind: 'failed', failure: { reason: 'Unavailable', message: known.message } };
   }

@@ -3,6 +3,7 @@ import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
+import { worstOf } from '../../runtime/tryEach.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { FixedTasks } from '../obstacles/fixedTasks.ts';
 import type { Obstacle } from '../obstacles/obstacleTable.ts';
@@ -108,7 +109,7 @@ export class PreemptionPasses {
 
   /**
    * Runs one pass.
-   * Errors: a failed write does not stop the pass. The first such error is thrown at the end.
+   * Errors: a failed write does not stop the pass. The worst such error is thrown at the end.
    */
   async run(): Promise<void> {
     const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
@@ -136,12 +137,12 @@ export class PreemptionPasses {
     this.#moves?.finish(pass);
     this.#publishOutcomes();
     const errors = this.#errors.splice(0);
-    if (errors.length > 0) throw errors[0];
+    if (errors.length > 0) throw worstOf(errors);
   }
 
   /**
    * Catches the error of a write, so that the pass goes on with the other workloads. `run` throws
-   * the first such error at the end of the pass.
+   * the worst such error at the end of the pass.
    */
   async #tolerate<T>(write: Promise<T>): Promise<T | undefined> {
     return await write.catch((error: unknown) => void this.#errors.push(error));

@@ -34,7 +34,7 @@ import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import type { Controller, Watch } from '../../runtime/controller.ts';
 import { explainRefusal } from '../../runtime/explainRefusal.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
-import { tryEach } from '../../runtime/tryEach.ts';
+import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import { frameworkKey } from '../passes/frameworks/frameworkWorkloads.ts';
@@ -148,7 +148,10 @@ export class PlaceholderController implements Controller {
     const late = Promise.withResolvers<void>();
     const cancel = this.#options.clock.setTimer(HAND_OVER_MS, late.resolve);
     // A failed deletion is ignored here, because the next pass repeats it.
-    await Promise.race([this.#writer.withdraw(last).catch(() => undefined), late.promise]);
+    await Promise.race([
+      this.#writer.withdraw(last).catch(logIfBug(this.#options.log)),
+      late.promise,
+    ]);
     cancel();
   }
 

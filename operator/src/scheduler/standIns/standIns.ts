@@ -28,7 +28,7 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
-import { tryEach } from '../../runtime/tryEach.ts';
+import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
@@ -168,7 +168,7 @@ export class StandIns implements Controller, HandOver {
       return this.#pass();
     });
     this.#next = next;
-    this.#running = next.catch(() => undefined);
+    this.#running = next.catch(logIfBug(this.#options.log));
     return next;
   }
 
