@@ -1,7 +1,6 @@
 import { TIERS, type Tier } from '../../../common/model/job.ts';
 import { add, amountOf, type Resources } from '../../../common/model/resources.ts';
 import { comparePaths, pathAndAncestors } from '../../../common/model/rolePaths.ts';
-import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { RoleSums } from './roleSums.ts';
 import type { RoleSpec, TierAmounts } from './types.ts';
 import { guaranteedRoles } from './unmetGuarantees.ts';
@@ -85,15 +84,4 @@ export function tierExcesses(
     }
   }
   return excesses;
-}
-
-/**
- * Formats a message such as `Quota q limits tier preemptible of role eng to cpus 2: its tasks hold
- * 1500m and one more needs 1`.
- */
-export function tierExcessSentence(excess: TierExcess, quota?: string): string {
-  const { role, tier, resource, limit, consumed, requested } = excess;
-  const text = (amount: number): string => formatQuantity(resource, amount);
-  const who = quota === undefined ? `the quota of role ${role}` : `Quota ${quota}`;
-  return `${who} limits tier ${tier} of role ${role} to ${resource} ${text(limit)}: its tasks hold ${text(consumed)} and one more needs ${text(requested)}; raise spec.tierLimits or stop other tasks of the tier`;
 }

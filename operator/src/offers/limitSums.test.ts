@@ -105,7 +105,7 @@ test('the sums count each live or launching task once, without listing the Pods 
     () => all.api.patch(PODS, shop, 'merge', { metadata: { finalizers: null } }),
     () => all.api.delete(PODS, shop, { gracePeriodSeconds: 0 }),
   ]) {
-    await change();
+    await Promise.resolve(change());
     used.push(sums.used({ key: scopeKey({ role }) })['cpus'] ?? 0);
   }
   expect(used).toEqual([3000, 3000, 1000, 1000, 0]);

@@ -12,7 +12,7 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { chargeReservations } from '../allocator/chargeReservations.ts';
-import { type TierTask, tierExcessSentence } from '../allocator/tierCheck.ts';
+import { type TierTask } from '../allocator/tierCheck.ts';
 import type {
   Allocation,
   AllocatorAgent,
@@ -29,6 +29,7 @@ import {
   type Limit,
   type LimitUse,
   scopeKey,
+  tierExcessSentence,
 } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';

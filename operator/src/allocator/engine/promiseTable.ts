@@ -7,10 +7,19 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import type { PromisedQuota } from '../types.ts';
-import type { Ledger } from './ledger.ts';
-import type { PoolSums } from './poolTable.ts';
-import { ROOT } from './roleTree.ts';
-import { maskOf } from './tierColumns.ts';
+import type { ClientTable } from './clientTable.ts';
+import type { VectorSpace } from './columns.ts';
+import type { PoolSums, PoolTable, Scope } from './poolTable.ts';
+import { ROOT, type RoleTree } from './roleTree.ts';
+import { maskOf, type TierColumns } from './tierColumns.ts';
+
+interface Ledger extends Scope {
+  readonly space: VectorSpace;
+  readonly roles: RoleTree;
+  readonly clients: ClientTable;
+  readonly tiers: TierColumns;
+  readonly pools: PoolTable;
+}
 
 /**
  * Keeps promised quota out of offers. It does not bind Mezzo's own scheduler, which knows to which
