@@ -1,4 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { isoTime } from '../../common/model/timestamps.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
+import type { Node } from '../../common/schema/kubeObjects.ts';
+import { AGENTS } from '../../common/schema/mezzoKinds.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
 
 /** Updates three instances that each fill a node. The first one's node is cordoned as it stops. */
@@ -58,3 +62,50 @@ test('the wait of a successor does not restart when its old Pod is removed', asy
   expect(before).not.toContain(undefined);
   expect([times(), outcome().fewest]).toEqual([before, 2]);
 });
+
+async function setStatus(world: GuestWorld, ref: typeof NODES, statusOf: (node: Node) => object) {
+  for (const object of Array.from(world.api.all(ref)))
+    world.api.patch(
+      ref,
+      object.metadata,
+      'merge',
+      { status: statusOf(object) },
+      { subresource: 'status' },
+    );
+  await world.pass(3);
+}
+
+async function lend(world: GuestWorld, cpuMillis: number): Promise<void> {
+  const observedAt = isoTime(world.api.clock.nowMs());
+  await setStatus(world, AGENTS, () => ({ revocable: { cpuMillis, memoryBytes: 0, observedAt } }));
+  await setStatus(world, NODES, ({ status }) => ({ allocatable: status?.capacity }));
+}
+
+const resize = (world: GuestWorld, cpuMillis: number) =>
+  setStatus(world, NODES, () => ({ allocatable: { cpu: `${cpuMillis}m` } }));
+
+test.each([
+  { what: 'lends', tier: 'revocable', provide: lend },
+  { what: 'has', tier: 'production', provide: resize },
+] as const)(
+  'an update waits while its node $what less than its tasks use',
+  async ({ tier, provide }) => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    const images = () => world.runningTasks('shop').map(({ spec }) => spec.containers[0]?.image);
+    await provide(world, 1000);
+    world.service('shop', 'web', 2, { cpus: 0.5, spec: { tier, update: { watchSeconds: 1 } } });
+    await world.pass(20);
+    await provide(world, 700);
+    world.apply({
+      kind: 'edit',
+      of: 'service',
+      name: 'shop',
+      spec: { template: { image: 'app:2' } },
+    });
+    await world.pass(20);
+    expect(images()).toEqual(['app:1', 'app:1']);
+    await provide(world, 1000);
+    await world.pass(20);
+    expect(images()).toEqual(['app:2', 'app:2']);
+  },
+);

@@ -27,6 +27,8 @@ export interface SimulationInput<H extends Host> {
   /** Returns the entries of `agentsOfJob` whose tasks are about to be replaced. */
   readonly outgoingOf?: (group: TaskGroup) => readonly AgentId[];
   readonly refusedBy?: (jobUid: string) => ReadonlyMap<AgentId, Refusal>;
+  /** Returns how much more an agent's tasks use than it has or lends. */
+  deficitOn?(agent: H['agent']): Amounts;
   /** The number of further Pods that each agent accepts. */
   readonly podSlots?: { left(agent: AgentId): number } | undefined;
   /** The cluster's nodes and Pods. The checks of a Pod template's placement rules need them. */
@@ -44,7 +46,9 @@ export interface ExistingTask extends ChargedTask {
   readonly pod?: Pod;
 }
 
-export interface RoomOnAgent extends Pick<Host, 'resources' | 'revocable'> {
+type Amounts = Pick<Host, 'resources' | 'revocable'>;
+
+export interface RoomOnAgent extends Amounts {
   readonly agent: AgentId;
   readonly pods: number;
 }
@@ -74,6 +78,7 @@ export class Simulation<H extends Host = AgentHost> {
   readonly #steps: Step[] = [];
   readonly #contexts = new Map<TaskGroup, FitContext>();
   readonly #spreads = new Map<string, JobSpread>();
+  readonly #deficits = new Map<AgentId, Amounts | undefined>();
   readonly #addedPods = new Map<AgentId, number>();
   readonly #attributes = new Map<AgentId, AllocatorAgent['attributes']>();
   #hostsByAgent: ReadonlyMap<AgentId, H> | undefined;
@@ -193,10 +198,7 @@ export class Simulation<H extends Host = AgentHost> {
     const host = this.hostOn(agent);
     if (host === undefined) return;
     increment(this.#addedPods, agent, pods);
-    Object.assign(host, {
-      resources: subtract(host.resources, resources),
-      revocable: subtract(host.revocable, revocable),
-    });
+    Object.assign(host, less(host, { resources, revocable }));
   }
 
   /**
@@ -237,7 +239,10 @@ export class Simulation<H extends Host = AgentHost> {
 
   #apply(task: ChargedTask, host: H | undefined, change: Omit<Step, 'jobUid' | 'restore'>): void {
     const [quota, before] = [this.#quota, { ...host }];
+    const deficit =
+      host && (this.#deficits.get(change.agent) ?? this.#input.deficitOn?.(host.agent));
     const restore = (): void => {
+      if (deficit) this.#deficits.set(change.agent, deficit);
       this.#quota = quota;
       if (host !== undefined) Object.assign(host, before);
     };
@@ -246,10 +251,14 @@ export class Simulation<H extends Host = AgentHost> {
     this.#count(step, step.by);
     this.#quota = quota && withTask(quota, task, step.by);
     if (host === undefined) return;
+    // The room of a removed task is free only as far as it exceeds the agent's deficit.
+    const repays = deficit && step.by === -1;
+    if (repays) this.#deficits.set(change.agent, less(deficit, task));
+    const { resources, revocable } = repays ? less(task, deficit) : task;
     const adjust = step.by === 1 ? subtract : add;
     Object.assign(host, {
-      resources: adjust(host.resources, task.resources),
-      revocable: adjust(host.revocable, task.revocable),
+      resources: adjust(host.resources, resources),
+      revocable: adjust(host.revocable, revocable),
       ...(host.reserved && { reserved: adjust(host.reserved, task.reserved ?? NO_RESOURCES) }),
     });
   }
@@ -269,6 +278,11 @@ export class Simulation<H extends Host = AgentHost> {
     return attributes;
   };
 }
+
+const less = (amounts: Amounts, part: Amounts): Amounts => ({
+  resources: subtract(amounts.resources, part.resources),
+  revocable: subtract(amounts.revocable, part.revocable),
+});
 
 /** Counts the tasks of a job per agent and per attribute value. */
 class JobSpread {

@@ -1,3 +1,4 @@
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { AgentRoom, AllocatorAgent } from '../../allocator/types.ts';
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
@@ -38,6 +39,13 @@ export function gatherSimulation(sources: SimulationSources): Simulation {
     hosts,
     attributesOf,
     agentsOfJob: () => tasks.filter((task) => !task.terminal).map((task) => task.agent),
+    deficitOn: (agent) => {
+      const running = roomOn(agent).taken.filter(({ kind }) => kind === 'task');
+      return {
+        resources: subtract(sumOf(running.map(({ resources }) => resources)), agent.total),
+        revocable: subtract(sumOf(running.map(({ revocable }) => revocable)), agent.revocable),
+      };
+    },
     refusedBy: () => refusalsOf(tasks, nowMs),
     cluster,
     podSlots,
