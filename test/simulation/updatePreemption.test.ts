@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
-import { DISRUPTION_BUDGETS, NODES } from '../../common/schema/kubeKinds.ts';
+import { KubeApiError } from '../../common/ports/kubeApi.ts';
+import { DISRUPTION_BUDGETS, NODES, PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
@@ -44,8 +46,10 @@ async function secondsShort(shop: Shop, seconds: number): Promise<number> {
   return short;
 }
 
-const cordon = (shop: Shop, name: string) =>
-  shop.all.api.patch(NODES, { name }, 'merge', { spec: { unschedulable: true } });
+const cordon = (shop: Shop, name: string, unschedulable = true) =>
+  shop.all.api.patch(NODES, { name }, 'merge', { spec: { unschedulable } });
+
+const phases = ({ job }: Shop) => job.status?.preemptions?.map(({ phase }) => phase);
 
 function protect(shop: Shop, job: string, maxUnavailable: number): void {
   shop.all.api.create(DISRUPTION_BUDGETS, {
@@ -90,16 +94,16 @@ test.each([
   expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
 });
 
-test('a successor does not take the quota of another instance of its batch', async () => {
+test('a batch stops only when its victim has freed the quota for all successors', async () => {
   const shop = await productionShop(2, 2, 2);
   shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
   await addJob(shop, 'train', { role: 'eng', template: template(2, 'good:t') });
   shop.stopMs.set('good:1', 5_000);
   shop.change({ template: template(3, 'good:2'), update: { batchSize: 2 } });
   await shop.until('both stop', () => readyImages(shop).length === 0);
-  protect(shop, 'train', 0);
-  await shop.clock.advance(60_000);
-  expect(readyImages(shop)).toEqual(['good:1', 'good:1']);
+  expect(shop.images).not.toContain('good:t');
+  await shop.clock.advance(10_000);
+  expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
 });
 
 test.each([0, 1])(
@@ -213,36 +217,33 @@ describe('an update to a larger size on a full node', () => {
     };
     shop.change({ template: template(6, 'good:2') });
     expect(await secondsShort(shop, 60)).toBe(0);
-    expect(dryRuns).toBe(2);
+    expect(dryRuns).toBe(6);
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
   });
 
-  test('restores the former template once if evictions are refused after the stop', async () => {
+  test('stops nothing if the evictions are refused after their dry run', async () => {
     const shop = await besideTraining();
-    await addJob(shop, 'waiting', { instances: 4, template: template(1) });
+    shop.refusal = (what) => shop.job.status?.preemptions && refuseEvictions(what);
     shop.change({ template: template(6, 'good:2') });
-    await shop.until('it is stopped', () => readyImages(shop).length === 0);
-    shop.refusal = refuseEvictions;
-    expect(await secondsShort(shop, 15)).toBeGreaterThan(0);
-    expect(readyImages(shop)).toEqual(['good:1']);
-    expect(await secondsShort(shop, 200)).toBe(0);
+    expect(await secondsShort(shop, 60)).toBe(0);
+    expect(phases(shop)).toEqual(['Abandoned']);
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
   });
 
-  test('backs off if its victims are protected anew after each stop', async () => {
-    const shop = await besideTraining();
+  test('backs off if its node is cordoned anew after each stop', async () => {
+    const shop = await productionShop(1, 4);
+    shop.all.node('node-3', { cpu: '4', memory: '8Gi', pods: '110' });
     shop.stopMs.set('good:1', 3_000);
     shop.change({ template: template(6, 'good:2') });
     const reports = new Set<string>();
     let stops = 0;
-    for (let second = 0, isProtected = false; second < 600; second += 1) {
+    for (let second = 0, isClosed = false; second < 600; second += 1) {
       await shop.clock.advance(1_000);
       reports.add(shop.report);
-      if (isProtected === (readyImages(shop).length === 0)) continue;
-      isProtected = !isProtected;
-      stops += Number(isProtected);
-      if (isProtected) protect(shop, 'train', 0);
-      else shop.all.api.delete(DISRUPTION_BUDGETS, { ...KEY, name: 'train' });
+      if (isClosed === (readyImages(shop).length === 0)) continue;
+      isClosed = !isClosed;
+      stops += Number(isClosed);
+      cordon(shop, 'node-1', isClosed);
     }
     expect(stops).toBe(6);
     expect([...reports].join()).toMatch(/UpdateHeld: .*instance 0 .* is tried again after 2026-/);
@@ -259,14 +260,13 @@ describe('an update to a larger size on a full node', () => {
     expect(readyImages(shop)).toEqual(['good:2']);
   });
 
-  test('tries refused evictions again after a restart of the job', async () => {
+  test('tries refused evictions again', async () => {
     const shop = await besideTraining();
     shop.refusal = refuseEvictions;
     shop.change({ template: template(6, 'good:2') });
     await shop.clock.advance(60_000);
     expect(readyImages(shop)).toEqual(['good:1']);
     shop.refusal = () => undefined;
-    shop.change({ update: { restart: 'again' } });
     await shop.clock.advance(30_000);
     expect(readyImages(shop)).toEqual(['good:2']);
   });
@@ -301,11 +301,9 @@ describe('an update of two instances to a larger size', () => {
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
   });
 
-  test('restores the former template of one instance while the other is updated', async () => {
+  test('keeps the instance whose victim cannot be evicted, and updates the other', async () => {
     const shop = await onFullNodes('preemptible');
-    const isStopped = () => readyImages(shop).length < 2;
-    shop.refusal = (what) =>
-      what.includes('node-2') && isStopped() ? refuseEvictions(what) : undefined;
+    shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);
     shop.change({ template: template(6, 'good:2') });
     expect(await secondsShort(shop, 200)).toBeLessThanOrEqual(10);
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
@@ -324,21 +322,150 @@ test('the former template preempts for a stopped instance whose node has been co
   expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:1'], []]);
 });
 
-test('a successor keeps the old room while a job of higher priority takes its victims', async () => {
-  const shop = await productionShop(1, 4);
-  await addJob(shop, 'quick', { template: template(2, 'good:quick') });
-  await addJob(shop, 'slow', { template: template(2, 'good:slow') });
-  shop.stopMs.set('good:1', 3_000).set('good:slow', 4_000);
-  shop.change({ template: template(6, 'good:2') });
-  await shop.until('it is stopped', () => readyImages(shop).length === 0);
-  await addJob(shop, 'rival', {
-    role: 'eng',
-    tier: 'production',
-    priority: 5,
-    template: template(4),
+describe('an update whose victim needs 40 s to stop', () => {
+  /** `shop` has 4 CPUs of node-1 and asks for 6. `train` has the rest, and more of its tasks wait. */
+  async function growing(before: (shop: Shop) => unknown = () => undefined): Promise<Shop> {
+    const shop = await productionShop(1, 4);
+    await addJob(shop, 'train', { instances: 4, template: template(2, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    await before(shop);
+    shop.change({ template: template(6, 'good:2') });
+    return shop;
+  }
+
+  async function evicting(): Promise<Shop> {
+    const shop = await growing();
+    await shop.clock.advance(5_000);
+    expect(phases(shop)).toEqual(['Evicting']);
+    return shop;
+  }
+
+  async function expectUpdate(shop: Shop, image = 'good:2'): Promise<void> {
+    expect(await secondsShort(shop, 90)).toBeLessThanOrEqual(3);
+    expect([readyImages(shop), phases(shop)?.at(-1)]).toEqual([[image], 'Completed']);
+    const train = shop.all.api.get(SERVICE_JOBS, { ...KEY, name: 'train' }) as Shop['job'];
+    expect(train.status?.preempted).toHaveLength(1);
+  }
+
+  test('serves meanwhile, and says what it waits for', async () => {
+    const shop = await evicting();
+    expect(shop.report).toMatch(/^Updating: .*keep running .*1 task is being stopped .* node-1/);
+    await expectUpdate(shop);
   });
-  expect([readyImages(shop), readyImages(shop, 'rival')]).toEqual([['good:1'], ['good:1']]);
+
+  test('serves meanwhile on a node that its successor must leave', async () => {
+    const shop = await productionShop(1, 4);
+    cordon(shop, 'node-1');
+    cordon(shop, 'node-2', false);
+    await addJob(shop, 'train', { instances: 2, template: template(8, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    shop.change({ template: template(4, 'good:2') });
+    await expectUpdate(shop);
+  });
+
+  test.each(['Intended', 'Evicting', 'Held'])(
+    'is continued by a new leader in the phase %s',
+    async (phase) => {
+      const shop = await growing();
+      const isReached = () => phases(shop)?.[0] === phase;
+      shop.hangs = isReached;
+      await shop.until(phase, isReached);
+      expect(readyImages(shop)).toEqual(['good:1']);
+      shop.hangs = () => false;
+      shop.replaceOperator('two');
+      await expectUpdate(shop);
+    },
+  );
+
+  test.each([
+    { what: 'paused', change: { update: { paused: true } } },
+    { what: 'aborted', change: { update: { abort: 2 } } },
+    { what: 'rolled back', change: { update: { revision: 1 } } },
+    { what: 'given a size that fits nowhere', change: { template: template(9, 'good:3') } },
+  ])('frees the room and stops nothing if it is $what', async ({ change }) => {
+    const shop = await evicting();
+    shop.change(change);
+    expect(await secondsShort(shop, 50)).toBe(0);
+    expect([readyImages(shop), phases(shop)]).toEqual([['good:1'], ['Abandoned']]);
+    expect(readyImages(shop, 'train')).toHaveLength(2);
+  });
+
+  test('frees the room if the job is scaled to 0', async () => {
+    const shop = await evicting();
+    shop.change({ instances: 0 });
+    await shop.clock.advance(50_000);
+    expect([phases(shop), readyImages(shop, 'train').length]).toEqual([['Abandoned'], 4]);
+  });
+
+  test('keeps its preemption for another image of the same size', async () => {
+    const shop = await evicting();
+    shop.change({ template: template(6, 'good:3') });
+    await expectUpdate(shop, 'good:3');
+  });
+
+  test('keeps its room if the old task is lost', async () => {
+    const shop = await evicting();
+    for (const pod of shop.live)
+      if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
+    await shop.clock.advance(40_000);
+    await expectUpdate(shop);
+  });
+
+  test.each([
+    { hard: '9', image: 'good:1', victims: 0, report: /ResourceQuota team/ },
+    { hard: '10', image: 'good:2', victims: 1, report: /^AllInstancesRunning/ },
+  ])('has $victims victims under a ResourceQuota of $hard CPUs', async (row) => {
+    const shop = await growing((each) => {
+      const metadata = { ...KEY, name: 'team' };
+      const status = { hard: { 'requests.cpu': row.hard }, used: { 'requests.cpu': '8' } };
+      each.all.api.create(RESOURCE_QUOTAS, { metadata, status } as never);
+      each.admit = (ref, pod) => {
+        if (
+          ref.plural === 'pods' &&
+          imageOf(pod as Pod) === 'good:2' &&
+          each.images.includes('good:1')
+        )
+          throw new KubeApiError('quotaExceeded', 'pods is forbidden: exceeded quota: team');
+      };
+    });
+    expect(await secondsShort(shop, 60)).toBeLessThanOrEqual(3);
+    expect([readyImages(shop), phases(shop)?.length ?? 0]).toEqual([[row.image], row.victims]);
+    expect(shop.report).toMatch(row.report);
+  });
 });
+
+test.each([
+  { what: 'goes on', paused: false, image: 'good:2' },
+  { what: 'is paused', paused: true, image: 'good:1' },
+])(
+  'a gang within its fair share is not reclaimed while its update reclaims and $what',
+  async ({ paused, image }) => {
+    const spec = { role: 'org/web', instances: 2, template: template(1), gang: { minCount: 2 } };
+    const shop = new Shop({ ...spec, update: { watchSeconds: 1 } });
+    cordon(shop, 'node-2');
+    shop.all.make(ROLES, 'org', { path: 'org', sharing: { reclaim: 'FairShare' } });
+    for (const name of ['web', 'ml']) shop.all.make(ROLES, `org.${name}`, { path: `org/${name}` });
+    await shop.untilRolledOut('good:1');
+    await addJob(shop, 'train', {
+      role: 'org/ml',
+      instances: 9,
+      template: template(1, 'good:slow'),
+    });
+    await shop.clock.advance(300_000);
+    shop.stopMs.set('good:slow', 10_000);
+    shop.change({ template: template(2, 'good:2') });
+    await shop.until('it evicts', () => phases(shop)?.[0] === 'Evicting');
+    // While the job's status cannot be written, the record of a withdrawn successor stays open.
+    shop.refusal = (what) => (/servicejobs.*shop/.test(what) ? 'not now' : undefined);
+    shop.change({ update: { paused } });
+    await shop.clock.advance(5_000);
+    shop.refusal = () => undefined;
+    const train = shop.all.api.get(SERVICE_JOBS, { ...KEY, name: 'train' }) as Shop['job'];
+    expect(train.status?.preemptions).toBeUndefined();
+    await shop.clock.advance(60_000);
+    expect([readyImages(shop), shop.job.status?.preempted]).toEqual([[image, image], undefined]);
+  },
+);
 
 test('two updates do not count on the same victim', async () => {
   const shop = await productionShop(1, 3);

@@ -23,6 +23,8 @@ export interface ReplaceableInput<Task extends ExistingTask> {
   readonly leaving: readonly Task[];
   /** Tasks to treat as already stopped. They get no successor, so their room counts as free. */
   readonly dropped?: readonly Task[] | undefined;
+  /** The instances whose victims have ended. If set, nothing more is preempted. */
+  readonly served?: ReadonlySet<number>;
   /** The number of instances whose old task has ended and whose successor still needs room. */
   readonly owed: number;
   /** Returns the task group of the successor of `old`. Set only if the instances' needs differ. */
@@ -34,8 +36,8 @@ export interface Replaceable<Task> {
   readonly tasks: readonly Task[];
   /** Maps each task in `tasks` to the agent on which its successor fits. */
   readonly agents?: ReadonlyMap<Task, AgentId>;
-  /** The tasks of other jobs that these successors must preempt first, if there are any. */
-  readonly victims?: readonly Task[];
+  /** The candidates that keep running while their successors preempt. */
+  readonly preempting?: readonly Task[];
   /**
    * Explains why the update must wait, if fewer than `count` candidates have room for a successor.
    */

@@ -58,6 +58,8 @@ export interface Workload<Task extends Demand = Demand> {
 
   /** The tasks that need an agent. Call `WorkloadScheduler.sync` after they change. */
   readonly pending: readonly Task[];
+  /** The successors for which an update preempts. They become pending when their old tasks end. */
+  readonly successors?: readonly (Task & { readonly old: TaskView })[];
   /** True for a gang that cannot start, whatever room becomes free. It holds nothing. */
   readonly isBlocked?: boolean | undefined;
   /** False while a new leader has not yet computed `pending` for this workload. Default: true. */
@@ -134,6 +136,9 @@ export const pendingGroupOf = (
 ): TaskGroup | undefined =>
   workloads.get(jobKey)?.pending.find(({ task }) => task.instance === instance)?.task.group;
 
+export const successorIn = ({ successors }: Workload, { instance }: Preemption) =>
+  successors?.find(({ task }) => task.instance === instance);
+
 /** A pending task, and the conditions that decide when its launch is attempted. */
 export interface Demand {
   readonly task: PendingTask;
@@ -143,6 +148,8 @@ export interface Demand {
    * immediate retry.
    */
   readonly templateHash: string;
+  /** The live task that this one will replace. Set only in `Workload.successors`. */
+  readonly old?: TaskView | undefined;
 }
 
 export type Preemption = z.infer<typeof PreemptionRecord>;

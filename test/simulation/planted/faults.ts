@@ -396,10 +396,10 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'updateGuessesVictims',
     bug: 'an update counts on the preemptible tasks of its agent although it may not preempt them',
-    file: 'scheduler/passes/proposeVictims.ts',
-    text: '&& usable.length === 0) break;',
+    file: 'scheduler/answers/roomForUpdate.ts',
+    text: 'if (plans.size === 0) return blocked;',
     replacement:
-      "&& usable.length === 0) return { victims: forecast.tasksOn(old.agent).filter(({ tier, jobKey, pod }) => tier !== 'production' && jobKey !== group.jobKey && !state.budgets.limitOf(pod)), whyNotMore: undefined };",
+      "if (plans.size === 0) return decide(simulateWithout(sources, group, { victims: sources.snapshot().ledger.tasks.filter(({ tier, jobKey }) => tier !== 'production' && jobKey !== group.jobKey) }));",
     scenario: 'everything',
   },
   {

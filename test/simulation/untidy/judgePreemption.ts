@@ -36,13 +36,29 @@ const MAX_RIVALS = 4;
 export const victimsIn = ({ pods }: Cluster, { victims }: PreemptionRecord): readonly LivePod[] =>
   pods.filter((pod) => victims.some(({ uid }) => uid === pod.uid));
 
+/** Returns the cluster without the old tasks that updates stop once these plans have made room. */
+const withoutReplaced = (cluster: Cluster, plans: readonly Plan[]): Cluster =>
+  without(
+    cluster,
+    cluster.pods.filter(({ name, task, instance }) =>
+      plans.some(
+        ({ job, record }) =>
+          task?.job === job &&
+          instance === record.instance &&
+          !record.id.startsWith(`${name}.`) &&
+          cluster.jobs.some((other) => other.name === job && other.update && !other.isGuest),
+      ),
+    ),
+  );
+
 /**
  * Judges whether a preemption was legal and needed. The operator may count on terminating Pods, on
  * earlier preemptions, and on free room going to other waiting tasks. The reference cannot see in
  * which order these were assumed, so any order that justifies the preemption is accepted.
  */
 export function judgeDecision(decision: Decision, all: readonly Decision[]): readonly Finding[] {
-  const { cluster, record } = decision;
+  const { record } = decision;
+  const cluster = withoutReplaced(decision.cluster, [decision]);
   const job = cluster.jobs.find(({ name }) => name === decision.job);
   if (job === undefined || record.victims.length === 0) return [];
   const peers = all.filter(
@@ -64,7 +80,9 @@ export function judgeDecision(decision: Decision, all: readonly Decision[]): rea
     for (const state of states) {
       const fault =
         wrongVictims(state, job, record) ??
-        needlessVictim(decision, job, [...new Set([...plans, ...siblings])]);
+        needlessVictim({ ...decision, cluster: withoutReplaced(cluster, siblings) }, job, [
+          ...new Set([...plans, ...siblings]),
+        ]);
       if (fault === undefined) return [];
       first ??= fault;
     }
@@ -161,7 +179,7 @@ function afterPlans(cluster: Cluster, plans: readonly Plan[]): Cluster {
 
 /** Gathered holds yield to the holds of preemptions, so they take only the room that is left. */
 const roomAfter = (cluster: Cluster, job: Job, plans: readonly Plan[]): Cluster =>
-  withHoldsAgainst(afterPlans(cluster, plans), job);
+  withHoldsAgainst(afterPlans(withoutReplaced(cluster, plans), plans), job);
 
 /**
  * Yields the cluster, and then the cluster after other waiting tasks have taken free room. A task

@@ -16,6 +16,7 @@ import { decideSteady } from './decideSteady.ts';
 import { decideUnmoved } from './decideUnmoved.ts';
 import { extraForDrain, extraForMoves } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
+import { describePreempting, preemptingSuccessors } from './preemptFirst.ts';
 import { overdueAtMs } from './progressDeadline.ts';
 import { factsForRolling, withRefusal } from './refusedUpdate.ts';
 import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
@@ -70,7 +71,11 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
     waiting,
     waitsOnlyForSurge: areAllSurge(waiting, numbers),
     vacating: common.slots.vacating,
-    updateHeld: whyHeld(rolling.held, rolling.status),
+    updateHeld: whyHeld(
+      rolling.held,
+      rolling.status,
+      describePreempting(facts, rolling.successors),
+    ),
     update: updateProblem(facts, rolling.status),
     isWatched: desired > 0 && (isUnderWay(rolling.status) || isSuspect(facts, rolling)),
     cause,
@@ -102,6 +107,7 @@ function decidePlan(facts: ServiceJobFacts): ServiceJobPlan {
       rolling,
     }),
     successors: rolling.successors,
+    preempting: preemptingSuccessors(facts, rolling),
     steady: decideSteady(facts, status, instances),
     condition,
     isQueued: isQueued(facts, waiting),
@@ -166,7 +172,7 @@ const isSuspect = ({ status, tasks }: ServiceJobFacts, { isProven }: RollingPlan
 
 function restartsOf(
   { group, templateHash }: ServiceJobFacts,
-  { restart, successors: { agents, victims } }: RollingPlan,
+  { restart, successors: { agents } }: RollingPlan,
   why = 'its template changed',
 ): readonly KillOrder[] {
   return restart.map((task) => ({
@@ -179,7 +185,7 @@ function restartsOf(
       ...group,
       agent: agents.get(task) ?? task.agent,
       // A broken instance is stopped without a check, so a larger successor keeps only the old room.
-      needsVictims: agents.has(task) ? victims.length > 0 : !fits(group.resources, task.resources),
+      needsVictims: !agents.has(task) && !fits(group.resources, task.resources),
     }),
   }));
 }

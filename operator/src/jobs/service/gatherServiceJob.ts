@@ -9,7 +9,6 @@ import type { World } from '../../runtime/world.ts';
 import { explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
 import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
 import type { ClusterSources } from '../../scheduler/obstacles/simulate.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { besideMembers } from '../gang/gangDomain.ts';
 import { drainingAgentsOf } from '../shared/drainingAgentsOf.ts';
@@ -18,6 +17,7 @@ import { groupOf } from '../shared/groupOf.ts';
 import type { JobContext } from '../shared/jobContext.ts';
 import { replaceableWithState } from '../state/replaceableWithState.ts';
 import { fallsBackAtMs, isIdleGang, watchMsOf } from './currentUpdate.ts';
+import { afterVictims, updateSinceMs } from './preemptFirst.ts';
 import type { ReadinessWatch } from './readinessWatch.ts';
 import { afterBackOff, type RepeatedStops } from './repeatedStops.ts';
 import { restoresGang } from './restoresGang.ts';
@@ -52,6 +52,10 @@ export function gatherServiceJob(
   const cluster = { world, snapshot, currentSnapshot, planned, preemption, nowMs, coming };
   const backOff = { stopTimes: stops.forJob(key, facts), nowMs };
   const isGangRestored = restoresGang(facts, (gang) => preemption.hasRoomForGang(gang));
+  const successor = lazy(() => {
+    const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
+    return besideMembers(world, withFreedClaims(withBudget(world, unclaimed), claims), facts);
+  });
   return {
     ...reads,
     ...facts,
@@ -69,22 +73,18 @@ export function gatherServiceJob(
     withoutRoom: successorsWithoutRoom(cluster, { ...facts, queuedForMs }, reads),
     queuedForMs,
     readinessOf: readiness.forJob(key, facts.tasks, watchMsOf(facts)),
+    successorGroupOf: ({ instance }) => withClaims(successor(), reads.state?.instances[instance]),
     replaceable: (wish) => {
       if (claims?.fault !== undefined) return { tasks: [], held: claims.fault };
-      const unclaimed = groupOf('ServiceJob', { ...job, spec }, { hash: templateHash, trial });
-      const successor = besideMembers(
-        world,
-        withFreedClaims(withBudget(world, unclaimed), claims),
-        facts,
-      );
-      const { startedAt, finishedAt } = facts.status.update ?? {};
-      const sinceMs = (finishedAt === undefined ? timeOf(startedAt) : undefined) ?? nowMs;
-      const withRoom = (input: typeof wish) =>
-        roomForUpdate(cluster, { ...input, group: successor, sinceMs }, (simulation) =>
-          decideReplaceable(simulation, successor, input),
+      const needs = { group: successor(), sinceMs: updateSinceMs(facts) };
+      const withRoom = (due: typeof wish) =>
+        afterVictims(facts, due, (input) =>
+          roomForUpdate(cluster, { ...input, ...needs }, (simulation) =>
+            decideReplaceable(simulation, needs.group, input),
+          ),
         );
       return afterBackOff(backOff, wish, (due) =>
-        replaceableWithState({ group: successor, spec, state: reads.state }, due, withRoom),
+        replaceableWithState({ group: needs.group, spec, state: reads.state }, due, withRoom),
       );
     },
   };

@@ -86,18 +86,7 @@ export function createServiceJobController(
       const isTied =
         job.spec.sla && world.budgets.byIndex(USER_BUDGETS, facts.namespace).length > 0;
       const steady = isTied ? undefined : gated.steady;
-      return {
-        ...withDiscoverable(gated, facts, reads?.discoverable),
-        victims: room.victims,
-        steady,
-      };
-    },
-    mayRestart: async (facts, plan) => {
-      if (await context.preemption.mayEvict(plan.victims ?? [])) return true;
-      // No task is stopped, so the next plans must not count on these successors and victims.
-      const withdrawn = { ...plan, kills: [], successors: NO_SUCCESSORS };
-      recordSuccessors(context.scheduler, facts, withdrawn);
-      return false;
+      return { ...withDiscoverable(gated, facts, reads?.discoverable), steady };
     },
     orphan: async ({ metadata }) => {
       // The budget goes first, because the job is gone soon after its revisions.
@@ -118,18 +107,13 @@ export function createServiceJobController(
 function recordSuccessors(
   scheduler: JobContext['scheduler'],
   { namespace, name, spec, group }: SharedFacts,
-  { successors: { agents, victims, unplaced }, status, kills, demand }: ServiceJobPlan,
+  { successors: { agents, unplaced }, status, kills }: ServiceJobPlan,
 ): void {
   const key = `${namespace}/${name}`;
-  const waiting = new Set(demand.flatMap(({ task, former }) => (former ? [] : task.instance)));
-  for (const { instance } of status.preemptions?.filter(isOpen) ?? []) waiting.delete(instance);
-  scheduler.plannedSuccessors.record(key, {
-    group,
-    agents,
-    victims,
-    waiting,
-    stopped: kills.map(({ task }) => task),
-  });
+  // The successor of an open preemption has its hold already.
+  const held = new Set(status.preemptions?.filter(isOpen).map(({ instance }) => instance));
+  const stopped = kills.flatMap(({ task }) => (held.has(task.instance) ? [] : task));
+  scheduler.plannedSuccessors.record(key, { group, agents, stopped });
   const wantsNodes =
     unplaced.length > 0 && !spec.perAgent && status.update?.state.startsWith('ROLLING_');
   if (wantsNodes) scheduler.heldUpdates.set(key, unplaced);

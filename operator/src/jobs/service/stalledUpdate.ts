@@ -1,6 +1,7 @@
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { ownUpdate } from './currentUpdate.ts';
+import { describePreempting } from './preemptFirst.ts';
 import type { ServiceJobFacts, Stall } from './types.ts';
 import type { UpdateProgress } from './updateProgress.ts';
 
@@ -34,8 +35,9 @@ export function judgeStall(facts: ServiceJobFacts, stall: Stall | undefined): St
 export function roomStall(
   facts: ServiceJobFacts,
   live: readonly TaskView[],
-  { decision, held }: UpdateProgress,
+  { decision, held: noRoom, successors }: UpdateProgress,
 ): Stall | undefined {
+  const held = noRoom ?? describePreempting(facts, successors);
   if (decision.kind !== 'Rolling') return undefined;
   const { restart, catchUp, waitingFor, absences, arrived } = decision;
   const withPod = new Set(live.map((task) => task.instance));

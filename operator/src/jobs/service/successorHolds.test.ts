@@ -288,7 +288,6 @@ describe('an update to a larger size on a full node', () => {
 
   test('keeps the old room, and preempts only for the difference', async () => {
     await grow();
-    await endOldTask();
     await run('shop', 'filler');
     await operator.set.preemption.consider();
     expect(livePods('filler')).toHaveLength(2);
@@ -306,13 +305,12 @@ describe('an update to a larger size on a full node', () => {
     expect(JSON.stringify(shop().status)).toContain('PodDisruptionBudget apps/keep');
   });
 
-  test("waits for the role's delay before it stops an instance, and not again afterwards", async () => {
+  test("waits for the role's delay before it preempts", async () => {
     all.api.patch(ROLES, { name: 'web' }, 'merge', { spec: { preemption: { delaySeconds: 40 } } });
     await grow();
-    expect(isStopping()).toBe(false);
+    await operator.set.preemption.consider();
+    expect([isStopping(), shop().status?.preemptions]).toEqual([false, undefined]);
     await clock.advance(40_000);
-    await run('shop');
-    await endOldTask();
     await run('shop');
     await operator.set.preemption.consider();
     expect(shop().status?.preemptions).toHaveLength(1);
@@ -340,8 +338,6 @@ test.each([
     await run('shop');
     expect(livePods('shop')[0]?.metadata.deletionTimestamp).toBeUndefined();
     await clock.advance(40_000);
-    await update();
-    await endOldTask();
     await run('shop');
     await clock.advance(2_000);
     await operator.set.preemption.consider();

@@ -1,5 +1,5 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
-import type { JobFault } from '../../../../common/model/job.ts';
+import type { JobFault, TaskGroup } from '../../../../common/model/job.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import type {
   Replaceable,
@@ -90,6 +90,8 @@ export interface ServiceJobFacts extends UpdateFacts, PerAgentFacts {
    * whole cluster, and changes nothing.
    */
   readonly replaceable: (wish: ReplaceableInput<TaskView>) => Replaceable<TaskView>;
+  /** Returns the needs of a task's successor once that task has ended. Default: `group`. */
+  readonly successorGroupOf?: (old: TaskView) => TaskGroup;
   /** Returns how long this process has sought room for an instance. It is 0 if it does not. */
   readonly queuedForMs: (instance: number) => number;
   /** Returns what this process has observed of a task's readiness. */
@@ -100,13 +102,13 @@ export interface ServiceJobFacts extends UpdateFacts, PerAgentFacts {
 export interface SuccessorRoom {
   /** The agent on which the successor of each chosen task fits. */
   readonly agents: ReadonlyMap<TaskView, AgentId>;
-  /** The tasks of other jobs that these successors must preempt first. */
-  readonly victims: readonly TaskView[];
+  /** The tasks that are next in turn, and keep running while their successors preempt. */
+  readonly preempting: readonly TaskView[];
   /** The successors that are next in turn and fit nowhere. A new node could help them. */
   readonly unplaced: readonly UnplacedSuccessor[];
 }
 
-export const NO_SUCCESSORS: SuccessorRoom = { agents: new Map(), victims: [], unplaced: [] };
+export const NO_SUCCESSORS: SuccessorRoom = { agents: new Map(), preempting: [], unplaced: [] };
 
 export interface ServiceJobPlan extends JobPlan<ServiceJobFacts['status']> {
   readonly successors: SuccessorRoom;

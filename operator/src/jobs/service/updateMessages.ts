@@ -25,7 +25,7 @@ export interface UpdateProblem {
 }
 
 export interface UpdateBlocker {
-  readonly reason: 'UpdateHeld' | 'UpdatePaused' | 'UpdateAborted';
+  readonly reason: 'Updating' | 'UpdateHeld' | 'UpdatePaused' | 'UpdateAborted';
   readonly message: string;
 }
 
@@ -36,8 +36,10 @@ export interface UpdateBlocker {
 export function whyHeld(
   noRoom: string | undefined,
   update: UpdateStatus | undefined,
+  preempting?: string,
 ): UpdateBlocker | undefined {
   if (noRoom !== undefined) return { reason: 'UpdateHeld', message: noRoom };
+  if (preempting !== undefined) return { reason: 'Updating', message: preempting };
   const { state, finishedAt, message = '' } = update ?? {};
   if (state === 'ROLL_FORWARD_PAUSED') return { reason: 'UpdatePaused', message };
   return state === 'ABORTED' && finishedAt === undefined

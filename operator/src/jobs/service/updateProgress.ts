@@ -93,18 +93,16 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const candidates = withSuccessors(facts, pending, liveAmong(inTurn));
       const wish = { candidates, count: Math.min(count, spare), leaving, owed };
       const found = facts.replaceable(wish);
-      endsSurge = found.tasks.length === 0 && needsRoomOfExtras(facts, job, wish);
+      endsSurge = !goesOn(found) && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
-      held =
-        found.held === undefined
-          ? undefined
-          : `no more instances are stopped, since their replacements would find no room: ${found.held}${extrasRemark(facts, job)}`;
+      held = whyNoRoom(facts, job, found);
       return found.tasks.map((task) => task.instance);
     },
     nowMs: facts.nowMs,
   });
   const isBound =
     !hasFailed &&
+    successors.preempting.length === 0 &&
     disruptionsAllowed <= 0 &&
     decision.kind === 'Rolling' &&
     [...decision.waitingFor, ...decision.restart, ...decision.catchUp].length === 0;
@@ -159,7 +157,18 @@ function needsRoomOfExtras(
   const isSettled = (task: TaskView): boolean =>
     !task.deleting && facts.nowMs - task.createdAtMs >= LONG_WAIT_MS;
   if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
-  return live.every(isSettled) && facts.replaceable({ ...wish, dropped }).tasks.length > 0;
+  return live.every(isSettled) && goesOn(facts.replaceable({ ...wish, dropped }));
+}
+
+const goesOn = ({ tasks, preempting, held }: Replaceable<TaskView>): boolean =>
+  tasks.length > 0 || (preempting !== undefined && held === undefined);
+
+function whyNoRoom(facts: ServiceJobFacts, job: JobInstances, found: Replaceable<TaskView>) {
+  const why = found.held ?? (found.preempting && facts.rejection?.message);
+  return (
+    why &&
+    `no more instances are stopped, since their replacements would find no room: ${why}${extrasRemark(facts, job)}`
+  );
 }
 
 function extrasRemark(facts: ServiceJobFacts, { live, own, surge }: JobInstances): string {
@@ -171,7 +180,7 @@ function extrasRemark(facts: ServiceJobFacts, { live, own, surge }: JobInstances
 
 const withFound = (earlier: SuccessorRoom, found: Replaceable<TaskView>): SuccessorRoom => ({
   agents: new Map([...earlier.agents, ...(found.agents ?? [])]),
-  victims: [...earlier.victims, ...(found.victims ?? [])],
+  preempting: [...earlier.preempting, ...(found.preempting ?? [])],
   unplaced: found.unplaced ?? earlier.unplaced,
 });
 

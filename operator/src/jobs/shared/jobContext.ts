@@ -64,11 +64,6 @@ export interface JobControllerOptions<T extends JobObject, Reads extends Prepare
    * decision.
    */
   readonly prepare?: (key: string, object: T, part?: JobPart) => Promise<Reads>;
-  /** Called before the restarts of a plan with victims begin. If it returns false, none begins. */
-  readonly mayRestart?: (
-    facts: FactsOf<T>,
-    plan: JobPlan<NonNullable<T['status']>>,
-  ) => Promise<boolean>;
   /** Removes what must not outlive a job that is being deleted with `--cascade=orphan`. */
   readonly orphan?: (object: T) => Promise<void>;
   /** Called when the job was deleted. */

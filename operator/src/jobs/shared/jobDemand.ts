@@ -9,7 +9,7 @@ import {
 } from '../../tasks/podTemplateOf.ts';
 import type { FactsOf, JobControllerOptions } from './jobContext.ts';
 import { jobOwner } from './jobOwner.ts';
-import type { JobDemand } from './jobWorkloads.ts';
+import type { JobDemand, JobSuccessors } from './jobWorkloads.ts';
 import type { DemandSlot } from './types.ts';
 
 const isDiscoverable = (spec: JobObject['spec']): boolean => spec.discovery?.enabled === true;
@@ -33,8 +33,9 @@ export function setPending<T extends JobObject>(
   { workloads, scheduler }: JobControllerOptions<T>,
   jobKey: string,
   pending: readonly JobDemand[],
+  successors?: JobSuccessors,
 ): void {
-  workloads.setPending(jobKey, pending);
+  workloads.setPending(jobKey, pending, successors);
   scheduler.sync(jobKey);
 }
 

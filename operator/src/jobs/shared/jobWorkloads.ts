@@ -35,6 +35,8 @@ export interface JobDemand extends Demand {
   readonly podInput: () => Parameters<typeof buildTaskPod>[0];
 }
 
+export type JobSuccessors = NonNullable<Workload<JobDemand>['successors']>;
+
 export interface JobWorkloadsOptions {
   readonly world: World;
   readonly kube: KubeApi;
@@ -79,6 +81,7 @@ export class JobWorkloads implements WorkloadSource {
   readonly memory = new Map<string, JobMemory>();
   readonly #options: JobWorkloadsOptions;
   readonly #pending = new Map<string, readonly JobDemand[]>();
+  readonly #successors = new Map<string, JobSuccessors>();
   /** The existing jobs that this process has reconciled. */
   readonly #reconciled = new Set<string>();
   /** A job keeps its `Workload` object until the job or its pending instances change. */
@@ -102,11 +105,13 @@ export class JobWorkloads implements WorkloadSource {
     }
   }
 
-  setPending(jobKey: string, pending: readonly JobDemand[]): void {
+  setPending(jobKey: string, pending: readonly JobDemand[], successors: JobSuccessors = []): void {
     this.#workloads.delete(jobKey);
     if (findJob(this.#options.world, jobKey) !== undefined) this.#reconciled.add(jobKey);
     if (pending.length === 0) this.#pending.delete(jobKey);
     else this.#pending.set(jobKey, pending);
+    if (successors.length === 0) this.#successors.delete(jobKey);
+    else this.#successors.set(jobKey, successors);
   }
 
   get(jobKey: string): Workload | undefined {
@@ -158,6 +163,7 @@ export class JobWorkloads implements WorkloadSource {
       isPendingKnown: this.#reconciled.has(key),
       // The instances of a deleted job must not start for a new job with the same name.
       pending: pending[0]?.task.group.jobUid === metadata.uid ? pending : [],
+      successors: this.#successors.get(key)?.filter(({ old }) => old.jobUid === metadata.uid) ?? [],
       buildPod: ({ podInput, task, isOnProbation = false }) =>
         withScaleDownHints(
           withRunnerImage(buildTaskPod(podInput()), runner, { isOnProbation }),

@@ -101,6 +101,7 @@ export async function reconcileJob<T extends JobObject>(
     options,
     facts.key,
     plan.demand.map((slot) => demandOf(options, job, slot)),
+    plan.preempting?.map((slot) => ({ ...demandOf(options, job, slot), old: slot.old })),
   );
   if (options.preemption.moves) memory.next = nextTaskOf(facts);
   memory.isExpected = expectedChanges(facts, plan);
@@ -177,11 +178,10 @@ async function applyPlan<T extends JobObject>(
   const isDelayed = statusMs !== undefined;
   if (!isDelayed && options.kind === 'ServiceJob')
     recordClosure(options.recorder, object, facts.closure);
-  const takesSteps = facts.defersRestarts !== true;
-  const isHeld =
-    plan.kills.some(beginsRestart) &&
-    !(takesSteps && (await mayRestart(options, job, plan, isDelayed)));
-  if (isHeld && !takesSteps) queues.add(key, 'step');
+  const restarts = plan.kills.some(beginsRestart);
+  const isHeld = restarts && facts.defersRestarts === true;
+  if (isHeld) queues.add(key, 'step');
+  else if (restarts && isDelayed) await confirmUnchanged(options, job);
   const isUnwritten = hasUnwrittenFailure(object.status ?? {}, plan.status);
   const bindingMs = await writeTasks(options, job, {
     ...plan,
@@ -194,23 +194,19 @@ async function applyPlan<T extends JobObject>(
       uid: facts.uid,
       propagationPolicy: 'Background',
     });
-  return isHeld && takesSteps ? facts.nowMs : earliest([statusMs, bindingMs]);
+  return earliest([statusMs, bindingMs]);
 }
 
 /**
- * False if the successors count on an eviction that would be refused.
  * Errors: `conflict` if the cache lacks an edit, such as a pause. A status write would show that too.
  */
-async function mayRestart<T extends JobObject>(
+async function confirmUnchanged<T extends JobObject>(
   options: JobControllerOptions<T>,
   { object, facts }: ReconciledJob<T>,
-  plan: JobPlan<NonNullable<T['status']>>,
-  isStatusDelayed: boolean,
-): Promise<boolean> {
-  const current = isStatusDelayed ? await options.kube.get(options.ref, keyOf(object)) : object;
+): Promise<void> {
+  const current = await options.kube.get(options.ref, keyOf(object));
   if (current?.metadata.resourceVersion !== object.metadata.resourceVersion)
     throw new OperatorError('conflict', `${facts.key} has changed since it was read`);
-  return (plan.victims ?? []).length === 0 || (await options.mayRestart?.(facts, plan)) !== false;
 }
 
 /**

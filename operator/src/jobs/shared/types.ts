@@ -122,8 +122,8 @@ export interface JobPlan<Status> {
   readonly status: Status;
   readonly demand: readonly DemandSlot[];
   readonly kills: readonly KillOrder[];
-  /** The tasks of other jobs that the successors of the restarted tasks will have to preempt. */
-  readonly victims?: readonly TaskView[];
+  /** The successors that preempt while their old tasks run. */
+  readonly preempting?: readonly (DemandSlot & { readonly old: TaskView })[];
   /** The tasks whose kill reason is removed, because their restart was interrupted. */
   readonly spared?: readonly TaskView[];
   /** The tasks that get the job's template hash, because a new Pod would be the same. */

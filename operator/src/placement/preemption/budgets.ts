@@ -66,16 +66,6 @@ export class Budgets {
     return this.#byPod.get(pod);
   }
 
-  /** Names a budget that allows no eviction, and that will apply to the Pod once it is ready. */
-  comingLimitOf(pod: Pod): string | undefined {
-    const { namespace, labels = {} } = pod.metadata;
-    const budgets = isReady(pod) ? [] : (this.#byNamespace.get(namespace) ?? []);
-    const budget = budgets.find(
-      ({ spec, status }) => selects(spec?.selector, labels) && !status?.disruptionsAllowed,
-    );
-    return budget && nameOf(budget);
-  }
-
   get hasRefusals(): boolean {
     return this.#refused.size > 0;
   }

@@ -24,7 +24,6 @@ import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Rights } from './rights.ts';
-import { ruleFor } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
@@ -318,7 +317,7 @@ export class Candidates {
    * whole. In that case, the gang's disruption budget must allow the eviction of all members.
    */
   #mayStop(task: TaskView): boolean {
-    if (this.#rights.ruleFor(task) === undefined || this.#isPlannedForOther(task)) return false;
+    if (this.#rights.ruleFor(task) === undefined) return false;
     const { order } = this.#state;
     const { gang } = order.standingOf(task);
     if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang)) return false;
@@ -326,12 +325,6 @@ export class Candidates {
     if (gang === undefined || limit === undefined) return true;
     const hasSpare = spareAmong(gang, this.forecast.stayingOf(task.jobUid)) > 0;
     return hasSpare || limit.left >= order.membersLeft(task);
-  }
-
-  #isPlannedForOther({ key }: TaskView): boolean {
-    const successor = this.#state.plannedVictims?.get(key);
-    if (successor === undefined || successor.jobKey === this.group.jobKey) return false;
-    return ruleFor(this.group, successor) === undefined;
   }
 
   /**

@@ -1,4 +1,3 @@
-import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Budgets } from './budgets.ts';
 import type { Forecast } from './forecast.ts';
@@ -9,11 +8,6 @@ export interface PreemptionState {
   readonly forecast: Forecast;
   readonly order: VictimOrder;
   readonly budgets: Budgets;
-  /**
-   * Maps the key of each victim planned by an update to the successor that will get the victim's
-   * room. Another job may take such a victim only if it could also preempt the successor.
-   */
-  readonly plannedVictims?: ReadonlyMap<string, TaskGroup>;
 }
 
 /** Records that a task will end (`by` = 1), or that it will keep running after all (`by` = -1). */

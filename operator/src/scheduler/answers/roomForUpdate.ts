@@ -19,9 +19,8 @@
  * passes step 3 with one victim. If the two tasks are a gang whose budget allows one eviction,
  * preemption names no victim, so the update waits and `shop` keeps running.
  *
- * The answer is a prediction, so the job tries the evictions in a dry run before it stops the
- * instance. If the API server refuses an eviction after the stop, the instance returns to its
- * former template, provided that `hasRoomOnlyFor` finds room for that template.
+ * Step 3 stops nothing: it only names the tasks whose successors should preempt. Once the victims
+ * have ended, the job asks again with `served`, and step 2 finds the room.
  */
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
@@ -40,7 +39,7 @@ import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
-import type { ProposedVictims } from '../passes/proposeVictims.ts';
+import { type ProposedVictims, victimsIn } from '../passes/proposeVictims.ts';
 
 /** The tasks of a workload that an update wants to replace. */
 export interface UpdateRequest extends ReplaceableInput<TaskView> {
@@ -70,7 +69,7 @@ export function roomForUpdate(
   const found = findRoom(sources, request, { decide, propose });
   const takesFreeRoom = (task: TaskView): boolean =>
     found.agents?.get(task) !== task.agent || needsMore(group, task);
-  if (found.victims === undefined && !found.tasks.some(takesFreeRoom)) return found;
+  if (!found.preempting && !request.served && !found.tasks.some(takesFreeRoom)) return found;
   const current = { ...sources, snapshot: lazy(sources.currentSnapshot) };
   const ofOthers = sources.planned().filter((planned) => planned.group.jobKey !== group.jobKey);
   const besideOthers: Decide = (simulation) => {
@@ -86,20 +85,23 @@ function findRoom(
   request: UpdateRequest,
   { decide, propose }: { readonly decide: Decide; readonly propose: () => ProposedVictims },
 ): Replaceable<TaskView> {
-  const { group } = request;
+  const { group, served } = request;
   const inPlace = roomInPlace(sources, request, decide);
   if (inPlace !== undefined) return inPlace;
-  const withoutPreemption = decide(simulateWithout(sources, group, { victims: [] }));
+  const isOwn = ({ heldFor, holder }: Allocation) =>
+    heldFor === group.jobKey && holder && served?.has(holder.instance);
+  const holds = new Set(holdsIn(sources.snapshot().snapshot).filter(isOwn));
+  const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
-  if (withoutPreemption.held === undefined || withoutPreemption.tasks.length > 0)
-    return withoutPreemption;
-  const { victims, whyNotMore } = propose();
-  const ending = [...victims, ...sources.planned().flatMap((planned) => planned.victims)];
-  const found =
-    victims.length === 0
-      ? withoutPreemption
-      : { ...decide(simulateWithout(sources, group, { victims: ending })), victims };
-  return found.held && whyNotMore ? { ...found, held: `${found.held}; ${whyNotMore}` } : found;
+  if (now.held === undefined || now.tasks.length > 0 || served) return now;
+  const proposed = propose();
+  const { plans, whyNotMore } = proposed;
+  const blocked = whyNotMore ? { ...now, held: `${now.held}; ${whyNotMore}` } : now;
+  if (plans.size === 0) return blocked;
+  const later = decide(simulateWithout(sources, group, { victims: victimsIn(proposed) }));
+  if (later.tasks.length === 0) return later;
+  const preempting = [...plans.keys()].slice(0, later.tasks.length);
+  return whyNotMore ? { ...blocked, preempting } : { tasks: [], preempting };
 }
 
 /** Step 1. Returns undefined unless every successor fits on the agent of its old task. */
@@ -120,35 +122,17 @@ function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: De
 const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
   tier !== old.tier || !fits(resources, old.resources) || !fits(revocable, old.revocable);
 
-const NO_VICTIMS: ProposedVictims = { victims: [], whyNotMore: undefined };
+const NO_VICTIMS: ProposedVictims = { plans: new Map(), whyNotMore: undefined };
 
 /** Returns the victims for step 3. There are none while the job may not preempt. */
 function askPreemption(sources: UpdateSources, request: UpdateRequest): ProposedVictims {
   const { world, nowMs, preemption } = sources;
   const { group, sinceMs } = request;
-  const proposed = preemption?.proposeVictims({ ...request, planned: sources.planned() });
+  const proposed = preemption?.proposeVictims(request);
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
-  const forbidden =
-    whyNotPreempting(role, { sinceMs, nowMs }) ??
-    (isPreemptingForOthers(sources, request) ? PREEMPTS_ALREADY : undefined);
-  if (forbidden === undefined || !proposed?.victims.length) return proposed ?? NO_VICTIMS;
-  return { victims: [], whyNotMore: forbidden };
-}
-
-const PREEMPTS_ALREADY = 'the job is still preempting for another instance';
-
-/**
- * True if the job preempts for an instance that the update has not stopped, such as an extra one.
- * That room counts in the role's share, so the share may not cover a successor as well.
- */
-function isPreemptingForOthers(sources: UpdateSources, { group, leaving, owed }: UpdateRequest) {
-  const holds = holdsIn(sources.currentSnapshot().snapshot);
-  const own = holds.filter(
-    ({ heldFor, holder }) =>
-      heldFor === group.jobKey &&
-      holder?.replaces.some(({ role, tier }) => role !== group.role || tier !== group.tier),
-  );
-  return own.length > leaving.length + owed;
+  const forbidden = whyNotPreempting(role, { sinceMs, nowMs });
+  if (forbidden === undefined || !proposed?.plans.size) return proposed ?? NO_VICTIMS;
+  return { ...NO_VICTIMS, whyNotMore: forbidden };
 }
 
 /** The two templates with which a stopped instance could restart. */

@@ -1,10 +1,11 @@
 import { agentId } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { recordKey } from '../records/inheritedRecords.ts';
-import { isOpen, liveVictims, ranOn } from '../records/preemptionRecords.ts';
-import type { Preemption, Workload, Workloads } from '../workload.ts';
+import { isOpen, liveVictims, ranOn, replacedTaskOf } from '../records/preemptionRecords.ts';
+import { type Preemption, successorIn, type Workload, type Workloads } from '../workload.ts';
 import { guardOf } from './guardOf.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 import { QUOTAS } from './holdTable.ts';
@@ -16,7 +17,7 @@ interface Options {
 
 /**
  * Holds room for each unfinished preemption. Preemptions are recorded in Kubernetes, so a new
- * leader restores these holds.
+ * leader restores these holds. The hold of an update also counts on the room of its old task.
  */
 export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
   addTo(book) {
@@ -24,7 +25,7 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
       for (const record of workload.records.preemptions.filter(isOpen)) {
         const { key: jobKey, role, tier, priority } = workload;
         // Only the phase of an open record changes, but an update may change its task.
-        const inputs = [record.phase, role, tier, priority, workload.isUpdating && workload];
+        const inputs = [record.phase, role, tier, priority, successorIn(workload, record)];
         const request = book.table.row(recordKey(workload, record), inputs, ({ topics }) => {
           const pods = (record.moves ?? record.victims).map(({ pod }) => pod);
           topics.push(QUOTAS, record.agent, holdKey({ ...record, jobKey }), ...pods);
@@ -37,6 +38,7 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
 
 function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
   const { key, role, tier, framework } = workload;
+  const old = replacedTaskOf(world, workload, record);
   return {
     id: recordKey(workload, record),
     purpose: record.phase === 'Intended' ? PURPOSES.plannedPreemption : PURPOSES.preemption,
@@ -48,6 +50,28 @@ function requestOf(world: World, workload: Workload, record: Preemption): HoldRe
     instance: record.instance,
     resources: parseResources(record.resources),
     guard: guardOf(world, workload, record),
-    victims: liveVictims(world, record),
+    victims: liveVictims(world, record).concat(old ?? []),
+    ...(old && {
+      movedPod: old.pod.metadata.uid ?? '',
+      group: successorIn(workload, record)?.task.group,
+    }),
   };
 }
+
+/** Returns the successors with a hold, also if their job has withdrawn them or is not yet read. */
+export const successorsOf = (world: World, workload: Workload) =>
+  workload.records.preemptions.filter(isOpen).flatMap((record) => {
+    const { key: jobKey, uid: jobUid, role, tier, priority, gang } = workload;
+    const old = replacedTaskOf(world, workload, record);
+    const needs = { resources: parseResources(record.resources), revocable: {}, constraints: [] };
+    const group: TaskGroup = {
+      jobKey,
+      jobUid,
+      role,
+      tier,
+      priority,
+      ...(gang && { gang }),
+      ...needs,
+    };
+    return successorIn(workload, record) ?? (old ? { old, task: { group } } : []);
+  });

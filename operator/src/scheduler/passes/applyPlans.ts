@@ -40,7 +40,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     | 'nudge'
     | 'nextInLine'
     | 'poolWaits'
-    | 'plannedSuccessors'
+    | 'preemptingUpdates'
     | 'admittedCount'
     | 'rejectionOf'
   >;
@@ -160,7 +160,7 @@ function inFewRecords(planned: readonly PlannedTask[], most: number): readonly P
  * Returns the plans up to the first refused one. Later plans are dropped too, because they may
  * count on the room that the refused plan would have made.
  */
-async function askServer(
+export async function askServer(
   tools: PlanTools,
   key: string,
   planned: readonly PlannedTask[],

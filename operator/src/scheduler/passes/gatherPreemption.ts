@@ -20,8 +20,6 @@ import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { Holds } from '../holds/holds.ts';
-import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
-import { pendingGroupOf } from '../workload.ts';
 import { type EnteredHolds, enterHolds } from './enterHolds.ts';
 import type { Shares } from './shares.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
@@ -30,7 +28,6 @@ export interface PreemptionSources extends IndexSources {
   readonly shares: Shares;
   readonly possibleAgents: PossibleAgents;
   readonly holds: Holds;
-  readonly scheduler: Pick<WorkloadScheduler, 'plannedSuccessors'>;
 }
 
 export type GatheredState = PreemptionState & EnteredHolds;
@@ -70,9 +67,6 @@ export function gatherPreemption(
     if (willEnd(forecast, task, nowMs)) expectEnd(state, task);
   return {
     ...state,
-    plannedVictims: sources.scheduler.plannedSuccessors.victims(
-      (jobKey, instance) => pendingGroupOf(workloads, { jobKey, instance }) !== undefined,
-    ),
     ...enterHolds(forecast, requests, { world, workloads, gathered: holds.gathered }),
   };
 }

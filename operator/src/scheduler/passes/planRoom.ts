@@ -54,10 +54,10 @@ export function planRoom(tools: PlanTools, state: GatheredState, contender: Cont
   const { group } = contender.tasks[0];
   const needy = withoutPlace(contender.tasks, state.gathered.of(group.jobKey));
   if (group.gang === undefined || wantedOf(tools, state, group, needy).whole)
-    return planGroup(tools, state, contender);
+    return planTogether(tools, state, contender);
   const roomPlans: RoomPlan[] = [];
   for (const tasks of byGroup(contender.tasks)) {
-    const roomPlan = planGroup(tools, state, { ...contender, tasks });
+    const roomPlan = planTogether(tools, state, { ...contender, tasks });
     roomPlans.push(roomPlan);
     if (roomPlan.due.length > 0 || roomPlan.hasChangedState) break;
   }
@@ -71,34 +71,6 @@ const joinRoomPlans = (roomPlans: readonly RoomPlan[]): RoomPlan => ({
   hasPlans: roomPlans.some(({ hasPlans }) => hasPlans),
   changesAtMs: Math.min(...roomPlans.map(({ changesAtMs }) => changesAtMs)),
 });
-
-/**
- * Each successor that still holds the room of its old task gets a search of its own. In a joint
- * search, one successor could take the room of another. The loser would then have no room even for
- * a rollback.
- */
-function planGroup(tools: PlanTools, state: GatheredState, contender: Contender): RoomPlan {
-  const { tasks } = contender;
-  const { group } = tasks[0];
-  const successors = tasks.flatMap((task) => {
-    const key = holdKey({ ...group, ...task });
-    const room = state.hasWaited.has(key) ? state.partial.get(key) : undefined;
-    return room === undefined ? [] : { task, room };
-  });
-  if (successors.length === 0 || tasks.length === 1) return planTogether(tools, state, contender);
-  const { whole, maxVictims = 0, maxVisits = 0, ...wanted } = wantedOf(tools, state, group, tasks);
-  if (whole !== undefined || wanted.tasks <= 0) return planTogether(tools, state, contender);
-  const roomPlans: RoomPlan[] = [];
-  let victims = 0;
-  for (const { task, room } of successors.slice(0, wanted.tasks)) {
-    const roomPlan = planTogether(tools, state, { ...contender, tasks: [task] });
-    roomPlans.push(roomPlan);
-    if (!roomPlan.hasPlans) state.forecast.place(room.group, room.agent, { isWhole: false });
-    for (const { plan } of roomPlan.due) victims += plan.victims.length;
-    if (victims >= maxVictims || state.forecast.visits >= maxVisits) break;
-  }
-  return joinRoomPlans(roomPlans);
-}
 
 function planTogether(tools: PlanTools, state: GatheredState, contender: Contender): RoomPlan {
   const { forecast, gathered } = state;
@@ -193,11 +165,16 @@ export function wantedOf(
     const whole = { ...gang, members, waiting, batches, levels: tools.topologyLevels };
     return { tasks: (needed ?? waiting) < missing ? 0 : missing, whole };
   }
-  const open = openPreemptions(tools.workloads, jobKey);
+  const limits = openLimits(tools, jobKey, isPinned(group) ? waiting : 0);
+  return { ...limits, maxVisits: forecast.visits + MAX_GROUP_VISITS };
+}
+
+/** Returns how many more tasks of a workload may preempt, and how many victims they may have. */
+export function openLimits({ workloads }: PlanTools, jobKey: string, tasks: number) {
+  const open = openPreemptions(workloads, jobKey);
   return {
-    tasks: isPinned(group) ? Math.min(waiting, MAX_OPEN - open.length) : 0,
+    tasks: Math.min(tasks, MAX_OPEN - open.length),
     maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
-    maxVisits: forecast.visits + MAX_GROUP_VISITS,
   };
 }
 

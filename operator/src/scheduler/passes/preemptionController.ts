@@ -16,15 +16,21 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { evictionRefusal, killTask } from '../../tasks/taskWrites.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { killTask } from '../../tasks/taskWrites.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
 import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
-import { isOpen, liveVictims, ranOn, saveChanges } from '../records/preemptionRecords.ts';
+import {
+  isOpen,
+  liveVictims,
+  ranOn,
+  replacedTaskOf,
+  saveChanges,
+} from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
-import type { Preemption, Workload } from '../workload.ts';
+import { type Preemption, successorIn, type Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
 import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
@@ -88,11 +94,6 @@ export interface PreemptionController extends Controller {
   proposeVictims(question: VictimQuestion): ProposedVictims;
   /** Whether `minCount` members of a gang could start now without evicting any task. */
   hasRoomForGang(group: TaskGroup): boolean;
-  /**
-   * Asks the API server in dry runs whether it would evict all of the tasks. Preemption then avoids
-   * the tasks whose eviction was refused.
-   */
-  mayEvict(victims: readonly TaskView[]): Promise<boolean>;
 }
 
 /** The methods of the controller that change nothing in the cluster. */
@@ -102,7 +103,6 @@ export type PreemptionAnswers = Pick<
   | 'propose'
   | 'proposeVictims'
   | 'hasRoomForGang'
-  | 'mayEvict'
   | 'shares'
   | 'obstacles'
   | 'poolWaits'
@@ -110,7 +110,6 @@ export type PreemptionAnswers = Pick<
 >;
 
 const CHECK_MS = 1_000;
-const CONCURRENT_DRY_RUNS = 8;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
   const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
@@ -163,20 +162,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     propose: (group, besides, tasks = 1) => proposeRoom(tools, group, { besides, tasks }),
     proposeVictims: (question) => proposeVictims(tools, question),
     hasRoomForGang: (group) => hasRoomForGang(tools, group),
-    mayEvict: (victims) => mayEvict(tools, victims),
   };
-}
-
-async function mayEvict(tools: PlanTools, victims: readonly TaskView[]): Promise<boolean> {
-  let isAllowed = true;
-  const ask = async (victim: TaskView): Promise<void> => {
-    const answer = await evictionRefusal(tools.kube, victim);
-    if (answer === undefined) return;
-    tools.refusedEvictions.add(victim, answer);
-    isAllowed = false;
-  };
-  await tryEach(victims, ask, CONCURRENT_DRY_RUNS);
-  return isAllowed;
 }
 
 function possibleAgentsIn({ nodes }: PlanTools['world']): PossibleAgents {
@@ -231,14 +217,13 @@ async function drive(
         return void steps.push(...(await stepMove(tools, workload, stored, placedOn)));
       const { evict, next } = decideStep(record, {
         nowMs: clock.nowMs(),
-        placedOn,
+        ...instanceFacts(tools, workload, record, placedOn),
         // The victims in the set `first` must end before other victims are evicted. A Pending Pod
         // is evicted without this wait: once it runs, its disruption budget could forbid the
         // eviction.
         isDue: (task) =>
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
-        isNeeded: workload.needs(record.instance),
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
         victims: liveVictims(world, record),
       });
@@ -253,6 +238,21 @@ async function drive(
   }
   if (steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
   return { kind: 'requeueAfter', delayMs: CHECK_MS };
+}
+
+/** While the old task of an update runs, a preemption lasts only as long as the update asks for it. */
+function instanceFacts(
+  { world }: PlanTools,
+  workload: Workload,
+  record: Preemption,
+  placedOn?: string,
+) {
+  const old = replacedTaskOf(world, workload, record);
+  const isNeeded = workload.needs(record.instance);
+  if (old === undefined) return { placedOn, isNeeded };
+  const isOldStopping = isLeaving(old);
+  const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
+  return { placedOn: undefined, isNeeded: isNeeded && (isOldStopping || isAsked), isOldStopping };
 }
 
 function withShareAfter(

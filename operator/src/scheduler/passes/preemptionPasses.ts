@@ -20,6 +20,7 @@ import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type RoomPlan } from './planRoom.ts';
+import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
 import { gatherYielding } from './yieldingHolds.ts';
 
 /**
@@ -61,7 +62,7 @@ interface Outcome {
  * 3. Give each waiting group a *turn*, unless nothing has changed since its last one. A turn
  *    searches for room and victims (`planRoom`). `BUDGETS` and `decideTurns` set the order of the
  *    turns. A group that no eviction can help *sleeps*, and does not search (`Obstacles`).
- *    If moves are on, each tier tries them before its turns (`MovePasses`).
+ *    Before its turns, each tier serves updates (`preemptForUpdate`) and tries moves (`MovePasses`).
  * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
  *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
  *    (`applyPlans`).
@@ -116,7 +117,8 @@ export class PreemptionPasses {
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
     await pass.run(shares.catchUp());
     obstacles.prune();
-    if (!holds.gathered.isEmpty || holds.requests().length > 0 || scheduler.waiting().length > 0) {
+    const hasHolds = !holds.gathered.isEmpty || holds.requests().length > 0;
+    if (hasHolds || scheduler.preemptingUpdates.size > 0 || scheduler.waiting().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
       obstacles.refresh(index);
       if (pass.isSliceOver) await pass.yield();
@@ -242,6 +244,7 @@ export class PreemptionPasses {
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
     this.#pass += 1;
     for (const { tier, maxVisits } of BUDGETS) {
+      await this.#serveUpdates(pass, tier);
       if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
       const before = pass.visits;
       for (const next of this.#inOrder(inTier.get(tier) ?? [])) {
@@ -258,6 +261,16 @@ export class PreemptionPasses {
         if (tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
         await this.#takeTurn(pass, next, version);
       }
+    }
+  }
+
+  async #serveUpdates(pass: Pass, tier: TaskGroup['tier']): Promise<void> {
+    for (const key of Array.from(this.#tools.scheduler.preemptingUpdates)) {
+      const workload = this.#tools.workloads.get(key);
+      if (workload?.tier !== tier || !asksToPreempt(this.#tools, workload)) continue;
+      await this.#tolerate(preemptForUpdate(this.#tools, workload));
+      pass.dropState();
+      if (pass.isSliceOver) await pass.yield();
     }
   }
 

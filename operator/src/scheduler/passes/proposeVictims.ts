@@ -1,16 +1,21 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
-import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import { isReachable } from '../../placement/preemption/candidates.ts';
+import {
+  type Decision,
+  decidePreemption,
+  type PreemptionPlan,
+} from '../../placement/preemption/decidePreemption.ts';
 import { hasVictims } from '../../placement/preemption/rights.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
+import { decidePause } from '../records/decidePause.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
-import { MAX_GROUP_VISITS } from './planRoom.ts';
+import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
 
 /** Describes an update that wants to replace tasks, but has no room for their successors. */
 export interface VictimQuestion {
@@ -26,13 +31,12 @@ export interface VictimQuestion {
   readonly dropped?: readonly TaskView[] | undefined;
   /** When the update began. The delay before a successor may reclaim starts at this time. */
   readonly sinceMs: number;
-  /** The successors that are already planned. The search does not take their room or victims. */
-  readonly planned: readonly PlannedSuccessor[];
 }
 
 export interface ProposedVictims {
-  readonly victims: readonly TaskView[];
-  /** The reason why preemption cannot take more victims now. Set only if more would make room. */
+  /** The plan for the successor of each old task that can get room. */
+  readonly plans: ReadonlyMap<TaskView, PreemptionPlan>;
+  /** Why preemption cannot take more victims now, or why it could not take these before. */
   readonly whyNotMore: string | undefined;
 }
 
@@ -48,32 +52,48 @@ const MAX_FAILURES = 64;
 /**
  * Returns the tasks that an update would preempt for its successors. Applies the rules of a real
  * preemption to one successor at a time, but changes nothing.
- *
- * A Pod is never a victim if the API server has refused its eviction since the update began.
- * Without this rule, the update would stop an old task again and again, and the successor would
- * never get room.
  */
-export function proposeVictims(tools: PlanTools, question: VictimQuestion): ProposedVictims {
-  const { group, groupOf, candidates, count, sinceMs, planned } = question;
-  const refusals = tools.refusedEvictions.since(sinceMs);
+export function proposeVictims(
+  tools: PlanTools,
+  question: VictimQuestion,
+  state = stateFor(tools, question),
+): ProposedVictims {
+  const { workloads, refusedEvictions, clock } = tools;
+  const found = planSuccessors(tools, state, question);
+  const victims = victimsIn(found);
+  if (victims.length === 0) return { ...found, plans: new Map() };
+  const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
+  const pause = decidePause(records, clock.nowMs());
+  const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
+  // A plan includes a Pod whose eviction has just been refused if its gang is evicted as a whole.
+  const mustWait = pause !== undefined || victims.some(({ pod }) => state.budgets.refusalOf(pod));
+  const why = pause ?? (cause && `preemption is blocked ${cause}`);
+  return { plans: mustWait ? new Map() : found.plans, whyNotMore: why };
+}
+
+export const victimsIn = ({ plans }: ProposedVictims): readonly TaskView[] =>
+  [...plans.values()].flatMap(({ victims }) => victims);
+
+export function stateFor(tools: PlanTools, { group, candidates, count }: VictimQuestion) {
   const replaces = candidates.slice(0, count);
-  const state = gatherPreemption(tools, refusals, {
-    group,
-    tasks: replaces.length,
-    replaces,
-  });
+  const imagined = { group, tasks: replaces.length, replaces };
+  return gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
+}
+
+function planSuccessors(tools: PlanTools, state: GatheredState, question: VictimQuestion) {
+  const { group, groupOf, candidates, count, sinceMs } = question;
+  const limits = openLimits(tools, group.jobKey, count);
   const { forecast } = state;
-  for (const successor of planned) enterPlanned(state, successor);
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   const { usable, kept } = splitGatherers(tools, state, group);
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
-  const victims: TaskView[] = [];
+  const plans = new Map<TaskView, PreemptionPlan>();
   const failures: Failure[] = [];
   let fairShareVictims = tools.pace.left(forecast.index.size);
-  let replaced = 0;
-  for (const old of candidates) {
+  for (const old of candidates.filter(({ agent }) => isReachable(forecast.agents.get(agent)))) {
     const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
-    if (replaced === count || (isSpent && replaced + failures.length > 0)) break;
+    if (isSpent && plans.size + failures.length > 0) break;
+    if (plans.size >= limits.tasks || limits.maxVictims <= 0) break;
     const successor = groupOf?.(old) ?? group;
     const terms = { times, fairShareVictims };
     // If an earlier successor found no room on any agent, search only the agent of this old task.
@@ -88,39 +108,16 @@ export function proposeVictims(tools: PlanTools, question: VictimQuestion): Prop
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
     const [plan] = decision.plans;
-    const cause = plan?.victims
-      .map((task) => whyUnreliable(state, task, times.nowMs))
-      .find(Boolean);
-    if (cause !== undefined) return { victims, whyNotMore: `preemption is blocked ${cause}` };
     if (plan === undefined) {
       failures.push({ ...decision, successor, ending });
       for (const task of ending) expectVacancy(state, task, -1);
       continue;
     }
-    replaced += 1;
-    victims.push(...plan.victims);
+    plans.set(old, plan);
+    limits.maxVictims -= plan.victims.length;
     if (plan.rule === 'ReclaimFairShare') fairShareVictims -= plan.victims.length;
   }
-  return { victims, whyNotMore: state.gathered.beside(kept, () => whyNotMore(state, failures)) };
-}
-
-/** A task that is not ready at this age is not expected to become ready soon. */
-const MAX_START_MS = 60_000;
-
-/**
- * Says why a victim may not be evictable once the old task has ended. A plan includes a Pod whose
- * eviction was refused if its gang is evicted as a whole.
- */
-function whyUnreliable(
-  { budgets }: GatheredState,
-  { pod, key, createdAtMs }: TaskView,
-  nowMs: number,
-): string | undefined {
-  const budget = nowMs - createdAtMs < MAX_START_MS ? budgets.comingLimitOf(pod) : undefined;
-  return (
-    budgets.refusalOf(pod)?.cause ??
-    (budget && `until ${key} has started, because ${budget} may then protect it`)
-  );
+  return { plans, whyNotMore: state.gathered.beside(kept, () => whyNotMore(state, failures)) };
 }
 
 /**
@@ -144,14 +141,6 @@ const inForecast = ({ forecast }: GatheredState, tasks: readonly TaskView[]): re
   tasks.flatMap(({ agent, key }) =>
     forecast.tasksOn(agent).filter((task) => task.key === key && !forecast.isGone(task)),
   );
-
-function enterPlanned(state: GatheredState, { group, room, victims }: PlannedSuccessor): void {
-  for (const task of inForecast(state, victims)) expectEnd(state, task);
-  const agent = state.forecast.agents.get(room.agent);
-  const { resources, revocable } = room;
-  if (agent !== undefined)
-    state.forecast.place({ ...group, resources, revocable }, agent, { isWhole: false });
-}
 
 function whyNotMore(state: GatheredState, failures: readonly Failure[]): string | undefined {
   const blocked = failures.find(({ noPlan }) => noPlan?.kind === 'blocked');

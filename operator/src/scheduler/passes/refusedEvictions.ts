@@ -1,23 +1,17 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
-import type { EvictionRefusals } from '../../placement/preemption/budgets.ts';
+import { type EvictionRefusals, refusalCause } from '../../placement/preemption/budgets.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** After a refused eviction, the task is not chosen as a victim for this long. */
 const REFUSAL_MS = 15_000;
 const MAX_REMEMBERED = 10_000;
 
-interface Refusal {
-  readonly uid: string;
-  readonly answer: string;
-  readonly atMs: number;
-}
-
 /** The evictions that the API server has refused, for example because of a webhook. */
 export class RefusedEvictions {
   readonly #clock: Clock;
   readonly #untilMs = new Map<string, number>();
-  readonly #ever = new BoundedMap<string, Refusal>(MAX_REMEMBERED);
+  readonly #ever = new BoundedMap<string, string>(MAX_REMEMBERED);
   #current: EvictionRefusals = { answers: new Map(), wasRefused: (uid) => this.#ever.has(uid) };
 
   constructor(clock: Clock) {
@@ -27,16 +21,14 @@ export class RefusedEvictions {
   add({ pod }: TaskView, answer: string): void {
     const { uid = '' } = pod.metadata;
     this.#untilMs.set(uid, this.#clock.monotonicMs() + REFUSAL_MS);
-    this.#ever.set(uid, { uid, answer, atMs: this.#clock.nowMs() });
+    this.#ever.set(uid, answer);
     this.#current = { ...this.#current, answers: new Map(this.#current.answers).set(uid, answer) };
   }
 
-  /** Returns the unexpired refusals, plus every refusal that happened at or after `sinceMs`. */
-  since(sinceMs: number): EvictionRefusals {
-    const { answers, wasRefused } = this.current();
-    const later = [...this.#ever.values()].filter(({ atMs }) => atMs >= sinceMs);
-    const entries = later.map(({ uid, answer }) => [uid, answer] as const);
-    return { answers: new Map([...answers, ...entries]), wasRefused };
+  /** Describes the last refusal to evict the task, even if that has expired. */
+  lastCause({ pod }: TaskView): string | undefined {
+    const answer = this.#ever.get(pod.metadata.uid ?? '');
+    return answer && refusalCause(pod, answer);
   }
 
   /**

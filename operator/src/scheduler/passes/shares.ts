@@ -30,6 +30,7 @@ import {
   mergeClasses,
 } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { successorsOf } from '../holds/preemptionHolds.ts';
 import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
 import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gatherSupply.ts';
 import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
@@ -116,7 +117,7 @@ export class Shares {
    * `decideEntitlements` stays the same.
    */
   read(snapshot: AllocatorSnapshot, imagined?: Imagined, roles = snapshot.roles): ShareBooks {
-    const { index, ofFrameworks } = this.#options;
+    const { index, ofFrameworks, workloads, world } = this.#options;
     const running: RunningClass[] = [];
     for (const { classes } of index.kinds())
       for (const taskClass of classes.values()) running.push(taskClass);
@@ -126,8 +127,16 @@ export class Shares {
           idleClasses(agents, index, pool),
         )
       : idleClasses(snapshot.agents, index);
-    const waiting = [...this.#waiting(imagined), ...(ofFrameworks?.() ?? [])];
-    const demand = [...without(imagined?.replaces, running, index), ...idle, ...waiting];
+    // A successor that preempts is its role's demand, in place of the old task.
+    const successors = workloads
+      .preempting()
+      .flatMap((workload) =>
+        workload.key === imagined?.group.jobKey ? [] : successorsOf(world, workload),
+      );
+    const replaced = successors.map(({ old }) => old).concat(imagined?.replaces ?? []);
+    const pending = [...this.#options.waiting(), ...successors.map(({ task }) => task)];
+    const waiting = [...this.#waiting(pending, imagined), ...(ofFrameworks?.() ?? [])];
+    const demand = [...without(replaced, running, index), ...idle, ...waiting];
     const staying = running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
     const contents = { roles, running: [...staying, ...idle] };
     if (routes === undefined) {
@@ -151,8 +160,11 @@ export class Shares {
     });
   }
 
-  #waiting(imagined: Imagined | undefined): readonly ClassDemand[] {
-    const groups = Map.groupBy(this.#options.waiting(), ({ group }) => group);
+  #waiting(
+    pending: readonly Pick<PendingTask, 'group'>[],
+    imagined: Imagined | undefined,
+  ): readonly ClassDemand[] {
+    const groups = Map.groupBy(pending, ({ group }) => group);
     const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
     const isWaiting = wanted.some(({ group }) => group.jobKey === imagined?.group.jobKey);
     if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
@@ -283,14 +295,15 @@ export class Shares {
 
 /** Returns a copy of the task classes in `running`, with `tasks` subtracted from their counts. */
 function without(
-  tasks: readonly TaskView[] | undefined,
+  tasks: readonly TaskView[],
   running: readonly RunningClass[],
   index: TaskIndex,
 ): readonly RunningClass[] {
-  if (tasks === undefined) return running;
+  if (tasks.length === 0) return running;
   // Compare keys instead of objects: the index may have read another version of a task's Pod.
   const keys = new Set(tasks.map(({ key }) => key));
-  const indexed = index.tasksOfJob(tasks[0]?.jobUid).filter(({ key }) => keys.has(key));
+  const jobs = [...new Set(tasks.map(({ jobUid }) => jobUid))];
+  const indexed = jobs.flatMap((uid) => index.tasksOfJob(uid)).filter(({ key }) => keys.has(key));
   const byClass = Map.groupBy(indexed, (task) => index.classOf(task));
   return running.map((taskClass) => {
     const gone = byClass.get(taskClass)?.length ?? 0;

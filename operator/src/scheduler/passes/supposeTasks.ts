@@ -35,7 +35,7 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
     shares: tools.shares.over({ allocation, index, waiting }),
     scheduler: {
       waiting,
-      plannedSuccessors: scheduler.plannedSuccessors,
+      preemptingUpdates: scheduler.preemptingUpdates,
       nextInLine: scheduler.nextInLine,
       poolWaits: scheduler.poolWaits,
       nudge: scheduler.nudge.bind(scheduler),

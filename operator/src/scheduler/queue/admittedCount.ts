@@ -84,7 +84,7 @@ export class AdmissionCheck {
     tasks: readonly PendingTask[],
     alreadyPlanned: number,
   ): Promise<number> {
-    const demand = workload.pending.find(({ task }) => task.podName === tasks[0]?.podName);
+    const demand = demandsOf(workload).find(({ task }) => task.podName === tasks[0]?.podName);
     if (demand === undefined) return 0;
     const key = keyOf(workload, demand.templateHash);
     const late = this.#lateCounts.get(key);
@@ -146,7 +146,7 @@ export class AdmissionCheck {
    * check. Returns undefined if no refusal is cached.
    */
   refusalOf(workload: Workload): JobFault | undefined {
-    return [...new Set(workload.pending.map(({ templateHash }) => templateHash))]
+    return [...new Set(demandsOf(workload).map(({ templateHash }) => templateHash))]
       .map((templateHash) => this.#refusals.get(keyOf(workload, templateHash))?.fault)
       .find((fault) => fault !== undefined);
   }
@@ -162,7 +162,9 @@ export class AdmissionCheck {
       return failure && { pods: 0, failure };
     }
     const answer = await dryRunPod(this.#options.kube, written);
-    if (answer.kind === 'failed') return { pods: 0, failure: answer.failure };
+    // The dry run of a successor counts its old Pod too, so the ResourceQuotas are read instead.
+    if (answer.kind === 'failed' && !(demand.old && answer.failure.reason === 'QuotaExceeded'))
+      return { pods: 0, failure: answer.failure };
     const promised = this.#promisedToOthers(workload);
     const { onCharges } = this.#options;
     // The dry run has shown that one Pod fits the ResourceQuotas. Fetch the ResourceQuotas only if
@@ -173,9 +175,9 @@ export class AdmissionCheck {
     const { namespace = '' } = pod.metadata;
     const quotas = await this.#quotasIn(namespace);
     onCharges?.(workload.key, quotaCharges(quotas, pod, promised));
-    const room = decideQuotaRoom(quotas, pod, promised);
+    const room = decideQuotaRoom(quotas, pod, promised, demand.old?.pod);
     if (room === undefined) return undefined;
-    const message = `${room.entry} of ResourceQuota ${room.quota} in namespace ${namespace} leaves no room for all pending instances, so no task is preempted for the rest; raise the ResourceQuota, or run fewer Pods there`;
+    const message = `${room.entry} of ResourceQuota ${room.quota} in namespace ${namespace} leaves no room for all ${demand.old ? 'new' : 'pending'} instances, so no task is preempted for the rest; raise the ResourceQuota, or run fewer Pods there`;
     return { pods: room.pods, failure: { reason: 'QuotaExceeded', message } };
   }
 
@@ -212,6 +214,8 @@ export class AdmissionCheck {
     }
   }
 }
+
+const demandsOf = ({ pending, successors = [] }: Workload) => pending.concat(successors);
 
 const keyOf = ({ key, uid }: Workload, templateHash: string): string =>
   `${key}/${uid}/${templateHash}`;

@@ -32,15 +32,17 @@ export interface QuotaRoom {
  * Returns how many more copies of `pod` fit in the ResourceQuotas of its namespace. Returns
  * undefined if no ResourceQuota restricts the Pod.
  * Input: `promised` lists Pods that other workloads will create. They count as if they existed.
+ * Each copy takes the place of a Pod like `replaced`.
  * Source: Kubernetes `pkg/quota/v1/evaluator/core/pods.go`.
  */
 export function decideQuotaRoom(
   quotas: readonly ResourceQuota[],
   pod: Pod,
   promised: readonly Pod[],
+  replaced?: Pod,
 ): QuotaRoom | undefined {
   let least: QuotaRoom | undefined;
-  for (const { quota, entry, needed, free } of quotaCharges(quotas, pod, promised)) {
+  for (const { quota, entry, needed, free } of quotaCharges(quotas, pod, promised, replaced)) {
     const pods = Math.max(0, Math.floor(free / needed));
     if (least === undefined || pods < least.pods) least = { pods, quota, entry };
   }
@@ -64,6 +66,7 @@ export function quotaCharges(
   quotas: readonly ResourceQuota[],
   pod: Pod,
   promised: readonly Pod[],
+  replaced?: Pod,
 ): readonly QuotaCharge[] {
   return quotas
     .filter((quota) => covers(quota, pod))
@@ -72,8 +75,9 @@ export function quotaCharges(
       const { hard = {}, used = {} } = quota.status ?? {};
       const others = promised.filter((other) => covers(quota, other));
       return Object.entries(hard).flatMap(([entry, limit]) => {
-        const needed = usageOf(pod, entry);
-        if (needed === 0) return [];
+        const freed = replaced && covers(quota, replaced) ? usageOf(replaced, entry) : 0;
+        const needed = usageOf(pod, entry) - freed;
+        if (needed <= 0) return [];
         const taken = others.reduce((sum, other) => sum + usageOf(other, entry), 0);
         const free = amountIn(entry, limit) - amountIn(entry, used[entry] ?? '0') - taken;
         return [{ key: `${namespace}/${name}/${entry}`, quota: name, entry, needed, free }];

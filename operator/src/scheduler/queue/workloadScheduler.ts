@@ -63,6 +63,8 @@ export interface WorkloadScheduler {
   readonly nextInLine: NextInLine;
   /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
+  /** The keys of the workloads that have `successors`. */
+  readonly preemptingUpdates: ReadonlySet<string>;
   /** The successors that have planned room but no hold yet. */
   readonly plannedSuccessors: PlannedSuccessors;
   /**
@@ -114,6 +116,7 @@ export function createWorkloadScheduler(options: WorkloadSchedulerOptions): Work
 
 class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly heldUpdates: WorkloadScheduler['heldUpdates'] = new Map();
+  readonly preemptingUpdates = new Set<string>();
   readonly plannedSuccessors: PlannedSuccessors;
   readonly poolWaits: PoolWaits;
   readonly nextInLine: NextInLine;
@@ -124,7 +127,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
 
   constructor(options: WorkloadSchedulerOptions) {
     this.#options = options;
-    this.plannedSuccessors = new PlannedSuccessors(options.world.pods, options.clock);
+    this.plannedSuccessors = new PlannedSuccessors(options.world.pods);
     this.poolWaits = new PoolWaits({
       ...options,
       consumption: () => options.loop.state.lastTotals().consumption,
@@ -156,6 +159,8 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   sync(key: string): void {
     const { workloads, starts, loop } = this.#options;
     const workload = workloads.get(key);
+    if (workload?.successors?.length) this.preemptingUpdates.add(key);
+    else this.preemptingUpdates.delete(key);
     if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
     if (this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line))) loop.trigger();
   }
@@ -187,7 +192,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   }
 
   rejectionOf(key: string): JobFault | undefined {
-    const workload = this.#queue.get(key);
+    const workload = this.#options.workloads.get(key);
     return this.#queue.rejectionOf(key) ?? (workload && this.#admission.refusalOf(workload));
   }
 

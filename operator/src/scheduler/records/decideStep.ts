@@ -11,6 +11,8 @@ export interface StepFacts<Victim> {
   readonly isNeeded: boolean;
   /** True if a former leader chose the victims and evicted none of them. */
   readonly isInherited?: boolean;
+  /** True while the task that the instance replaces is being stopped. */
+  readonly isOldStopping?: boolean;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
   /** Whether the victim may be evicted now. For example, other victims may have to end first. */
@@ -38,7 +40,7 @@ const MAX_INHERITED_MS = 3_000;
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
-  { nowMs, placedOn, isNeeded, isInherited, victims, isDue }: StepFacts<Victim>,
+  { nowMs, placedOn, isNeeded, isInherited, isOldStopping, victims, isDue }: StepFacts<Victim>,
 ): Step<Victim> {
   const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => ({
     evict: [],
@@ -56,7 +58,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
   // Do not time out while a victim is still terminating. If the victim gets stuck, a pass abandons
   // the preemption instead.
-  if (nowMs - freeAtMs > HOLD_MS && !victims.some((victim) => victim.deleting))
+  if (nowMs - freeAtMs > HOLD_MS && !isOldStopping && !victims.some((victim) => victim.deleting))
     return finish(
       'Abandoned',
       `was not placed within ${HOLD_MS / 1000} s after the victims' grace period; the capacity is offered to all roles again`,

@@ -1,6 +1,8 @@
 import { parseJobKey, parseKey } from '../../../../common/model/keys.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Metrics } from '../../../../common/ports/metrics.ts';
+import { heldPodsOf } from '../../capacity/heldPods.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { World } from '../../runtime/world.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -39,6 +41,22 @@ export function ranOn(world: World, record: Preemption): string | undefined {
   const hasRun = task?.startedAtMs !== undefined || pod?.status?.phase === 'Succeeded';
   return hasRun && task?.terminal === true ? task.agent : undefined;
 }
+
+/**
+ * True if an update preempts for the successor of this live task. A record's id has the generation of
+ * that successor. The task must be older than the record, because generations may be reused.
+ */
+export const isReplacedBy = (task: TaskView, record: Preemption): boolean =>
+  !task.terminal &&
+  task.createdAtMs <= parseTime(record.startedAt) &&
+  task.pod.guest === undefined &&
+  podNameOf(record).endsWith(`-${task.instance}-${task.generation + 1}`);
+
+export const replacedTaskOf = ({ pods }: World, { key, uid }: Workload, record: Preemption) =>
+  heldPodsOf(pods)
+    .of({ jobKey: key, instance: record.instance })
+    .map(taskViewOf)
+    .find((task) => task.jobUid === uid && isReplacedBy(task, record));
 
 /** Returns the record's victims, or the tasks that it moves, that still hold resources. */
 export function liveVictims(

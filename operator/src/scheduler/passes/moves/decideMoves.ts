@@ -254,9 +254,9 @@ class MoveSearch {
   }
 
   #hindranceOf(task: TaskView, group: TaskGroup): Hindrance | undefined {
-    const { forecast, budgets, plannedVictims } = this.#state;
+    const { forecast, budgets } = this.#state;
     const mover = this.#question.moverOf(task);
-    if (!mover || plannedVictims?.has(task.key) || forecast.anchors?.has(task, group)) {
+    if (!mover || forecast.anchors?.has(task, group)) {
       const why = this.#question.whyFixed(task) ?? 'may not move now';
       return { kind: 'fixed', detail: `${task.key} ${why}` };
     }
