@@ -166,6 +166,11 @@ export class Replica {
     return () => network?.heal();
   }
 
+  /** True if the process runs, and its watch of Pods was silent or broken within the last `ms`. */
+  hasMissedPods(ms: number): boolean {
+    return this.#current?.network.hasDelivered('pods', ms) === false;
+  }
+
   silenceWatches(): void {
     this.#current?.network.silenceWatches();
   }

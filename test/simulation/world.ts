@@ -5,6 +5,7 @@ import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { ADHOC_JOBS, CRON_JOBS, POD_SETS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { allowErrors } from '../support/failures/judgedLog.ts';
+import type { LogEntry } from '../support/failures/judgeLogEntry.ts';
 import { type NetworkConditions, NO_FAULTS } from '../support/fakeApi/conditions.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
@@ -136,7 +137,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   });
   for (const replica of replicas) clock.setTimer(plan.int(3000), () => replica.start());
   // Pauses and partitions outlast the lease.
-  allowErrors(clock, 'leadership lost');
+  allowErrors(clock, 'leadership lost', (entry) => isCausedByWatch(entry, replicas));
   startFaults({ api, clock, rng: stream('faults'), history, fleet, kubelets, replicas, activeMs });
 
   await clock.runUntil(() => oracles.violations.length > 0, activeMs);
@@ -162,6 +163,12 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     convergedAfterMs,
   };
 }
+
+/** The audit reports a Pod that the cache has missed for 10 s. Wrong sums are never expected. */
+const isCausedByWatch = ({ message, fields }: LogEntry, replicas: readonly Replica[]): boolean =>
+  message.startsWith('LedgerDrift') &&
+  ('pod' in fields || 'unlisted' in fields) &&
+  replicas.some((replica) => replica.hasMissedPods(10_000));
 
 interface FleetPlan {
   readonly nodes: number;

@@ -6,6 +6,9 @@ export interface LogEntry {
   readonly fields: LogFields;
 }
 
+/** The exact message of an error that may be logged, or a test for such an entry. */
+export type ExpectedError = string | ((entry: LogEntry) => boolean);
+
 /** An Error of any realm, or its JSON form in a log file. */
 interface Thrown {
   readonly name?: unknown;
@@ -41,13 +44,15 @@ export const isProgrammingError = (error: unknown): boolean =>
  */
 export function judgeLogEntry(
   { level, message, fields }: LogEntry,
-  expected: readonly string[],
+  expected: readonly ExpectedError[],
 ): string | undefined {
   const { error, stack, ...others } = fields;
   const thrown = stack ?? error;
   const isBug = fields['code'] === 'bug' || isProgrammingError(thrown);
   const hasException = stack !== undefined || (isObject(error) && !isForeseen(error));
-  const isUnexpected = (level === 'error' || hasException) && !expected.includes(message);
+  const matches = (each: ExpectedError): boolean =>
+    typeof each === 'string' ? each === message : each({ level, message, fields });
+  const isUnexpected = (level === 'error' || hasException) && !expected.some(matches);
   if (!isBug && !isUnexpected) return undefined;
   const detail = thrown === undefined ? '' : ` ${describeThrown(thrown)}`;
   return `${level} "${message}" ${JSON.stringify(others)}${detail}`;

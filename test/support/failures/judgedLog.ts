@@ -1,14 +1,14 @@
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { LogFields, Logger } from '../../../common/ports/logger.ts';
-import { judgeLogEntry } from './judgeLogEntry.ts';
+import { type ExpectedError, judgeLogEntry } from './judgeLogEntry.ts';
 import { failRun, worldOf } from './runFailure.ts';
 
-const expected = new WeakMap<Clock, readonly string[]>();
-const expectedOn = (clock: Clock): readonly string[] => expected.get(worldOf(clock)) ?? [];
+const expected = new WeakMap<Clock, readonly ExpectedError[]>();
+const expectedOn = (clock: Clock): readonly ExpectedError[] => expected.get(worldOf(clock)) ?? [];
 
-/** From now on, the operators of this run may log errors with exactly these messages. */
-export function allowErrors(clock: Clock, ...messages: readonly string[]): void {
-  expected.set(worldOf(clock), [...expectedOn(clock), ...messages]);
+/** From now on, the operators of this run may log these errors. */
+export function allowErrors(clock: Clock, ...errors: readonly ExpectedError[]): void {
+  expected.set(worldOf(clock), [...expectedOn(clock), ...errors]);
 }
 
 /** Returns a log that fails the run on an unexpected error, and passes all entries to `next`. */

@@ -33,6 +33,11 @@ export class SimulatedNetwork implements Transport {
     return this.#watches.size;
   }
 
+  /** True if a watch has delivered the events of a kind of object throughout the last `ms`. */
+  hasDelivered(plural: string, ms: number): boolean {
+    return [...this.#watches].some((watch) => watch.deliveredForMs(plural) >= ms);
+  }
+
   /**
    * Disconnects the process. With `refused`, calls fail immediately and watches break; with
    * `swallowed`, calls hang and watches go silent.

@@ -27,6 +27,7 @@ export class WatchLink {
     this.#end(() => this.#ends.failed(kubeError('unavailable', `${this.#exchange.what}: aborted`)));
   #queue: WatchEvent<KubeObject>[] = [];
   #isArmed = false;
+  #openedAtMs = 0;
   #cancelBookmark: CancelTimer = () => undefined;
   #state: 'opening' | 'open' | 'silent' | 'ended' = 'opening';
 
@@ -38,9 +39,16 @@ export class WatchLink {
     if (exchange.signal.aborted) options.process.setTimer(0, this.#onAbort);
   }
 
+  /** Returns how long this link has delivered the events of a kind of object without a break. */
+  deliveredForMs(plural: string): number {
+    const delivers = this.#state === 'open' && this.#exchange.what === `watch ${plural}`;
+    return delivers ? this.#options.world.monotonicMs() - this.#openedAtMs : 0;
+  }
+
   open(): void {
     if (this.#state !== 'opening') return;
     this.#state = 'open';
+    this.#openedAtMs = this.#options.world.monotonicMs();
     const { process } = this.#options;
     try {
       this.#cancels.push(this.#exchange.open((event) => this.#receive(event)));
