@@ -4,6 +4,7 @@ import { KubeApiError } from '../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { isReplaced } from '../../operator/src/tasks/successor.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 /** Tests updates whose successors compete with other jobs for room or quota. */
@@ -92,6 +93,22 @@ test.each([
   expect(readyImages(shop, 'small')).toHaveLength(2);
   await shop.clock.advance(60_000);
   expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
+});
+
+test('a broken instance keeps no quota for a size that no update has checked', async () => {
+  const shop = new Shop({ tier: 'production', instances: 1, template: template(1, 'unready:1') });
+  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  shop.stopMs.set('unready:1', 25_000);
+  await shop.clock.advance(70_000);
+  shop.change({ template: template(4, 'good:2') });
+  await shop.until('the instance stops', () => shop.all.world.pods.list().some(isReplaced));
+  await addJob(shop, 'small', {
+    role: 'eng',
+    tier: 'production',
+    instances: 4,
+    template: template(1),
+  });
+  expect(readyImages(shop, 'small')).toHaveLength(3);
 });
 
 test('a batch stops only when its victim has freed the quota for all successors', async () => {

@@ -81,12 +81,9 @@ function promiseOf(
 ): PromisedStart | undefined {
   const isPlanned = old.pod.guest ? heir !== undefined && !isUnusable : !hasFailed;
   if (!isPlanned || whole.victims.some(({ pod }) => isLostWithNode(pod))) return undefined;
-  const checked = old.pod.guest ? whole : successor;
-  return promisedStart(
-    { ...whole, resources: min(whole.resources, checked.resources) },
-    whole,
-    whole.victims,
-  );
+  const checked = successor.needsVictims ? old : successor;
+  const resources = old.pod.guest ? whole.resources : min(whole.resources, checked.resources);
+  return promisedStart({ ...whole, resources }, whole, whole.victims);
 }
 
 const demandsByInstance = memoize(
