@@ -96,12 +96,12 @@ test.each([
 });
 
 test('a broken instance keeps no quota for a size that no update has checked', async () => {
-  const shop = new Shop({ tier: 'production', instances: 1, template: template(1, 'unready:1') });
+  const shop = new Shop({ tier: 'production', instances: 1, template: template(1, 'hangs:1') });
   shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
-  shop.stopMs.set('unready:1', 25_000);
+  shop.stopMs.set('hangs:1', 25_000);
   await shop.clock.advance(70_000);
   shop.change({ template: template(4, 'good:2') });
-  await shop.until('the instance stops', () => shop.all.world.pods.list().some(isReplaced));
+  await shop.until('the instance stops', () => shop.live.some(isReplaced));
   await addJob(shop, 'small', {
     role: 'eng',
     tier: 'production',

@@ -212,9 +212,12 @@ function limitOf(
   );
 }
 
-/** True if an instance has long been waiting for room, and not for its back-off or its turn. */
+const preempts = ({ status }: ServiceJobFacts, { instance }: PendingSlot): boolean =>
+  status.preemptions?.some((record) => record.instance === instance && isOpen(record)) === true;
+
+/** True if an instance has long been waiting for room, and not for its back-off, turn or victims. */
 const hasWaitedLong = (facts: ServiceJobFacts, pending: readonly PendingSlot[]): boolean =>
-  pending.some(({ notBeforeMs }) => notBeforeMs === undefined) &&
+  pending.some((slot) => slot.notBeforeMs === undefined && !preempts(facts, slot)) &&
   (facts.pendingReport?.fits !== true || facts.rejection !== undefined) &&
   facts.nowMs - facts.pendingSinceMs >= LONG_WAIT_MS;
 
