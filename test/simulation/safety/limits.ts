@@ -1,3 +1,5 @@
+import { BATCH_JOBS } from '../../../common/schema/kubeKinds.ts';
+import { type JobObject, POD_SETS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import {
   hasOtherScheduler,
   isInAdmittedNamespace,
@@ -7,6 +9,8 @@ import {
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
+import { largest, waitersSince } from './facts/demand.ts';
+import type { Facts } from './facts/facts.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
 import type { PodRecord } from './facts/podRecord.ts';
 import { type Quota, quotaIn } from './facts/quotaRules.ts';
@@ -139,16 +143,43 @@ function isInReservation({ facts, reservations }: Books, task: PodRecord, name: 
   );
 }
 
+type Arrival = Pick<PodRecord, 'role' | 'tier' | 'node' | 'amounts'>;
+
+/** Returns the waiting tasks for which a Pod other than `own` has already been evicted. */
+function preemptorsBeside(facts: Facts, own: PodRecord, sinceMs: number): readonly Arrival[] {
+  const stopped = facts
+    .aliveSince(sinceMs)
+    .filter((other) => other !== own && other.stopped !== undefined)
+    .map(({ pod }) => pod.metadata.uid);
+  const ids = [SERVICE_JOBS, BATCH_JOBS, POD_SETS]
+    .flatMap((kind) => [...facts.api.all(kind)] as JobObject[])
+    .flatMap(({ status }) => status?.preemptions ?? [])
+    .filter(({ phase }) => phase !== 'Abandoned')
+    .filter(({ victims }) => victims.some(({ uid }) => stopped.includes(uid)))
+    .map(({ id }) => id);
+  // The id of a preemption starts with the name of the preemptor's Pod.
+  const isOf = (owner: string, id: string): boolean =>
+    id.startsWith(`${facts.jobs.get(owner)?.latest?.metadata.name}-`) ||
+    facts.podsOf(owner).some(({ pod }) => id.startsWith(`${pod.metadata.name}.`));
+  return waitersSince(facts, sinceMs).flatMap((waiter) =>
+    ids
+      .filter((id) => isOf(waiter.owner ?? '', id))
+      .slice(0, waiter.count)
+      .flatMap(() => waiter.ranks.slice(-1))
+      .map((rank) => ({ ...rank, node: '', amounts: largest(waiter) })),
+  );
+}
+
 /**
- * Whether a guest has avoided the gate or has grown, and its role or tier is above a limit. Mezzo
- * stops such a Pod whatever its rank.
+ * Whether a guest has avoided the gate or has grown, and its role or tier is above a limit, with the
+ * quota that is promised to preemptors. Mezzo stops such a Pod whatever its rank.
  * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow";
  * docs/reference/guest-rules.md, "Above a limit".
  */
 export function isOverLimit(
   { facts, quotas, reservations }: Books,
   record: PodRecord,
-  arriving: readonly PodRecord[] = [],
+  arriving: readonly Arrival[] = [],
 ): boolean {
   const { pod, amounts, firstAmounts } = record;
   const { annotations, ownerReferences = [] } = pod.metadata;
@@ -163,13 +194,14 @@ export function isOverLimit(
       (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
   );
   const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;
+  const promised = unchecked.length === 0 ? [] : preemptorsBeside(facts, record, sinceMs);
   const passes = (quota: Quota, name: Resource, pool: string | undefined): boolean => {
     const {
       role,
       limits: roleLimits,
       tierLimits,
     } = pool === undefined ? quota : quotaIn(quota, pool);
-    const pods = [...facts.aliveSince(sinceMs), ...arriving].filter(
+    const pods = [...facts.aliveSince(sinceMs), ...arriving, ...promised].filter(
       (other) =>
         isWithin(other.role, role) &&
         (pool === undefined || other.node === '' || facts.poolsOf(other.node).includes(pool)),
