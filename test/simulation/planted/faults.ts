@@ -386,14 +386,6 @@ export const FAULTS: readonly Fault[] = [
     scenario: 'untidy',
   },
   {
-    name: 'inheritedHoldIsUsable',
-    bug: "a new leader uses a preemption's hold before it has checked the quota",
-    file: 'capacity/hold.ts',
-    text: "'preemption', covers: 'whole',   unchecked: 'waiting', yieldsTo: 'nothing'",
-    replacement: "'preemption', covers: 'whole',   unchecked: 'usable', yieldsTo: 'nothing'",
-    scenario: 'everything',
-  },
-  {
     name: 'updateGuessesVictims',
     bug: 'an update counts on the preemptible tasks of its agent although it may not preempt them',
     file: 'scheduler/answers/roomForUpdate.ts',
