@@ -405,6 +405,7 @@ describe('an update whose victim needs 40 s to stop', () => {
     expect(await secondsShort(shop, 50)).toBe(0);
     expect([readyImages(shop), phases(shop)]).toEqual([['good:1'], ['Abandoned']]);
     expect(readyImages(shop, 'train')).toHaveLength(2);
+    expect(shop.job.status?.preemptions?.[0]?.message).toMatch(/^instance 0 keeps running/);
   });
 
   test('frees the room if the job is scaled to 0', async () => {
@@ -483,6 +484,19 @@ test.each([
     expect([readyImages(shop), shop.job.status?.preempted]).toEqual([[image, image], undefined]);
   },
 );
+
+test('an update says that it waits for a task that is stopping anyway', async () => {
+  const shop = await productionShop(1, 2);
+  await addJob(shop, 'train', { instances: 3, template: template(2, 'good:slow') });
+  shop.stopMs.set('good:slow', 25_000);
+  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'train' }, 'merge', { spec: { instances: 2 } });
+  await shop.clock.advance(2_000);
+  shop.change({ template: template(4, 'good:2') });
+  await shop.clock.advance(10_000);
+  expect(shop.report).toMatch(/^UpdateHeld: .*about to end will free enough/);
+  await shop.clock.advance(40_000);
+  expect([readyImages(shop), phases(shop)]).toEqual([['good:2'], undefined]);
+});
 
 test('two updates do not count on the same victim', async () => {
   const shop = await productionShop(1, 3);

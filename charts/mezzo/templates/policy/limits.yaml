@@ -191,7 +191,7 @@ spec:
       reason: Forbidden
       messageExpression: >-
         'the resize would pass a limit of role ' + params.spec.role + ': Quota ' + params.metadata.name + ' has only ' +
-        variables.lacks.join(', ') + ' left; request less, or raise the Quota'
+        variables.lacks.join(', ') + ' left that is neither used nor promised; request less, or raise the Quota'
 {{- $params := dict "exemptions" nil "resize" dict "over-limit" (dict "matchExpressions" (list (dict "key" "mezzo.dev/refuses" "operator" "Exists"))) }}
 {{- range $name, $selector := $params }}
 ---

@@ -252,7 +252,7 @@ function instanceFacts(
   if (old === undefined) return { placedOn, isNeeded };
   const isOldStopping = isLeaving(old);
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
-  return { placedOn: undefined, isNeeded: isNeeded && (isOldStopping || isAsked), isOldStopping };
+  return { placedOn: undefined, isNeeded, isWithdrawn: !isOldStopping && !isAsked, isOldStopping };
 }
 
 function withShareAfter(

@@ -49,6 +49,8 @@ interface Failure extends Decision {
 /** The search ends once it has failed to find room for this many successors. */
 const MAX_FAILURES = 64;
 
+const COMING = 'nothing is preempted, because tasks that are about to end will free enough';
+
 /**
  * Returns the tasks that an update would preempt for its successors. Applies the rules of a real
  * preemption to one successor at a time, but changes nothing.
@@ -59,9 +61,12 @@ export function proposeVictims(
   state = stateFor(tools, question),
 ): ProposedVictims {
   const { workloads, refusedEvictions, clock } = tools;
+  const { hasLeaving } = state.forecast;
   const found = planSuccessors(tools, state, question);
   const victims = victimsIn(found);
-  if (victims.length === 0) return { ...found, plans: new Map() };
+  const isComing = hasLeaving && found.plans.size > 0;
+  if (victims.length === 0)
+    return { plans: new Map(), whyNotMore: found.whyNotMore ?? (isComing ? COMING : undefined) };
   const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
   const pause = decidePause(records, clock.nowMs());
   const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);

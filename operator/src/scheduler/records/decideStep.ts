@@ -9,6 +9,8 @@ export interface StepFacts<Victim> {
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
   readonly isNeeded: boolean;
+  /** True if the instance's old task runs, and its update no longer asks for this room. */
+  readonly isWithdrawn?: boolean;
   /** True if a former leader chose the victims and evicted none of them. */
   readonly isInherited?: boolean;
   /** True while the task that the instance replaces is being stopped. */
@@ -40,14 +42,17 @@ const MAX_INHERITED_MS = 3_000;
  */
 export function decideStep<Victim extends { readonly deleting: boolean }>(
   record: Preemption,
-  { nowMs, placedOn, isNeeded, isInherited, isOldStopping, victims, isDue }: StepFacts<Victim>,
+  facts: StepFacts<Victim>,
 ): Step<Victim> {
+  const { nowMs, placedOn, isNeeded, isInherited, isOldStopping, victims, isDue } = facts;
   const finish = (phase: 'Completed' | 'Abandoned', outcome: string): Step<Victim> => ({
     evict: [],
     next: finished(record, phase, outcome, nowMs),
   });
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
+  if (facts.isWithdrawn)
+    return finish('Abandoned', 'keeps running, because its update was stopped or changed');
   if (isInherited === true && nowMs - (timeOf(record.startedAt) ?? 0) > MAX_INHERITED_MS)
     return finish(
       'Abandoned',
