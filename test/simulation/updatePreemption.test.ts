@@ -370,6 +370,13 @@ describe('an update whose victim needs 40 s to stop', () => {
     await expectUpdate(shop);
   });
 
+  test('does not waste the eviction for a guarantee that lacks room by then', async () => {
+    const shop = await evicting();
+    shop.all.make(ROLES, 'db', { path: 'db' });
+    shop.all.make(QUOTAS, 'db', { role: 'db', guarantees: { cpus: '4' }, force: true });
+    await expectUpdate(shop);
+  });
+
   test('serves meanwhile on a node that its successor must leave', async () => {
     const shop = await productionShop(1, 4);
     cordon(shop, 'node-1');

@@ -7,7 +7,7 @@ import { poolsAmong } from '../allocator/poolRoles.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
-import { quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
+import { keepsRoomForGuarantee, quotaVeto, replacedBy, requestOn } from './quotaChecks.ts';
 import { poolAt } from './quotaUse.ts';
 import type { ExistingTask, Simulation } from './simulation.ts';
 
@@ -68,7 +68,7 @@ export interface UnplacedSuccessor {
 export function decideReplaceable<Task extends ExistingTask>(
   simulation: Simulation,
   group: TaskGroup,
-  { candidates, count, leaving, dropped = [], owed, groupOf }: ReplaceableInput<Task>,
+  { candidates, count, leaving, dropped = [], owed, groupOf, served }: ReplaceableInput<Task>,
 ): Replaceable<Task> {
   const agents = new Map<Task, AgentId>();
   const unplaced = () =>
@@ -86,9 +86,10 @@ export function decideReplaceable<Task extends ExistingTask>(
       held: decidePendingReport(simulation, group).summary,
       unplaced: unplaced(),
     };
-  const placeAny = successorPlacer(simulation, group);
+  const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, served !== undefined);
+  const placeAny = placer(group);
   const placeSuccessor = (old: Task): AgentId | undefined =>
-    groupOf === undefined ? placeAny(old) : successorPlacer(simulation, groupOf(old))(old);
+    groupOf === undefined ? placeAny(old) : placer(groupOf(old))(old);
   const poolsOf = memoize((successor: TaskGroup) => usablePools(simulation, successor));
   for (const task of dropped) simulation.remove(task);
   for (const old of leaving) {
@@ -166,7 +167,7 @@ function whyNoRoom(simulation: Simulation, group: TaskGroup): string {
  * Returns a function that places one successor in the simulation, preferably on the agent of its
  * old task. That function returns the chosen agent, or undefined if the successor fits nowhere.
  */
-function successorPlacer(simulation: Simulation, group: TaskGroup) {
+function successorPlacer(simulation: Simulation, group: TaskGroup, hasEvicted: boolean) {
   const context = simulation.contextOf(group);
   const hasMaxPerValue = group.constraints.some(({ operator }) => operator === 'MaxPerValue');
   // True if the last successor had enough quota but fit on no agent. The next successor then tries
@@ -180,7 +181,7 @@ function successorPlacer(simulation: Simulation, group: TaskGroup) {
       if (failedCheck(host, context) !== undefined) return false;
       const veto = quotaVeto(simulation.quota, requestOn(host, successor));
       isRefusedByPool ||= veto?.pool !== undefined;
-      return veto === undefined;
+      return veto === undefined || (hasEvicted && keepsRoomForGuarantee(veto));
     };
     const own = old && simulation.hostOn(old.agent);
     // Some placement rules depend on where other tasks or Pods run. With such a rule, removing an

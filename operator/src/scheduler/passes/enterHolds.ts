@@ -13,7 +13,7 @@ import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
-import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { keepsRoomForGuarantee, quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import { sentenceAbout } from '../../placement/vetoes.ts';
 import type { World } from '../../runtime/world.ts';
@@ -206,7 +206,7 @@ function placeWhole(
     };
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
-    obstacle?.veto.code === 'HeldForGuarantee' && obstacle.limitOf === undefined;
+    obstacle && keepsRoomForGuarantee({ ...obstacle.veto, limitOf: obstacle.limitOf });
   if (obstacle !== undefined && !(isForGuarantee && request.purpose.yieldsTo === 'nothing'))
     return broken(
       `cannot start on ${request.agent}, which ${sentenceAbout(obstacle.veto, obstacle.sentence)}`,
