@@ -67,6 +67,19 @@ describe('an illegal task transition', () => {
       });
     expect(illegal).toEqual(expected);
   });
+  test.each([
+    { isDeleted: false, expected: [] },
+    { isDeleted: true, expected: ['KILLING PREEMPTING'] },
+  ])('is reported for a second reason to stop only after the deletion: %j', (row) => {
+    const { name, namespace = '' } = all.pod(taskPod({ status: RUNNING })).metadata;
+    for (const intent of ['kill', 'preempt']) {
+      all.api.patch(PODS, { name, namespace }, 'merge', {
+        metadata: { annotations: { [ANNOTATION.intent]: intent } },
+      });
+      if (row.isDeleted) all.api.delete(PODS, { name, namespace });
+    }
+    expect(illegal).toEqual(row.expected);
+  });
   test('is not reported when the watch only skipped intermediate states', () => {
     const pod = all.pod(taskPod());
     all.report(pod.metadata.name, ended(0));

@@ -26,12 +26,20 @@ export function monitorTransitions(
     if (isAmbiguousEnd(pod) || isAmbiguousEnd(previous)) return;
     const from = taskViewOf(previous).state.state;
     const to = taskViewOf(pod).state.state;
-    if (isReachable(from, to)) return;
+    if (isReachable(from, to) || isStoppedAgain(previous, pod)) return;
     if (from === 'KILLING' && mayBeSpared(previous) && to === 'RUNNING') return;
     const { name, namespace } = pod.metadata;
     metrics.illegalTransition(from, to);
     log.error('illegal task transition', { name, namespace, from, to });
   });
+}
+
+/** A stop that failed before the Pod's deletion may be repeated with another intent. */
+function isStoppedAgain(previous: Pod, pod: Pod): boolean {
+  const [was, is] = [previous, pod].map(
+    ({ metadata }) => metadata.annotations?.[ANNOTATION.intent],
+  );
+  return !previous.metadata.deletionTimestamp && was !== undefined && (is ?? was) !== was;
 }
 
 const mayBeSpared = ({ metadata }: Pod): boolean =>
