@@ -138,6 +138,8 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   for (const replica of replicas) clock.setTimer(plan.int(3000), () => replica.start());
   // Pauses and partitions outlast the lease.
   allowErrors(clock, 'leadership lost', (entry) => isCausedByWatch(entry, replicas));
+  // The oracles must find a planted bug themselves, even if the operator reports it first.
+  if (options.sabotage) allowErrors(clock, 'illegal task transition', isLedgerDrift);
   startFaults({ api, clock, rng: stream('faults'), history, fleet, kubelets, replicas, activeMs });
 
   await clock.runUntil(() => oracles.violations.length > 0, activeMs);
@@ -164,10 +166,12 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   };
 }
 
+const isLedgerDrift = ({ message }: LogEntry): boolean => message.startsWith('LedgerDrift');
+
 /** The audit reports a Pod that the cache has missed for 10 s. Wrong sums are never expected. */
-const isCausedByWatch = ({ message, fields }: LogEntry, replicas: readonly Replica[]): boolean =>
-  message.startsWith('LedgerDrift') &&
-  ('pod' in fields || 'unlisted' in fields) &&
+const isCausedByWatch = (entry: LogEntry, replicas: readonly Replica[]): boolean =>
+  isLedgerDrift(entry) &&
+  ('pod' in entry.fields || 'unlisted' in entry.fields) &&
   replicas.some((replica) => replica.hasMissedPods(10_000));
 
 interface FleetPlan {
