@@ -3,7 +3,7 @@ import { LABEL } from '../../common/model/labels.ts';
 import { KubeApiError } from '../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { QUOTAS, RESERVATIONS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { isReplaced } from '../../operator/src/tasks/successor.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
@@ -415,6 +415,25 @@ describe('an update whose victim needs 40 s to stop', () => {
     expect(shop.job.status?.preemptions?.[0]?.message).toMatch(/^instance 0 keeps running/);
   });
 
+  test.each([
+    { what: 'a pause', away: { update: { paused: true } } },
+    { what: 'a size that fits nowhere', away: { template: template(9, 'good:3') } },
+  ])('needs no second victim after $what', async ({ away }) => {
+    const shop = await evicting();
+    shop.change(away);
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(6, 'good:2'), update: { paused: false } });
+    await expectUpdate(shop);
+  });
+
+  test('needs no second victim after a short cordon', async () => {
+    const shop = await evicting();
+    cordon(shop, 'node-1');
+    await shop.clock.advance(5_000);
+    cordon(shop, 'node-1', false);
+    await expectUpdate(shop);
+  });
+
   test('frees the room if the job is scaled to 0', async () => {
     const shop = await evicting();
     shop.change({ instances: 0 });
@@ -502,7 +521,63 @@ test('an update says that it waits for a task that is stopping anyway', async ()
   await shop.clock.advance(10_000);
   expect(shop.report).toMatch(/^UpdateHeld: .*about to end will free enough/);
   await shop.clock.advance(40_000);
-  expect([readyImages(shop), phases(shop)]).toEqual([['good:2'], undefined]);
+  expect(readyImages(shop)).toEqual(['good:2']);
+  expect(shop.job.status?.preemptions).toMatchObject([{ phase: 'Completed', victims: [] }]);
+});
+
+test('a successor starts while a third job waits for the room that another update leaves', async () => {
+  const shop = await productionShop(1, 3);
+  await addJob(shop, 'other', { tier: 'production', template: template(3) });
+  await addJob(shop, 'small', { template: template(2, 'good:small'), constraints: on('node-1') });
+  cordon(shop, 'node-2', false);
+  await addJob(shop, 'train', { template: template(8, 'good:slow') });
+  shop.stopMs.set('good:small', 15_000).set('good:slow', 50_000);
+  shop.change({ template: template(5, 'good:2'), constraints: on('node-1') } as never);
+  await shop.clock.advance(3_000);
+  const spec = { template: template(8, 'good:2') };
+  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
+  await shop.clock.advance(3_000);
+  shop.all.make(SERVICE_JOBS, 'third', { role: 'ml', tier: 'production', template: template(3) });
+  expect(await secondsShort(shop, 45)).toBeLessThanOrEqual(3);
+  expect(readyImages(shop)).toEqual(['good:2']);
+});
+
+describe('an update whose old task started in a Reservation', () => {
+  async function inReservation(): Promise<Shop> {
+    const shop = await productionShop(1, 4);
+    shop.change({ instances: 0 });
+    shop.all.make(RESERVATIONS, 'eng', { role: 'eng', agent: 'node-1', resources: { cpus: '2' } });
+    await shop.clock.advance(10_000);
+    shop.change({ instances: 1 });
+    await shop.clock.advance(10_000);
+    return shop;
+  }
+
+  test.each([
+    { what: 'its node is cordoned', change: (shop: Shop) => cordon(shop, 'node-1') },
+    {
+      what: 'the Reservation is deleted',
+      change: (shop: Shop) => shop.all.api.delete(RESERVATIONS, { name: 'eng' }),
+    },
+  ])('takes over all of its quota after $what', async ({ change }) => {
+    const shop = await inReservation();
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '5' } });
+    cordon(shop, 'node-2', false);
+    change(shop);
+    await shop.clock.advance(5_000);
+    shop.change({ template: template(5, 'good:2') });
+    await shop.clock.advance(20_000);
+    expect(readyImages(shop)).toEqual(['good:2']);
+  });
+
+  test('lets a gang start in the rest of the node while that task stops', async () => {
+    const shop = await inReservation();
+    shop.stopMs.set('good:1', 28_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it is stopped', () => readyImages(shop).length === 0);
+    await addJob(shop, 'train', { instances: 2, template: template(1), gang: { minCount: 2 } });
+    expect(readyImages(shop, 'train')).toHaveLength(2);
+  });
 });
 
 test('two updates do not count on the same victim', async () => {

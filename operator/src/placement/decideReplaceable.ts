@@ -2,8 +2,9 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { lazy, memoize } from '../../../common/model/memo.ts';
 import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
-import { fits, type Resources } from '../../../common/model/resources.ts';
+import { fits, isEmpty, min, type Resources } from '../../../common/model/resources.ts';
 import { poolsAmong } from '../allocator/poolRoles.ts';
+import { roomFor } from '../capacity/roomFor.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
@@ -88,16 +89,17 @@ export function decideReplaceable<Task extends ExistingTask>(
     };
   const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, served !== undefined);
   const placeAny = placer(group);
+  const charged = memoize((task: Task) => chargedNow(simulation, task));
   const placeSuccessor = (old: Task): AgentId | undefined =>
-    groupOf === undefined ? placeAny(old) : placer(groupOf(old))(old);
+    (groupOf === undefined ? placeAny : placer(groupOf(old)))(charged(old));
   const poolsOf = memoize((successor: TaskGroup) => usablePools(simulation, successor));
-  for (const task of dropped) simulation.remove(task);
+  for (const task of dropped) simulation.remove(charged(task));
   for (const old of leaving) {
-    simulation.remove(old);
+    simulation.remove(charged(old));
     if (placeSuccessor(old) !== undefined) continue;
     simulation.undo();
     const successor = groupOf?.(old) ?? group;
-    simulation.setQuotaAside(successor, poolsOf(successor), old);
+    simulation.setQuotaAside(successor, poolsOf(successor), charged(old));
   }
   let isQuotaOwed = false;
   for (let successor = 0; successor < owed; successor++)
@@ -106,7 +108,7 @@ export function decideReplaceable<Task extends ExistingTask>(
   const reasons: { onOpenAgent?: string; onClosedAgent?: string } = {};
   for (const old of candidates) {
     if (agents.size >= count) break;
-    simulation.remove(old);
+    simulation.remove(charged(old));
     const agent = placeSuccessor(old);
     const takesQuota = !fits(group.resources, old.resources) || leftPool(simulation, old, agent);
     if (agent !== undefined && isQuotaOwed && takesQuota) {
@@ -120,7 +122,7 @@ export function decideReplaceable<Task extends ExistingTask>(
         const place = isOpenTo(simulation, old.agent, successor) ? 'onOpenAgent' : 'onClosedAgent';
         reasons[place] ??= whyNoRoom(simulation, {
           ...successor,
-          replaces: replacedBy(successor, old),
+          replaces: replacedBy(successor, charged(old)),
         });
       }
       simulation.undo();
@@ -134,6 +136,13 @@ export function decideReplaceable<Task extends ExistingTask>(
   return agents.size >= count || held === undefined
     ? found
     : { ...found, held, unplaced: unplaced() };
+}
+
+/** A Pod records the reserved room that it got. The reservation may since have shrunk or ended. */
+function chargedNow(simulation: Simulation, task: ExistingTask): ExistingTask {
+  const host = simulation.hostOn(task.agent);
+  if (host === undefined || task.reserved === undefined || isEmpty(task.reserved)) return task;
+  return { ...task, reserved: min(task.reserved, roomFor(host.agent, task.role, []).reserved) };
 }
 
 /**

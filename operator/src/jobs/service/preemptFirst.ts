@@ -42,8 +42,21 @@ export function afterVictims(
   if (begun.some(({ record }) => record.phase !== 'Held'))
     return { tasks: [], preempting: candidates };
   const held = facts.status.preemptions?.filter(({ phase }) => phase === 'Held');
-  return find({ ...wish, candidates, served: new Set(held?.map(({ instance }) => instance)) });
+  const found = find({
+    ...wish,
+    candidates,
+    served: new Set(held?.map(({ instance }) => instance)),
+  });
+  const isComing = begun.every(
+    ({ record }) =>
+      record.rule === 'NoVictims' && facts.nowMs <= (timeOf(record.graceDeadline) ?? 0),
+  );
+  return found.held !== undefined && isComing
+    ? { ...found, held: `${found.held}; ${COMING}` }
+    : found;
 }
+
+const COMING = 'nothing is preempted, because tasks that are about to end will free enough';
 
 /**
  * Returns the successors that should preempt. One that has begun stays for as long as the update

@@ -85,7 +85,7 @@ export class Forecast {
    */
   visits: number;
   /** The part of each victim's room that a placed holder takes over. */
-  readonly handedOver = new Map<TaskView, Resources>();
+  readonly handedOver = new Map<TaskView, { resources: Resources; reserved: Resources }>();
   readonly #input: ForecastInput;
   readonly #simulation: Simulation;
   /** The agents on which a task was ever removed or placed. */
@@ -260,7 +260,8 @@ export class Forecast {
       const resources = subtract(agent.total, this.#usedOn(agent.id));
       return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
     }
-    const taken = this.#allocations(agent.id, this.tasksOn(agent.id));
+    const running = this.tasksOn(agent.id).map((task) => this.#notHandedOver(task));
+    const taken = running.concat(this.#placedOn.get(agent.id) ?? []);
     const room = roomFor(agent, role, more === undefined ? taken : [...taken, ...more]);
     return { agent, role, revocable: NO_RESOURCES, ...room };
   }
@@ -384,10 +385,22 @@ export class Forecast {
     // A victim that is put back shares its room with its holder.
     const leaving = sumOf(
       tasks.map((task) =>
-        this.#gone.has(task) ? task.resources : (this.handedOver.get(task) ?? NO_RESOURCES),
+        this.#gone.has(task)
+          ? task.resources
+          : (this.handedOver.get(task)?.resources ?? NO_RESOURCES),
       ),
     );
     return subtract(sumOf([used, ...placed.map(({ resources }) => resources)]), leaving);
+  }
+
+  #notHandedOver(task: TaskView): Allocation {
+    const handed = this.handedOver.get(task);
+    if (handed === undefined) return taskAllocation(task);
+    return {
+      ...taskAllocation(task),
+      resources: subtract(task.resources, handed.resources),
+      reserved: subtract(task.reserved, handed.reserved),
+    };
   }
 
   #allocations(agent: AgentId, tasks: readonly TaskView[]): readonly Allocation[] {

@@ -39,7 +39,7 @@ import type { PlannedSuccessor } from '../holds/plannedSuccessors.ts';
 import { whyNotPreempting } from '../mayPreempt.ts';
 import { type ClusterSources, simulate } from '../obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
-import { type ProposedVictims, victimsIn } from '../passes/proposeVictims.ts';
+import { NO_VICTIMS, type ProposedVictims } from '../passes/proposeVictims.ts';
 
 /** The tasks of a workload that an update wants to replace. */
 export interface UpdateRequest extends ReplaceableInput<TaskView> {
@@ -94,11 +94,10 @@ function findRoom(
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (now.held === undefined || now.tasks.length > 0 || served) return now;
-  const proposed = propose();
-  const { plans, whyNotMore } = proposed;
+  const { plans, ending, whyNotMore } = propose();
   const blocked = whyNotMore ? { ...now, held: `${now.held}; ${whyNotMore}` } : now;
   if (plans.size === 0) return blocked;
-  const later = decide(simulateWithout(sources, group, { victims: victimsIn(proposed) }));
+  const later = decide(simulateWithout(sources, group, { victims: ending }));
   if (later.tasks.length === 0) return later;
   const preempting = [...plans.keys()].slice(0, later.tasks.length);
   return whyNotMore ? { ...blocked, preempting } : { tasks: [], preempting };
@@ -121,8 +120,6 @@ function roomInPlace(sources: ClusterSources, request: UpdateRequest, decide: De
 
 const needsMore = ({ tier, resources, revocable }: TaskGroup, old: TaskView): boolean =>
   tier !== old.tier || !fits(resources, old.resources) || !fits(revocable, old.revocable);
-
-const NO_VICTIMS: ProposedVictims = { plans: new Map(), whyNotMore: undefined };
 
 /** Returns the victims for step 3. There are none while the job may not preempt. */
 function askPreemption(sources: UpdateSources, request: UpdateRequest): ProposedVictims {

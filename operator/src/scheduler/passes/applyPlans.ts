@@ -263,6 +263,7 @@ function newRecord(
     ? forecast.leaving()
     : [...victims, ...forecast.leavingFrom(agent.id)];
   const where = victims.every((victim) => victim.agent === agent.id) ? 'on' : 'to make room on';
+  const what = victims.length === 0 ? 'holds room' : `evicts ${victims.length} task(s)`;
   return {
     id: `${podName}.${Math.max(0, ...attempts) + 1}`,
     phase: 'Intended',
@@ -287,6 +288,6 @@ function newRecord(
       ),
     ),
     startedAt: isoTime(nowMs),
-    message: `evicts ${victims.length} task(s) ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+    message: `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
   };
 }

@@ -1,4 +1,5 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { lazy } from '../../../../common/model/memo.ts';
 import {
   isEmpty,
   min,
@@ -133,8 +134,10 @@ function enterWhole(
   const handovers = new Handovers(forecast);
   const withFreeHold = new Set<string>();
   // Collect the victims of all whole holds, so that `awaitedRoom` ignores them. Their room is
-  // already subtracted from their own hold (`holdOf`).
-  const victims = requests.flatMap((request) => request.victims);
+  // already subtracted from their own hold (`holdOf`), if that is on the same agent.
+  const victims = requests.flatMap((request) =>
+    request.victims.filter(({ agent }) => agent === request.agent),
+  );
   const verdicts = requests.map((request): CheckedHold => {
     const pending = request.group ?? pendingGroupOf(workloads, request);
     const { replaces } = request;
@@ -145,12 +148,12 @@ function enterWhole(
     // members, and the members that need no victims are not in the forecast yet.
     const ignoresSpread = workloads.get(request.jobKey)?.records.gathering?.phase === 'Starting';
     const instance = { group, isPending: pending !== undefined, ignoresSpread, handovers };
-    const deferred = withFreeHold.has(request.agent)
-      ? awaitedRoom(forecast, { ...request, victims }, group)
-      : {};
+    const awaited = lazy(() => awaitedRoom(forecast, { ...request, victims }, group));
+    const deferred = withFreeHold.has(request.agent) ? awaited() : {};
+    const mayStopOld = awaitsOnlyItsOldTask(request) && isEmpty(awaited());
     const verdict = placeWhole(forecast, request, instance);
-    if (verdict.isFree === true && instance.isPending && request.victims.length === 0)
-      withFreeHold.add(request.agent);
+    const mayStart = verdict.isFree === true && request.victims.length === 0;
+    if (instance.isPending && (mayStart || mayStopOld)) withFreeHold.add(request.agent);
     // If an earlier hold on this agent is ready to use, this hold leaves out the room that
     // terminating tasks still use (`deferred`), and waits. Holding that room now would make the
     // agent seem too full for the earlier hold's instance.
@@ -160,6 +163,9 @@ function enterWhole(
   for (const group of groups) forecast.forget(group);
   return verdicts;
 }
+
+const awaitsOnlyItsOldTask = ({ victims: [old, other], movedPod }: HoldRequest): boolean =>
+  other === undefined && old?.deleting === false && old.pod.metadata.uid === movedPod;
 
 /**
  * Returns the part of the held room that terminating tasks still use. Ignores the tasks in

@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { add, min, NO_RESOURCES, subtract, sumOf } from '../../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../../common/model/rolePaths.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { HoldPurpose } from '../../capacity/hold.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
@@ -10,6 +11,7 @@ import {
   quotaVeto,
   withTask,
 } from '../../placement/quotaChecks.ts';
+import { unreserved } from '../../placement/quotaUse.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /**
@@ -30,16 +32,21 @@ export class Handovers {
   }
 
   add(holder: Placed, victims: readonly TaskView[]): void {
-    const [{ agent, group }, { handedOver }] = [holder, this.#forecast];
+    const [{ agent, allocation }, { handedOver }] = [holder, this.#forecast];
     const parts: ChargedTask[] = [];
-    let rest = group.resources;
-    // The holder's role may be unable to use the reserved room of a victim.
-    for (const victim of agent.reservations.length === 0 ? victims : []) {
+    let rest = { reserved: allocation.reserved ?? NO_RESOURCES, shared: unreserved(allocation) };
+    for (const victim of victims) {
       if (victim.agent !== agent.id || handedOver.has(victim)) continue;
-      const resources = min(victim.resources, rest);
-      handedOver.set(victim, resources);
-      parts.push({ ...victim, resources, reserved: NO_RESOURCES });
-      rest = subtract(rest, resources);
+      const charged = this.#forecast.charged(victim);
+      const isForHolderToo = agent.reservations.every(
+        ({ role }) => !isAllocatableTo(role, victim.role) || isAllocatableTo(role, allocation.role),
+      );
+      const reserved = isForHolderToo ? min(charged.reserved ?? {}, rest.reserved) : NO_RESOURCES;
+      const shared = min(unreserved(charged), rest.shared);
+      const part = { resources: add(reserved, shared), reserved };
+      handedOver.set(victim, part);
+      parts.push({ ...victim, ...part });
+      rest = { reserved: subtract(rest.reserved, reserved), shared: subtract(rest.shared, shared) };
     }
     this.#uncharged.push([holder, parts]);
   }
@@ -60,9 +67,10 @@ export class Handovers {
   #charge({ group, agent, allocation }: Placed, parts: readonly ChargedTask[]): void {
     if (this.#uses === undefined) return;
     const task = { ...group, agent: agent.id, reserved: allocation.reserved ?? NO_RESOURCES };
-    const rest = subtract(group.resources, sumOf(parts.map(({ resources }) => resources)));
+    const resources = subtract(task.resources, sumOf(parts.map((part) => part.resources)));
+    const reserved = subtract(task.reserved, sumOf(parts.map((part) => part.reserved ?? {})));
     const after = parts.reduce<QuotaUse>((use, part) => withTask(use, part, -1), this.#uses[1]);
-    const before = withTask(this.#uses[0], { ...task, resources: rest }, 1);
+    const before = withTask(this.#uses[0], { ...task, resources, reserved }, 1);
     this.#uses = [before, withTask(after, task, 1)];
   }
 }

@@ -10,8 +10,8 @@ export const asksToPreempt = ({ scheduler, clock }: PlanTools, workload: Workloa
   (scheduler.rejectionOf(workload.key)?.retryAtMs ?? 0) <= clock.nowMs();
 
 /**
- * Stores a preemption for each successor of an update's next batch. A successor that needs only the
- * victims of another one gets a record too, because nothing else would hold its room.
+ * Stores a preemption for each successor of an update's next batch. A successor that needs only tasks
+ * that end anyway gets a record too, because nothing else would hold its room.
  */
 export async function preemptForUpdate(tools: PlanTools, workload: Workload): Promise<void> {
   const tasks = new Map(workload.successors?.map(({ old, task }) => [old, task]));

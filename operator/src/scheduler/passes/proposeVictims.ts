@@ -36,6 +36,8 @@ export interface VictimQuestion {
 export interface ProposedVictims {
   /** The plan for the successor of each old task that can get room. */
   readonly plans: ReadonlyMap<TaskView, PreemptionPlan>;
+  /** The tasks whose end the plans count on: their victims, and the tasks that end anyway. */
+  readonly ending: readonly TaskView[];
   /** Why preemption cannot take more victims now, or why it could not take these before. */
   readonly whyNotMore: string | undefined;
 }
@@ -49,7 +51,7 @@ interface Failure extends Decision {
 /** The search ends once it has failed to find room for this many successors. */
 const MAX_FAILURES = 64;
 
-const COMING = 'nothing is preempted, because tasks that are about to end will free enough';
+export const NO_VICTIMS: ProposedVictims = { plans: new Map(), ending: [], whyNotMore: undefined };
 
 /**
  * Returns the tasks that an update would preempt for its successors. Applies the rules of a real
@@ -61,23 +63,19 @@ export function proposeVictims(
   state = stateFor(tools, question),
 ): ProposedVictims {
   const { workloads, refusedEvictions, clock } = tools;
-  const { hasLeaving } = state.forecast;
-  const found = planSuccessors(tools, state, question);
-  const victims = victimsIn(found);
-  const isComing = hasLeaving && found.plans.size > 0;
-  if (victims.length === 0)
-    return { plans: new Map(), whyNotMore: found.whyNotMore ?? (isComing ? COMING : undefined) };
+  const leaving = state.forecast.leaving().filter(({ jobKey }) => jobKey !== question.group.jobKey);
+  const { plans, whyNotMore: whyNone } = planSuccessors(tools, state, question);
+  const victims = [...plans.values()].flatMap((plan) => plan.victims);
+  const ending = [...victims, ...leaving];
+  if (plans.size === 0 || ending.length === 0) return { ...NO_VICTIMS, whyNotMore: whyNone };
   const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
   const pause = decidePause(records, clock.nowMs());
   const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
   // A plan includes a Pod whose eviction has just been refused if its gang is evicted as a whole.
   const mustWait = pause !== undefined || victims.some(({ pod }) => state.budgets.refusalOf(pod));
   const why = pause ?? (cause && `preemption is blocked ${cause}`);
-  return { plans: mustWait ? new Map() : found.plans, whyNotMore: why };
+  return { ...(mustWait ? NO_VICTIMS : { plans, ending }), whyNotMore: why };
 }
-
-export const victimsIn = ({ plans }: ProposedVictims): readonly TaskView[] =>
-  [...plans.values()].flatMap(({ victims }) => victims);
 
 export function stateFor(tools: PlanTools, { group, candidates, count }: VictimQuestion) {
   const replaces = candidates.slice(0, count);

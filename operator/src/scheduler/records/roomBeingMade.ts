@@ -18,7 +18,7 @@ export function roomBeingMade(
   >[],
 ): string | undefined {
   const leaving = preemptions.filter(({ phase }) => LEAVING.has(phase));
-  const open = leaving.filter(({ moves }) => moves === undefined);
+  const open = leaving.filter(({ moves, victims }) => moves === undefined && victims.length > 0);
   if (open.length === 0) return tasksBeingMoved(leaving.flatMap(({ moves = [] }) => moves));
   const count = open.flatMap(({ victims }) => victims).length;
   const agents = [...new Set(open.map(({ agent }) => agent))].join(', ');
