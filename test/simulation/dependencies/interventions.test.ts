@@ -354,3 +354,18 @@ test.each([
   await jobs.at(30);
   expect(jobs.story).toBe(story);
 });
+
+test('a step that is deleted at its start does not run again, although its parent records it late', async () => {
+  jobs.cron('a', ON_DEMAND);
+  jobs.cron('b', after('a'));
+  jobs.runByHand('a', 0.1);
+  const runOfB = () => jobs.kept.split(' ').find((name) => name.startsWith('b-'));
+  const untilMs = jobs.clock.nowMs() + 10_000;
+  jobs.unwritable.has = (name) =>
+    name.startsWith('a-') && runOfB() !== undefined && jobs.clock.nowMs() < untilMs;
+  for (let seconds = 1; seconds < 30 && !jobs.story.includes('+b'); seconds += 1)
+    await jobs.at(seconds);
+  jobs.delete(runOfB() ?? '');
+  await jobs.at(60);
+  expect(jobs.story).toBe('+a -a +b -b');
+});

@@ -46,7 +46,7 @@ export function decideLinkedAdhocJob(
   return withRetention(withHandledStop(delayed, job), facts, { job, jobs });
 }
 
-/** Withholds the first demand of an attempt until the clean-ups after the job are ready for it. */
+/** Withholds the first demand of an attempt until the jobs around it are ready for it. */
 function withStartDelay(
   plan: Plan,
   facts: AdhocJobFacts,

@@ -11,7 +11,7 @@ import { leadsToCleanUp, owedRun, withDescendants } from './owedRuns.ts';
 import { parentRuns } from './retention.ts';
 import { isFollowedBy, isOpenRound } from './rounds.ts';
 
-/** A clean-up whose status cannot be written delays a step by this time, and does not block it. */
+/** A job whose status cannot be written delays a step by this time, and does not block it. */
 const MAX_RECORD_WAIT_MS = 30_000;
 const CHECK_MS = { min: 100, max: 2_000 } as const;
 
@@ -21,9 +21,9 @@ export interface StartDelay {
 }
 
 /**
- * Decides whether a job that is about to get its first task has to wait for a clean-up after it.
- * Guarantees: the jobs up to the clean-up have stored the attempt before it has a task, so the step
- * may be deleted at any moment.
+ * Decides whether a job that is about to get its first task has to wait for other jobs.
+ * Guarantees: its parents' runs and the jobs up to a clean-up have stored the attempt before it has
+ * a task, so the step may be deleted at any moment.
  */
 export function decideStartDelay(step: AdhocJobObject, jobs: Neighbours): StartDelay | undefined {
   const waitedMs = jobs.nowMs - dueSinceMs(step, jobs.nowMs);
@@ -39,7 +39,7 @@ export function decideStartDelay(step: AdhocJobObject, jobs: Neighbours): StartD
     (cronOfRun(step) === undefined ? unawareJob(step, jobs) : unawareInRound(step, jobs));
   return (
     unaware && {
-      message: `waits until ${unaware.metadata.name} has recorded this job for a clean-up`,
+      message: `waits until ${unaware.metadata.name} has recorded this job`,
       wakeAtMs,
     }
   );
@@ -78,17 +78,16 @@ function unawareInRound(
 ): Pick<AdhocJobObject, 'metadata'> | undefined {
   const cron = jobs.cron(cronOfRun(run) ?? '');
   if (cron === undefined) return undefined;
+  if (owedRun(cron, run.metadata.name) !== undefined) return cron;
+  const parent = parentRuns(run, jobs).find((each) => !isFollowedBy(each, cron.metadata.name));
+  if (parent !== undefined) return parent;
   const followers = withDescendants(cron, jobs).slice(1);
   if (!followers.some(isCleanUp)) return undefined;
-  if (owedRun(cron, run.metadata.name) !== undefined) return cron;
   const round = roundOf(run);
-  return (
-    parentRuns(run, jobs).find((parent) => !isFollowedBy(parent, cron.metadata.name)) ??
-    followers.find(
-      (follower) =>
-        owedRun(follower, runNameIn(round, follower.metadata.name)) === undefined &&
-        leadsToCleanUp(follower, jobs) &&
-        isOpenRound(follower, round, jobs),
-    )
+  return followers.find(
+    (follower) =>
+      owedRun(follower, runNameIn(round, follower.metadata.name)) === undefined &&
+      leadsToCleanUp(follower, jobs) &&
+      isOpenRound(follower, round, jobs),
   );
 }
