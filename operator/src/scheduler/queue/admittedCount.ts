@@ -2,10 +2,12 @@ import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import type { JobFault, PendingTask, PriorityClasses } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
 import { RESOURCE_QUOTAS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
 import { withPriorityClass } from '../../offers/placedPod.ts';
+import { logIfBug } from '../../runtime/tryEach.ts';
 import { dryRunPod } from '../../tasks/dryRunPod.ts';
 import { type LaunchFailure, POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
@@ -22,6 +24,7 @@ import {
 export interface AdmissionOptions {
   readonly kube: Pick<KubeApi, 'create' | 'list' | 'patch'>;
   readonly clock: Clock;
+  readonly log: Logger;
   readonly workloads: Workloads;
   readonly priorityClasses?: PriorityClasses | undefined;
   /**
@@ -106,7 +109,7 @@ export class AdmissionCheck {
     { key, namespace, alreadyPlanned }: { key: string; namespace: string; alreadyPlanned: number },
   ): Promise<void> {
     this.#stalled.add(namespace);
-    const count = await check.catch(() => 0);
+    const count = (await check.catch(logIfBug(this.#options.log))) ?? 0;
     this.#stalled.delete(namespace);
     if (count > 0) this.#lateCounts.set(key, alreadyPlanned + count, LATE_TTL_MS);
   }
