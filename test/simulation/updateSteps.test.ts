@@ -217,7 +217,7 @@ describe('an update that is aborted', () => {
     shop.change({ update: { abort: 2 } });
     await shop.until('aborted', shop.state('ABORTED'), 5_000);
     expect(message(shop)).toBe(
-      '3 of 5 instances run revision 2 and keep it; ' +
+      'the update was aborted: 3 of 5 instances run revision 2 and keep it; ' +
         `to roll back: kubectl patch sj shop -n apps --type=merge -p '{"spec":{"update":{"revision":1}}}'; ` +
         `to continue: kubectl patch sj shop -n apps --type=merge -p '{"spec":{"update":{"abort":null}}}'`,
     );

@@ -237,6 +237,18 @@ describe('the pending summary', () => {
     ).toContain('has room');
   });
 
+  test('gives no advice about limits while tasks are being stopped to make room', () => {
+    const { summary } = report([agent('n1')], {
+      limits: { cpus: 4000 },
+      consumed: { cpus: 3000 },
+      tierLimits: { preemptible: { cpus: 500 } },
+      roomBeingMade: '1 task is being stopped to make room on n1',
+    });
+    expect(summary).toMatch(
+      /^role eng is at its limit: [^;]*; the quota of [^;]*; 1 task is being stopped to make room on n1$/,
+    );
+  });
+
   test('reports every exceeded limit of the role and of the tier', () => {
     const { summary } = report([agent('n1')], {
       limits: { cpus: 4000, mem: GIB },

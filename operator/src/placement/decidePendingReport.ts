@@ -109,6 +109,8 @@ interface Row {
 /** The maximum number of rejection reasons that the summary describes. */
 const MAX_SUMMARY_ROWS = 4;
 const MAX_HELD_BACK_ROWS = 16;
+/** The advice after each reached limit. A job whose victims are stopping does not need it. */
+const LIMIT_ADVICE = /; raise [^;]* or stop other [^;]*/g;
 
 /**
  * Explains why one more task of a group does not start. The summary names the first cause that
@@ -143,7 +145,8 @@ export function wordReport(
         ? // The limit comes first, because the console recognizes it at the start of the summary.
           [...withNotes([limit]), notes.roomBeingMade]
         : [notes.roomBeingMade, ...withNotes(count.sentences)];
-  const summary = sentences.filter((sentence) => sentence !== undefined).join('; ');
+  const text = sentences.filter((sentence) => sentence !== undefined).join('; ');
+  const summary = notes.roomBeingMade === undefined ? text : text.replaceAll(LIMIT_ADVICE, '');
   return { fits: count.fits, summary: summary.slice(0, MAX_SUMMARY), heldBack: count.heldBack };
 }
 

@@ -68,7 +68,7 @@ export function heldUpdate(
     const back = isWay ? `; to roll back: ${patchLine(facts, { revision: good.revision })}` : '';
     return {
       state: 'ABORTED',
-      message: `${updatedText(facts, updatedInstances)} and keep it${back}; to continue: ${patchLine(facts, { abort: null })}`,
+      message: `the update was aborted: ${updatedText(facts, updatedInstances)} and keep it${back}; to continue: ${patchLine(facts, { abort: null })}`,
     };
   }
   return (
