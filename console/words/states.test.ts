@@ -22,6 +22,7 @@ test.each([
   [{ update: 'FAILED', waitingSince: 1 }, 'Update failed'],
   [{ waitingSince: 1, counts: { desired: 9, running: 2, pending: 7 } }, '7 wait'],
   [{ waitingSince: 1, counts: { pending: 1 } }, '1 waits'],
+  [{ update: 'ROLLING_FORWARD', updateHeld: true }, 'Update waits'],
   [{ update: 'ROLL_FORWARD_PAUSED' }, 'Update paused'],
   [{ update: 'ROLLED_FORWARD' }, 'Running'],
   [{ counts: { desired: 0 } }, 'Scaled to 0'],

@@ -96,6 +96,7 @@ const JOB_CASES: readonly JobCase[] = [
   { holds: ({ after }) => after === 'Waiting', show: shown('pending', 'Waits for jobs') },
   { holds: (job) => count(job, 'unscheduled') > 0, show: shown('pending', 'Not scheduled') },
   { holds: ({ update }) => update === 'ROLLED_BACK', show: shown('failed', 'Rolled back') },
+  { holds: ({ updateHeld }) => updateHeld === true, show: shown('pending', 'Update waits') },
   { holds: ({ update }) => update === 'ROLLING_FORWARD', show: shown('starting', 'Updating') },
   {
     holds: ({ update }) => update?.endsWith('_PAUSED') === true,

@@ -89,6 +89,8 @@ interface JobRow extends Omit<FeedSums, 'offered'>, VersionedRow {
   readonly counts?: { readonly [state: string]: number | undefined } | undefined;
   /** State of the job's last update. */
   readonly update?: string | undefined;
+  /** Set while the update stops no further instance, for example for lack of room. */
+  readonly updateHeld?: boolean | undefined;
   /** Set while the update waits for a person: the value for `spec.update.approved`. */
   readonly approval?: string | undefined;
   /** The condition Stalled of a ServiceJob, a CronJob, or an AdhocJob that waits for parents. */
@@ -266,6 +268,7 @@ export const FEED_COLUMNS = {
     'receiverFault',
     'lastRun',
     'lastSuccess',
+    'updateHeld',
   ],
   agents: [
     'agent',

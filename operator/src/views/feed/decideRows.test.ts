@@ -98,6 +98,21 @@ test('the row of every kind of job names its gang', () => {
   for (const { gang } of rows) expect(gang).toEqual({ count: 1, size: 4, topologyKey: 'rack' });
 });
 
+test.each([
+  ['UpdateHeld', true],
+  ['Updating', undefined],
+])('the row of a job with the reason %s has updateHeld %s', (reason, updateHeld) => {
+  const ready = {
+    type: 'Ready',
+    status: 'False',
+    reason,
+    message: '',
+    lastTransitionTime: '',
+  } as const;
+  const row = serviceJobRow({ metadata, spec, status: { conditions: [ready] } }, SUMS);
+  expect(row.updateHeld).toBe(updateHeld);
+});
+
 test('a task row includes the template hash', () => {
   expect(taskRow(taskViewOf(taskPod({ hash: '7c1f' }))).template).toBe('7c1f');
 });

@@ -119,6 +119,7 @@ export const serviceJobRow = (
   ...jobBase('ServiceJob', metadata, spec, sums),
   counts: status?.counts,
   update: status?.update?.state,
+  updateHeld: status?.conditions?.some(({ reason }) => reason === 'UpdateHeld') || undefined,
   approval: status?.update?.approval,
   stalled: stalledCell(status),
   receiverFault: receiverFaultCell(status?.receivers),
