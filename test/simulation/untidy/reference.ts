@@ -223,6 +223,26 @@ function withPoolDues(
 
 const isUntainted = ({ taints }: Agent): boolean => taints.length === 0;
 
+/** Returns the free room that the other pools keep for the job's role, and for none of its rivals. */
+function ownDuesElsewhere(cluster: Cluster, job: Job, agent: Agent, name: Resource): number {
+  const { others } = claimOf(withPoolDues(cluster, job, name), job, name, 0);
+  const own = cluster.quotas.filter(
+    ({ role }) => isWithin(job.role, role) && !others.some((other) => isWithin(other, role)),
+  );
+  const pools = poolsNamedBy(cluster.quotas).filter((pool) => pool !== poolOf(agent).name);
+  return sum(
+    pools.map((pool) => onlyPool(cluster, pool)),
+    (pool) => {
+      const free = sum(
+        pool.agents.filter(isUntainted),
+        (each) => freeOn(pool, each, name).unreserved,
+      );
+      const left = free - claimOf(pool, job, name, 0).lacking;
+      return Math.max(0, ...own.map(({ role }) => Math.min(left, unmet(pool, role, name))));
+    },
+  );
+}
+
 /**
  * The room that a pool keeps for a role also stays free below the cluster limits of its ancestors,
  * and backs no other role's cluster guarantee.
@@ -237,7 +257,8 @@ const poolDueFaults: Rule = (cluster, job, agent) =>
     const isShort =
       isUntainted(agent) &&
       claimOf(cluster, job, name, extra).lacking > 0 &&
-      extra > spareBeside(cluster, agent, name, lacking);
+      extra + ownDuesElsewhere(cluster, job, agent, name) >
+        spareBeside(cluster, agent, name, lacking);
     if (!raised.isCrowded && !isShort) return [];
     const pool = poolAround(cluster, agent);
     if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];
