@@ -84,7 +84,11 @@ function workIn(scene: Scene): readonly Work[] {
       ? poolsIn(scene).map(({ name }) => agentsIn(scene.agents, name))
       : [scene.agents];
     const most = Math.max(...areas.map((agents) => placesOn(agents, job)));
-    const left = pools.length === 0 || isBackingOff(scene, job) ? 0 : most - places.length;
+    const open = scene.agents.filter((agent) => placesOn([agent], job) > 0).map(({ name }) => name);
+    const taken = scene.pods.filter(
+      ({ task, node }) => task?.job === job.name && open.includes(node),
+    );
+    const left = pools.length === 0 || isBackingOff(scene, job) ? 0 : most - taken.length;
     const waiting = Math.max(0, Math.min(waitingCount(scene, job), left));
     const roomIn = (pool: string): number =>
       isFlexible(job) ? placesOn(agentsIn(scene.agents, pool), job, production) : Infinity;
@@ -231,17 +235,18 @@ function divideAll(scene: Scene, works: readonly Work[]): ReadonlyMap<string, Di
       keyOf(work.job) === keyOf(job) ? sum([...work.granted.values()], Number) : 0,
     );
   for (const { name: pool } of poolsIn(scene)) {
-    const wanted = new Map<string, number>();
     const here = works.filter(({ room }) => room.has(pool));
-    for (const work of here) {
-      wanted.set(keyOf(work.job), notEntitledElsewhere(work, pool));
+    for (const work of here)
       work.asked.set(pool, Math.min(work.room.get(pool) ?? 0, notEntitledElsewhere(work, pool)));
-    }
     for (const work of here) work.granted.set(pool, covered(work, pool, 'entitled'));
     divisions.set(pool, {
       entitled: divide(pool),
       totalOf,
-      wantedOf: (job) => wanted.get(keyOf(job)) ?? 0,
+      // The last division of a later pool may still entitle a task.
+      wantedOf: (job) => {
+        const work = here.findLast((each) => keyOf(each.job) === keyOf(job));
+        return work ? notEntitledElsewhere(work, pool) : 0;
+      },
     });
   }
   return divisions;

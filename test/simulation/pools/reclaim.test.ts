@@ -265,6 +265,21 @@ test('production takes free room in any pool, and then victims in its first pool
   expect(world.outcome('b')).toEqual([{ cheap: 1, dear: 2 }, 2]);
 });
 
+test('a job gets its guarantee although some of its tasks run on a node that it no longer selects', async () => {
+  const world = await World.with([12]);
+  world.quota('a', { pools: [{ name: 'dear', guarantees: { cpus: '2' } }] });
+  await world.add('b', 2, DEAR);
+  await world.add('a', 4, DEAR);
+  world.apply({ kind: 'label', of: 'node', name: 'dear-2', labels: { kind: 'cheap' } });
+  await world.pass(30);
+  expect(
+    world
+      .runningTasks('a')
+      .map(({ spec }) => spec.nodeName)
+      .sort(),
+  ).toEqual(['dear-2', 'dear-3', 'dear-3']);
+});
+
 test('the tasks of a relabelled node count in its new pool', async () => {
   const world = await World.with([4]);
   await world.add('a', 4, CHEAP);

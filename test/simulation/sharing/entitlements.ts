@@ -98,7 +98,10 @@ function runnable(scene: Scene, job: SharedJob): number {
   const places = sum(scene.agents, ({ isCordoned, allocatable }) =>
     isCordoned ? 0 : copies(job.amounts, allocatable),
   );
-  return places < quorum(job) ? 0 : Math.max(0, Math.min(waiting, places - pods.length));
+  const taken = pods.filter(({ node }) =>
+    scene.agents.some(({ name, isCordoned }) => name === node && !isCordoned),
+  );
+  return places < quorum(job) ? 0 : Math.max(0, Math.min(waiting, places - taken.length));
 }
 
 const demandIn = (scene: Scene): Demand => ({

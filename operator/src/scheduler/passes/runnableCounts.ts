@@ -1,7 +1,9 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
+import { agentsById } from '../../placement/clusterFigures.ts';
 import { fitsWhenEmpty, roomWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { Simulation } from '../../placement/simulation.ts';
 import { requirementsOf } from './decideTurns.ts';
@@ -57,12 +59,7 @@ export class RunnableCounts {
     if ((isSufficient && known.agents === agents) || this.#budget.visits > MAX_VISITS)
       return isSufficient ? Math.min(wanted, known.count) : wanted;
     const cluster = this.#allocation.cluster();
-    const context = new Simulation({
-      hosts: [],
-      attributesOf: () => ({}),
-      agentsOfJob: () => [],
-      cluster,
-    }).contextOf(group);
+    const context = this.#contextOf(group);
     function* possibleAgents(): Generator<AllocatorAgent> {
       for (const agent of agents) if (fitsWhenEmpty(agent, context)) yield agent;
     }
@@ -71,5 +68,26 @@ export class RunnableCounts {
     if (this.#entries.size >= MAX_ENTRIES) this.#entries.clear();
     this.#entries.set(key, { agents, countedUpTo: wanted, count });
     return Math.min(wanted, count);
+  }
+
+  /** Returns how many of the running tasks use room that `of` counts for the group. */
+  placesTakenBy(tasks: readonly { readonly agent: AgentId }[], group: TaskGroup): number {
+    if (tasks.length === 0) return 0;
+    const [agents, context] = [agentsById(this.#agents), this.#contextOf(group)];
+    let taken = 0;
+    for (const [id, { length }] of Map.groupBy(tasks, ({ agent }) => agent)) {
+      const agent = agents.get(id);
+      if (agent !== undefined && fitsWhenEmpty(agent, context)) taken += length;
+    }
+    return taken;
+  }
+
+  #contextOf(group: TaskGroup) {
+    return new Simulation({
+      hosts: [],
+      attributesOf: () => ({}),
+      agentsOfJob: () => [],
+      cluster: this.#allocation.cluster(),
+    }).contextOf(group);
   }
 }

@@ -284,12 +284,15 @@ export class Shares {
       .tasksOfJob(group.jobUid)
       .filter(({ pod, resources }) =>
         gang ? !gang.parts || partNameOf(pod) === gang.part : equal(resources, group.resources),
-      ).length;
+      );
     const together = minTogetherOf(group);
     // The guests of one part may wait in several groups.
-    const enough = Math.max(live + waiting, isPodSetKey(group.jobKey) ? together : 0);
+    const enough = Math.max(live.length + waiting, isPodSetKey(group.jobKey) ? together : 0);
     const all = group.tier === 'revocable' ? 0 : this.#counts.of(withoutPoolWait(group), enough);
-    return all < together ? 0 : Math.min(waiting, Math.max(0, all - live));
+    if (all < together) return 0;
+    if (all >= enough) return waiting;
+    const taken = this.#counts.placesTakenBy(live, withoutPoolWait(group));
+    return Math.min(waiting, Math.max(0, all - taken));
   }
 }
 
