@@ -148,7 +148,7 @@ test.each([agentViews, roleViews, jobViews])('%p reads no task, and no agent twi
   ];
   const gathered = {
     ledger: { ...ledger, tasks },
-    snapshot: { ...snapshot, agents, allocations },
+    snapshot: { ...snapshot, ...(snapshot.sums && { sums: snapshot.sums }), agents, allocations },
   };
   expect(view({ ...input, gathered }).length).toBeGreaterThan(30);
   expect(counter.reads).toBeLessThanOrEqual(view === agentViews ? agents.length : 0);

@@ -10,12 +10,14 @@ import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { ClusterTotals } from '../allocator/types.ts';
 import { roleTableOf } from '../capacity/roleTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
+import { shownConsumed } from '../capacity/shownConsumed.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { withOffers } from '../capacity/sums.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
 import type { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import type { Offer } from '../offers/types.ts';
+import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { atOnce, inSlices, mapInSteps } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBooks } from '../sharing/shareBooks.ts';
@@ -69,17 +71,19 @@ export function* roleViewSteps(
   const specs = specsByPath(roleTableOf(world.roles.list(), world.quotas.list()).specs);
   const offersTo = Map.groupBy(offers, (offer): string => offer.role);
   const [sums, book] = [usage.sums(), shares?.()];
+  const ledger = quotaLedgerAt(input.gathered);
   return yield* mapInSteps(paths, (role) => {
     const { weightMilli = 1000, guarantees = {}, limits = {} } = specs.get(role) ?? {};
     const { share } = dominantShare(sums.subtrees.of(role).allocated, totals.total);
-    const pools = poolShares({ world, totals, book }, role);
+    const charged = totals.consumption.consumed.get(role) ?? NO_RESOURCES;
+    const pools = poolShares({ world, totals, ledger, book }, role);
     return {
       role,
       weight: weightMilli / 1000,
       guaranteed: guarantees,
       limit: limits,
       reserved: totals.reserved.get(role) ?? NO_RESOURCES,
-      consumed: totals.consumption.consumed.get(role) ?? NO_RESOURCES,
+      consumed: shownConsumed(ledger, { role, limits }, charged),
       ...withOffers(sums.roles.of(role), offersTo.get(role)),
       saves: savesIn(input, role),
       ...(book && { entitlement: book.entitlementOf(role), borrowed: book.borrowedBy(role) }),

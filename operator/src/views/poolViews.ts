@@ -7,6 +7,8 @@ import type { ClusterTotals } from '../allocator/types.ts';
 import { sumOfGuarantees } from '../allocator/unmetGuarantees.ts';
 import { totalsIn } from '../capacity/clusterTotals.ts';
 import { poolSumsOf } from '../capacity/poolSums.ts';
+import type { QuotaLedger } from '../capacity/quotaLedger.ts';
+import { shownConsumed } from '../capacity/shownConsumed.ts';
 import { mapInSteps } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
 import type { ShareBooks } from '../sharing/shareBooks.ts';
@@ -15,6 +17,7 @@ import { decideOwedTasks } from './decideOwedTasks.ts';
 interface PoolInput {
   readonly world: Pick<World, 'pods' | 'nodes'>;
   readonly totals: ClusterTotals;
+  readonly ledger: QuotaLedger;
   /** Undefined while this process does not know the waiting tasks. */
   readonly book: ShareBooks | undefined;
 }
@@ -32,15 +35,20 @@ export interface PoolView {
 }
 
 /** Returns a role's own limits in a pool, and what counts against them. */
-export function quotaInPool(totals: ClusterTotals, pool: string, role: string) {
+export function quotaInPool(
+  { totals, ledger }: Pick<PoolInput, 'totals' | 'ledger'>,
+  pool: string,
+  role: string,
+) {
   const { roles, consumed } = totalsIn(totals, pool).consumption;
   const { guarantees = {}, limits = {} } = specsByPath(roles).get(role) ?? {};
-  return { guaranteed: guarantees, limit: limits, consumed: consumed.get(role) ?? {} };
+  const shown = shownConsumed(ledger, { role, pool, limits }, consumed.get(role) ?? {});
+  return { guaranteed: guarantees, limit: limits, consumed: shown };
 }
 
 /** Returns the pools where a role has tasks, an entitlement or a quota; undefined without Pools. */
 export function poolShares(
-  { world, totals, book }: PoolInput,
+  { world, totals, ledger, book }: PoolInput,
   role: string,
 ): readonly PoolShare[] | undefined {
   if (totals.pools === undefined) return undefined;
@@ -49,7 +57,7 @@ export function poolShares(
     const shares = book?.pools.get(pool);
     const amounts = {
       allocated: held.get(pool) ?? {},
-      ...quotaInPool(totals, pool, role),
+      ...quotaInPool({ totals, ledger }, pool, role),
       ...(shares && { entitlement: shares.entitlementOf(role), borrowed: shares.borrowedBy(role) }),
     };
     if (Object.values(amounts).every((each) => Object.keys(each).length === 0)) return [];
@@ -62,7 +70,7 @@ export function poolShares(
 export const poolViewSteps = ({
   totals,
   book,
-}: Omit<PoolInput, 'world'>): Generator<void, readonly PoolView[]> =>
+}: Omit<PoolInput, 'world' | 'ledger'>): Generator<void, readonly PoolView[]> =>
   mapInSteps([...(totals.pools?.keys() ?? [])], (pool) => {
     const { consumption, liveCapacity } = totalsIn(totals, pool);
     const waiting = (book?.pools.has(pool) ? book.waitingIn(pool) : [])

@@ -50,12 +50,9 @@ async function writeQuota(
   quota: QuotaObject,
 ): Promise<QuotaVerdict['kind'] | undefined> {
   const { world } = options;
-  // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
-  // it could get the Quota refused, and so lift the limit that the preemption is keeping.
-  const totals = options.totals(!isDecided(quota) && quota.status?.inEffect === undefined);
   const figures = {
     table: roleTableOf(world.roles.list(), world.quotas.list()),
-    ...clusterUse(totals),
+    ...clusterUse(options.totals(false)),
     ledger: options.ledger(),
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
@@ -67,7 +64,10 @@ async function writeQuota(
       ),
     tierUse: taskTableOf(world.pods).sums.tiers,
   };
-  const verdict = judgeQuota(figures, quota);
+  // A new Quota applies until it is judged. A hold counts beside its victims on other agents, so
+  // it could get the Quota refused, and so lift the limit that the preemption is keeping.
+  const isNew = !isDecided(quota) && quota.status?.inEffect === undefined;
+  const verdict = judgeQuota({ ...figures, ...(isNew && clusterUse(options.totals(true))) }, quota);
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
   const plain = quotaStatus(quota, figures, verdict, nowIso);
   const warning = book && verdict && decideGuaranteeOccupied(book, quota.spec.role);

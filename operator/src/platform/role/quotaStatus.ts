@@ -22,6 +22,7 @@ import {
   type RoleTable,
   roleNotFound,
 } from '../../capacity/roleTable.ts';
+import { shownConsumed } from '../../capacity/shownConsumed.ts';
 import { type ConditionValue, withCondition } from '../../runtime/rules/conditions.ts';
 import { withMainCondition } from '../../runtime/rules/progressConditions.ts';
 import { decidePoolNames } from './decidePoolNames.ts';
@@ -87,15 +88,20 @@ export function quotaStatus(
 const existing = ({ pools = [] }: QuotaValues, objects: readonly PoolObject[]) =>
   pools.filter(({ name }) => poolNamed(objects, name) !== undefined);
 
+function consumedIn(scope: QuotaScope, limits: Resources, figures: QuotaFigures): Resources {
+  const { role, tier, pool } = scope;
+  const use = pool === undefined ? figures : useOfPool(figures, pool);
+  const charged = (tier ? figures.tierUse?.get(role)?.[tier] : use.consumed.get(role)) ?? {};
+  return shownConsumed(figures.ledger, { ...scope, limits }, charged);
+}
+
 /** The chart's policy refuses a resize beyond `headroom`, so that leaves out the promised quota. */
 function consumption(
   scope: QuotaScope,
   { limits, guarantees }: QuotaValues,
   figures: QuotaFigures,
 ) {
-  const { role, tier, pool } = scope;
-  const use = pool === undefined ? figures : useOfPool(figures, pool);
-  const consumed = (tier ? figures.tierUse?.get(role)?.[tier] : use.consumed.get(role)) ?? {};
+  const consumed = consumedIn(scope, limits, figures);
   const promised = promisedIn(figures.ledger, { key: scopeKey(scope) }, beyondConsumed);
   return {
     consumed: formatWithZeros({ ...limits, ...guarantees }, consumed),
@@ -208,9 +214,10 @@ const IN_EFFECT: ConditionValue = {
 function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures): ConditionValue {
   const { limits, guarantees, tierLimits } = values;
   const { capacity, reservedShares, poolObjects } = figures;
-  const [consumed = {}, tierUse = {}] = [figures.consumed.get(role), figures.tierUse?.get(role)];
+  const tierUse = figures.tierUse?.get(role) ?? {};
   const trees = treesWith(figures, role, values);
-  const excesses = (most: Resources, has: Resources, pool?: string) => {
+  const excesses = (most: Resources, pool?: string) => {
+    const has = consumedIn({ role, pool }, most, figures);
     const exceeded = Object.entries(most).filter(([name, limit]) => amountOf(has, name) > limit);
     const reserved = reservedShares(Object.fromEntries(exceeded), pool);
     return [
@@ -219,7 +226,7 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     ];
   };
   const parts = [
-    ...excesses(limits, consumed),
+    ...excesses(limits),
     ...TIERS.flatMap((tier) =>
       aboveLimits(tierLimits?.[tier] ?? {}, tierUse[tier] ?? {}, ` of tier ${tier}`),
     ),
@@ -227,7 +234,7 @@ function overCommitted(role: string, values: QuotaValues, figures: QuotaFigures)
     ...existing(values, poolObjects).flatMap((pool) => {
       const use = useOfPool(figures, pool.name);
       return [
-        ...excesses(pool.limits, use.consumed.get(role) ?? {}, pool.name),
+        ...excesses(pool.limits, pool.name),
         ...aboveCapacity(pool.guarantees, trees.inPool(pool.name).ofAll(), use.capacity).map(
           inPool(pool.name),
         ),

@@ -5,6 +5,8 @@ import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts'
 import type { QuotaObject, RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
+import { shownConsumed } from '../../capacity/shownConsumed.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { MAX_MESSAGE_LENGTH, receiverFaultCell } from './decideRows.ts';
 
@@ -13,6 +15,7 @@ export interface SchedulerFigures {
   /** The resources that all agents may offer. */
   readonly total: Resources;
   readonly consumed: ReadonlyMap<string, Resources>;
+  readonly ledger: QuotaLedger;
   readonly book: ShareBooks | undefined;
 }
 
@@ -25,12 +28,12 @@ interface RoleFacts extends SchedulerFigures {
 
 /** Builds a role's row. */
 export function decideRoleRow(role: string, facts: RoleFacts, sums: FeedSums): FeedRows['roles'] {
-  const { specs, object, quota, total, consumed, book } = facts;
+  const { specs, object, quota, total, consumed, ledger, book } = facts;
   const spec = specs.get(role);
-  const quotaOf = (path: string) => ({
-    limit: specs.get(path)?.limits ?? {},
-    consumed: consumed.get(path) ?? {},
-  });
+  const quotaOf = (path: string) => {
+    const [limits, charged] = [specs.get(path)?.limits ?? {}, consumed.get(path) ?? {}];
+    return { limit: limits, consumed: shownConsumed(ledger, { role: path, limits }, charged) };
+  };
   const entitlement = book?.entitlementOf(role);
   return {
     role,

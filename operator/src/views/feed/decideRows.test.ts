@@ -20,7 +20,13 @@ import {
 } from './decideRows.ts';
 
 const SUMS: FeedSums = { tasks: 0, allocated: {}, revocable: {}, used: {}, offered: {} };
-const NO_FIGURES = { specs: new Map(), total: {}, consumed: new Map(), book: undefined };
+const NO_FIGURES = {
+  specs: new Map(),
+  total: {},
+  consumed: new Map(),
+  ledger: [],
+  book: undefined,
+};
 const metadata = { name: 'shop', namespace: 'apps' };
 const spec = { role: 'eng', template: { image: 'app:1', resources: { cpus: '1' } } };
 const cronSpec = { schedule: '0 * * * *', jobTemplate: { spec } };

@@ -19,7 +19,7 @@ export interface FeedOptions {
   readonly world: World;
   readonly allocation: Pick<
     AllocationState,
-    'followAgents' | 'lastFigures' | 'totals' | 'offers' | 'offersOf'
+    'followAgents' | 'lastFigures' | 'totals' | 'quotaLedger' | 'offers' | 'offersOf'
   >;
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly shares: () => ShareBooks | undefined;

@@ -24,7 +24,7 @@ import { readMarked } from './readMarked.ts';
 
 interface RoleRowsOptions {
   readonly world: Pick<World, 'roles' | 'quotas' | 'pods' | 'nodes'>;
-  readonly allocation: Pick<AllocationState, 'totals' | 'offers'>;
+  readonly allocation: Pick<AllocationState, 'totals' | 'offers' | 'quotaLedger'>;
   readonly shares: () => ShareBooks | undefined;
   readonly clock: Clock;
   readonly tables: FeedTables;
@@ -81,7 +81,8 @@ export class RoleRows {
     this.#offers = offers;
     const totals = allocation.totals();
     const { total, consumption } = totals;
-    const figures = { total, consumed: consumption.consumed, book: this.#book() };
+    const ledger = allocation.quotaLedger();
+    const figures = { total, ledger, consumed: consumption.consumed, book: this.#book() };
     yield;
     yield* readMarked(this.#marked, (path) => this.#read(path, figures, totals));
   }
@@ -99,9 +100,9 @@ export class RoleRows {
     const role = rolePath(path);
     const objects = { object: table.roleOf.get(role), quota: table.quotaOf.get(role) };
     const row = decideRoleRow(path, { ...figures, ...objects, specs }, roundedSums(sums));
-    const pools = poolShares({ world, totals, book: figures.book }, path)?.map((share) => ({
+    const pools = poolShares({ ...figures, world, totals }, path)?.map((share) => ({
       ...share,
-      bounds: roleBounds(path, (above) => quotaInPool(totals, share.pool, above)),
+      bounds: roleBounds(path, (above) => quotaInPool({ ...figures, totals }, share.pool, above)),
     }));
     this.#shown.add(path);
     tables.set('roles', path, { row: { ...row, pools }, access: { ref: ROLES } });
