@@ -401,6 +401,9 @@ spec:
                                 description: 'Quantity: 500m, 2, 1Gi.'
                                 type: string
                                 maxLength: 32
+                            holdEnded:
+                              description: True once that capacity is no longer held.
+                              type: boolean
                             order:
                               description: >-
                                 StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
@@ -423,6 +426,9 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      holdEnded:
+                        description: True if a move is still open, but that capacity is no longer held.
+                        type: boolean
                       quotaRole:
                         description: >-
                           Set if the instance needs the last of a quota. Until the instance is placed, no task
@@ -854,6 +860,17 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      evictable:
+                        description: Whether Mezzo was allowed to evict the old Pod.
+                        type: boolean
+                      budgets:
+                        description: PodDisruptionBudgets that select the old Pod.
+                        type: array
+                        maxItems: 2
+                        items:
+                          type: string
+                          maxLength: 253
+                        x-kubernetes-list-type: atomic
                   x-kubernetes-list-type: atomic
                 gang:
                   description: Set while a gang is incomplete.

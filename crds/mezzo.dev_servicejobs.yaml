@@ -2981,6 +2981,9 @@ spec:
                                 description: 'Quantity: 500m, 2, 1Gi.'
                                 type: string
                                 maxLength: 32
+                            holdEnded:
+                              description: True once that capacity is no longer held.
+                              type: boolean
                             order:
                               description: >-
                                 StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
@@ -3003,6 +3006,9 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      holdEnded:
+                        description: True if a move is still open, but that capacity is no longer held.
+                        type: boolean
                       quotaRole:
                         description: >-
                           Set if the instance needs the last of a quota. Until the instance is placed, no task

@@ -2,6 +2,12 @@ import { expect, test } from '@jest/globals';
 import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
 import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../common/schema/mezzoKinds.ts';
 import { StoryFramework } from './everything/framework.ts';
 import { StatefulSet } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
@@ -151,3 +157,119 @@ test('the tasks of a Reservation leave its closed node, and stay when it opens a
   await world.pass(20);
   expect(nodes()).toEqual(['spare', 'spare']);
 });
+
+const on = (...values: string[]) => ({
+  constraints: [{ attribute: 'hostname', operator: 'In', values }],
+});
+
+async function replaceLeader(world: GuestWorld): Promise<void> {
+  world.leader.clock.kill();
+  await world.pass(8);
+  world.startOperator();
+  await world.pass(10);
+}
+
+test('a new leader does not hold the new place of a move again', async () => {
+  const world = await startWithMoves();
+  const web = await world.deploy('web/a', 3, { tier: 'production', stopSeconds: 29 });
+  const old = new Set(web.running.map(({ metadata }) => metadata.uid));
+  const moved = () => web.running.find(({ metadata }) => !old.has(metadata.uid));
+  world.service('big', 'batch', 1, { cpus: 4, tier: 'preemptible' });
+  await world.until(() => moved() !== undefined, 60);
+  const { metadata } = moved() as Pod;
+  web.scale(2);
+  world.api.delete(PODS, metadata, { gracePeriodSeconds: 0, by: 'user' });
+  await world.pass(2);
+  await replaceLeader(world);
+  expect(recordsOf(world)).toEqual(['Move Evicting']);
+  expect(heldRoom(world).map(({ purpose }) => purpose.source)).toEqual(['preemption']);
+});
+
+test('a new leader knows that a Pod has used its hold, even if it never started', async () => {
+  const world = await GuestWorld.start({ nodes: [1] });
+  await world.deploy('batch/a', 1, { tier: 'preemptible' });
+  world.service('urgent', 'web', 1, { tier: 'production' });
+  const isCreated = ({ metadata }: { metadata: Pod['metadata'] }) =>
+    /^urgent-.*-0-0$/.test(metadata.name);
+  await world.killAfter(({ object }) => isCreated(object));
+  const { metadata } = world.pods.find(isCreated) as Pod;
+  world.api.delete(PODS, metadata, { by: 'user' });
+  world.apply({ kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable: true } });
+  world.startOperator();
+  await world.pass(15);
+  expect(recordsOf(world, 'urgent')).toEqual(['TierAboveVictims Completed']);
+});
+
+test.each([
+  { protection: 'none', runs: 1 },
+  { protection: 'budget', runs: 0 },
+  { protection: 'budget of others', runs: 1 },
+])(
+  'with protection $protection, a new leader gives the hold of a missing worker to $runs tasks',
+  async ({ protection, runs }) => {
+    const { world, spec } = await startLoading();
+    const matchLabels = { app: protection === 'budget' ? 'a' : 'other' };
+    const metadata = { namespace: 'batch', name: 'all' };
+    const budget = { metadata, spec: { minAvailable: 4, selector: { matchLabels } } };
+    if (protection !== 'none') world.api.create(DISRUPTION_BUDGETS, budget);
+    await world.pass(10);
+    await replaceLeader(world);
+    world.service('rival', 'web', 1, { tier: 'production', spec });
+    await world.pass(10);
+    expect(world.runningTasks('rival')).toHaveLength(runs);
+    expect(heldRoom(world)).toHaveLength(3 - runs);
+  },
+);
+
+test('a hold yields before a task is evicted that outranks it', async () => {
+  const { world, spec } = await startLoading();
+  world.apply({ kind: 'node', name: 'spare', cpus: 1 });
+  world.service('high', 'batch', 1, { tier: 'preemptible', spec: { priority: 5, ...on('spare') } });
+  await untilRuns(world, 'high');
+  const held = spec.constraints[0]?.values[0] ?? '';
+  world.service('rival', 'web', 1, { tier: 'production', spec: on('spare', held) });
+  await untilRuns(world, 'rival', 1, 20);
+  expect(world.runningTasks('rival').map((pod) => pod.spec.nodeName)).toEqual([held]);
+  expect(recordsOf(world, 'rival')).toEqual([]);
+});
+
+test.each([
+  { name: 'yields to production', tier: 'production', rivals: 1, members: 0 },
+  { name: 'does not yield to an equal', tier: 'preemptible', rivals: 0, members: 2 },
+] as const)('a gang that waits for its victim $name', async ({ tier, rivals, members }) => {
+  const world = await GuestWorld.start({ nodes: [1] });
+  await world.deploy('batch/low', 1, { tier: 'preemptible', stopSeconds: 25 });
+  world.apply({ kind: 'node', name: 'free', cpus: 1 });
+  world.service('gang', 'batch', 2, {
+    tier: 'preemptible',
+    spec: { priority: 5, gang: { minCount: 2 } },
+  });
+  await world.until(() => heldRoom(world).length === 2);
+  world.service('rival', 'web', 1, { tier, spec: on('free') });
+  await world.pass(8);
+  expect(world.runningTasks('rival')).toHaveLength(rivals);
+  await world.pass(30);
+  expect(world.runningTasks('gang')).toHaveLength(members);
+  expect(world.serviceStatus('gang').preempted ?? []).toEqual([]);
+});
+
+test.each([
+  { limit: 3, cpus: 2, instances: 1, consumed: '2' },
+  { limit: 2, cpus: 1, instances: 2, consumed: '2' },
+])(
+  'a Quota does not count a victim beside the room of $instances preemptors on another node',
+  async ({ limit, cpus, instances, consumed }) => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    world.quota('web', { limits: { cpus: limit } });
+    await world.deploy('web/low', 1, { cpus: 2, tier: 'preemptible', stopSeconds: 25 });
+    world.apply({ kind: 'node', name: 'free', cpus: 2 });
+    world.service('urgent', 'web', instances, { cpus, tier: 'production', spec: on('free') });
+    await world.pass(15);
+    expect(heldRoom(world)).toHaveLength(instances);
+    const { status } = world.api.get(QUOTAS, { name: 'web' }) as QuotaObject;
+    expect(status?.consumed?.['cpus']).toBe(consumed);
+    expect(status?.conditions?.find(({ type }) => type === 'OverCommitted')?.status).toBe('False');
+    const role = world.api.get(ROLES, { name: 'web' }) as RoleObject;
+    expect(role.status?.consumed?.['cpus']).toBe(consumed);
+  },
+);

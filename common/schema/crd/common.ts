@@ -311,6 +311,10 @@ export const PreemptionRecord = z.object({
   moves: TaskMoves,
   readyBy: time('When a move is abandoned, unless all its tasks are being stopped.').optional(),
   resources: ResourceAmounts.describe('Capacity that is freed and held.'),
+  holdEnded: z
+    .boolean()
+    .optional()
+    .describe('True if a move is still open, but that capacity is no longer held.'),
   quotaRole: text(
     253,
     'Set if the instance needs the last of a quota. Until the instance is placed, no task that it could preempt starts in this role or below.',

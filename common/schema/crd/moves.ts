@@ -30,6 +30,7 @@ export const TaskMoveRecord = z.object({
   generation: count('Ended tasks of a lower generation are no replacement.'),
   resources: ResourceAmounts.describe('Capacity that is held for the replacement.'),
   revocable: ResourceAmounts.optional().describe('Revocable capacity that is held for it.'),
+  holdEnded: z.boolean().optional().describe('True once that capacity is no longer held.'),
   order: z
     .enum(['StartFirst', 'OneByOne', 'StopFirst'])
     .describe(

@@ -33,6 +33,9 @@ const PodSetSpec = z
 
 export const MAX_STORED_SUCCESSORS = 100;
 
+/** Kubernetes evicts no Pod that has two budgets, so further ones do not matter. */
+export const MAX_STORED_BUDGETS = 2;
+
 export const SuccessorRecord = z.object({
   pod: text(253, 'Name of the old Pod.'),
   uid: text(253, 'Uid of the old Pod.').optional(),
@@ -46,6 +49,12 @@ export const SuccessorRecord = z.object({
   tier: Tier.optional().describe('Tier of the old Pod. Default: that of the PodSet.'),
   resources: ResourceAmounts.describe('Resources of the old Pod.'),
   revocable: ResourceAmounts.describe('Revocable resources of the old Pod.'),
+  evictable: z.boolean().optional().describe('Whether Mezzo was allowed to evict the old Pod.'),
+  budgets: z
+    .array(z.string().max(253))
+    .max(MAX_STORED_BUDGETS)
+    .optional()
+    .meta(kube({ description: 'PodDisruptionBudgets that select the old Pod.', list: 'atomic' })),
 });
 
 const PodSetStatus = StatusBase.extend({

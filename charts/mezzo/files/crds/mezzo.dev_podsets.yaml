@@ -407,6 +407,9 @@ spec:
                                 description: 'Quantity: 500m, 2, 1Gi.'
                                 type: string
                                 maxLength: 32
+                            holdEnded:
+                              description: True once that capacity is no longer held.
+                              type: boolean
                             order:
                               description: >-
                                 StartFirst: the Pod stops once its replacement is ready. OneByOne: it stops
@@ -430,6 +433,9 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      holdEnded:
+                        description: True if a move is still open, but that capacity is no longer held.
+                        type: boolean
                       quotaRole:
                         description: >-
                           Set if the instance needs the last of a quota. Until the instance is placed, no task
@@ -869,6 +875,17 @@ spec:
                           description: 'Quantity: 500m, 2, 1Gi.'
                           type: string
                           maxLength: 32
+                      evictable:
+                        description: Whether Mezzo was allowed to evict the old Pod.
+                        type: boolean
+                      budgets:
+                        description: PodDisruptionBudgets that select the old Pod.
+                        type: array
+                        maxItems: 2
+                        items:
+                          type: string
+                          maxLength: 253
+                        x-kubernetes-list-type: atomic
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: atomic
                 gang:

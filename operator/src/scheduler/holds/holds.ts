@@ -38,6 +38,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
+import { gatherEndedHolds } from './endedHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
@@ -87,7 +88,7 @@ export class Holds {
    */
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
-  /** The `id` of each hold that has ended recently. */
+  /** The `id` of each hold that has ended recently. `endedHolds.ts` stores and restores them. */
   readonly #ended = new BoundedMap<string, true>(MAX_ENDED);
   readonly #table: HoldTable;
   #lists: Lists | undefined;
@@ -120,7 +121,9 @@ export class Holds {
    */
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
-    const { world, allocation } = this.#options;
+    const { world, workloads, allocation } = this.#options;
+    for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, true);
+    this.#version += 1;
     successors.inherit();
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;

@@ -6,10 +6,13 @@
 import type { z } from 'zod';
 import { type Guest, type GuestGang, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
-import type { SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
+import { selects } from '../../../../common/model/labelSelector.ts';
+import { MAX_STORED_BUDGETS, type SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
+import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { POD_TEMPLATE_HASH } from '../../tasks/jobOfPod.ts';
+import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 export type StoredSuccessor = z.infer<typeof SuccessorRecord>;
@@ -21,11 +24,13 @@ export interface OldTask
   readonly reserved?: TaskView['reserved'];
   readonly generation?: number;
   readonly createdAtMs?: number;
+  /** Set if the task was read from a record. `pod` then lacks its labels. */
+  readonly stored?: Pick<StoredSuccessor, 'budgets'>;
   readonly pod: {
     readonly metadata: TaskView['pod']['metadata'];
     readonly guest?:
       | (Pick<Guest, 'set' | 'owner'> & {
-          readonly isEvictable?: boolean;
+          readonly isEvictable?: boolean | undefined;
           readonly gang?: Pick<GuestGang, 'part'> | undefined;
         })
       | undefined;
@@ -38,7 +43,33 @@ const REVISION = 'controller-revision-hash';
 export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): string | undefined =>
   metadata.labels?.[REVISION] ?? metadata.labels?.[POD_TEMPLATE_HASH];
 
-export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
+const budgetsBeside = ({ pod }: OldTask, all: readonly DisruptionBudget[]) =>
+  all.filter((each) => each.metadata.namespace === pod.metadata.namespace && isUserBudget(each));
+
+/** Returns the names of an old task's budgets. The record of an earlier release has none. */
+function budgetNamesOf(old: OldTask, all: readonly DisruptionBudget[]): string[] | undefined {
+  if (old.stored) return old.stored.budgets;
+  return budgetsBeside(old, all)
+    .filter(({ spec }) => selects(spec?.selector, old.pod.metadata.labels ?? {}))
+    .map(({ metadata }) => metadata.name)
+    .sort()
+    .slice(0, MAX_STORED_BUDGETS);
+}
+
+/** True if no preemption could evict a task like this one. What a record omits may protect it. */
+export function isProtected(old: OldTask, all: readonly DisruptionBudget[]): boolean {
+  const { guest } = old.pod;
+  if (!(guest?.isEvictable ?? guest?.owner.kind !== 'StatefulSet')) return true;
+  const names = budgetNamesOf(old, all);
+  return budgetsBeside(old, all)
+    .filter(({ metadata }) => names?.includes(metadata.name) ?? true)
+    .some(({ status }, at) => at > 0 || !status?.disruptionsAllowed);
+}
+
+export const storedSuccessorOf = (
+  old: OldTask,
+  budgets: readonly DisruptionBudget[],
+): StoredSuccessor => ({
   pod: old.pod.metadata.name,
   uid: old.pod.metadata.uid,
   instance: old.instance,
@@ -49,6 +80,8 @@ export const storedSuccessorOf = (old: OldTask): StoredSuccessor => ({
   tier: old.tier,
   resources: formatResources(old.resources),
   revocable: formatResources(old.revocable),
+  evictable: old.pod.guest?.isEvictable,
+  budgets: budgetNamesOf(old, budgets),
 });
 
 /** Returns the old tasks that a PodSet records. Their end time is unknown, and is set to 0. */
@@ -60,8 +93,14 @@ export function oldTasksIn({ metadata, spec, status }: PodSetObject) {
     const old: OldTask = {
       pod: {
         metadata: { namespace, name: stored.pod, labels, ...(stored.uid && { uid: stored.uid }) },
-        guest: { set, owner: spec.owner, ...(stored.part && { gang: { part: stored.part } }) },
+        guest: {
+          set,
+          owner: spec.owner,
+          isEvictable: stored.evictable,
+          ...(stored.part && { gang: { part: stored.part } }),
+        },
       },
+      stored,
       instance: stored.instance,
       agent: agentId(stored.agent),
       role: rolePath(stored.role ?? spec.role),

@@ -1,4 +1,3 @@
-import { selects } from '../../../../common/model/labelSelector.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -16,7 +15,6 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
-import { isUserBudget } from '../../tasks/rules/jobBudget.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
 import { openVictimsOf } from '../records/preemptionRecords.ts';
@@ -31,7 +29,12 @@ import {
   type Replacement,
   Replacements,
 } from './replacements.ts';
-import { revisionOf, type StoredSuccessor, storedSuccessorOf } from './storedReplacements.ts';
+import {
+  isProtected,
+  revisionOf,
+  type StoredSuccessor,
+  storedSuccessorOf,
+} from './storedReplacements.ts';
 
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
@@ -249,7 +252,7 @@ export class SuccessorHolds implements HoldSource {
       .filter(({ jobKey }) => jobKey === podSetKey)
       .toSorted((left, right) => left.old.instance - right.old.instance)
       .slice(0, MAX_STORED_SUCCESSORS)
-      .map(({ old }) => storedSuccessorOf(old));
+      .map(({ old }) => storedSuccessorOf(old, this.#options.world.budgets.list()));
     return stored.length === 0 ? undefined : stored;
   }
 
@@ -316,15 +319,8 @@ export class SuccessorHolds implements HoldSource {
 
   /** True if the instance replaces a task that no preemption could evict. */
   isProtected(hold: Pick<Hold, 'jobKey' | 'instance'>): boolean {
-    const pod = this.#replacements.byInstance.get(holdKey(hold))?.old.pod;
-    if (pod === undefined) return false;
-    // A stored vacancy does not say whether its Pod was a protected database.
-    if (!(pod.guest?.isEvictable ?? pod.guest?.owner.kind !== 'StatefulSet')) return true;
-    const { namespace, labels = {} } = pod.metadata;
-    return this.#options.world.budgets
-      .list()
-      .filter((budget) => budget.metadata.namespace === namespace && isUserBudget(budget))
-      .some(({ spec, status }) => !status?.disruptionsAllowed && selects(spec?.selector, labels));
+    const old = this.#replacements.byInstance.get(holdKey(hold))?.old;
+    return old !== undefined && isProtected(old, this.#options.world.budgets.list());
   }
 
   /** Ends the hold of an instance. */

@@ -59,7 +59,7 @@ export interface EnteredHolds {
 interface Sources {
   readonly world: Pick<World, 'pods'>;
   readonly workloads: Workloads;
-  readonly gathered: GatheredHolds;
+  readonly gathered: Pick<GatheredHolds, 'gatherers'>;
 }
 
 /**

@@ -38,7 +38,9 @@ export type GatheredState = PreemptionState & EnteredHolds;
  */
 export function gatherPreemption(
   sources: Omit<PreemptionSources, 'holds'> & {
-    readonly holds: Pick<Holds, 'requests' | 'gathered'>;
+    readonly holds: Pick<Holds, 'requests'> & {
+      readonly gathered: Pick<Holds['gathered'], 'gatherers'>;
+    };
   },
   refusals: EvictionRefusals,
   imagined?: Parameters<Shares['read']>[1],

@@ -5,6 +5,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
+import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision } from '../../placement/preemption/decidePreemption.ts';
@@ -18,6 +19,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
+import { saveEndedHolds } from '../holds/endedHolds.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
 import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
@@ -191,10 +193,6 @@ async function drive(
   const workload = workloads.get(key);
   const open = workload?.records.preemptions.filter(isOpen) ?? [];
   if (workload === undefined || open.length === 0) return { kind: 'awaitChange' };
-  const tasks = world.pods.byIndex('jobUid', workload.uid).map(taskViewOf);
-  const agents = new Map(
-    tasks.filter((task) => !task.terminal).map((task) => [task.instance, task.agent]),
-  );
   const first = decideFirstVictims(
     open.flatMap(({ victims }) => liveVictims(world, { victims })),
     {
@@ -212,7 +210,7 @@ async function drive(
       // evicting the victims of earlier records.
       const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
       if (stored === undefined || !isOpen(stored)) return;
-      const placedOn = agents.get(record.instance) ?? ranOn(world, record);
+      const placedOn = agentOf(world, workload, record);
       if (stored.moves)
         return void steps.push(...(await stepMove(tools, workload, stored, placedOn)));
       const { evict, next } = decideStep(record, {
@@ -235,24 +233,34 @@ async function drive(
     });
   } finally {
     await saveChanges(tools, key, withShareAfter(tools, workload, steps));
+    await saveEndedHolds(workloads.get(key), tools.holds);
   }
   if (steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
   return { kind: 'requeueAfter', delayMs: CHECK_MS };
 }
 
+/** Returns where the instance of a record has a live task, or where its preempting task ran. */
+const agentOf = (world: PlanTools['world'], { key, uid }: Workload, record: Preemption) =>
+  heldPodsOf(world.pods)
+    .of({ jobKey: key, instance: record.instance })
+    .map(taskViewOf)
+    .findLast((task) => task.jobUid === uid && !task.terminal)?.agent ?? ranOn(world, record);
+
 /** While the old task of an update runs, a preemption lasts only as long as the update asks for it. */
 function instanceFacts(
-  { world }: PlanTools,
+  { world, holds }: PlanTools,
   workload: Workload,
   record: Preemption,
   placedOn?: string,
 ) {
   const old = replacedTaskOf(world, workload, record);
   const isNeeded = workload.needs(record.instance);
-  if (old === undefined) return { placedOn, isNeeded };
+  const hasHoldEnded = holds.hasEnded(recordKey(workload, record));
+  if (old === undefined) return { placedOn, isNeeded, hasHoldEnded };
   const isOldStopping = isLeaving(old);
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
-  return { placedOn: undefined, isNeeded, isWithdrawn: !isOldStopping && !isAsked, isOldStopping };
+  const isWithdrawn = !isOldStopping && !isAsked;
+  return { placedOn: undefined, isNeeded, hasHoldEnded, isWithdrawn, isOldStopping };
 }
 
 function withShareAfter(

@@ -21,7 +21,7 @@ import type { MovePasses } from './moves/movePasses.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
-import { gatherYielding } from './yieldingHolds.ts';
+import { gatherYielding, sparesVictims } from './yieldingHolds.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -336,14 +336,16 @@ export class PreemptionPasses {
   #search(pass: Pass, contender: Contender) {
     const [tools, state] = [this.#tools, pass.state()];
     const first = planRoom(tools, state, contender);
-    if (first.hasPlans || contender.stopsNothing || this.#hopeless.get(keyOf(contender)))
+    const insteadOf = first.hasPlans ? victimsOf(first) : undefined;
+    if (insteadOf?.length === 0 || contender.stopsNothing || this.#hopeless.get(keyOf(contender)))
       return { state, roomPlan: first };
     const [{ group, sinceMs }] = contender.tasks;
-    const times = { sinceMs, nowMs: tools.clock.nowMs() };
-    const { without, displace, changesAtMs } = gatherYielding(tools, state, group, { times });
+    const terms = { times: { sinceMs, nowMs: tools.clock.nowMs() }, insteadOf };
+    const { without, displace, changesAtMs } = gatherYielding(tools, state, group, terms);
     const second = without && planRoom(tools, without, { ...contender, displaces: true });
     state.forecast.visits += without?.forecast.visits ?? 0;
-    if (without && second?.hasPlans) return { state: without, roomPlan: second, displace };
+    if (without && second && isBetter(second, first))
+      return { state: without, roomPlan: second, displace };
     return { state, roomPlan: { ...first, changesAtMs: Math.min(first.changesAtMs, changesAtMs) } };
   }
 
@@ -459,6 +461,14 @@ export class PreemptionPasses {
     }
   }
 }
+
+const victimsOf = ({ due }: RoomPlan) => due.flatMap(({ plan }) => plan.victims);
+
+const isBetter = (second: RoomPlan, first: RoomPlan): boolean =>
+  first.hasPlans
+    ? second.agents.length >= first.agents.length &&
+      sparesVictims(victimsOf(second), victimsOf(first))
+    : second.hasPlans;
 
 const keyOf = ({ queues }: Contender): string => queues.at(-1) ?? '';
 

@@ -4,7 +4,9 @@ import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import { Rights, type Terms } from '../../placement/preemption/rights.ts';
+import { ruleFor } from '../../placement/preemption/rules.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlanTools } from './applyPlans.ts';
@@ -14,31 +16,82 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 const ownerOf = (hold: HoldRequest) =>
   (hold.purpose === PURPOSES.plannedMove && hold.movesFor) || hold;
 
+/** Returns the gangs that have room for all members, and wait for tasks to end. */
+const startingGangs = ({ gathered, forecast }: GatheredState) =>
+  gathered.gatherers.filter(
+    ({ workload, record, open }) =>
+      record.phase === 'Starting' &&
+      open.length === 0 &&
+      forecast.stayingOf(workload.uid).length === 0,
+  );
+
+interface YieldTerms extends Terms {
+  /** The victims of the room that the group has found. Only holds that rank below one yield. */
+  readonly insteadOf?: readonly TaskView[] | undefined;
+}
+
+function findYielding(
+  { holds }: PlanTools,
+  state: GatheredState,
+  group: TaskGroup,
+  { insteadOf, ...terms }: YieldTerms,
+) {
+  const places = startingGangs(state).flatMap((gang) => gang.places);
+  const members = new Map(places.map(({ hold, placed }) => [holdKey(hold), placed]));
+  const placedFor = (key: string) => state.placed.get(key) ?? members.get(key);
+  const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
+  const ranks = insteadOf?.map((victim) => state.order.standingOf(victim));
+  let changesAtMs = Number.POSITIVE_INFINITY;
+  const yielding = all.filter((hold) => {
+    const held = placedFor(holdKey(ownerOf(hold)));
+    if (held === undefined || held.group.tier === 'revocable') return false;
+    if (ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
+    const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
+    const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
+    changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
+    return yields;
+  });
+  state.forecast.visits += all.length;
+  return { yielding, placedFor, changesAtMs };
+}
+
+/** Returns the holds that stay. `gangs` has the keys of the starting gangs. */
+function holdsBeside(
+  { holds }: PlanTools,
+  yielding: readonly HoldRequest[],
+  gangs: ReadonlySet<string>,
+) {
+  const keys = new Set(yielding.map(holdKey));
+  const stays = (hold: HoldRequest) => !keys.has(holdKey(hold));
+  const gatherers: typeof holds.gathered.gatherers = (hasOtherHold) =>
+    holds.gathered
+      .gatherers(hasOtherHold)
+      .map((each) =>
+        gangs.has(each.workload.key) ? { ...each, places: each.places.filter(stays) } : each,
+      );
+  return { gathered: { gatherers }, requests: () => holds.requests().filter(stays) };
+}
+
+/** True if `victims` are only some of `insteadOf`. */
+export const sparesVictims = (victims: readonly TaskView[], insteadOf: readonly TaskView[]) =>
+  victims.length < insteadOf.length && victims.every((victim) => insteadOf.includes(victim));
+
 /**
  * A hold yields to whoever could preempt or reclaim its task. Call this for a group that has found
- * no other room. Search again in `without`, apply the plans, and then call `displace`.
+ * no room without victims. Search again in `without`, apply the plans, and then call `displace`.
  * Output: `without` is unset if no hold yields now. More holds may yield from `changesAtMs` on.
  */
 export function gatherYielding(
   tools: PlanTools,
   state: GatheredState,
   group: TaskGroup,
-  terms: Terms,
+  terms: YieldTerms,
 ) {
   const { holds, refusedEvictions } = tools;
-  const before = holds.requests();
-  let changesAtMs = Number.POSITIVE_INFINITY;
-  const { yielding = [], kept = [] } = Object.groupBy(before, (hold) => {
-    const held = state.placed.get(holdKey(ownerOf(hold)));
-    if (held === undefined || held.group.tier === 'revocable') return 'kept';
-    const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
-    const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
-    changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
-    return yields ? 'yielding' : 'kept';
-  });
-  state.forecast.visits += before.length;
+  const { yielding, placedFor, changesAtMs } = findYielding(tools, state, group, terms);
   if (yielding.length === 0) return { changesAtMs };
-  const sources = { ...tools, holds: { gathered: holds.gathered, requests: () => kept } };
+  const gangs = new Set(startingGangs(state).map(({ workload }) => workload.key));
+  const sources = { ...tools, holds: holdsBeside(tools, yielding, gangs) };
   const without = gatherPreemption(sources, refusedEvictions.current());
   const firmHolds = () =>
     holds
@@ -47,7 +100,7 @@ export function gatherYielding(
       .filter((hold) => isWhole(hold) || hold.purpose === PURPOSES.startingGang).length;
   const formerHolds = firmHolds();
   const isInTheWay = (hold: HoldRequest, agents: readonly string[]): boolean => {
-    const held = state.placed.get(holdKey(hold));
+    const held = placedFor(holdKey(hold));
     if (held === undefined) return false;
     for (const victim of hold.victims) expectEnd(without, victim);
     const obstacle = obstacleOn(without.forecast, held.group, held.agent);
@@ -68,6 +121,8 @@ export function gatherYielding(
       for (const { moves, phase, instance } of openPreemptions(tools.workloads, key))
         if (moves && phase !== 'Intended') causes.delete(instance);
       await abandon(tools, key, causes);
+      // A gang starts only as a whole, so it searches again for all members.
+      if (gangs.has(key)) await tools.workloads.get(key)?.saveRecords({ gathering: undefined });
     }
   };
   return { changesAtMs, without, displace };

@@ -9,6 +9,8 @@ export interface StepFacts<Victim> {
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
   readonly isNeeded: boolean;
+  /** True if the hold has ended for good. */
+  readonly hasHoldEnded?: boolean;
   /** True if the instance's old task runs, and its update no longer asks for this room. */
   readonly isWithdrawn?: boolean;
   /** True if a former leader chose the victims and evicted none of them. */
@@ -51,6 +53,7 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
   });
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
+  if (facts.hasHoldEnded) return finish('Abandoned', 'has used or lost its held room');
   if (facts.isWithdrawn)
     return finish('Abandoned', 'keeps running, because its update was stopped or changed');
   if (isInherited === true && nowMs - (timeOf(record.startedAt) ?? 0) > MAX_INHERITED_MS)

@@ -33,13 +33,12 @@ export const isOpen = (record: Preemption): boolean => OPEN.has(record.phase);
 export const openPreemptions = (workloads: Workloads, key: string): readonly Preemption[] =>
   workloads.get(key)?.records.preemptions.filter(isOpen) ?? [];
 
-/** Returns the agent of the preempting task, if that task has already run and ended. */
+/** Returns the agent of the preempting task, if that task was placed and has ended. */
 export function ranOn(world: World, record: Preemption): string | undefined {
   const { namespace } = parseJobKey(record.preemptor);
   const pod = world.pods.get({ namespace, name: podNameOf(record) });
   const task = pod && taskViewOf(pod);
-  const hasRun = task?.startedAtMs !== undefined || pod?.status?.phase === 'Succeeded';
-  return hasRun && task?.terminal === true ? task.agent : undefined;
+  return task?.terminal === true && task.agent ? task.agent : undefined;
 }
 
 /**

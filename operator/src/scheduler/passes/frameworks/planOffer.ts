@@ -12,7 +12,7 @@ import { boundAfter } from '../../../sharing/taskClasses.ts';
 import type { PlannedTask, PlanTools } from '../applyPlans.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
-import { gatherYielding } from '../yieldingHolds.ts';
+import { gatherYielding, sparesVictims } from '../yieldingHolds.ts';
 import { decideSizes } from './decideSizes.ts';
 import type { Want } from './frameworkWants.ts';
 import { standInOf, tierOf } from './frameworkWorkloads.ts';
@@ -82,11 +82,14 @@ export function planOffer(
   const gatherers = splitGatherers(tools, state, task.group);
   const isWorthIt = gatherers.usable.length > 0 || hasVictims(state, task.group, terms).now;
   const plan = isWorthIt ? planIn(state, gatherers) : undefined;
-  if (plan === undefined) {
-    const { without, displace } = gatherYielding(tools, state, task.group, terms);
+  const insteadOf = plan?.victims;
+  if (insteadOf?.length !== 0) {
+    const { without, displace } = gatherYielding(tools, state, task.group, { ...terms, insteadOf });
     const held = without && (isWorthIt || !planIn(state)) ? planIn(without) : undefined;
-    return held && displace && { task, plan: held, displace: () => displace([held.agent.id]) };
+    if (held && displace && (!insteadOf || sparesVictims(held.victims, insteadOf)))
+      return { task, plan: held, displace: () => displace([held.agent.id]) };
   }
+  if (plan === undefined) return undefined;
   const inTheWay = plan.victims.length + plan.rescind.length + gatherers.usable.length;
   return inTheWay > 0 || plan.awaitsTasks ? { task, plan } : 'free';
 }

@@ -25,6 +25,8 @@ export interface JudgedPlace {
    * member of a gang that has started.
    */
   readonly isIdle?: boolean;
+  /** The instance in the forecast, unless the place is in `JudgedGatherer.open`. */
+  readonly placed?: Placed;
 }
 
 export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
@@ -128,8 +130,9 @@ export class GatheredPlaces {
         if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
         const { awaitsTasks } = delayOn(forecast, group, agent);
         const isIdle = hasStarted && expected.has(hold.instance);
-        (isIdle ? idle : placed).push(forecast.place(group, agent));
-        places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle };
+        const task = forecast.place(group, agent);
+        (isIdle ? idle : placed).push(task);
+        places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle, placed: task };
         return true;
       },
     );

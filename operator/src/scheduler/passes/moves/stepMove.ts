@@ -52,9 +52,10 @@ async function advance(
   const victims = liveVictims(world, record);
   if (placedOn !== undefined && phase === 'Intended')
     return finished(record, 'Abandoned', `was placed on ${placedOn} without a move`, nowMs);
-  const isNeeded =
-    waiter.needs(record.instance) && !tools.holds.hasEnded(recordKey(waiter, record));
-  const { next } = decideStep(record, { nowMs, placedOn, isNeeded, victims, isDue: () => false });
+  const isNeeded = waiter.needs(record.instance);
+  const hasHoldEnded = tools.holds.hasEnded(recordKey(waiter, record));
+  const facts = { nowMs, placedOn, isNeeded, hasHoldEnded, victims };
+  const { next } = decideStep(record, { ...facts, isDue: () => false });
   if (phase === 'Intended') return isOpen(next) ? record : next;
   const held: Preemption =
     phase === 'Held' ? record : { ...record, phase: 'Held', graceDeadline: isoTime(nowMs) };

@@ -1,0 +1,41 @@
+/**
+ * The record of a preemption is finished when its hold ends. The record of a move has several holds,
+ * and stays open for the last one. It marks the others, because their Pods may disappear.
+ */
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { World } from '../../runtime/world.ts';
+import { recordKey } from '../records/inheritedRecords.ts';
+import { newTaskOf, openMoves } from '../records/moveRecords.ts';
+import { isOpen, ranOn } from '../records/preemptionRecords.ts';
+import type { Preemption, Workload, Workloads } from '../workload.ts';
+import { moveKey } from './moveHolds.ts';
+
+/** Returns the ids of the holds whose end shows in an open record or in a Pod. */
+export const gatherEndedHolds = (world: World, workloads: Workloads): readonly string[] => [
+  ...workloads
+    .preempting()
+    .flatMap((workload) =>
+      workload.records.preemptions
+        .filter((record) => isOpen(record) && (record.holdEnded || ranOn(world, record)))
+        .map((record) => recordKey(workload, record)),
+    ),
+  ...openMoves(workloads)
+    .filter(({ move }) => move.holdEnded || newTaskOf(world, move))
+    .map(({ record, move }) => moveKey(record, move)),
+];
+
+/** Marks the ended holds in the open moves of a workload. */
+export async function saveEndedHolds(
+  workload: Workload | undefined,
+  holds: { hasEnded(id: string): boolean },
+): Promise<void> {
+  if (workload === undefined) return;
+  const markOf = (id: string) => holds.hasEnded(id) && { holdEnded: true };
+  const preemptions = workload.records.preemptions.map((record): Preemption => {
+    if (!record.moves || !isOpen(record)) return record;
+    const moves = record.moves.map((move) => ({ ...move, ...markOf(moveKey(record, move)) }));
+    return { ...record, ...markOf(recordKey(workload, record)), moves };
+  });
+  if (!equalJson(preemptions, workload.records.preemptions))
+    await workload.saveRecords({ preemptions });
+}
