@@ -3,15 +3,21 @@ import { endWithReader } from '../../common/system/endWithReader.ts';
 import { type CliOptions, parseCliOptions, USAGE } from './cliOptions.ts';
 import { ORACLES } from './oracles.ts';
 import { huntFaults } from './planted/huntFaults.ts';
-import { runOne } from './runOne.ts';
-import type { ScenarioName } from './scenarios.ts';
+import { type RunRequest, runOne } from './runOne.ts';
+import { kindOf, type RunResult } from './runResult.ts';
+import { Cases } from './safety/cases.ts';
+import { type ScenarioName, storyOf } from './scenarios.ts';
+import { countPairs } from './swarm/coverage.ts';
+import { shrink } from './swarm/shrink.ts';
+import { formatStory, type StoredStory, type Story } from './swarm/story.ts';
 import { type RunSeed, withWorker } from './workerProcess.ts';
-import type { RunResult } from './world.ts';
 
 const PROGRESS_EVERY_MS = 5000;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 const MAX_EXAMPLES = 5;
+/** In this many seeds of `swarm`, every pair of features must meet. */
+const SEEDS_FOR_ALL_PAIRS = 400;
 
 interface Run {
   readonly scenario: ScenarioName;
@@ -34,6 +40,9 @@ interface Tally {
   failed: number;
   simulatedMs: number;
   events: number;
+  readonly cases: Cases;
+  /** The features that each run has shown. */
+  readonly features: (readonly string[])[];
   /** The failed seeds of each kind of violation. */
   readonly kinds: Map<string, Example[]>;
 }
@@ -41,6 +50,8 @@ interface Tally {
 function report(result: RunResult, { scenario }: Run, options: CliOptions, tally: Tally): void {
   tally.simulatedMs += result.simulatedMs;
   tally.events += result.events;
+  tally.cases.add(result.cases ?? {});
+  if (scenario === 'swarm') tally.features.push(result.features ?? []);
   if (result.violations.length === 0) {
     tally.passed += 1;
     return;
@@ -49,7 +60,7 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
   const isSurvey = !options.isReplay && options.scenarios.length === 1;
   if (isSurvey && result.violations.every(({ kind }) => kind !== undefined)) {
     const { seed, events, violations } = result;
-    for (const name of new Set(violations.map(({ oracle, kind }) => `${oracle}: ${kind}`)))
+    for (const name of new Set(violations.map(kindOf)))
       tally.kinds.set(name, [...(tally.kinds.get(name) ?? []), { seed, events }]);
     return;
   }
@@ -83,19 +94,45 @@ function reportKinds({ kinds }: Tally, options: CliOptions): void {
     print(`replay: ${replayCommand(scenario, 'S', options)}`);
 }
 
-/** Runs one seed and prints its history. */
+/** Prints what the judges have excused, and how often the rarest pairs of features have met. */
+function reportCoverage(tally: Tally): void {
+  for (const line of tally.cases.describe()) print(line);
+  if (tally.features.length === 0) return;
+  const pairs = countPairs(tally.features);
+  const unmet = pairs.filter(({ count }) => count === 0).length;
+  const rarest = pairs.slice(0, MAX_EXAMPLES).map(({ pair, count }) => `${pair} ${count}`);
+  print(
+    `${pairs.length - unmet} of ${pairs.length} pairs of features met; the rarest: ${rarest.join(', ')}`,
+  );
+  if (unmet === 0 || tally.features.length < SEEDS_FOR_ALL_PAIRS) return;
+  print('FAILED: a pair never met. Raise its chances or weights in swarm/draw/.');
+  tally.failed += 1;
+}
+
+/** Runs one seed, or its shortest failing story, and prints the history. */
 async function replay(options: CliOptions, tally: Tally, runSeed: RunSeed): Promise<void> {
-  const { plant, checkDeterminism, verbose } = options;
+  const { plant, checkDeterminism, verbose, shrinks } = options;
   for (const run of runsOf(options)) {
-    const result = await runSeed({ ...run, plant, checkDeterminism, keepsHistory: verbose });
+    const request = { ...run, story: options.story, plant, checkDeterminism, keepsHistory: false };
+    const story = shrinks ? await shrinkRun(request, runSeed) : options.story;
+    const result = await runSeed({ ...request, story, keepsHistory: verbose });
     for (const line of result.history) print(line);
     report(result, run, options, tally);
-    const converged =
-      result.convergedAfterMs === undefined
-        ? ''
-        : `, converged ${result.convergedAfterMs / 1000} s after the last fault`;
-    print(`seed ${run.seed}: history ${result.hash}, ${result.events} events${converged}`);
+    print(`seed ${run.seed}: history ${result.hash}, ${result.events} events`);
+    if (story && shrinks) print(`---\n${formatStory(story)}---`);
   }
+}
+
+async function shrinkRun(request: RunRequest & Run, runSeed: RunSeed): Promise<StoredStory> {
+  const whole = request.story ?? storyOf(request.scenario, request.seed);
+  if (whole === undefined)
+    throw new Error(`--shrink: the stories of ${request.scenario} cannot shrink`);
+  const kindsIn = async (story: Story) =>
+    (await runSeed({ ...request, story })).violations.map(kindOf);
+  const [name] = await kindsIn(whole);
+  if (name === undefined) throw new Error(`--shrink: seed ${request.seed} does not fail`);
+  const story = await shrink(whole, async (smaller) => (await kindsIn(smaller)).includes(name));
+  return { ...story, name, seed: String(request.seed) };
 }
 
 async function runAll(options: CliOptions, tally: Tally): Promise<void> {
@@ -123,6 +160,7 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
   print(
     `${hours.toFixed(1)} simulated hours and ${tally.events} events in ${seconds.toFixed(1)} s: ${Math.round((hours * 3600) / seconds)} times real time`,
   );
+  reportCoverage(tally);
 }
 
 /** Runs the queued seeds in a child process. */
@@ -151,7 +189,15 @@ function readOptions(): CliOptions | undefined {
 async function main(): Promise<void> {
   const options = readOptions();
   if (options === undefined) return;
-  const tally: Tally = { passed: 0, failed: 0, simulatedMs: 0, events: 0, kinds: new Map() };
+  const tally: Tally = {
+    passed: 0,
+    failed: 0,
+    simulatedMs: 0,
+    events: 0,
+    kinds: new Map(),
+    cases: new Cases(),
+    features: [],
+  };
   const { planted: faults, fault, isReplay } = options;
   if (faults !== undefined) {
     tally.failed = await huntFaults({ ...options, faults, print });

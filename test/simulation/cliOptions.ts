@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { GUEST_PLANTS } from './guests/plants.ts';
 import { FAULTS, type Fault, faultNamed } from './planted/faults.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { parseStory, type StoredStory } from './swarm/story.ts';
 
 export interface CliOptions {
   /** Each seed runs in each of these. */
@@ -9,6 +11,9 @@ export interface CliOptions {
   readonly seeds: readonly number[];
   /** Whether a single seed was requested, in which case its history is printed. */
   readonly isReplay: boolean;
+  /** The story of a file, which is played in place of a seed's. */
+  readonly story: StoredStory | undefined;
+  readonly shrinks: boolean;
   readonly verbose: boolean;
   readonly checkDeterminism: boolean;
   /** The name of a bug between the operator and its API client. */
@@ -22,8 +27,11 @@ export interface CliOptions {
 
 export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S … S+N-1 (default: 1000 from 0)
 npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its whole history
+npm run sim -- --seed S --shrink        print the shortest story that fails as this seed does
+npm run sim -- --story FILE [--shrink]  the same for a stored story
 npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts caught within 200 seeds
-  --scenario NAME                       faults (default); untidy: preemption against a reference;
+  --scenario NAME                       swarm: each feature is on by chance, so that every pair meets;
+                                        faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
                                         pipelines: joins, stops, retries and clean-ups;
                                         wakes: a task starts when its obstacle goes;
@@ -70,6 +78,8 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
       seeds: { type: 'string' },
       from: { type: 'string', default: '0' },
       seed: { type: 'string' },
+      story: { type: 'string' },
+      shrink: { type: 'boolean', default: false },
       workers: { type: 'string', default: '2' },
       plant: { type: 'string' },
       planted: { type: 'boolean', default: false },
@@ -91,7 +101,10 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     values.scenario === undefined ? row : scenarios.map((scenario) => ({ ...row, scenario })),
   );
   const from = whole('from', values.from, 0);
-  const singleSeed = values.seed === undefined ? undefined : whole('seed', values.seed, 0);
+  const story =
+    values.story === undefined ? undefined : parseStory(readFileSync(values.story, 'utf8'));
+  const seed = values.seed ?? story?.seed;
+  const singleSeed = seed === undefined ? undefined : whole('seed', seed, 0);
   const count = whole('seeds', values.seeds ?? (values.planted ? '200' : '1000'), 1);
   const seeds =
     singleSeed === undefined
@@ -101,8 +114,11 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     scenarios,
     seeds,
     isReplay: singleSeed !== undefined,
+    story,
+    shrinks: values.shrink,
     // The history of a story is short enough to be printed always.
-    verbose: values.verbose || !scenarios.some((name) => name.startsWith('faults')),
+    verbose:
+      values.verbose || story !== undefined || !scenarios.some((name) => name.startsWith('faults')),
     checkDeterminism: values['check-determinism'],
     plant,
     fault: fault?.name,

@@ -1,12 +1,17 @@
 import { RunFailure } from '../support/failures/runFailure.ts';
 import { RecountError } from '../support/recount/recount.ts';
 import type { History } from './history.ts';
+import type { RunResult } from './runResult.ts';
 import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
-import type { RunResult } from './world.ts';
+import type { StoryOptions } from './stage.ts';
+import { play } from './swarm/play.ts';
+import type { Story } from './swarm/story.ts';
 
 export interface RunRequest {
   readonly scenario?: ScenarioName;
   readonly seed: number;
+  /** If set, this story is played in place of the seed's. */
+  readonly story?: Story | undefined;
   readonly plant: string | undefined;
   readonly keepsHistory: boolean;
   readonly checkDeterminism: boolean;
@@ -16,31 +21,32 @@ export interface RunRequest {
 function endedEarly({ seed }: RunRequest, error: unknown, history?: History): RunResult {
   if (!(error instanceof RecountError || error instanceof RunFailure)) throw error;
   const { atMs, message } = error;
+  const kind = message.replaceAll(/\S*\d\S*/g, '_').slice(0, 100);
   return {
     seed: String(seed),
-    violations: [{ oracle: error instanceof RunFailure ? error.source : 'recount', atMs, message }],
+    violations: [
+      { oracle: error instanceof RunFailure ? error.source : 'recount', atMs, kind, message },
+    ],
     hash: history?.hash() ?? '',
     history: history?.lines ?? [],
     events: history?.count ?? 0,
     simulatedMs: atMs,
-    convergedAfterMs: undefined,
   };
 }
 
 /** Runs one seed with the real operator. Runs it twice when checking determinism. */
 export async function runOne(request: RunRequest): Promise<RunResult> {
-  const { scenario = 'faults' } = request;
+  const { scenario = 'faults', story } = request;
   const plant = request.plant === undefined ? undefined : plantNamed(scenario, request.plant);
   let history: History | undefined;
+  const start = story ? (options: StoryOptions) => play(story, options) : SCENARIOS[scenario].run;
   const run = (): Promise<RunResult> =>
-    SCENARIOS[scenario]
-      .run({
-        seed: String(request.seed),
-        keepsHistory: request.keepsHistory,
-        onHistory: (begun) => void (history = begun),
-        ...(plant !== undefined && { sabotage: plant.wrap }),
-      })
-      .catch((error: unknown) => endedEarly(request, error, history));
+    start({
+      seed: String(request.seed),
+      keepsHistory: request.keepsHistory,
+      onHistory: (begun) => void (history = begun),
+      ...(plant !== undefined && { sabotage: plant.wrap }),
+    }).catch((error: unknown) => endedEarly(request, error, history));
   const first = await run();
   if (!request.checkDeterminism) return first;
   const second = await run();

@@ -1,41 +1,44 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
-import { drawStory as drawEverythingStory } from './everything/drawStory.ts';
 import { EVERYTHING_PLANTS } from './everything/plants.ts';
-import { runStory as runEverythingStory } from './everything/runStory.ts';
 import { GUEST_PLANTS } from './guests/plants.ts';
-import { withGuests } from './guests/storyGuests.ts';
 import { drawStory as drawOwnerStory } from './owner/drawStory.ts';
 import { OWNER_PLANTS } from './owner/plants.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
 import { runStory as runPipelineStory } from './pipelines/runStory.ts';
 import { PLANTS, type Plant } from './plants.ts';
-import { runStory as runPoolStory } from './pools/runStory.ts';
 import { realOperator, statusDelayOf } from './realOperator.ts';
-import { drawStory as drawSharingStory } from './sharing/drawStory.ts';
+import type { RunResult } from './runResult.ts';
 import { SHARING_PLANTS } from './sharing/plants.ts';
-import { runStory as runSharingStory } from './sharing/runStory.ts';
 import type { StoryOptions } from './stage.ts';
-import { runStory as runTrainingStory } from './training/story/runStory.ts';
-import { drawDuel } from './untidy/drawDuel.ts';
-import { drawNight } from './untidy/drawNight.ts';
-import { drawStory } from './untidy/drawStory.ts';
+import { drawStory } from './swarm/draw/drawStory.ts';
+import { PRESETS } from './swarm/draw/features.ts';
+import { play } from './swarm/play.ts';
+import type { Story } from './swarm/story.ts';
 import { UNTIDY_PLANTS } from './untidy/plants.ts';
-import { runStory } from './untidy/runStory.ts';
 import { runStory as runWakeStory } from './wakes/runStory.ts';
-import { type RunResult, runSeed } from './world.ts';
+import { runSeed } from './world.ts';
 
 interface Scenario {
   readonly plants: { readonly [name: string]: Plant };
+  /** Set for a preset of the generator. */
+  readonly draw?: (seed: string) => Story;
   readonly run: (options: StoryOptions) => Promise<RunResult>;
 }
 
+function preset(name: keyof typeof PRESETS, plants: Scenario['plants'] = {}): Scenario {
+  const draw = (seed: string): Story => drawStory(PRESETS[name], seed);
+  return { plants, draw, run: (options) => play(draw(options.seed), options) };
+}
+
 export const SCENARIOS = {
-  /** All features meet on a full cluster, while writes fail and leaders change. */
-  everything: {
-    plants: EVERYTHING_PLANTS,
-    run: (options) =>
-      runEverythingStory(drawEverythingStory(createSeededRng(`${options.seed}/story`)), options),
-  },
+  swarm: preset('swarm'),
+  everything: preset('everything', EVERYTHING_PLANTS),
+  untidy: preset('untidy', UNTIDY_PLANTS),
+  'untidy-guests': preset('untidy-guests', { ...UNTIDY_PLANTS, ...GUEST_PLANTS }),
+  sharing: preset('sharing', SHARING_PLANTS),
+  'sharing-guests': preset('sharing-guests', { ...SHARING_PLANTS, ...GUEST_PLANTS }),
+  pools: preset('pools'),
+  training: preset('training'),
   /**
    * Two operators under faults of the network, the nodes and their own processes. In odd seeds the
    * Pods of other controllers run beside the jobs.
@@ -49,16 +52,6 @@ export const SCENARIOS = {
         hasGuests: Number(options.seed) % 2 === 1,
       }),
   },
-  /** Quotas, reservations and preemption on small, untidy clusters, judged by a reference. */
-  untidy: {
-    plants: UNTIDY_PLANTS,
-    run: (options) => {
-      const story = drawStory(createSeededRng(`${options.seed}/story`));
-      const duel = drawDuel(createSeededRng(`${options.seed}/duel`));
-      const night = drawNight(createSeededRng(`${options.seed}/night`));
-      return runStory([...story, ...duel], options, night);
-    },
-  },
   /** An owner changes one ServiceJob in any order, and every order must end well. */
   owner: {
     plants: OWNER_PLANTS,
@@ -67,36 +60,6 @@ export const SCENARIOS = {
   },
   /** An owner runs, stops, retries and suspends the steps of a pipeline. */
   pipelines: { plants: {}, run: runPipelineStory },
-  /** Roles compete for a full cluster over time: reclaim, room for big tasks, and gangs. */
-  sharing: {
-    plants: SHARING_PLANTS,
-    run: (options) =>
-      runSharingStory(drawSharingStory(createSeededRng(`${options.seed}/story`)), options),
-  },
-  /** Roles compete for several kinds of node, while nodes and Pools change. */
-  pools: { plants: {}, run: runPoolStory },
-  /** Gangs with parts and whole-node tasks arrive on fragmented GPU nodes, and tasks move for them. */
-  training: { plants: {}, run: runTrainingStory },
-  /** The stories of `untidy`, in which most jobs are Deployments and batch Jobs. */
-  'untidy-guests': {
-    plants: { ...UNTIDY_PLANTS, ...GUEST_PLANTS },
-    run: (options) => {
-      const rng = createSeededRng(`${options.seed}/story`);
-      return runStory(withGuests(drawStory(rng), rng), { ...options, hasGuests: true });
-    },
-  },
-  /** The stories of `sharing`, changed in the same way. */
-  'sharing-guests': {
-    plants: { ...SHARING_PLANTS, ...GUEST_PLANTS },
-    run: (options) => {
-      const rng = createSeededRng(`${options.seed}/story`);
-      const story = drawSharingStory(rng);
-      return runSharingStory(
-        { ...story, steps: withGuests(story.steps, rng) },
-        { ...options, hasGuests: true },
-      );
-    },
-  },
   /** `faults` with guests, among them a database that its namespace protects. */
   databases: {
     plants: GUEST_PLANTS,
@@ -107,6 +70,10 @@ export const SCENARIOS = {
   wakes: { plants: {}, run: runWakeStory },
 } as const satisfies Record<string, Scenario>;
 export type ScenarioName = keyof typeof SCENARIOS;
+
+/** Returns the story of a seed, unless the scenario has a generator of its own. */
+export const storyOf = (scenario: ScenarioName, seed: number): Story | undefined =>
+  (SCENARIOS[scenario] as Scenario).draw?.(String(seed));
 
 export function plantNamed(scenario: ScenarioName, name: string): Plant {
   const { plants }: Scenario = SCENARIOS[scenario];

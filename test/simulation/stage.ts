@@ -14,12 +14,12 @@ import { type ConfigChanges, createTestOperator } from '../support/testOperator.
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
+import type { RunResult } from './runResult.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
 import { startDisruptionController } from './untidy/disruptionController.ts';
 import type { Finding } from './untidy/finding.ts';
 import { describeChange, describeCommit } from './untidy/narrate.ts';
-import type { RunResult } from './world.ts';
 
 export interface StoryOptions extends HistoryOptions {
   readonly seed: string;
@@ -51,6 +51,7 @@ export class Stage {
   /** Monotonic time of the last change by the user, of a Pod or of a hold. */
   changedMs = 0;
   killedMs = -Infinity;
+  failedWrites = 0;
   /** Decides how a write of the operator, such as `create pods web-0`, fails. By default none does. */
   faultOf: (what: string) => WriteFault | undefined = () => undefined;
   /** Receives the requests to `NOTICE_URL` and the paths below it. */
@@ -98,7 +99,9 @@ export class Stage {
 
   #faultOn(write: string): WriteFault | undefined {
     const fault = this.faultOf(write);
-    if (fault !== undefined) this.facts.noteFailedWrite(write);
+    if (fault === undefined) return undefined;
+    this.failedWrites += 1;
+    this.facts.noteFailedWrite(write);
     return fault;
   }
 
@@ -109,7 +112,7 @@ export class Stage {
 
   /** Kills the operator. Another one starts soon after, and waits for the lease. */
   killOperator(): void {
-    this.history.record('==>', 'the operator is killed');
+    this.history.record('   ', 'the operator is killed');
     this.killedMs = this.clock.monotonicMs();
     this.#stopOperator();
     this.operator = undefined;
@@ -132,7 +135,7 @@ export class Stage {
       history: history.lines,
       events: history.count,
       simulatedMs: clock.monotonicMs(),
-      convergedAfterMs: undefined,
+      cases: this.facts.cases.counts,
     };
   }
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import type { RunRequest } from './runOne.ts';
-import type { RunResult } from './world.ts';
+import type { RunResult } from './runResult.ts';
 
 /** A run creates many short-lived objects, so a larger young generation saves collections. */
 const WORKER_FLAGS = [...process.execArgv, '--max-semi-space-size=64'];

@@ -22,9 +22,10 @@ import { watchGuestWrites } from './guests/guestOracles.ts';
 import { GuestWorkload } from './guests/guestWorkload.ts';
 import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
-import { Oracles, STALE_VIEW_MS, type Violation } from './oracles.ts';
+import { Oracles, STALE_VIEW_MS } from './oracles.ts';
 import type { LaunchOperator } from './process.ts';
 import { Replica } from './replica.ts';
+import type { RunResult } from './runResult.ts';
 import { repaysForDatabase } from './safety/limits.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { Workload, type WorkloadOptions } from './workload.ts';
@@ -37,17 +38,6 @@ export interface RunOptions extends HistoryOptions {
   readonly hasGuests?: boolean;
   /** Adds a protected database to the guests. */
   readonly hasDatabases?: boolean;
-}
-
-export interface RunResult {
-  readonly seed: string;
-  readonly violations: readonly Violation[];
-  readonly hash: string;
-  readonly history: readonly string[];
-  readonly events: number;
-  readonly simulatedMs: number;
-  /** Time from the end of the faults until convergence. */
-  readonly convergedAfterMs: number | undefined;
 }
 
 const REPLICAS = 2;
@@ -143,7 +133,7 @@ async function simulate(options: RunOptions): Promise<RunResult> {
   startFaults({ api, clock, rng: stream('faults'), history, fleet, kubelets, replicas, activeMs });
 
   await clock.runUntil(() => oracles.violations.length > 0, activeMs);
-  const convergedAfterMs = await converge({
+  await converge({
     clock,
     oracles,
     safety,
@@ -162,7 +152,6 @@ async function simulate(options: RunOptions): Promise<RunResult> {
     history: history.lines,
     events: history.count,
     simulatedMs: clock.monotonicMs(),
-    convergedAfterMs,
   };
 }
 

@@ -8,7 +8,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { isTerminal } from '../podFacts.ts';
 import type { Finding } from '../untidy/finding.ts';
-import type { FrameworkPlan } from './story.ts';
+import type { FrameworkPlan } from '../swarm/story.ts';
 
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
 

@@ -3,8 +3,8 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { DEFAULT_POLICY } from '../sharing/scene.ts';
 import { SceneWatch } from '../sharing/sceneWatch.ts';
 import { Stage } from '../stage.ts';
+import { Chronicle } from '../swarm/judges/chronicle.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
-import { Chronicle } from './chronicle.ts';
 import { judgeRest } from './judgeRest.ts';
 
 // A sound operator leaves nothing for these checks to find at rest. So the tests judge a cluster

@@ -9,9 +9,9 @@ import {
   type SharedJob,
   waitingJobs,
 } from '../sharing/scene.ts';
+import { Chronicle } from '../swarm/judges/chronicle.ts';
 import { type LivePod, matches } from '../untidy/cluster.ts';
 import type { Finding } from '../untidy/finding.ts';
-import type { Chronicle } from './chronicle.ts';
 
 /** Returns what is wrong with a cluster in which no Pod starts, stops or runs to an end. */
 export const judgeRest = (scene: Scene, { lastCpus }: Chronicle): readonly Finding[] => [

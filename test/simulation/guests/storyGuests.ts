@@ -1,8 +1,7 @@
-import type { Rng } from '../../../common/ports/rng.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NAMESPACE } from '../jobs.ts';
 import type { Books } from '../safety/check.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
+import { type Change, type JobPlan, resized } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { BatchJob, Deployment, hostGuests } from './controllers.ts';
 import { GATE } from './guestFacts.ts';
@@ -13,35 +12,6 @@ import type { PodOwner } from './podOwner.ts';
 interface JobFields {
   readonly movable?: boolean;
   readonly gang?: { readonly minCount: number; readonly timeoutSeconds: number };
-}
-
-/**
- * Turns most jobs of a story into Deployments and batch Jobs. A job whose priority is edited stays,
- * because that of a guest is fixed.
- */
-export function withGuests<Step extends { readonly changes: readonly Change[] }>(
-  steps: readonly Step[],
-  rng: Rng,
-): Step[] {
-  const reranked = new Set(
-    steps
-      .flatMap(({ changes }) => changes)
-      .flatMap((change) =>
-        change.kind === 'edit' && 'priority' in change.spec ? change.name : [],
-      ),
-  );
-  const convert = (change: Change): Change => {
-    if (change.kind !== 'job' || reranked.has(change.name) || rng.next() < 0.35) return change;
-    const { onePer: _constraint, minAvailable: _sla, spec, ...plan } = change;
-    const { gang }: JobFields = spec ?? {};
-    const { minCount, timeoutSeconds } = gang ?? {};
-    return {
-      ...plan,
-      isGuest: true,
-      ...(minCount && { spec: { gang: { minCount, timeoutSeconds } } }),
-    };
-  };
-  return steps.map((step) => ({ ...step, changes: step.changes.map(convert) }));
 }
 
 /** A new leader first waits for the lease, and then for the writes of the former one. */
@@ -81,6 +51,8 @@ export class StoryGuests {
     if (change.kind === 'delete') owner.remove();
     if (change.kind === 'edit') owner.scale((change.spec as { instances: number }).instances);
     if (change.kind === 'restart' && owner instanceof Deployment) owner.rollOut();
+    if (change.kind === 'resize' && owner instanceof Deployment)
+      owner.rollOut(resized(owner.template, change));
     return true;
   }
 
@@ -98,6 +70,9 @@ export class StoryGuests {
       podSpec: { schedulingGates: [{ name: GATE }] },
     });
     const options = { api: this.#api, name, namespace: NAMESPACE, replicas, template };
-    return isAdhoc ? new BatchJob(options) : new Deployment(options);
+    if (isAdhoc) return new BatchJob(options);
+    const deployment = new Deployment(options);
+    if (plan.surges) deployment.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
+    return deployment;
   }
 }

@@ -14,10 +14,10 @@ import { createTestOperator } from '../../support/testOperator.ts';
 import { History } from '../history.ts';
 import type { Violation } from '../oracles.ts';
 import { statusDelayOf } from '../realOperator.ts';
+import type { RunResult } from '../runResult.ts';
 import { watchSafety } from '../safety/safety.ts';
 import type { StoryOptions } from '../stage.ts';
 import type { Finding } from '../untidy/finding.ts';
-import type { RunResult } from '../world.ts';
 import { judgeDeadline, judgeMove, judgeSpread } from './judgeBadDay.ts';
 import { judgeOutcome, judgeStalledReason, numbersOf } from './judgeOutcome.ts';
 import { isScaledAway, judgePace, judgePorts, judgeScaling, judgeStop } from './judgeService.ts';
@@ -70,7 +70,6 @@ export async function runStory(story: Story, options: StoryOptions): Promise<Run
     history: history.lines,
     events: history.count,
     simulatedMs: clock.monotonicMs(),
-    convergedAfterMs: undefined,
   };
 }
 

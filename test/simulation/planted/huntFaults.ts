@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import type { Oracle, Violation } from '../oracles.ts';
 import type { RunRequest } from '../runOne.ts';
+import type { RunResult } from '../runResult.ts';
 import { type RunSeed, withWorker } from '../workerProcess.ts';
-import type { RunResult } from '../world.ts';
 import type { Fault } from './faults.ts';
 import { whyNotPlantable } from './plantFault.ts';
 

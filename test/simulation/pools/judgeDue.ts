@@ -28,9 +28,9 @@ import {
 } from '../sharing/scene.ts';
 import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
+import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
-import { MAX_WAIT_SECONDS } from './drawStory.ts';
 import { smallCluster } from './poolEntitlements.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
 import { contestFor, contestIn, surplusOf } from './weightedShares.ts';

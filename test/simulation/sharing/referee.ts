@@ -35,21 +35,12 @@ export type Judges = { readonly [Name in Oracle]?: SharingOracle };
 
 const SHARING_JUDGES: Judges = { loops, reclaim, due, hopeless, gangs, holds };
 
-/** A write of the operator after which it can be killed. */
-export type Progress =
-  | PreemptionRecord['phase']
-  | 'eviction'
-  | 'gathering'
-  | 'gangPod'
-  | 'gangStop';
-
 const differ = (left: unknown, right: unknown): boolean =>
   JSON.stringify(left) !== JSON.stringify(right);
 
 /** Follows the API server's writes, and presents events and states to the oracles. */
 export class Referee {
   readonly findings: Finding[] = [];
-  onProgress: (progress: Progress) => void = () => undefined;
   readonly #api: FakeApiServer;
   readonly #oracles: readonly [Oracle, SharingOracle][];
   readonly #watch: SceneWatch;
@@ -136,20 +127,15 @@ export class Referee {
     );
   }
 
-  #podChanged({ change, by }: Commit): void {
+  #podChanged({ change }: Commit): void {
     const [pod, previous] = [change.object as Pod, change.previous as Pod | undefined];
     if (change.type === 'deleted') return;
     const [job = '', atMs] = [jobNameOf(pod), this.#api.clock.nowMs()];
     if (previous === undefined || isRelease(change)) return this.#launched(pod.metadata.name);
     if (isTerminal(previous) || isStopping(previous)) return;
     if (hasFinished(pod)) this.#past.finishedMs.push(atMs);
-    if (!isStopping(pod)) return;
-    if (this.#isVictim(pod)) {
+    if (isStopping(pod) && this.#isVictim(pod))
       this.#past.evictions.push({ job, node: placeOf(pod), rule: this.#recordOf(pod)?.rule, atMs });
-      return this.onProgress('eviction');
-    }
-    if (!this.scene.jobs.some(({ name, gang }) => name === job && gang)) return;
-    if (by.startsWith('operator')) this.onProgress('gangStop');
   }
 
   /** A task is marked as a victim. A guest is only named in the preemptor's record. */
@@ -176,7 +162,6 @@ export class Referee {
     // The job's next instance gets a time limit of its own.
     for (const key of this.#suspectedMs.keys())
       if (key.startsWith(`${job.name}:`)) this.#suspectedMs.delete(key);
-    if (job.gang !== undefined) this.onProgress('gangPod');
   }
 
   #jobChanged(name: string, { change, by }: Commit): void {
@@ -190,7 +175,6 @@ export class Referee {
     );
     const added = advanced.filter((record) => isOpen(record) && oldPhase(record) === undefined);
     if (added.length > 0) this.#decided(name, added);
-    for (const { phase } of advanced) this.onProgress(phase);
     if (!differ(status?.gathering, old?.gathering)) return;
     const { scene } = this;
     const [job, before] = [scene.jobs.find((other) => other.name === name), old?.gathering];
@@ -208,7 +192,6 @@ export class Referee {
       );
     }
     this.#holdWrites.set(name, { by, atMs: scene.nowMs });
-    this.onProgress('gathering');
   }
 
   #decided(name: string, added: readonly PreemptionRecord[]): void {

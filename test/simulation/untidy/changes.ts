@@ -6,6 +6,7 @@ import {
   ADHOC_JOBS,
   API_VERSION,
   CRON_JOBS,
+  MAINTENANCE_WINDOWS,
   POOLS,
   QUOTAS,
   RESERVATIONS,
@@ -54,11 +55,13 @@ export interface PodPlan {
 export interface JobPlan extends PodPlan {
   readonly role: string;
   readonly instances: number;
-  readonly tier?: 'production' | 'preemptible';
+  readonly tier?: 'production' | 'preemptible' | 'revocable';
   readonly priority?: number;
   readonly isAdhoc?: boolean;
   /** If true, a Deployment or a batch Job creates the Pods. */
   readonly isGuest?: boolean;
+  /** If true, the Deployment has the default strategy. Otherwise it stops a Pod first. */
+  readonly surges?: boolean;
   readonly minAvailable?: number;
   readonly onePer?: keyof typeof TOPOLOGY;
   /** Further fields of the job's spec. */
@@ -83,6 +86,7 @@ const KINDS = {
   service: SERVICE_JOBS,
   adhoc: ADHOC_JOBS,
   cron: CRON_JOBS,
+  window: MAINTENANCE_WINDOWS,
   pod: PODS,
   node: NODES,
 } as const;
@@ -99,20 +103,23 @@ export type Change =
   | ({ readonly kind: 'label'; readonly labels: Record<string, string | null> } & Target)
   /** By default the node has been silent for so long that its tasks are declared lost immediately. */
   | { readonly kind: 'nodeDies'; readonly name: string; readonly awaySeconds?: number }
+  /** A service is updated to another size. */
+  | ({ readonly kind: 'resize' } & Pick<PodPlan, 'name' | 'cpus' | 'gpus'>)
   | { readonly kind: 'restart' | 'nodeLeaves' | 'nodeReturns'; readonly name: string };
 
-export interface Step {
-  readonly changes: readonly Change[];
-  /** An event during the step's first preemption, when its record is written or at its eviction. */
-  readonly interruption?: { readonly at: 'record' | 'eviction' } & (
-    | { readonly kind: 'killOperator' | 'cordonAgent' }
-    /** The service is scaled to 0, so that it no longer needs the room. */
-    | { readonly kind: 'withdraw'; readonly job: string }
-  );
-}
+export const editService = (name: string, spec: object): Change => ({
+  kind: 'edit',
+  of: 'service',
+  name,
+  spec,
+});
 
-/** A history: the cluster comes to rest after each step. */
-export type Story = readonly Step[];
+export const cordon = (name: string, unschedulable = true): Change => ({
+  kind: 'edit',
+  of: 'node',
+  name,
+  spec: { unschedulable },
+});
 
 export const taintsFor = (key: string | undefined): readonly object[] =>
   key === undefined ? [] : [{ key, value: 'yes', effect: 'NoSchedule' }];
@@ -149,6 +156,8 @@ export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change
       return tolerant(() => api.delete(KINDS[change.of], keyFor(KINDS[change.of], name)));
     case 'restart':
       return edit(SERVICE_JOBS, { spec: { update: { restart: String(api.clock.nowMs()) } } });
+    case 'resize':
+      return edit(SERVICE_JOBS, { spec: resizePatch(api, change) });
     case 'nodeDies':
       kubelets.cutOff(name);
       setNodeReady(api, name, 'Unknown', api.clock.nowMs() - 1000 * (change.awaySeconds ?? 3_600));
@@ -162,6 +171,27 @@ export function applyChange(api: FakeApiServer, kubelets: SeededKubelets, change
       setNodeReady(api, name, 'True', api.clock.nowMs());
       return kubelets.comeBack(name, true);
   }
+}
+
+/** Returns the Pod template with other CPUs and GPUs. */
+export function resized(template: PodTemplateSpec, { cpus, gpus }: PodPlan): PodTemplateSpec {
+  const containers = template.spec.containers.map((container) => {
+    const requests = {
+      ...container.resources?.requests,
+      cpu: `${cpus * 1000}m`,
+      ...(gpus && { 'nvidia.com/gpu': String(gpus) }),
+    };
+    return { ...container, resources: { requests, limits: requests } };
+  });
+  return { ...template, spec: { ...template.spec, containers } };
+}
+
+function resizePatch(api: FakeApiServer, plan: PodPlan): object {
+  const job = api.peek(SERVICE_JOBS, keyFor(SERVICE_JOBS, plan.name));
+  const { podTemplate } =
+    (job as { spec: { podTemplate?: PodTemplateSpec } } | undefined)?.spec ?? {};
+  if (podTemplate !== undefined) return { podTemplate: resized(podTemplate, plan) };
+  return { template: { resources: { cpus: `${plan.cpus * 1000}m` } } };
 }
 
 /** Whether kube-scheduler would find the CPUs of a foreign Pod. It ignores reservations. */

@@ -32,8 +32,8 @@ export class PreemptionLog {
   #delays: Finding[] = [];
   /** Set if the leader was killed in this step, which may delay any start. */
   hasLostLeader = false;
-  /** Called when a record is first written, and when a victim is evicted. */
-  onProgress: (at: 'record' | 'eviction', record: PreemptionRecord) => void = () => undefined;
+  /** Called when a record is first written. */
+  onRecord: (record: PreemptionRecord) => void = () => undefined;
 
   constructor(observer: Observer) {
     const { api } = observer;
@@ -84,7 +84,7 @@ export class PreemptionLog {
       if (former !== undefined) continue;
       const [cluster, atMs] = [this.#observer.cluster, this.#api.clock.monotonicMs()];
       this.#decisions.push({ job, record, cluster, atMs });
-      this.onProgress('record', record);
+      this.onRecord(record);
     }
   }
 
@@ -127,7 +127,6 @@ export class PreemptionLog {
     );
     if (decision === undefined) return;
     this.#evicting.add(decision);
-    this.onProgress('eviction', decision.record);
   }
 
   /**

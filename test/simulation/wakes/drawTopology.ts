@@ -1,7 +1,7 @@
 import type { SpreadConstraint } from '../../../common/model/podRules.ts';
 import type { Rng } from '../../../common/ports/rng.ts';
 import { StoryAuthor } from '../storyAuthor.ts';
-import { type Change, type PodPlan, type Story, TOPOLOGY, taintsFor } from '../untidy/changes.ts';
+import { type Change, type PodPlan, TOPOLOGY, taintsFor } from '../untidy/changes.ts';
 import { job, role } from './plans.ts';
 
 const ZONES = ['a', 'b', 'c'];
@@ -15,7 +15,7 @@ const CROWD = Array.from(
 );
 
 /** Draws jobs and guests whose rules count other Pods, and changes of the Pods and the domains. */
-export const drawTopology = (rng: Rng, size: 'small' | 'large'): Story =>
+export const drawTopology = (rng: Rng, size: 'small' | 'large'): Steps =>
   new Author(rng).draw(size).map((changes) => ({ changes }));
 
 class Author extends StoryAuthor {
@@ -113,3 +113,5 @@ class Author extends StoryAuthor {
     };
   }
 }
+
+export type Steps = readonly { readonly changes: readonly Change[] }[];

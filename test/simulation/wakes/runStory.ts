@@ -1,10 +1,11 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
+import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
+import { REST } from '../swarm/draw/author.ts';
+import { play } from '../swarm/play.ts';
 import { type Change, TOPOLOGY } from '../untidy/changes.ts';
 import { readCluster } from '../untidy/cluster.ts';
-import { runStory as runUntidyStory } from '../untidy/runStory.ts';
-import type { RunResult } from '../world.ts';
 import { BYSTANDERS, type Bystander } from './bystanders.ts';
 import { drawTopology } from './drawTopology.ts';
 import { runWake, WAKES } from './obstacles.ts';
@@ -44,13 +45,9 @@ async function runLoss(options: StoryOptions): Promise<RunResult> {
 /** The first instance chooses the small victim. The second needs the large one, which does for both. */
 function runSharedVictim(options: StoryOptions): Promise<RunResult> {
   const victims = [job('small', 2), job('large', 4, { priority: 1 })];
-  return runUntidyStory(
-    [
-      { changes: [{ kind: 'node', name: 'node-1', cpus: 6 }, role('team'), ...victims] },
-      { changes: [job('urgent', 2, { tier: 'production', instances: 2 })] },
-    ],
-    options,
-  );
+  const first = [{ kind: 'node', name: 'node-1', cpus: 6 } as const, role('team'), ...victims];
+  const actions = [...first, REST, job('urgent', 2, { tier: 'production', instances: 2 }), REST];
+  return play({ reference: 'untidy', actions }, options);
 }
 
 /** A spread job gets its room in zone `b` last. Zone `a` has free room, or victims that stop sooner. */

@@ -6,11 +6,12 @@ import { mayRun } from '../../support/placement/slowPlacement.ts';
 import { isGated } from '../guests/guestFacts.ts';
 import { isLaunch } from '../guests/guestJobs.ts';
 import { isTerminal, placeOf } from '../podFacts.ts';
+import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
-import { buildPodTemplate, type JobPlan, type Story } from '../untidy/changes.ts';
+import { buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
 import { readCluster, sum, waitingCount } from '../untidy/cluster.ts';
 import type { Finding } from '../untidy/finding.ts';
-import type { RunResult } from '../world.ts';
+import type { Steps } from './drawTopology.ts';
 import { failure, START_MS } from './plans.ts';
 
 /** The cluster is at rest if no Pod has changed for this long, and no task is due. */
@@ -18,7 +19,7 @@ const QUIET_MS = 4_000;
 const MAX_STEP_MS = 200_000;
 
 /** Plays the story, and judges each start and each wait by the rules of Kubernetes (`mayRun`). */
-export async function runTopology(story: Story, options: StoryOptions): Promise<RunResult> {
+export async function runTopology(story: Steps, options: StoryOptions): Promise<RunResult> {
   const stage = new Stage({ ...options, hasGuests: true });
   const plans = story.flatMap(({ changes }) => changes.filter((change) => change.kind === 'job'));
   watchStarts(stage);

@@ -11,6 +11,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
+import { Cases } from '../cases.ts';
 import { GangOwners } from './gangOwners.ts';
 import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
@@ -59,6 +60,7 @@ export const isOpen = (node: Node | undefined): boolean =>
 
 /** The history of the objects that the checks read. Only `moves` comes from a status of Mezzo's. */
 export class Facts {
+  readonly cases = new Cases();
   readonly api: FakeApiServer;
   readonly lagMs: number;
   readonly lostAfterMs: number;

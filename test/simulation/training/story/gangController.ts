@@ -7,7 +7,7 @@ import { PodOwner } from '../../guests/podOwner.ts';
 import { NAMESPACE } from '../../jobs.ts';
 import { isTerminal } from '../../podFacts.ts';
 import { GANG_KINDS } from './gangKinds.ts';
-import { type GangPlan, type PartPlan, RACK } from './story.ts';
+import { type GangPlan, type PartPlan, RACK } from './gangPlan.ts';
 
 export const GANG_TIMEOUT_SECONDS = 30;
 

@@ -2,7 +2,7 @@ import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
 import { BATCH_JOBS, STATEFUL_SETS } from '../../../../common/schema/kubeKinds.ts';
 import type { PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
 import type { Labels } from '../../untidy/cluster.ts';
-import type { GangPlan, PartPlan } from './story.ts';
+import type { GangPlan, PartPlan } from './gangPlan.ts';
 
 /** How one kind of controller describes a gang, and labels and owns its Pods. */
 interface GangKind {

@@ -23,7 +23,7 @@ import {
 import type { Finding } from '../../untidy/finding.ts';
 import { fits, withTask } from '../../untidy/reference.ts';
 import { appOf, type GangController } from './gangController.ts';
-import { RACK } from './story.ts';
+import { RACK } from './gangPlan.ts';
 
 interface Rest {
   readonly facts: Facts;

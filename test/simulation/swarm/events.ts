@@ -1,0 +1,131 @@
+import { keyOf } from '../../../common/model/keys.ts';
+import { KubeApiError } from '../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../common/schema/kubeKinds.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
+import { type Admission, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { StoryFramework } from '../everything/framework.ts';
+import { FAILS_TO_START } from '../kubelet.ts';
+import { Facts, isReady } from '../safety/facts/facts.ts';
+import { readGang } from '../safety/facts/gang.ts';
+import { isServing } from '../safety/facts/podRecord.ts';
+import { GangController } from '../training/story/gangController.ts';
+import { type Change, cordon } from '../untidy/changes.ts';
+import { compact } from '../untidy/narrate.ts';
+import { withReceiver } from '../untidy/noticeLog.ts';
+import { Run } from './run.ts';
+import type { Event } from './story.ts';
+
+const DRAIN_RETRY_MS = 5000;
+
+type OwnEvent = Exclude<Event, Change>;
+type Table = {
+  readonly [Kind in OwnEvent['kind']]: (run: Run, event: OwnEvent & { kind: Kind }) => void;
+};
+
+/** What each event does. The stage applies the changes of single objects. */
+const EVENTS: Table = {
+  gang: ({ gangs, stage }, { plan }) => gangs.set(plan.name, new GangController(stage.api, plan)),
+  framework: (run, { tasks, ...plan }) =>
+    (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks),
+  crash: ({ stage }, { app }) => crash(stage.facts, app),
+  break: ({ stage }, { app }) => breakNextPod(stage.api, app),
+  lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
+  window: (run, { name, mode, nodes: agents, seconds: durationSeconds }) => {
+    const start = new Date(run.stage.clock.nowMs()).toISOString();
+    act(run, {
+      kind: 'create',
+      of: 'window',
+      name,
+      spec: { agents, mode, start, durationSeconds },
+    });
+  },
+  drain: (run, { name }) => {
+    act(run, cordon(name));
+    evictAll(run.stage.facts, name);
+  },
+  breakGang,
+  killOperator: ({ stage }) => stage.operator && stage.killOperator(),
+  deleteYoungest: (run) => {
+    const name = run.stage.facts.live.findLast(isServing)?.pod.metadata.name;
+    if (name !== undefined) act(run, { kind: 'delete', of: 'pod', name });
+  },
+  openNodes: (run) => {
+    for (const { name, isCordoned, isReady: isAlive } of run.observer.cluster.agents) {
+      if (isCordoned) act(run, cordon(name, false));
+      if (!isAlive) act(run, { kind: 'nodeReturns', name });
+    }
+  },
+  when: (run, { moment, afterMs = 0, event }) =>
+    run.when(moment, () => {
+      // A kill can fall between two writes. Other events write, which a listener must not.
+      if (afterMs === 0 && event.kind === 'killOperator') act(run, event, true);
+      else run.stage.clock.setTimer(afterMs || 1, () => act(run, event, true));
+    }),
+};
+
+export const isChange = (event: Event): event is Change => !(event.kind in EVENTS);
+
+/** Lets an event happen. An event whose subject does not exist does nothing. */
+export function act(run: Run, written: Event, isAimed = false): void {
+  const { stage } = run;
+  const event = run.aimed(written);
+  run.editedMs = stage.facts.nowMs;
+  stage.changedMs = run.editedMs;
+  for (const { onEvent } of run.judges) onEvent?.(event, isAimed);
+  if (isChange(event)) return change(run, event);
+  stage.history.record('==>', compact(event).replace('kind:', ''));
+  (EVENTS[event.kind] as (run: Run, event: OwnEvent) => void)(run, event);
+}
+
+function change({ stage, story, plans, gangs }: Run, event: Change): void {
+  const { kind, name } = event;
+  const node = stage.facts.node(name);
+  if (['nodeDies', 'nodeLeaves'].includes(kind) && !isReady(node)) return;
+  if (kind === 'nodeReturns' && (node === undefined || isReady(node))) return;
+  if (kind === 'job') plans.set(name, event);
+  if (kind === 'delete') gangs.get(name)?.remove();
+  if (kind === 'delete') gangs.delete(name);
+  stage.apply([story.hasReceivers ? withReceiver(event) : event]);
+}
+
+function crash({ api, live }: Facts, app: string): void {
+  const victim = live.filter(isServing).find(({ pod }) => pod.metadata.labels?.['app'] === app);
+  const status = { phase: 'Failed', conditions: [{ type: 'Ready', status: 'False' }] };
+  const options = { subresource: 'status', by: 'kubelet' } as const;
+  if (victim !== undefined) api.patch(PODS, keyOf(victim.pod), 'merge', { status }, options);
+}
+
+function breakNextPod({ admissions }: FakeApiServer, app: string): void {
+  const mark: Admission = (object, { ref, old, dryRun }) => {
+    const { metadata } = object;
+    if (ref.plural !== PODS.plural || old || metadata.labels?.['app'] !== app) return object;
+    if (!dryRun) admissions.delete(mark);
+    const annotations = { ...metadata.annotations, [FAILS_TO_START]: 'true' };
+    return { ...object, metadata: { ...metadata, annotations } };
+  };
+  admissions.add(mark);
+}
+
+function evictAll(facts: Facts, node: string): void {
+  const left = facts.live.filter(({ pod, stopped }) => !stopped && pod.spec.nodeName === node);
+  if (left.length === 0 || !facts.node(node)?.spec?.unschedulable) return;
+  for (const { pod } of left)
+    try {
+      evictPod(facts.api, keyOf(pod), { by: 'drain' });
+    } catch (error) {
+      if (!(error instanceof KubeApiError)) throw error;
+    }
+  facts.api.clock.setTimer(DRAIN_RETRY_MS, () => evictAll(facts, node));
+}
+
+function breakGang(run: Run, { closes }: Event & { kind: 'breakGang' }): void {
+  const { facts } = run.stage;
+  const byOwner = Map.groupBy(facts.live.filter(isServing), ({ owner }) => owner);
+  const lost = Array.from(byOwner.values(), (members) =>
+    members.filter((member, at) => at + 1 >= (readGang(facts, member)?.quorum ?? Infinity)),
+  ).find(({ length }) => length > 0);
+  for (const { name } of run.observer.cluster.agents)
+    if (lost?.some(({ node }) => closes === 'allNodes' || node === name)) act(run, cordon(name));
+  for (const { pod } of lost ?? [])
+    act(run, { kind: 'delete', of: 'pod', name: pod.metadata.name });
+}

@@ -1,0 +1,22 @@
+import { Run } from '../run.ts';
+import type { Event } from '../story.ts';
+
+/** Judges one run. It may also listen to the API server, and add to `Run.findings` at any time. */
+export interface Judge {
+  /** `isAimed` is true if the event was triggered by a write of the operator. */
+  readonly onEvent?: (event: Event, isAimed: boolean) => void;
+  /** Called every second. */
+  readonly onTick?: (hasLeader: boolean) => void;
+  /**
+   * Called while the story waits for rest, and no Pod or hold has changed for `quietMs`. Returns
+   * whether the cluster is at rest in this judge's view.
+   */
+  readonly isAtRest?: (quietMs: number) => boolean;
+  /** Called when all judges have seen the cluster at rest. */
+  readonly onRest?: () => void;
+  /** Called after the last action. It may let time pass. */
+  readonly onEnd?: () => Promise<void>;
+}
+
+/** Returns no judge if the story has nothing for it. */
+export type JudgeOf = (run: Run) => Judge | undefined;

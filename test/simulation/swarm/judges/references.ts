@@ -1,0 +1,17 @@
+import { judgePools } from '../../pools/judgeStory.ts';
+import { judgeSharing } from '../../sharing/judgeStory.ts';
+import { judgeUntidy } from '../../untidy/judgeStory.ts';
+import { NoticeLog } from '../../untidy/noticeLog.ts';
+import type { JudgeOf } from './judge.ts';
+
+const REFERENCES = { untidy: judgeUntidy, sharing: judgeSharing, pools: judgePools };
+
+/** The judges that a story's settings ask for. */
+export const REFERENCE_JUDGES: readonly JudgeOf[] = [
+  (run) => run.story.reference && REFERENCES[run.story.reference](run),
+  ({ story, stage, webhooks, findings }) => {
+    if (!story.hasReceivers) return undefined;
+    const log = new NoticeLog(stage, webhooks);
+    return { onEnd: async () => void findings.push(...(await log.close())) };
+  },
+];

@@ -1,0 +1,55 @@
+import { playPipeline } from '../pipelines/runStory.ts';
+import type { RunResult } from '../runResult.ts';
+import type { StoryOptions } from '../stage.ts';
+import { compact, describeCluster } from '../untidy/narrate.ts';
+import { playNight } from '../untidy/night.ts';
+import { watchFeatures } from './coverage.ts';
+import { act } from './events.ts';
+import { playFreshLeader, playPlenty } from './judges/endings.ts';
+import { JUDGES } from './judges/judges.ts';
+import { REFERENCE_JUDGES } from './judges/references.ts';
+import { Run } from './run.ts';
+import type { Action, Period, Story } from './story.ts';
+
+type Table = {
+  readonly [Kind in Period['kind']]: (
+    run: Run,
+    period: Period & { kind: Kind },
+  ) => Promise<unknown>;
+};
+
+const PERIODS: Table = {
+  wait: (run, { seconds, until }) => run.wait(seconds, until),
+  rest: (run) => run.rest(),
+  freshLeader: playFreshLeader,
+  plenty: playPlenty,
+  async pipeline(run) {
+    // The node has room for all waiting tasks too, so that each step can start when it is due.
+    act(run, { kind: 'node', name: 'node-large', cpus: 96 });
+    await run.rest();
+    if (!run.hasFailed) run.findings.push(...(await playPipeline(run.stage, run.seed)));
+  },
+  night: async (run, night) =>
+    run.findings.push(...(await playNight(night, run.stage, run.webhooks))),
+};
+
+const isPeriod = (action: Action): action is Period => action.kind in PERIODS;
+
+/** Plays a story with the real operator, and stops at the first finding. */
+export async function play(story: Story, options: StoryOptions): Promise<RunResult> {
+  const run = new Run(story, options);
+  const { history, api } = run.stage;
+  const features = watchFeatures(api);
+  const { actions, ...settings } = story;
+  run.begin([...JUDGES, ...REFERENCE_JUDGES].flatMap((judgeOf) => judgeOf(run) ?? []));
+  history.record('==>', `settings ${compact(settings)}`);
+  for (const action of actions) {
+    if (run.hasFailed) break;
+    if (isPeriod(action)) await PERIODS[action.kind](run, action as never);
+    else act(run, action);
+  }
+  for (const { onEnd } of run.judges) if (!run.hasFailed) await onEnd?.();
+  if (history.keepsLines)
+    for (const line of describeCluster(run.observer.cluster)) history.note('at the end', line);
+  return { ...run.stage.close(run.findings), features: features(run.stage.failedWrites) };
+}

@@ -1,0 +1,25 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { expect, test } from '@jest/globals';
+import { runOne } from '../runOne.ts';
+import { kindOf } from '../runResult.ts';
+import { parseStory } from './story.ts';
+
+const FOLDER = new URL('stories/', import.meta.url);
+
+/** Each story has shown a fault. `npm run sim -- --story FILE` prints its history. */
+const STORIES = readdirSync(FOLDER).map((file) =>
+  parseStory(readFileSync(new URL(file, FOLDER), 'utf8')),
+);
+
+test.each(STORIES)('$name', async (story) => {
+  const request = {
+    story,
+    seed: Number(story.seed),
+    plant: undefined,
+    keepsHistory: false,
+    checkDeterminism: false,
+  };
+  const [violation] = (await runOne(request)).violations;
+  // Once the product is mended, this fails until the story's `failsWith` is removed.
+  expect(story.failsWith ? violation && kindOf(violation) : violation).toBe(story.failsWith);
+});

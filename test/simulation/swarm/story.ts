@@ -1,0 +1,98 @@
+import { dump, load } from 'js-yaml';
+import type { Policy } from '../sharing/scene.ts';
+import type { GangPlan } from '../training/story/gangPlan.ts';
+import type { Change } from '../untidy/changes.ts';
+import type { Night } from '../untidy/night.ts';
+import type { Moment } from './moments.ts';
+
+/** An external framework that runs equal tasks. */
+export interface FrameworkPlan {
+  readonly role: string;
+  readonly tier: 'production' | 'preemptible';
+  readonly cpus: number;
+}
+
+/**
+ * Something that happens at one instant. In place of a node's name, `@held` means the node of the
+ * latest preemption or move, and `@to` the destination of that move.
+ */
+export type Event =
+  | Change
+  | { readonly kind: 'gang'; readonly plan: GangPlan }
+  /** The framework wants this many further tasks. The first of these events describes it. */
+  | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
+  /** `crash` fails a running Pod of the app. After `break` its next Pod never becomes ready. */
+  | { readonly kind: 'crash' | 'break'; readonly app: string }
+  /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
+  | { readonly kind: 'lend'; readonly millis?: number }
+  | {
+      readonly kind: 'window';
+      readonly name: string;
+      readonly mode: 'Drain' | 'Freeze';
+      readonly nodes: readonly string[];
+      readonly seconds: number;
+    }
+  /** `kubectl drain`, which repeats the evictions that a budget refuses. */
+  | { readonly kind: 'drain'; readonly name: string }
+  /** A running gang loses members until it is below its minimum, and nodes are cordoned. */
+  | { readonly kind: 'breakGang'; readonly closes: 'itsNodes' | 'allNodes' }
+  | { readonly kind: 'killOperator' | 'deleteYoungest' | 'openNodes' }
+  /** The event happens `afterMs` after the next moment of this kind. The story goes on meanwhile. */
+  | {
+      readonly kind: 'when';
+      readonly moment: Moment;
+      readonly afterMs?: number;
+      readonly event: Event;
+    };
+
+/** A part of a story in which time passes. */
+export type Period =
+  /** Ends early at the moment `until`. */
+  | { readonly kind: 'wait'; readonly seconds: number; readonly until?: Moment }
+  /** The cluster comes to rest, and is judged. */
+  | { readonly kind: 'rest' }
+  /** A new leader must find nothing to do in a cluster at rest. */
+  | { readonly kind: 'freshLeader' }
+  /** Large nodes come and all restrictions go, so that everything must run. */
+  | { readonly kind: 'plenty' }
+  /** A story of the scenario `pipelines` follows, on a large new node. */
+  | { readonly kind: 'pipeline' }
+  | ({ readonly kind: 'night' } & Night);
+
+export type Action = Event | Period;
+
+/** Settings and a flat list of actions. Any of them can be left out, which is how a story shrinks. */
+export interface Story {
+  /** The policy between the top-level roles. By default nothing is reclaimed. */
+  readonly policy?: Policy;
+  readonly moves?: boolean;
+  /** If true, racks are a topology level. */
+  readonly hasLevels?: boolean;
+  /** If true, each top-level Role is notified of preemptions. */
+  readonly hasReceivers?: boolean;
+  /** The longest delay of a watch's event. */
+  readonly lagMs?: number;
+  /** The share of the operator's writes that fail shortly after each event. */
+  readonly failureRate?: number;
+  /** The guests, by the name of their owner, whose nominations kube-scheduler ignores. */
+  readonly strays?: readonly string[];
+  /** The exact reference that knows all features of the story, if there is one. */
+  readonly reference?: 'untidy' | 'sharing' | 'pools';
+  readonly actions: readonly Action[];
+}
+
+/** A story in a file. */
+export interface StoredStory extends Story {
+  readonly name: string;
+  /** Decides what the story leaves open, such as how long a Pod needs to start. */
+  readonly seed: string;
+  /** Set while the product has this fault: the kind of finding with which the story must fail. */
+  readonly failsWith?: string;
+}
+
+export const parseStory = (text: string): StoredStory => load(text) as StoredStory;
+
+/** Returns YAML with one action per line. */
+export const formatStory = ({ name, seed, actions, ...settings }: StoredStory): string =>
+  dump({ name, seed, ...settings }, { flowLevel: 1, lineWidth: -1 }) +
+  dump({ actions }, { flowLevel: 2, lineWidth: -1, noRefs: true, skipInvalid: true });
