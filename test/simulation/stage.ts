@@ -4,10 +4,16 @@ import type { Webhook } from '../../common/ports/webhook.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
-import { FailingTransport, type WriteFault } from '../support/fakeApi/directTransport.ts';
-import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
+import { NO_FAULTS } from '../support/fakeApi/conditions.ts';
+import {
+  DirectTransport,
+  sendFailing,
+  type WriteFault,
+} from '../support/fakeApi/directTransport.ts';
+import { FakeKubeClient, type Transport } from '../support/fakeApi/fakeKubeClient.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
+import { SimulatedNetwork } from '../support/fakeApi/network.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
@@ -27,6 +33,8 @@ export interface StoryOptions extends HistoryOptions {
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
   /** If true, kube-scheduler and other controllers run too. */
   readonly hasGuests?: boolean;
+  /** The longest delay of a watch's event. */
+  readonly lagMs?: number | undefined;
 }
 
 export const NOTICE_URL = 'https://notices.test/log';
@@ -68,7 +76,9 @@ export class Stage {
     this.#options = options;
     this.#config = { ...CONFIG, ...config };
     this.history = new History(clock, options);
-    this.#safety = watchSafety(api, (finding) => this.findings.push(finding));
+    this.#safety = watchSafety(api, (finding) => this.findings.push(finding), {
+      lagMs: options.lagMs ? options.lagMs + 100 : 0,
+    });
     this.facts.gangOwners.kinds = config.gangsOf ?? [];
     this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
@@ -145,10 +155,25 @@ export class Stage {
     const { seed, sabotage = (kube: KubeApi) => kube } = this.#options;
     const clock = this.clock.forProcess();
     const refusal = (): string | undefined => (clock.state === 'killed' ? 'killed' : undefined);
+    const { lagMs = 0 } = this.#options;
+    const conditions = { ...NO_FAULTS, watches: { ...NO_FAULTS.watches, maxEventDelayMs: lagMs } };
+    const rng = createSeededRng(`${seed}/${identity}/network`);
+    const link =
+      lagMs > 0
+        ? new SimulatedNetwork({
+            world: this.clock,
+            process: clock,
+            rng,
+            conditions: () => conditions,
+          })
+        : new DirectTransport(this.clock, refusal);
     this.#stopOperator = () => clock.kill();
-    const transport = new FailingTransport(this.clock, refusal, (what) =>
-      clock.state === 'killed' ? undefined : this.#faultOn(what),
-    );
+    const faultOf = (what: string) => (clock.state === 'killed' ? undefined : this.#faultOn(what));
+    const transport: Transport = {
+      replicaLag: () => link.replicaLag(),
+      watch: (exchange) => link.watch(exchange),
+      exchange: (exchange) => sendFailing(exchange, faultOf, (sent) => link.exchange(sent)),
+    };
     this.operator = createTestOperator({
       kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),
       clock,

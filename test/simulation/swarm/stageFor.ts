@@ -29,7 +29,7 @@ const mayKill = (action: Action): boolean =>
 export function stageFor(story: Story, options: StoryOptions, editedMs: () => number): Stage {
   const { policy = DEFAULT_POLICY, failureRate = 0, strays = [], actions } = story;
   const stage = new Stage(
-    { ...options, hasGuests: true },
+    { ...options, hasGuests: true, lagMs: story.lagMs },
     {
       ...configFor(policy),
       ...(!actions.some(mayKill) && LONG_LEASE),

@@ -123,16 +123,25 @@ export class FailingTransport extends DirectTransport {
   }
 
   override exchange<T>(exchange: Exchange<T>): Promise<T> {
-    const fault = exchange.kind === 'write' ? this.#faultOf(exchange.what) : undefined;
-    if (fault === undefined) return super.exchange(exchange);
-    if (fault === 'hung') return new Promise(() => undefined);
-    const perform = (): never => {
-      if (fault === 'unanswered') exchange.perform();
-      const code = fault === 'refused' ? 'unavailable' : 'unknownOutcome';
-      throw kubeError(code, `${exchange.what}: ${fault}`);
-    };
-    return super.exchange({ ...exchange, perform });
+    return sendFailing(exchange, this.#faultOf, (sent) => super.exchange(sent));
   }
+}
+
+/** Sends a call, which fails if it is a write for which `faultOf` returns a fault. */
+export function sendFailing<T>(
+  exchange: Exchange<T>,
+  faultOf: (what: string) => WriteFault | undefined,
+  send: Transport['exchange'],
+): Promise<T> {
+  const fault = exchange.kind === 'write' ? faultOf(exchange.what) : undefined;
+  if (fault === undefined) return send(exchange);
+  if (fault === 'hung') return new Promise(() => undefined);
+  const perform = (): never => {
+    if (fault === 'unanswered') exchange.perform();
+    const code = fault === 'refused' ? 'unavailable' : 'unknownOutcome';
+    throw kubeError(code, `${exchange.what}: ${fault}`);
+  };
+  return send({ ...exchange, perform });
 }
 
 /** A client without latency or faults. */
