@@ -52,9 +52,12 @@ const drawPod = (author: Author, name: string): Partial<PodPlan> => ({
   ...drawPodRules(author, name),
 });
 
-function drawSpec(author: Author, { instances, isAdhoc, isGuest, runSeconds }: JobPlan): object {
+function drawSpec(
+  author: Author,
+  { instances, isAdhoc, isGuest, runSeconds, tier }: JobPlan,
+): object {
   const { gang } =
-    instances > 1 && author.has('gangs', 0.5)
+    instances > 1 && tier !== 'revocable' && author.has('gangs', 0.5)
       ? gangOf(author, Math.max(2, instances - author.rng.int(2)))
       : {};
   // Services move unless they refuse, and other work only if it agrees.
