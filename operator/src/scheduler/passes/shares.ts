@@ -136,7 +136,11 @@ export class Shares {
     const replaced = successors.map(({ old }) => old).concat(imagined?.replaces ?? []);
     const pending = [...this.#options.waiting(), ...successors.map(({ task }) => task)];
     const waiting = [...this.#waiting(pending, imagined), ...(ofFrameworks?.() ?? [])];
-    const demand = [...without(replaced, running, index), ...idle, ...waiting];
+    const demand = [
+      ...withWholeGangs(without(replaced, running, index), waiting),
+      ...idle,
+      ...waiting,
+    ];
     const staying = running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
     const contents = { roles, running: [...staying, ...idle] };
     if (routes === undefined) {
@@ -312,6 +316,22 @@ function without(
     const gone = byClass.get(taskClass)?.length ?? 0;
     return gone === 0 ? taskClass : { ...taskClass, count: taskClass.count - gone };
   });
+}
+
+/**
+ * A gang is entitled only to its minimum or more. When a member ends, its job needs a moment to ask
+ * for another one, or to lower the minimum. Until then the gang keeps its demand.
+ */
+function withWholeGangs(running: readonly RunningClass[], waiting: readonly CountedClass[]) {
+  const isShort = ({ count, minCount, staying }: RunningClass) => staying > 0 && count < minCount;
+  if (!running.some(isShort)) return running;
+  const byKey = Map.groupBy(
+    [...running.filter(({ count }) => count > 0), ...waiting],
+    ({ key }) => key,
+  );
+  return running.map((each) =>
+    isShort(each) && byKey.get(each.key)?.length === 1 ? { ...each, count: each.minCount } : each,
+  );
 }
 
 /** The demand of a gang must not depend on the pool in which it has started. */
