@@ -1,9 +1,11 @@
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
 import { namesIn, readAmounts, show, sum } from './facts/amounts.ts';
+import { REACTION_MS } from './facts/facts.ts';
+import { borrowedBy } from './facts/podRecord.ts';
 import { totalOf } from './facts/reservations.ts';
 
-/** No launch takes more than its node has, or room that is reserved for another role. */
+/** No launch takes more than its node has or lends, room that is reserved for another role, or a node in maintenance. */
 export const capacity = ({ facts, reservations }: Books): Check => ({
   *onPod(change) {
     const { after: launched, by } = change;
@@ -11,6 +13,22 @@ export const capacity = ({ facts, reservations }: Books): Check => ({
     if (!isLaunch(change) || node === undefined) return;
     const pods = facts.knownTo(by).filter((record) => record.node === launched.node);
     const subject = `${by} put ${podKey(launched.pod)} on ${launched.node}`;
+    const seenMs = facts.seenUntilMs(by) - REACTION_MS;
+    if (
+      facts.windows
+        .on(node)
+        .some(({ fromMs, untilMs }) => fromMs < seenMs && facts.nowMs + REACTION_MS < untilMs)
+    )
+      yield { kind: 'a task starts on a node in maintenance', message: subject };
+    const [borrowed, lent] = [
+      sum(pods, borrowedBy),
+      Math.max(...facts.lentOn(launched.node, seenMs)),
+    ];
+    if (borrowedBy(launched) > 0 && borrowed > lent)
+      yield {
+        kind: 'more is borrowed than is lent',
+        message: `${subject}: ${borrowed}m of ${lent}m`,
+      };
     const slots = Number(node.status?.allocatable?.['pods'] ?? Infinity);
     if (pods.length > slots)
       yield {

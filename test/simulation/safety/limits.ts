@@ -8,11 +8,11 @@ import {
 } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isLaunch } from './check.ts';
-import { isWithin, namesIn, type Resource, show, sum } from './facts/amounts.ts';
+import { isWithin, namesIn, RESOURCES, type Resource, show, sum } from './facts/amounts.ts';
 import { largest, waitersSince } from './facts/demand.ts';
 import type { Facts } from './facts/facts.ts';
 import { isReady, REACTION_MS } from './facts/facts.ts';
-import type { PodRecord } from './facts/podRecord.ts';
+import { type PodRecord, tierCharge } from './facts/podRecord.ts';
 import { type Quota, quotaIn } from './facts/quotaRules.ts';
 import { poolsWithin, totalOf } from './facts/reservations.ts';
 import { Vacancies } from './facts/vacancies.ts';
@@ -34,7 +34,7 @@ export function limits(books: Books): Check {
       const old = vacancies.fill(launched);
       for (const specs of quotas.certain) {
         if (!isWithin(launched.role, specs[0]?.role ?? '')) continue;
-        for (const name of namesIn(launched.amounts))
+        for (const name of RESOURCES.filter((used) => tierCharge(launched, used)))
           for (const bound of boundsOn(books, { specs, launched, name, by })) {
             const { kind, payer, used, limit, chargeOf } = bound;
             if (old !== undefined && chargeOf(launched) <= chargeOf(old)) continue;
@@ -65,9 +65,9 @@ function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
     .knownTo(by)
     .filter((task) => isWithin(task.role, role) && !facts.isLost(task));
   const chargeOf = (task: PodRecord) => Math.max(0, amountIn(task) - (task.reserved[name] ?? 0));
-  const isReserved = isInReservation(books, launched, name);
+  const isExempt = !launched.amounts[name] || isInReservation(books, launched, name);
   const pool = specs.every(({ pools }) => pools) ? facts.certainPoolOf(launched.node) : undefined;
-  if (!isReserved && pool !== undefined)
+  if (!isExempt && pool !== undefined)
     yield {
       kind: 'a role passes its limit in a pool',
       payer: `role ${role} in pool ${pool}`,
@@ -75,7 +75,7 @@ function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
       limit: Math.max(...specs.map((spec) => quotaIn(spec, pool).limits[name] ?? Infinity)),
       chargeOf: (task: PodRecord) => (facts.poolsOf(task.node).includes(pool) ? chargeOf(task) : 0),
     };
-  if (!isReserved)
+  if (!isExempt)
     yield {
       kind: 'a role passes its limit',
       payer: `role ${role}`,
@@ -83,7 +83,8 @@ function* boundsOn(books: Books, { specs, launched, name, by }: Launch) {
       limit: Math.max(...specs.map((spec) => spec.limits[name] ?? Infinity)),
       chargeOf,
     };
-  const inTier = (task: PodRecord): number => (task.tier === tier ? amountIn(task) : 0);
+  const inTier = (task: PodRecord): number =>
+    task.tier === tier && isWithin(task.role, role) ? tierCharge(task, name) : 0;
   yield {
     kind: 'a tier passes its limit',
     payer: `tier ${tier} of role ${role}`,
@@ -122,7 +123,7 @@ function leastConsumed(
     // A reservation does not count while its node is not ready.
     if (facts.node(node) === undefined || !versions.every(isReady)) return outside;
     // On a closed node only the tasks count.
-    const isClosed = versions.some((version) => version?.spec?.unschedulable === true);
+    const isClosed = !facts.isOpen(node, facts.nowMs - facts.lagMs - REACTION_MS);
     const above = reservations
       .possibleOn(node)
       .filter((pool) => pool.role !== role && isWithin(role, pool.role));

@@ -87,9 +87,11 @@ export class MadeUpCluster {
       [LABEL.role]: role.replace('/', '.'),
       [LABEL.tier]: tier,
     };
-    const containers = [
-      { name: 'main', image: 'a:1', resources: { requests: { cpu: `${cpus}` } } },
-    ];
+    const resources =
+      tier === 'revocable'
+        ? { limits: { 'mezzo.dev/revocable-cpu': `${1000 * (cpus ?? 0)}` } }
+        : { requests: { cpu: `${cpus}` } };
+    const containers = [{ name: 'main', image: 'a:1', resources }];
     const key = keyFor(PODS, name);
     const pod = { metadata: { ...key, labels, annotations }, spec: { nodeName: node, containers } };
     this.api.create(PODS, pod as KubeObject, { by: this.operator });

@@ -1,7 +1,13 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
-import { QUOTAS, RESERVATIONS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import {
+  AGENTS,
+  MAINTENANCE_WINDOWS,
+  QUOTAS,
+  RESERVATIONS,
+  SERVICE_JOBS,
+} from '../../../common/schema/mezzoKinds.ts';
 import { MadeUpCluster } from './madeUpCluster.ts';
 
 let cluster: MadeUpCluster;
@@ -39,6 +45,51 @@ describe('capacity', () => {
     cluster.launch('web-0');
     expect(cluster.found).toEqual(['a task takes reserved room']);
   });
+
+  test('lets a waiting task use room that it may have held before a Reservation came', async () => {
+    cluster.job('web');
+    await cluster.lead(5);
+    reserve('ops', 3);
+    await cluster.lead(30);
+    cluster.launch('web-0');
+    expect(cluster.found).toEqual([]);
+  });
+
+  test.each([
+    [10, ['a task starts on a node in maintenance']],
+    [30, []],
+  ])('judges a launch %d s after a window of 30 s began', async (seconds, expected) => {
+    const start = new Date(cluster.clock.nowMs()).toISOString();
+    cluster.create(MAINTENANCE_WINDOWS, 'kernel', {
+      agents: ['node-1'],
+      start,
+      durationSeconds: 30,
+    });
+    cluster.job('web');
+    await cluster.lead(seconds);
+    cluster.launch('web-0');
+    expect(cluster.found).toEqual(expected);
+  });
+
+  test.each([
+    [2000, 10, 2, []],
+    [1000, 10, 2, ['more is borrowed than is lent']],
+    [2000, 130, 2, ['more is borrowed than is lent']],
+    [2000, 10, 1, ['a tier passes its limit']],
+  ])(
+    'judges a borrower: %dm lent %d s ago, limit %d',
+    async (cpuMillis, seconds, cpus, expected) => {
+      cluster.quota('eng', { tierLimits: [{ tier: 'revocable', limits: { cpus } }] });
+      cluster.create(AGENTS, 'node-1', {});
+      const observedAt = new Date(cluster.clock.nowMs()).toISOString();
+      const status = { revocable: { cpuMillis, memoryBytes: 0, observedAt } };
+      cluster.api.patch(AGENTS, { name: 'node-1' }, 'merge', { status }, { subresource: 'status' });
+      cluster.job('web', { tier: 'revocable' });
+      await cluster.lead(seconds);
+      cluster.launch('web-0');
+      expect(cluster.found).toEqual(expected);
+    },
+  );
 });
 
 describe('limits', () => {

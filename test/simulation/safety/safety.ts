@@ -74,10 +74,11 @@ export function watchSafety(
       if (changesUse(change)) review();
       return;
     }
+    facts.noteReport(commit);
     facts.gangOwners.note(commit);
     facts.moves.note(commit, facts.nowMs);
     const edit = facts.noteEdit(commit);
-    if (edit === undefined) return;
+    if (edit === undefined) return ref.plural === RESERVATIONS.plural ? review() : undefined;
     if (ref.plural === QUOTAS.plural) quotas.note(edit);
     if (ref.plural === RESERVATIONS.plural) reservations.note(edit);
     review();

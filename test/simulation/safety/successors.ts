@@ -154,7 +154,7 @@ function hasRoom({ facts, quotas, reservations }: Books, gap: Gap): boolean {
       (name) => limits[name] ?? Infinity,
       (record) => isWithin(record.role, role),
     );
-  const open = facts.nodes.filter(isOpen);
+  const open = facts.openNodes;
   // Production does not borrow, so it leaves the guarantee of another role free.
   const leavesGuarantee = ({ role, guarantees }: Quota): boolean =>
     old.tier !== 'production' ||

@@ -236,7 +236,7 @@ function surelyFitsIn(moment: Moment, taker: Waiter, pool: string): boolean {
     totalOf(reservations.possibleOn(node, sinceMs), name);
   const onNodes = sum(facts.nodes, ({ metadata: { name: node }, status }) => {
     if (facts.hasEdit({ metadata: { name: node } }, sinceMs) || !isOpen(facts.node(node))) return 0;
-    if (facts.certainPoolOf(node, sinceMs) !== pool) return 0;
+    if (!facts.isOpen(node, sinceMs) || facts.certainPoolOf(node, sinceMs) !== pool) return 0;
     const pods = occupants.filter((record) => record.node === node);
     const free = (name: Resource): number =>
       (readAmounts(status?.allocatable)[name] ?? 0) -

@@ -3,7 +3,11 @@ import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES, SECRETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
+  AGENTS,
+  type AgentObject,
   type JobObject,
+  MAINTENANCE_WINDOWS,
+  type MaintenanceWindowObject,
   POOLS,
   type PoolObject,
   ROLES,
@@ -17,6 +21,7 @@ import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
 import { isOperator, nextRecord, type PodRecord, stopIntent } from './podRecord.ts';
 import { Versions } from './versions.ts';
+import { Windows } from './windows.ts';
 
 export interface Lag {
   /** The longest time by which an operator's watches or writes may be late. */
@@ -48,8 +53,18 @@ export const REACTION_MS = 1000;
 /** A Pod that is still there this long after its grace period counts as stuck. */
 const STUCK_MS = 15_000;
 
+/** A node lends nothing once its node agent has been silent for this long. */
+const SILENCE_MS = 120_000;
+
 const JOBS = new Set(['servicejobs', 'adhocjobs']);
-const SETTINGS = new Set(['roles', 'quotas', 'pools', 'reservations', 'poddisruptionbudgets']);
+const SETTINGS = new Set([
+  'roles',
+  'quotas',
+  'pools',
+  'reservations',
+  'poddisruptionbudgets',
+  'maintenancewindows',
+]);
 
 export const isReady = (node: Node | undefined): boolean =>
   node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
@@ -69,6 +84,7 @@ export class Facts {
   /** The versions of the list of all Pools. */
   readonly pools = new Versions<readonly PoolObject[]>();
   readonly gangOwners = new GangOwners();
+  readonly windows = new Windows();
   readonly moves = new MoveClaims();
   /** The versions of the list of all Roles. */
   readonly roles = new Versions<readonly RoleObject[]>();
@@ -91,6 +107,7 @@ export class Facts {
   readonly #live = new Map<string | undefined, PodRecord>();
   readonly #byOwner = new Map<string | undefined, Map<string | undefined, PodRecord>>();
   readonly #nodes = new Map<string, Versions<Node>>();
+  readonly #reports = new Map<string, Versions<{ cpuMillis: number; observedAt: string }>>();
 
   constructor(api: FakeApiServer, { lagMs = 0, startedMs, lostAfterMs = 300_000 }: Lag) {
     this.api = api;
@@ -149,6 +166,33 @@ export class Facts {
 
   nodeVersions(name: string, sinceMs: number): readonly Node[] {
     return this.#nodes.get(name)?.since(sinceMs) ?? [];
+  }
+
+  /** Whether a node is ready, not cordoned and in no window, and has been since `sinceMs`. It may have taints. */
+  isOpen(name: string, sinceMs = Infinity): boolean {
+    const { nowMs } = this;
+    const node = this.node(name);
+    return (
+      node !== undefined &&
+      this.nodeVersions(name, sinceMs).every((was) => isReady(was) && !was.spec?.unschedulable) &&
+      this.windows
+        .on(node)
+        .every(({ fromMs, untilMs }) => fromMs > nowMs || untilMs <= Math.min(sinceMs, nowMs))
+    );
+  }
+
+  /** The nodes that take new tasks which tolerate no taint. */
+  get openNodes(): readonly Node[] {
+    return this.nodes.filter((node) => isOpen(node) && this.isOpen(node.metadata.name));
+  }
+
+  /** Returns the milli-CPUs that a node agent has offered since `sinceMs`, the oldest first. Silence offers 0. */
+  lentOn(name: string, sinceMs = this.nowMs): readonly number[] {
+    const reports = this.#reports.get(name)?.since(sinceMs) ?? [];
+    const endMs = ({ observedAt = '' } = {}): number =>
+      this.nowMs + Date.parse(observedAt) - this.api.clock.nowMs() + SILENCE_MS;
+    const amounts = reports.map((report) => (endMs(report) >= sinceMs ? report.cpuMillis : 0));
+    return endMs(reports.at(-1)) >= this.nowMs ? amounts : [...amounts, 0];
   }
 
   /**
@@ -275,12 +319,25 @@ export class Facts {
     // The former spec of a job stays in force while the stored one is unreadable.
     else if (JOBS.has(plural) && typeof ((written as JobObject).spec.instances ?? 1) === 'number')
       this.#addVersion(this.jobs, uid, isGone ? undefined : (written as JobObject));
-    if (plural === POOLS.plural)
-      this.pools.add(this.nowMs, [...this.api.all(POOLS)] as PoolObject[]);
-    if (plural === ROLES.plural)
-      this.roles.add(this.nowMs, [...this.api.all(ROLES)] as RoleObject[]);
+    this.#noteSetting(edit);
     if (!isOperator(by)) this.edits.push(edit);
     return edit;
+  }
+
+  noteReport({ ref, change: { object } }: Commit): void {
+    if (ref.plural === AGENTS.plural)
+      this.#addVersion(
+        this.#reports,
+        object.metadata.name,
+        (object as AgentObject).status?.revocable,
+      );
+  }
+
+  #noteSetting({ plural, type, object, atMs }: Edit): void {
+    if (plural === POOLS.plural) this.pools.add(atMs, [...this.api.all(POOLS)] as PoolObject[]);
+    if (plural === ROLES.plural) this.roles.add(atMs, [...this.api.all(ROLES)] as RoleObject[]);
+    if (plural === MAINTENANCE_WINDOWS.plural)
+      this.windows.note(object as MaintenanceWindowObject, type === 'deleted', this.api.clock);
   }
 
   #addVersion<T>(objects: Map<string, Versions<T>>, key: string, value: T | undefined): void {

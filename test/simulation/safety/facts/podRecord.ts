@@ -10,7 +10,15 @@ import {
   isReleased,
 } from '../../guests/guestFacts.ts';
 import { isMezzo, isTerminal, placeOf, roleOf } from '../../podFacts.ts';
-import { type Amounts, namesIn, type Quantities, readAmounts, readRequests } from './amounts.ts';
+import {
+  type Amounts,
+  namesIn,
+  type Quantities,
+  type Resource,
+  readAmounts,
+  readRequests,
+  sum,
+} from './amounts.ts';
 
 /** A write: when it happened on the monotonic clock, and who sent it. */
 export interface Stamp {
@@ -73,6 +81,16 @@ export function deploymentOf({ pod: { metadata } }: Pick<PodRecord, 'pod'>): str
   const { kind, name } = metadata.ownerReferences?.[0] ?? {};
   return kind === 'ReplicaSet' && hash !== undefined ? name?.slice(0, -hash.length - 1) : undefined;
 }
+
+/** Returns the lent milli-CPUs that a Pod uses. They are no part of its `amounts`. */
+export const borrowedBy = ({ pod }: PodRecord): number =>
+  sum(pod.spec.containers, ({ resources }) =>
+    Number(resources?.limits?.['mezzo.dev/revocable-cpu'] ?? 0),
+  );
+
+/** Returns what a Pod uses of the limit of its tier. */
+export const tierCharge = (record: PodRecord, name: Resource): number =>
+  (record.amounts[name] ?? 0) + (name === 'cpus' ? borrowedBy(record) : 0);
 
 export const isOperator = (by: string): boolean => by.startsWith('operator');
 
@@ -142,7 +160,13 @@ export function nextRecord(
     old !== undefined &&
     old.endedMs === undefined &&
     (isRemoved || deletionTimestamp !== undefined || hasNewDeadline);
-  const amounts = readRequests(pod.spec);
+  // The Pod of a revocable task has no requests.
+  const owned =
+    settingOf(pod, 'tier') === 'revocable' ? annotations[ANNOTATION.resources] : undefined;
+  const amounts = {
+    ...readRequests(pod.spec),
+    ...readAmounts(JSON.parse(owned ?? '{}') as Quantities),
+  };
   const kind = role === undefined ? 'foreign' : 'guest';
   return {
     pod,

@@ -1,7 +1,8 @@
 import { type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isWithin, type Resource, readAmounts, sum } from './amounts.ts';
 import { largest, waitersSince } from './demand.ts';
-import { type Edit, type Facts, isOpen } from './facts.ts';
+import { type Edit, type Facts } from './facts.ts';
+import { tierCharge } from './podRecord.ts';
 import { guaranteedBelow, isRefused, type Quota, readQuota } from './quotaRules.ts';
 import { poolsWithin, type Reservations, totalOf } from './reservations.ts';
 import { Setting } from './setting.ts';
@@ -70,9 +71,9 @@ export class Quotas {
         sum(tasks, ({ node, amounts }) => (mayBeIn(node, pool) ? amounts[name] : 0)) +
         this.#mostHeld(spec.role, name, writtenMs),
       heldByTier: (tier, name) =>
-        sum(tasks, (task) => (task.tier === tier ? task.amounts[name] : 0)),
+        sum(tasks, (task) => (task.tier === tier ? tierCharge(task, name) : 0)),
       capacity: (name, pool) =>
-        sum(facts.nodes.filter(isOpen), ({ metadata, status }) =>
+        sum(facts.openNodes, ({ metadata, status }) =>
           pool === undefined || facts.certainPoolOf(metadata.name) === pool
             ? readAmounts(status?.allocatable)[name]
             : 0,

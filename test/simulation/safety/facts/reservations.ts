@@ -2,7 +2,8 @@ import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { QuotaObject, ReservationObject } from '../../../../common/schema/mezzoKinds.ts';
 import { QUOTAS, RESERVATIONS } from '../../../../common/schema/mezzoKinds.ts';
 import { type Amounts, isWithin, namesIn, type Resource, readAmounts, sum } from './amounts.ts';
-import { type Edit, type Facts, isOpen } from './facts.ts';
+import { largest, waitersSince } from './demand.ts';
+import { type Edit, type Facts } from './facts.ts';
 import { Setting } from './setting.ts';
 
 type Spec = ReservationObject['spec'];
@@ -59,10 +60,7 @@ export class Reservations {
 
   review(): void {
     for (const [name, setting] of this.#settings)
-      setting.review(
-        this.#facts,
-        (spec) => this.#mustBind(spec) && !this.#waitsForPool(name, spec),
-      );
+      setting.review(this.#facts, (spec) => this.#mustBind(name, spec));
   }
 
   settle(): void {
@@ -89,28 +87,34 @@ export class Reservations {
     });
   }
 
-  /** A pool's limit can refuse a Reservation. Under such a limit, only its stored binding is certain. */
-  #waitsForPool(name: string, { role }: Spec): boolean {
-    const { api } = this.#facts;
-    const isLimited = ([...api.all(QUOTAS)] as QuotaObject[]).some(
-      ({ spec }) => isWithin(role, spec.role) && spec.pools?.some(({ limits }) => limits),
-    );
-    const isUnbound = ({ metadata, status }: ReservationObject): boolean =>
-      metadata.name === name && !status?.agents?.length;
-    return isLimited && ([...api.all(RESERVATIONS)] as ReservationObject[]).some(isUnbound);
-  }
-
-  /** Whether the spec leaves no choice of nodes, and these have room for all their Reservations. */
-  #mustBind(spec: Spec): boolean {
+  /**
+   * Whether the spec leaves no choice of nodes, and these have room for all their Reservations. If a
+   * pool's limit may refuse it, or waiting work may hold the room, only its stored binding is certain.
+   */
+  #mustBind(id: string, spec: Spec): boolean {
     const facts = this.#facts;
     const nodes = facts.nodes.filter((node) => selects(spec, node));
+    const { status } = (facts.api.peek(RESERVATIONS, { name: id }) ??
+      {}) as Partial<ReservationObject>;
+    const isLimited = ([...facts.api.all(QUOTAS)] as QuotaObject[]).some(
+      ({ spec: { role, pools } }) =>
+        isWithin(spec.role, role) && pools?.some(({ limits }) => limits),
+    );
     const hasRoom = (node: Node): boolean => {
+      const isStored = status?.agents?.includes(node.metadata.name) === true;
       const pods = facts.live.filter((record) => record.node === node.metadata.name);
       const pools = this.possibleOn(node.metadata.name);
-      return namesIn(readAmounts(spec.resources)).every(
-        (name) =>
-          totalOf(pools, name) + sum(pods, ({ amounts }) => amounts[name]) <=
-          (readAmounts(node.status?.allocatable)[name] ?? 0),
+      const holders =
+        isStored || !facts.leader ? [] : waitersSince(facts, facts.nowMs - facts.lagMs);
+      return (
+        (isStored || !isLimited) &&
+        namesIn(readAmounts(spec.resources)).every(
+          (name) =>
+            totalOf(pools, name) +
+              sum(pods, ({ amounts }) => amounts[name]) +
+              sum(holders, (waiter) => waiter.count * (largest(waiter)[name] ?? 0)) <=
+            (readAmounts(node.status?.allocatable)[name] ?? 0),
+        )
       );
     };
     this.#chosen.set(
@@ -121,7 +125,7 @@ export class Reservations {
       spec.parent === undefined &&
       spec.ttlSeconds === undefined &&
       nodes.length <= (spec.count ?? 1) &&
-      nodes.every((node) => isOpen(node) && hasRoom(node))
+      nodes.every((node) => facts.openNodes.includes(node) && hasRoom(node))
     );
   }
 }
