@@ -17,7 +17,7 @@ const SUITE_BY_PATH: readonly (readonly [RegExp, Suite])[] = [
   [/^test\/contract\//, 'short'],
   [/^test\/(e2e|integration|compat\/integration)\//, 'long'],
   // These test the tests: they plant faults to see that the oracles and rules notice.
-  [/^test\/simulation\/(.*\/)?(plants|harness)\./, 'long'],
+  [/^test\/simulation\/harness\./, 'long'],
   [/^test\/conformance\/faults\//, 'long'],
   // Many seeds each. The short suite runs fewer seeds of every scenario.
   [/^test\/simulation\/.*\/seeds\./, 'long'],

@@ -74,7 +74,7 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
 }
 
 function replayCommand(scenario: ScenarioName, seed: string, options: CliOptions): string {
-  const plant = options.plant ?? options.fault;
+  const plant = options.fault;
   const which =
     scenario === 'faults' && options.fault === undefined ? '' : ` --scenario ${scenario}`;
   return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
@@ -111,9 +111,9 @@ function reportCoverage(tally: Tally): void {
 
 /** Runs one seed, or its shortest failing story, and prints the history. */
 async function replay(options: CliOptions, tally: Tally, runSeed: RunSeed): Promise<void> {
-  const { plant, checkDeterminism, verbose, shrinks } = options;
+  const { checkDeterminism, verbose, shrinks } = options;
   for (const run of runsOf(options)) {
-    const request = { ...run, story: options.story, plant, checkDeterminism, keepsHistory: false };
+    const request = { ...run, story: options.story, checkDeterminism };
     const story = shrinks ? await shrinkRun(request, runSeed) : options.story;
     const result = await runSeed({ ...request, story, keepsHistory: verbose });
     for (const line of result.history) print(line);
@@ -166,9 +166,9 @@ async function runAll(options: CliOptions, tally: Tally): Promise<void> {
 /** Runs the queued seeds in a child process. */
 const drain = (queue: Run[], options: CliOptions, tally: Tally): Promise<void> =>
   withWorker(options.fault, async (runSeed) => {
-    const { plant, checkDeterminism } = options;
+    const { checkDeterminism } = options;
     for (let run = queue.shift(); run !== undefined; run = queue.shift()) {
-      const result = await runSeed({ ...run, plant, checkDeterminism, keepsHistory: false });
+      const result = await runSeed({ ...run, checkDeterminism });
       report(result, run, options, tally);
     }
   });
@@ -202,7 +202,9 @@ async function main(): Promise<void> {
   if (faults !== undefined) {
     tally.failed = await huntFaults({ ...options, faults, print });
     tally.passed = faults.length - tally.failed;
-    print('replay: npm run sim -- --plant NAME --seed S');
+    print(
+      'replay: npm run sim -- --plant NAME --seed S, or --story test/simulation/planted/stories/NAME.yaml',
+    );
   } else if (!isReplay) await runAll(options, tally);
   else if (fault === undefined) await replay(options, tally, runOne);
   // This process has already loaded the operator, so only a new one can have the fault.

@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { GUEST_PLANTS } from './guests/plants.ts';
 import { FAULTS, type Fault, faultNamed } from './planted/faults.ts';
-import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 import { parseStory, type StoredStory } from './swarm/story.ts';
 
 export interface CliOptions {
@@ -16,12 +15,12 @@ export interface CliOptions {
   readonly shrinks: boolean;
   readonly verbose: boolean;
   readonly checkDeterminism: boolean;
-  /** The name of a bug between the operator and its API client. */
-  readonly plant: string | undefined;
   /** The name of a fault in the operator's source. */
   readonly fault: string | undefined;
   /** The faults that `--planted` must see caught. */
   readonly planted: readonly Fault[] | undefined;
+  /** Whether it plays their stored stories before any seed. */
+  readonly playsStored: boolean;
   readonly workers: number;
 }
 
@@ -29,7 +28,9 @@ export const USAGE = `npm run sim -- [--seeds N] [--from S]   run the seeds S �
 npm run sim -- --seed S [--verbose]     replay one seed; --verbose prints its whole history
 npm run sim -- --seed S --shrink        print the shortest story that fails as this seed does
 npm run sim -- --story FILE [--shrink]  the same for a stored story
-npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts caught within 200 seeds
+npm run sim -- --planted [NAME…]        see each fault of planted/faults/ caught by its stored story, or else
+                                        within 200 seeds; with --from or --scenario, only by seeds
+npm run sim -- --planted --shrink       also store a story for each fault that needed a seed
   --scenario NAME                       swarm: each feature is on by chance, so that every pair meets;
                                         faults (default); untidy: preemption against a reference;
                                         owner: updates, rollbacks and restarts of one service;
@@ -44,13 +45,7 @@ npm run sim -- --planted [NAME…]        see each fault of planted/faults.ts ca
                                         all: each seed in each of them
   --check-determinism                   run each seed twice and compare the histories
   --workers K                           processes at once (default 2)
-  --plant BUG                           run with a fault of planted/faults.ts, in its scenario by default,
-                                        or with one of these bugs in front of the operator:
-                                        ${Object.keys(SCENARIOS.faults.plants).join(', ')};
-                                        in untidy: ${Object.keys(SCENARIOS.untidy.plants).join(', ')};
-                                        in owner: ${Object.keys(SCENARIOS.owner.plants).join(', ')};
-                                        in sharing: ${Object.keys(SCENARIOS.sharing.plants).join(', ')};
-                                        with guests also: ${Object.keys(GUEST_PLANTS).join(', ')}`;
+  --plant NAME                          run with a planted fault, in its scenario by default`;
 
 function whole(name: string, text: string, least: number): number {
   const value = Number(text);
@@ -76,7 +71,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     options: {
       scenario: { type: 'string' },
       seeds: { type: 'string' },
-      from: { type: 'string', default: '0' },
+      from: { type: 'string' },
       seed: { type: 'string' },
       story: { type: 'string' },
       shrink: { type: 'boolean', default: false },
@@ -93,14 +88,12 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     throw new Error(`unexpected argument ${positionals[0]}: only --planted takes names`);
   if (values.planted && values.plant !== undefined)
     throw new Error(`--planted takes names without --plant: write --planted ${values.plant}`);
-  const fault = FAULTS.find(({ name }) => name === values.plant);
-  const plant = fault === undefined ? values.plant : undefined;
+  const fault = values.plant === undefined ? undefined : faultNamed(values.plant);
   const scenarios = scenariosNamed(values.scenario ?? fault?.scenario ?? 'faults');
-  if (plant !== undefined) for (const name of scenarios) plantNamed(name, plant);
   const planted = (positionals.length > 0 ? positionals.map(faultNamed) : FAULTS).flatMap((row) =>
     values.scenario === undefined ? row : scenarios.map((scenario) => ({ ...row, scenario })),
   );
-  const from = whole('from', values.from, 0);
+  const from = whole('from', values.from ?? '0', 0);
   const story =
     values.story === undefined ? undefined : parseStory(readFileSync(values.story, 'utf8'));
   const seed = values.seed ?? story?.seed;
@@ -120,9 +113,9 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     verbose:
       values.verbose || story !== undefined || !scenarios.some((name) => name.startsWith('faults')),
     checkDeterminism: values['check-determinism'],
-    plant,
     fault: fault?.name,
     planted: values.planted ? planted : undefined,
+    playsStored: (values.from ?? values.scenario) === undefined,
     workers: Math.min(whole('workers', values.workers, 1), seeds.length),
   };
 }

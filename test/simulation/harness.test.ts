@@ -41,7 +41,7 @@ describe('the simulation harness with a small reference controller', () => {
 describe('a simulation run with a given seed', () => {
   test('always produces the same history, regardless of earlier runs', async () => {
     const run = async (seed: number): Promise<string> =>
-      (await runOne({ seed, plant: undefined, keepsHistory: false, checkDeterminism: false })).hash;
+      (await runOne({ seed, keepsHistory: false, checkDeterminism: false })).hash;
     const first = await run(3);
     const other = await run(4);
     expect(await run(3)).toBe(first);
@@ -49,7 +49,7 @@ describe('a simulation run with a given seed', () => {
   });
 
   test('returns its history only on request', async () => {
-    const request = { seed: 5, plant: undefined, checkDeterminism: false };
+    const request = { seed: 5, checkDeterminism: false };
     const shown = await runOne({ ...request, keepsHistory: true });
     const hidden = await runOne({ ...request, keepsHistory: false });
     expect(shown.history.length).toBeGreaterThan(100);
@@ -70,20 +70,22 @@ describe('the command line', () => {
       '--from',
       '504',
       '--plant',
-      'deafAfterStart',
+      'oneTooMany',
     ]);
     const { code, stdout } = (await failed.catch((error: unknown) => error)) as {
       code: number;
       stdout: string;
     };
     expect(code).toBe(1);
-    expect(stdout).toContain('replay: npm run sim -- --seed 504 --plant deafAfterStart --verbose');
+    expect(stdout).toContain(
+      'replay: npm run sim -- --scenario owner --seed S --plant oneTooMany --verbose',
+    );
     expect(stdout.trimEnd().split('\n').at(-1)).toBe('0 passed, 2 failed');
   });
 
   test('rejects invalid options and names them', () => {
     expect(() => parseCliOptions(['--seeds', 'many'])).toThrow('--seeds must be a whole number');
-    expect(() => parseCliOptions(['--plant', 'nothing'])).toThrow('--plant nothing: choose one of');
+    expect(() => parseCliOptions(['--plant', 'nothing'])).toThrow('nothing is no planted fault');
     expect(() => parseCliOptions(['--sed', '1'])).toThrow("'--sed'");
     const options = parseCliOptions(['--seeds', '3', '--from', '7']);
     expect(options).toMatchObject({ seeds: [7, 8, 9], isReplay: false });

@@ -2,7 +2,7 @@ import { RunFailure } from '../support/failures/runFailure.ts';
 import { RecountError } from '../support/recount/recount.ts';
 import type { History } from './history.ts';
 import type { RunResult } from './runResult.ts';
-import { plantNamed, SCENARIOS, type ScenarioName } from './scenarios.ts';
+import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 import type { StoryOptions } from './stage.ts';
 import { play } from './swarm/play.ts';
 import type { Story } from './swarm/story.ts';
@@ -12,9 +12,8 @@ export interface RunRequest {
   readonly seed: number;
   /** If set, this story is played in place of the seed's. */
   readonly story?: Story | undefined;
-  readonly plant: string | undefined;
-  readonly keepsHistory: boolean;
-  readonly checkDeterminism: boolean;
+  readonly keepsHistory?: boolean;
+  readonly checkDeterminism?: boolean;
 }
 
 /** A recount that differs, an error in the log or a judge that throws ends the run at that step. */
@@ -37,15 +36,13 @@ function endedEarly({ seed }: RunRequest, error: unknown, history?: History): Ru
 /** Runs one seed with the real operator. Runs it twice when checking determinism. */
 export async function runOne(request: RunRequest): Promise<RunResult> {
   const { scenario = 'faults', story } = request;
-  const plant = request.plant === undefined ? undefined : plantNamed(scenario, request.plant);
   let history: History | undefined;
   const start = story ? (options: StoryOptions) => play(story, options) : SCENARIOS[scenario].run;
   const run = (): Promise<RunResult> =>
     start({
       seed: String(request.seed),
-      keepsHistory: request.keepsHistory,
+      keepsHistory: request.keepsHistory ?? false,
       onHistory: (begun) => void (history = begun),
-      ...(plant !== undefined && { sabotage: plant.wrap }),
     }).catch((error: unknown) => endedEarly(request, error, history));
   const first = await run();
   if (!request.checkDeterminism) return first;

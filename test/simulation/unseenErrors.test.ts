@@ -6,7 +6,7 @@ import { Facts } from './safety/facts/facts.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios.ts';
 import { Shop } from './shop.ts';
 
-const REQUEST = { seed: 2, plant: undefined, keepsHistory: false, checkDeterminism: false };
+const REQUEST = { seed: 2, keepsHistory: false, checkDeterminism: false };
 const message = expect.stringContaining('TypeError: planted');
 
 function mistake(): never {

@@ -10,7 +10,7 @@ export type RunSeed = (request: RunRequest) => Promise<RunResult>;
 
 /**
  * Lets `use` run seeds in a child process, one at a time, and ends the process afterwards.
- * `fault` names a row of `planted/faults.ts`, which the process puts into the operator.
+ * `fault` names a row of `planted/faults/`, which the process puts into the operator.
  */
 export async function withWorker<T>(
   fault: string | undefined,

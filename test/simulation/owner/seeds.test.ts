@@ -28,7 +28,6 @@ test(`the oracles find nothing in ${SEEDS + RARE.length + LATE_STATUSES.length} 
     const { violations } = await runOne({
       scenario: 'owner',
       seed,
-      plant: undefined,
       keepsHistory: false,
       checkDeterminism: false,
     });

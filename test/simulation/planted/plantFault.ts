@@ -11,7 +11,7 @@ export function whyNotPlantable(fault: Fault): string | undefined {
   if (count === 1) return undefined;
   return [
     `the text of the planted fault ${fault.name} must occur once in operator/src/${fault.file}, but occurs ${count} times: ${fault.text}`,
-    `Edit its row in test/simulation/planted/, so that it makes the same mistake in the present code (${fault.bug}).`,
+    `Edit its row in test/simulation/planted/faults/, so that it makes the same mistake in the present code (${fault.bug}).`,
     `Then see it caught: npm run sim -- --planted ${fault.name}`,
   ].join('\n');
 }

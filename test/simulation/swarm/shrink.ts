@@ -6,44 +6,61 @@ const REQUIRED = new Set(['kind', 'name', 'role', 'instances', 'cpus']);
 const without = <T extends object>(object: T, key: string): T =>
   Object.fromEntries(Object.entries(object).filter(([other]) => other !== key)) as T;
 
-/** Returns the simpler forms of an action. */
-function simpler(action: Action): readonly Action[] {
-  if (action.kind !== 'job' && action.kind !== 'node') return [];
+/** Returns an action without all its optional fields, and without each one. */
+function simpler(action: Action | undefined): readonly Action[] {
+  if (action?.kind !== 'job' && action?.kind !== 'node') return [];
   const optional = Object.keys(action).filter((key) => !REQUIRED.has(key));
-  return optional.map((key) => without(action, key));
+  return [optional.reduce(without, action), ...optional.map((key) => without(action, key))];
 }
 
-/** Work without its Role waits for another cause, so a Role goes only once nothing names it. */
-function lacksRole({ actions }: Story, removed: Action | undefined): boolean {
-  if (removed?.kind !== 'create' || removed.of !== 'role') return false;
-  const { path } = removed.spec as { path: string };
-  return new RegExp(`"(role|path)":"${path}["/]`).test(JSON.stringify(actions));
+/** Removes a range of actions. Work without its Role waits for another cause, so a named Role stays. */
+function cut(story: Story, from: number, to: number): Story {
+  const isOutside = (_: Action, at: number): boolean => at < from || at >= to;
+  const rest = JSON.stringify(story.actions.filter(isOutside));
+  const isNamedRole = (action: Action): boolean =>
+    action.kind === 'create' &&
+    action.of === 'role' &&
+    new RegExp(`"(role|path)":"${(action.spec as { path: string }).path}["/]`).test(rest);
+  const actions = story.actions.filter(
+    (action, at) => isOutside(action, at) || isNamedRole(action),
+  );
+  return { ...story, actions };
 }
 
 /**
- * Removes settings, actions and optional fields for as long as the story still fails.
- * Guarantees: the result fails, and does not fail without any one more of them.
+ * Removes the tail, settings, runs of actions, single actions and optional fields, for as long as
+ * the story still fails.
+ * Guarantees: the result fails. Unless the attempts run out, it does not without any one more of them.
  */
 export async function shrink(
   whole: Story,
   fails: (story: Story) => Promise<boolean>,
+  maxAttempts = Infinity,
 ): Promise<Story> {
   let story = whole;
+  const tried = new Set([JSON.stringify(whole)]);
   const attempt = async (smaller: Story): Promise<boolean> => {
+    const key = JSON.stringify(smaller);
+    if (tried.has(key) || tried.size > maxAttempts) return false;
+    tried.add(key);
     if (await fails(smaller)) story = smaller;
     return story === smaller;
   };
   const simplify = async (at: number): Promise<void> => {
-    for (const action of simpler(story.actions[at] as Action))
+    for (const action of simpler(story.actions[at]))
       if (await attempt({ ...story, actions: story.actions.with(at, action) })) return simplify(at);
   };
+  const cutEach = async (size: number): Promise<void> => {
+    for (let to = story.actions.length; to > 0; to -= size)
+      await attempt(cut(story, to - size, to));
+  };
+  for (let size = whole.actions.length >> 1; size > 1; size >>= 1)
+    await attempt(cut(story, story.actions.length - size, Infinity));
   for (let before: Story | undefined; before !== story; ) {
     before = story;
     for (const key of Object.keys(without(story, 'actions'))) await attempt(without(story, key));
-    for (let at = story.actions.length - 1; at >= 0; at -= 1) {
-      const smaller = { ...story, actions: story.actions.toSpliced(at, 1) };
-      if (!lacksRole(smaller, story.actions[at])) await attempt(smaller);
-    }
+    for (let size = story.actions.length >> 2; size > 2; size >>= 1) await cutEach(size);
+    await cutEach(1);
     for (const at of story.actions.keys()) await simplify(at);
   }
   return story;

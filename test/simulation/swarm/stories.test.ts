@@ -12,14 +12,7 @@ const STORIES = readdirSync(FOLDER).map((file) =>
 );
 
 test.each(STORIES)('$name', async (story) => {
-  const request = {
-    story,
-    seed: Number(story.seed),
-    plant: undefined,
-    keepsHistory: false,
-    checkDeterminism: false,
-  };
-  const [violation] = (await runOne(request)).violations;
+  const [violation] = (await runOne({ story, seed: Number(story.seed) })).violations;
   // Once the product is mended, this fails until the story's `failsWith` is removed.
   expect(story.failsWith ? violation && kindOf(violation) : violation).toBe(story.failsWith);
 });

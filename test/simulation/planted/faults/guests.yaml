@@ -1,0 +1,58 @@
+- name: barePodsAreEvicted
+  bug: production Pods without a controller are evicted
+  file: ../../common/schema/guestTier.ts
+  text: === undefined) return tier !== 'production';
+  replacement: === undefined) return true;
+  scenario: faults
+
+- name: guestGangOneShort
+  bug: a gang of guests is released with one member less than its size
+  file: guests/rules/gangParts.ts
+  text: size - (childResources
+  replacement: size - 1 - (childResources
+  scenario: everything
+
+- name: deploymentsNeverMove
+  bug: the Pods of a Deployment move only with a setting
+  file: guests/decideGuestMobility.ts
+  text: ?? isPlainService
+  replacement: ?? false
+  scenario: training
+
+- name: latePartsAreForgotten
+  bug: a gang starts without room for the parts that its owner creates later
+  file: guests/rules/gangParts.ts
+  text: Math.max(0, part.minCount - countIn(finished, name))
+  replacement: pods.length && part.minCount
+  scenario: training
+
+- name: latePartsAreLikeTheHead
+  bug: the room for a later part has the size of the first member
+  file: guests/rules/gangParts.ts
+  text: pods[0] ?? podFrom(part, head)
+  replacement: pods[0] ?? head
+  scenario: training
+
+- name: evictsDatabases
+  bug: the label that protects the databases of a namespace is ignored
+  file: guests/guestBook.ts
+  text: '[NAMESPACE_PROTECT_STATEFUL] === ''true'''
+  replacement: '[NAMESPACE_PROTECT_STATEFUL] === ''yes'''
+  scenario: databases
+  caughtBy: protected
+
+- name: saysNothing
+  bug: a waiting guest gets no event
+  file: guests/podSetReports.ts
+  text: this.events.report(pod, explanation);
+  replacement: void pod;
+  scenario: sharing-guests
+  caughtBy: explained
+
+- name: blamesMemory
+  bug: the event of a guest that lacks CPUs says that memory is short
+  file: guests/podEvents.ts
+  text: '''Warning'', reason, message)'
+  replacement: '''Warning'', reason, message.replace(''little cpus'', ''little mem''))'
+  scenario: sharing-guests
+  caughtBy: explained

@@ -1,0 +1,13 @@
+- name: frameworkMissesEnds
+  bug: a framework is not told that its task has ended
+  file: mesos/frameworks/status/podUpdates.ts
+  text: if (end !== undefined) {
+  replacement: if (end !== undefined && gone && !state) {
+  scenario: everything
+
+- name: reviveIsIgnored
+  bug: a REVIVE without roles is ignored
+  file: mesos/frameworks/accept/offerCalls.ts
+  text: if (this.#areOwn(id, roles)) this.#options.scheduling.revive(
+  replacement: if (roles.length > 0) this.#options.scheduling.revive(
+  scenario: everything

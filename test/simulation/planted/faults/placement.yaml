@@ -1,0 +1,140 @@
+- name: equalPriorityPreempts
+  bug: a task preempts tasks of its own priority
+  file: placement/preemption/rules.ts
+  text: running.priority < waiting.priority
+  replacement: running.priority <= waiting.priority
+  scenario: untidy
+
+- name: gangsAreNeverVictims
+  bug: no gang is ever preempted or reclaimed
+  file: placement/preemption/candidates.ts
+  text: gang && task.pod.guest && !this.#mayBreakGuests(task, gang)
+  replacement: gang !== undefined
+  scenario: sharing
+
+- name: entitledBeforeBorrowed
+  bug: entitled tasks are reclaimed although borrowed tasks would suffice
+  file: placement/preemption/rights.ts
+  text: '!(isLastResort || taker.isBorrowed(victim))'
+  replacement: 'false'
+  scenario: sharing
+
+- name: youngVictims
+  bug: reclaim does not wait for minRunSeconds
+  file: placement/preemption/rights.ts
+  text: this.#hasCome(sinceMs + minRunMs)
+  replacement: this.#hasCome(sinceMs)
+  scenario: sharing
+
+- name: budgetAllowsOneMore
+  bug: a preemption plans one eviction more than a budget allows
+  file: placement/preemption/searchVictims.ts
+  text: .length < limit.left
+  replacement: .length <= limit.left
+  scenario: untidy
+
+- name: noVictimIsSpared
+  bug: a victim stays chosen although a later victim's room suffices
+  file: placement/preemption/spareVictims.ts
+  text: drafts.length < 2 || worstFirst.length < 2
+  replacement: drafts.length > 0
+  scenario: wakes
+
+- name: neverOvertaken
+  bug: a large task never gathers room, however often small tasks overtake it
+  file: placement/gathering/rules.ts
+  text: '!hasStarted || rank.tier === ''revocable'''
+  replacement: '!hasStarted || rank.tier !== ''revocable'''
+  scenario: sharing
+
+- name: longTasksBackfill
+  bug: a task that ends after the promised start may use gathered room
+  file: placement/gathering/rules.ts
+  text: goneByMs() <= startsByMs
+  replacement: goneByMs() >= startsByMs
+  scenario: sharing
+
+- name: gangStartsOneShort
+  bug: a gang starts with room for one member less than minCount
+  file: placement/gangStarts.ts
+  text: ready >= (group.gang?.minCount ?? 0)
+  replacement: ready >= (group.gang?.minCount ?? 0) - 1
+  scenario: sharing
+
+- name: oneSidedAntiAffinity
+  bug: the anti-affinity of running Pods does not keep a new task away
+  file: placement/podRules/podAffinity.ts
+  text: return shared === undefined
+  replacement: return shared === undefined || podAntiAffinity.length === 0
+  scenario: untidy
+
+- name: deletedPodStillCounts
+  bug: the counts for topology spread and affinity keep the former version of a Pod
+  file: placement/gather/podCounts.ts
+  text: addToDomains(counts, counted, -1);
+  replacement: ''
+  scenario: untidy
+
+- name: skewIsOneTooLarge
+  bug: a task does not count itself for its spread constraint
+  file: placement/podRules/spreading.ts
+  text: ' + this.#own'
+  replacement: ''
+  scenario: wakes
+
+- name: skewIsTooStrict
+  bug: a spread constraint counts from zero although every domain has a Pod
+  file: placement/podRules/spreading.ts
+  text: this.#domains < this.#rule.minDomains
+  replacement: 'true'
+  scenario: wakes
+
+- name: podsStayInFormerDomain
+  bug: the Pods of a relabelled or removed node count in its former domain
+  file: placement/gather/seenCluster.ts
+  text: name)) pods.put(pod);
+  replacement: name)) void pod;
+  scenario: wakes
+
+- name: domainsAreCountedOnce
+  bug: the number of domains misses the changes of nodes
+  file: placement/gather/seenCluster.ts
+  text: shared.domains.clear();
+  replacement: ''
+  scenario: wakes
+
+- name: sampleCountsRefusals
+  bug: a sample of a large cluster fills up with agents that a rule forbids
+  file: placement/sampleHosts.ts
+  text: else if (!isLastChoice
+  replacement: if (!isLastChoice
+  scenario: wakes
+
+- name: holdsEvenOutTheSkew
+  bug: a task keeps its spread constraint only thanks to tasks that still wait for their victims
+  file: placement/matcher.ts
+  text: '!this.#isTooEarly(task, host.agent.id) &&'
+  replacement: ''
+  scenario: wakes
+
+- name: hostPortsAreShared
+  bug: two tasks with the same host port may share an agent
+  file: placement/podRules/hostPorts.ts
+  text: first.protocol === other.protocol
+  replacement: first.protocol !== other.protocol
+  scenario: untidy
+
+- name: poolOrderIgnored
+  bug: a task likes all its pools equally
+  file: placement/poolSteps.ts
+  text: constraints.find(({ isPoolList }) => isPoolList)?.values?.indexOf(pool.name) ?? pool.order
+  replacement: '0'
+  scenario: pools
+
+- name: reversedPriorities
+  bug: a lower priority counts as the higher one
+  file: placement/preemption/rules.ts
+  text: running.priority < waiting.priority
+  replacement: running.priority > waiting.priority
+  scenario: sharing
+  caughtBy: loops

@@ -1,0 +1,13 @@
+- name: reservesUsedRoom
+  bug: a new Reservation takes room that tasks use
+  file: reservations/bindReservations.ts
+  text: if (!wasHere) return unused;
+  replacement: if (!wasHere) return open ?? {};
+  scenario: untidy
+
+- name: reservationLeavesClosedAgent
+  bug: a Reservation is bound anew each time, so it leaves an agent that is cordoned
+  file: reservations/bindReservations.ts
+  text: consider(agent, true)
+  replacement: consider(agent, false)
+  scenario: untidy

@@ -1,0 +1,167 @@
+- name: successorHoldMissesAgent
+  bug: a hold is not derived again when its agent or one of its Pods changes
+  file: scheduler/holds/holdTable.ts
+  text: row.inputs = undefined;
+  replacement: ''
+  scenario: everything
+
+- name: preemptionCannotBeDisabled
+  bug: a role preempts although its Role forbids it
+  file: scheduler/mayPreempt.ts
+  text: 'enabled ? sinceMs + Math.max(minDelayMs, delaySeconds * 1000) : undefined'
+  replacement: sinceMs + Math.max(minDelayMs, delaySeconds * 1000)
+  scenario: untidy
+
+- name: holdOutlivesItsJob
+  bug: a preemption goes on although its instance is no longer needed
+  file: scheduler/records/decideStep.ts
+  text: '!isNeeded'
+  replacement: 'false'
+  scenario: untidy
+
+- name: updateGuessesVictims
+  bug: an update counts on the preemptible tasks of its agent although it may not preempt them
+  file: scheduler/answers/roomForUpdate.ts
+  text: if (plans.size === 0) return blocked;
+  replacement: 'if (plans.size === 0) return decide(simulateWithout(sources, group, { victims: sources.snapshot().ledger.tasks.filter(({ tier, jobKey }) => tier !== ''production'' && jobKey !== group.jobKey) }));'
+  scenario: everything
+
+- name: gangWaitsForATurn
+  bug: a pass leaves free room to the turns, in which no gang starts
+  file: scheduler/passes/planRoom.ts
+  text: needsHold = isWhole ||
+  replacement: needsHold =
+  scenario: wakes
+
+- name: gangIgnoresItsHolds
+  bug: the holds of a gang never become usable
+  file: scheduler/passes/enterHolds.ts
+  text: open.length < places.length
+  replacement: open.length < 0
+  scenario: wakes
+
+- name: offerStopsWakes
+  bug: no task wakes while an offer is outstanding
+  file: scheduler/queue/workloadScheduler.ts
+  text: this.#queue.lines.wakeOn(
+  replacement: if (this.#options.loop.state.offers().length === 0) this.#queue.lines.wakeOn(
+  scenario: wakes
+
+- name: launchStopsWakes
+  bug: no task wakes while a launch is in flight
+  file: scheduler/queue/workloadScheduler.ts
+  text: this.#queue.lines.wakeOn(
+  replacement: if (this.#launches.inFlight.size === 0) this.#queue.lines.wakeOn(
+  scenario: wakes
+
+- name: holdStopsWakes
+  bug: no task wakes while room is held
+  file: scheduler/queue/workloadScheduler.ts
+  text: this.#queue.lines.wakeOn(
+  replacement: if (news.holds.size === 0) this.#queue.lines.wakeOn(
+  scenario: wakes
+
+- name: reportBlamesTheRole
+  bug: a pending report says that a role may not preempt although it may
+  file: scheduler/mayPreempt.ts
+  text: "if (fromMs === undefined)\n"
+  replacement: "if (fromMs !== undefined)\n"
+  scenario: untidy
+
+- name: linesIgnoreRoom
+  bug: a task that found no place is not tried on an agent that has changed
+  file: scheduler/queue/lines.ts
+  text: line.among.add(agent)
+  replacement: void agent
+  scenario: wakes
+
+- name: linesIgnoreQuota
+  bug: a task that found no place is not tried when the quotas allow more
+  file: scheduler/queue/lines.ts
+  text: hasMoreQuota ||
+  replacement: ''
+  scenario: wakes
+
+- name: linesIgnoreRules
+  bug: a task that a rule about Pods keeps out is not tried when these Pods change
+  file: scheduler/queue/lines.ts
+  text: this.ruled.add(line)
+  replacement: void line
+  scenario: wakes
+
+- name: agentsWakeNothing
+  bug: a task that no agent can take sleeps on when a known agent changes
+  file: scheduler/obstacles/agentChanges.ts
+  text: if (isOther) this.agents.set
+  replacement: if (!before || !agent) this.agents.set
+  scenario: wakes
+
+- name: roomWakesNothing
+  bug: a task sleeps on when enough room becomes free
+  file: scheduler/obstacles/changeLog.ts
+  text: max(most, roomOf(value))
+  replacement: '(''room'' in value ? most : max(most, roomOf(value)))'
+  scenario: untidy
+
+- name: limitWakesNothing
+  bug: a task that has met a limit sleeps on when the role uses less
+  file: scheduler/obstacles/obstacleTable.ts
+  text: ({ simulation, group }) => limitOnAllAgents(simulation, group) === undefined
+  replacement: ({ simulation, group }, search) => !(search.veto ??= limitOnAllAgents(simulation, group))
+  scenario: untidy
+
+- name: podsWakeNothing
+  bug: a task sleeps on when a Pod that its rules count changes on another agent
+  file: scheduler/obstacles/obstacleTable.ts
+  text: '[counts, cluster.domains, countedValues(context, live)]'
+  replacement: '[]'
+  scenario: wakes
+
+- name: quotaWakesNothing
+  bug: a task sleeps on when a guarantee no longer needs the free room
+  file: scheduler/obstacles/obstacleTable.ts
+  text: '[...allowed].join()'
+  replacement: '0'
+  scenario: wakes
+
+- name: tasksWakeNothing
+  bug: a hopeless task does not preempt when the tasks in its way have gone
+  file: scheduler/obstacles/agentChanges.ts
+  text: this.tasks.get(agent.id)?.stock !== stock
+  replacement: '!this.tasks.get(agent.id)'
+  scenario: wakes
+
+- name: sharesIgnorePools
+  bug: entitlements are computed over the whole cluster
+  file: scheduler/passes/shares.ts
+  text: this.#routes = hasPools
+  replacement: this.#routes = false
+  scenario: pools
+
+- name: fallbackIsImmediate
+  bug: a task does not wait for the fallback time of a pool
+  file: scheduler/queue/decidePoolWait.ts
+  text: untilMs += fallbackMsOf(awaited);
+  replacement: ''
+  scenario: pools
+
+- name: fallbackNeverComes
+  bug: the fallback time is read in the wrong unit, so later pools stay closed
+  file: scheduler/queue/decidePoolWait.ts
+  text: ({ fallbackMs }) => fallbackMs)
+  replacement: ({ fallbackMs }) => 1000 * fallbackMs)
+  scenario: pools
+
+- name: moveDoesNotWaitForReady
+  bug: a move stops the old instance before the new one is ready
+  file: scheduler/passes/moves/gatherMovers.ts
+  text: return { ...mobility, task, group };
+  replacement: 'return { ...mobility, task, group, order: ''StopFirst'', keepsNumber: true };'
+  scenario: training
+
+- name: moveFreesTooLittle
+  bug: only one of the tasks in the way is moved
+  file: scheduler/passes/moves/decideMoves.ts
+  text: 'helps ? moves : undefined'
+  replacement: 'moves.length > 0 ? moves.slice(0, 1) : undefined'
+  scenario: training

@@ -1,0 +1,27 @@
+- name: reclaimsEntitled
+  bug: a role reclaims tasks that are within the entitlement of their role
+  file: sharing/taker.ts
+  text: this.#isBeyond(victim, 'entitled')
+  replacement: this.#isBeyond(victim, 'guaranteed')
+  scenario: sharing
+
+- name: reclaimsGuaranteed
+  bug: a guarantee reclaims tasks that another role's guarantee covers
+  file: sharing/taker.ts
+  text: 'this.#isBeyond(victim, ''guaranteed'') ? ''ReclaimGuarantee'' : undefined'
+  replacement: '''ReclaimGuarantee'''
+  scenario: sharing
+
+- name: sharesIgnoreWeights
+  bug: entitlements are divided equally, whatever the weights
+  file: sharing/divide.ts
+  text: part.weightMilli / Math.max(...shares)
+  replacement: 1000 / Math.max(...shares)
+  scenario: sharing
+
+- name: demandCountsInEveryPool
+  bug: a task that is entitled in another pool counts as demand in every pool
+  file: sharing/pools/allotment.ts
+  text: Math.max(0, count - elsewhere)
+  replacement: count
+  scenario: pools
