@@ -25,14 +25,19 @@ export interface Delay {
 }
 
 /** Returns what a task must wait for. Assumes: in the forecast, the task fits on the agent. */
-export function delayOn(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): Delay {
+export function delayOn(
+  forecast: Forecast,
+  group: TaskGroup,
+  agent: AllocatorAgent,
+  hasQuota = () => false,
+): Delay {
   const leaving = forecast.leavingFrom(agent.id);
   for (const task of leaving) forecast.toggle(task);
   const awaitsRoom = leaving.length > 0 && obstacleOn(forecast, group, agent) !== undefined;
   const whileLeaving = awaitsRoom ? undefined : offersInTheWay(forecast, group, agent);
   for (const _task of leaving) forecast.undo();
   const rescind = whileLeaving ?? offersInTheWay(forecast, group, agent);
-  const awaitsQuota = forecast.awaitsQuota(agent, group);
+  const awaitsQuota = forecast.awaitsQuota(agent, group) && !hasQuota();
   return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
 }
 

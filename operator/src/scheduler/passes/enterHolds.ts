@@ -85,19 +85,21 @@ export function enterHolds(
   );
   const [partial, all] = [new Map<string, Placed>(), new Map<string, Placed>()];
   const hasWaited = new Set<string>();
+  const handovers = new Handovers(forecast);
   const enter = (request: HoldRequest): CheckedHold => {
     const { state, placed } = enterPart(forecast, request, workloads);
     if (request.purpose.hasWaited) hasWaited.add(holdKey(request));
+    if (placed !== undefined) handovers.add(placed, []);
     if (placed !== undefined) partial.set(holdKey(request), placed);
     return { target: request, state, placed };
   };
   const verdicts = [
     ...vacated.map(enter),
-    ...enterWhole(forecast, successorsFirst(sources.world, whole), workloads),
+    ...enterWhole(forecast, successorsFirst(sources.world, whole), { workloads, handovers }),
     ...others.map(enter),
   ];
   for (const { target, placed } of verdicts) if (placed) all.set(holdKey(target), placed);
-  const gathered = enterGatherers(forecast, requests, sources);
+  const gathered = enterGatherers({ forecast, handovers }, requests, sources);
   verdicts.push(...verdictsOn(gathered));
   return { verdicts, whole, partial, placed: all, hasWaited, gathered };
 }
@@ -128,10 +130,9 @@ function successorsFirst(
 function enterWhole(
   forecast: Forecast,
   requests: readonly HoldRequest[],
-  workloads: Workloads,
+  { workloads, handovers }: { readonly workloads: Workloads; readonly handovers: Handovers },
 ): CheckedHold[] {
   const groups = new Set<TaskGroup>();
-  const handovers = new Handovers(forecast);
   const withFreeHold = new Set<string>();
   // Collect the victims of all whole holds, so that `awaitedRoom` ignores them. Their room is
   // already subtracted from their own hold (`holdOf`), if that is on the same agent.
@@ -264,13 +265,13 @@ function enterPart(
 }
 
 function enterGatherers(
-  forecast: Forecast,
+  entered: { readonly forecast: Forecast; readonly handovers: Handovers },
   others: readonly HoldRequest[],
   { workloads, gathered }: Sources,
 ): GatheredPlaces {
   const held = new Set(others.map(holdKey));
   const gatherers = gathered.gatherers((request) => held.has(holdKey(request)));
-  return new GatheredPlaces(forecast, gatherers, ({ workload: { key, role }, record }) =>
+  return new GatheredPlaces(entered, gatherers, ({ workload: { key, role }, record }) =>
     substituteFor(workloads, { jobKey: key, role, resources: parseResources(record.resources) }),
   );
 }

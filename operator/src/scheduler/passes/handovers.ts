@@ -31,6 +31,14 @@ export class Handovers {
     this.#uses = quotaNow && [quotaNow, quotaNow];
   }
 
+  /** Returns a copy for tasks that may leave the forecast again. */
+  copy(): Handovers {
+    const copy = new Handovers(this.#forecast);
+    copy.#uses = this.#uses;
+    for (const entry of this.#uncharged) copy.#uncharged.push(entry);
+    return copy;
+  }
+
   add(holder: Placed, victims: readonly TaskView[]): void {
     const [{ agent, allocation }, { handedOver }] = [holder, this.#forecast];
     const parts: ChargedTask[] = [];

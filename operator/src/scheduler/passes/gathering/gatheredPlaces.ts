@@ -8,6 +8,7 @@ import { delayOn } from '../../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
 import type { Gatherer } from '../../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../../holds/holdBook.ts';
+import type { Handovers } from '../handovers.ts';
 
 /** The room that is gathered for one instance on one agent, after a pass has checked it. */
 export interface JudgedPlace {
@@ -51,13 +52,15 @@ export interface JudgedGatherer extends Omit<Gatherer, 'places'> {
 export class GatheredPlaces {
   readonly gatherers: readonly JudgedGatherer[];
   readonly #forecast: Forecast;
+  readonly #handovers: Handovers;
 
   constructor(
-    forecast: Forecast,
+    { forecast, handovers }: { readonly forecast: Forecast; readonly handovers: Handovers },
     gatherers: readonly Gatherer[],
     standIn: (gatherer: Gatherer) => TaskGroup,
   ) {
     this.#forecast = forecast;
+    this.#handovers = handovers;
     this.gatherers = gatherers.map((gatherer) => this.#judge(gatherer, standIn(gatherer)));
   }
 
@@ -120,6 +123,7 @@ export class GatheredPlaces {
     const places = holds.map(
       (hold): JudgedPlace => ({ hold, group: groups.get(hold.instance), state: 'short' }),
     );
+    const handovers = this.#handovers.copy();
     inRounds(
       { ...standIn, ...(workload.gang && { gang: workload.gang }) },
       [...holds.entries()],
@@ -128,9 +132,12 @@ export class GatheredPlaces {
         if (!group || !agent) return false;
         const code = obstacleOn(forecast, group, agent)?.veto.code;
         if (code !== undefined && !(isHalfStarted && code === 'HeldForGuarantee')) return false;
-        const { awaitsTasks } = delayOn(forecast, group, agent);
+        const { awaitsTasks } = delayOn(forecast, group, agent, () =>
+          handovers.allows(group, agent, hold.purpose),
+        );
         const isIdle = hasStarted && expected.has(hold.instance);
         const task = forecast.place(group, agent);
+        handovers.add(task, []);
         (isIdle ? idle : placed).push(task);
         places[at] = { hold, group, state: awaitsTasks ? 'coming' : 'free', isIdle, placed: task };
         return true;
@@ -144,9 +151,11 @@ export class GatheredPlaces {
     const { name: pool } = poolOf(holds[0] && forecast.agents.get(holds[0].agent));
     const short = places.filter(({ state, isIdle }) => state === 'short' || isIdle);
     const isForming = group.gang !== undefined && !hasStarted;
-    if (!isForming || short.length === 0) return { ...gatherer, group, pool, places, open: short };
-    for (const task of placed) forecast.unplace(task);
-    return { ...gatherer, group, pool, places, open: places };
+    const isEntered = !isForming || short.length === 0;
+    for (const task of placed)
+      if (isEntered) this.#handovers.add(task, []);
+      else forecast.unplace(task);
+    return { ...gatherer, group, pool, places, open: isEntered ? short : places };
   }
 }
 
