@@ -447,11 +447,19 @@ describe('an update whose victim needs 40 s to stop', () => {
     await expectUpdate(shop, 'good:3');
   });
 
-  test('keeps its room if the old task is lost', async () => {
-    const shop = await evicting();
+  test.each([
+    { what: 'room', role: 'ml' },
+    { what: 'quota', role: 'eng' },
+  ])('restarts an old task that is lost, and keeps the $what of the victim', async ({ role }) => {
+    const shop = await productionShop(1, 4, role === 'eng' ? 2 : 1);
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '8' } });
+    await addJob(shop, 'train', { role, instances: 4, template: template(2, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(5_000);
     for (const pod of shop.live)
       if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
-    await shop.clock.advance(40_000);
+    expect(await secondsShort(shop, 30)).toBeLessThanOrEqual(15);
     await expectUpdate(shop);
   });
 

@@ -7,7 +7,11 @@ import { decideReplaceable } from '../../placement/decideReplaceable.ts';
 import { withBudget } from '../../placement/protectingBudget.ts';
 import type { World } from '../../runtime/world.ts';
 import { explainWaiting } from '../../scheduler/answers/explainWaiting.ts';
-import { hasRoomOnlyFor, roomForUpdate } from '../../scheduler/answers/roomForUpdate.ts';
+import {
+  fitsInOwnHolds,
+  hasRoomOnlyFor,
+  roomForUpdate,
+} from '../../scheduler/answers/roomForUpdate.ts';
 import type { ClusterSources } from '../../scheduler/obstacles/simulate.ts';
 import { withClaims, withFreedClaims } from '../claims/decideClaims.ts';
 import { besideMembers } from '../gang/gangDomain.ts';
@@ -141,5 +145,7 @@ function hasRoomOnlyForFormer(cluster: ClusterSources, facts: SharedFacts): bool
   // `restoresGang` decides for a gang without tasks.
   if (isIdleGang(facts)) return false;
   if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
+  if (facts.status.preemptions?.some(({ phase }) => phase === 'Evicting'))
+    return fitsInOwnHolds(cluster, former.group);
   return explainWaiting(cluster, { group: former.group, sinceMs: nowMs, preemptions: [] }).fits;
 }

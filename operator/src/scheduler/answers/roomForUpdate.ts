@@ -153,15 +153,8 @@ export function hasRoomOnlyFor(
   sources: ClusterSources & Pick<UpdateSources, 'preemption'>,
   { former, target, isRestoring, isOverdue }: Templates,
 ): boolean {
-  const own = holdsIn(sources.snapshot().snapshot).filter(
-    ({ heldFor }) => heldFor === target.jobKey,
-  );
-  const hasRoom = (group: TaskGroup): boolean => {
-    const holds = new Set(group === target ? own.slice(0, 1) : own);
-    const simulation = simulateWithout(sources, target, { victims: [], holds });
-    const replaces = { agent: own[0]?.agent, unreserved: former.resources };
-    return decidePendingReport(simulation, { ...group, replaces }).fits;
-  };
+  const hasRoom = (group: TaskGroup): boolean =>
+    fitsInOwnHolds(sources, group, { former, count: group === target ? 1 : undefined });
   const canPreempt = (group: TaskGroup): boolean =>
     (sources.preemption?.propose(group, []).plans.length ?? 0) > 0;
   if (hasRoom(target)) return false;
@@ -169,6 +162,23 @@ export function hasRoomOnlyFor(
   // be late, for example because the API server is slow.
   if (!isRestoring && !isOverdue && canPreempt(target)) return false;
   return hasRoom(former) || ((isRestoring || canPreempt(former)) && !canPreempt(target));
+}
+
+/** True if a task fits now, given the room of its job's holds, or of the first `count` of them. */
+export function fitsInOwnHolds(
+  sources: ClusterSources,
+  group: TaskGroup,
+  { former = group, count }: { former?: TaskGroup; count?: number | undefined } = {},
+): boolean {
+  const own = holdsIn(sources.snapshot().snapshot).filter(
+    ({ heldFor }) => heldFor === group.jobKey,
+  );
+  const simulation = simulateWithout(sources, group, {
+    victims: [],
+    holds: new Set(own.slice(0, count)),
+  });
+  const replaces = { agent: own[0]?.agent, unreserved: former.resources };
+  return decidePendingReport(simulation, { ...group, replaces }).fits;
 }
 
 /**

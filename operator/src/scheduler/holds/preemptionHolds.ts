@@ -1,11 +1,18 @@
 import { agentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { fits } from '../../../../common/model/resources.ts';
 import { parseResources } from '../../../../common/schema/quantity.ts';
 import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import type { World } from '../../runtime/world.ts';
 import { recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, ranOn, replacedTaskOf } from '../records/preemptionRecords.ts';
-import { type Preemption, successorIn, type Workload, type Workloads } from '../workload.ts';
+import {
+  type Preemption,
+  pendingGroupOf,
+  successorIn,
+  type Workload,
+  type Workloads,
+} from '../workload.ts';
 import { guardOf } from './guardOf.ts';
 import type { HoldRequest, HoldSource } from './holdBook.ts';
 import { QUOTAS } from './holdTable.ts';
@@ -25,16 +32,32 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
       for (const record of workload.records.preemptions.filter(isOpen)) {
         const { key: jobKey, role, tier, priority } = workload;
         // Only the phase of an open record changes, but an update may change its task.
-        const inputs = [record.phase, role, tier, priority, successorIn(workload, record)];
+        const mayShrink = record.phase === 'Evicting' && workload.object.kind === 'ServiceJob';
+        const pending = mayShrink ? pendingGroupOf(workloads, { ...record, jobKey }) : undefined;
+        const inputs = [record.phase, role, tier, priority, successorIn(workload, record), pending];
         const request = book.table.row(recordKey(workload, record), inputs, ({ topics }) => {
           const pods = (record.moves ?? record.victims).map(({ pod }) => pod);
           topics.push(QUOTAS, record.agent, holdKey({ ...record, jobKey }), ...pods);
-          return ranOn(world, record) ? undefined : requestOf(world, workload, record);
+          return ranOn(world, record)
+            ? undefined
+            : shrunkTo(pending, requestOf(world, workload, record));
         });
         book.add(request);
       }
   },
 });
+
+/**
+ * An instance may come to need less than it has preempted for: if its old task is lost, it restarts
+ * with the former template. It then waits for its victims only if it needs their room.
+ */
+function shrunkTo(pending: TaskGroup | undefined, request: HoldRequest): HoldRequest {
+  if (pending === undefined || fits(request.resources, pending.resources)) return request;
+  const victims = request.victims.filter(({ deleting }) => !deleting);
+  return fits(pending.resources, request.resources)
+    ? { ...request, resources: pending.resources, victims }
+    : request;
+}
 
 function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
   const { key, role, tier, framework } = workload;

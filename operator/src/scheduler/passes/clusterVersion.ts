@@ -39,6 +39,7 @@ export class VersionWatch {
       leavingTasks(world, clock.nowMs()).length,
       ...requests.flatMap((request) => [
         `${holdKey(request)}@${request.agent}`,
+        request.victims.length,
         request.purpose.covers,
         request.purpose.unchecked,
         workloads.get(request.jobKey)?.isPendingKnown,
