@@ -318,6 +318,18 @@ describe('an update of two instances to a larger size', () => {
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
   });
 
+  test('restarts the second instance if it is lost while its victim stops', async () => {
+    const shop = await productionShop(2, 4, 2);
+    await addJob(shop, 'train', { instances: 2, template: template(4, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it evicts again', () => phases(shop)?.[1] === 'Evicting');
+    for (const pod of shop.live)
+      if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
+    expect(await secondsShort(shop, 60)).toBeLessThanOrEqual(18);
+    expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
+  });
+
   test('keeps the instance whose victim cannot be evicted, and updates the other', async () => {
     const shop = await onFullNodes('preemptible');
     shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);

@@ -137,15 +137,15 @@ function successorsWithoutRoom(
   );
 }
 
-/** True if no task of the new template has found room, while one of the former template would. */
+/** True if the former template has room, while the new one waits for victims or never had room. */
 function hasRoomOnlyForFormer(cluster: ClusterSources, facts: SharedFacts): boolean {
   const { former, tasks, templateHash, nowMs } = facts;
   if (former === undefined || nowMs < (fallsBackAtMs(facts) ?? Number.POSITIVE_INFINITY))
     return false;
   // `restoresGang` decides for a gang without tasks.
   if (isIdleGang(facts)) return false;
-  if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
   if (facts.status.preemptions?.some(({ phase }) => phase === 'Evicting'))
     return fitsInOwnHolds(cluster, former.group);
+  if (tasks.some((task) => !task.terminal && task.templateHash === templateHash)) return false;
   return explainWaiting(cluster, { group: former.group, sinceMs: nowMs, preemptions: [] }).fits;
 }
