@@ -402,6 +402,17 @@ spec:
                     type: string
                     maxLength: 253
                   x-kubernetes-list-type: atomic
+                suspended:
+                  description: >-
+                    Bound agents that are closed, or on which the reserved room has not fully returned since,
+                    for lack of quota.
+                  type: array
+                  maxItems: 10000
+                  items:
+                    description: Name of an agent.
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
                 missing:
                   description: Bound agents that have disappeared. The reservation waits ten minutes for each of them.
                   type: array

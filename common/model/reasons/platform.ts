@@ -58,6 +58,8 @@ export const PLATFORM_REASONS = [
       LargerThanAgents: 'The matching agents are too small. Lower `spec.resources`.',
       RefusedByPoolQuota:
         "On the agents with room, it would exceed a limit of their pool or take another role's guarantee there.",
+      AwaitingQuota:
+        'Its quota is promised to a task, or went to other work while a bound agent was closed. Wait, or raise the Quota.',
       NotEnoughFree: 'The matching agents have too little free at present.',
       AgentsClosed:
         'Matching agents are closed, for example cordoned. It is bound once one is open and has room.',

@@ -136,6 +136,17 @@ export const ReservationStatus = StatusBase.extend({
     .max(10000)
     .optional()
     .meta(kube({ description: 'Agents the reservation is bound on.', list: 'atomic' })),
+  suspended: z
+    .array(text(253, 'Name of an agent.'))
+    .max(10000)
+    .optional()
+    .meta(
+      kube({
+        description:
+          'Bound agents that are closed, or on which the reserved room has not fully returned since, for lack of quota.',
+        list: 'atomic',
+      }),
+    ),
   missing: z
     .array(
       z.object({

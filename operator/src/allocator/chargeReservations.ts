@@ -34,7 +34,7 @@ interface ReservationState {
  * Output: tasks and offers in input order, then one hold per framework and role.
  */
 export function chargeReservations(
-  agent: AllocatorAgent,
+  agent: Pick<AllocatorAgent, 'reservations'>,
   allocations: readonly Allocation[],
 ): readonly ChargedAllocation[] {
   const states = agent.reservations.map((reservation) => ({

@@ -40,7 +40,7 @@ export interface AllocatorAgent {
   /**
    * Reservations that stay bound but cannot be used now, so the allocator neither offers nor
    * charges them: the reservations of a closed node, and the volumes of a node that is not ready or
-   * of a lost task.
+   * of a lost task. A part that has returned is also in `reservations`.
    */
   readonly suspendedReservations?: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;

@@ -4,6 +4,8 @@ import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
 import {
   add,
   amountOf,
+  isEmpty,
+  min,
   NO_RESOURCES,
   type Resources,
   resources,
@@ -14,6 +16,7 @@ import { type Taint, type Toleration, tolerates } from '../../../common/model/ta
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { AgentObject } from '../../../common/schema/mezzoKinds.ts';
 import { parseCount, resourcesFromKube } from '../../../common/schema/quantity.ts';
+import { chargeReservations } from '../allocator/chargeReservations.ts';
 import type { AgentReservation, AllocatorAgent, Backing } from '../allocator/types.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
@@ -22,6 +25,7 @@ import { claimOnlyAttribute } from './devices/devices.ts';
 import { hardwareLabels } from './hardwareLabels.ts';
 import type { Ledger } from './ledger.ts';
 import { podLimitOf } from './podSlots.ts';
+import { inChargeOrder, taskAllocation } from './snapshot.ts';
 import { taintsOf } from './taintsOf.ts';
 
 export interface AgentInput {
@@ -29,6 +33,8 @@ export interface AgentInput {
   readonly agent: AgentObject | undefined;
   readonly ledger: Ledger;
   readonly reservations: readonly AgentReservation[];
+  /** The part in effect of each suspended Reservation, by its name. */
+  readonly returned?: ReadonlyMap<string, Resources> | undefined;
   /** True while a maintenance window blocks the agent. */
   readonly inMaintenance: boolean;
   /** True while the node may be down, because its node agent has just stopped reporting. */
@@ -91,29 +97,41 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
 
 /** A closed node's reservations use no quota, so that their tasks can start on other nodes. */
 function splitReservations(
-  { node, agent, inMaintenance, reservations, ledger }: AgentInput,
+  { node, agent, inMaintenance, reservations, returned, ledger }: AgentInput,
   lost: readonly TaskView[],
   total: Resources,
 ): Pick<AllocatorAgent, 'total' | 'reservations' | 'suspendedReservations'> {
-  const isSuspended = ({ reservationId, volume }: AgentReservation): boolean =>
+  if (reservations.length === 0) return { total, reservations };
+  const isClosed = nodeBacking(node, agent, inMaintenance) === 'none';
+  const suspended = reservations.filter(({ reservationId, volume }) =>
     volume === undefined
-      ? nodeBacking(node, agent, inMaintenance) === 'none'
+      ? isClosed || returned?.has(reservationId)
       : !isNodeReady(node) ||
-        (!volume.shared && lost.some((task) => task.volumes.includes(reservationId)));
-  const suspended = reservations.filter(isSuspended);
-  if (suspended.length === 0) return { total, reservations };
-  // A task that tolerates a cordon must not take the reserved room.
-  const kept = isTolerable(nodeFault(node, agent)) ? suspended.filter(({ volume }) => !volume) : [];
-  const used = ledger.tasks.filter((task) => task.agent === node.metadata.name);
-  const idle = subtract(
-    sumOf(kept.map((reservation) => reservation.resources)),
-    sumOf(used.map(({ reserved }) => reserved)),
+        (!volume.shared && lost.some((task) => task.volumes.includes(reservationId))),
   );
+  if (suspended.length === 0) return { total, reservations };
+  const inEffect = reservations.flatMap((each) => {
+    if (!suspended.includes(each)) return each;
+    const part = min(each.resources, returned?.get(each.reservationId) ?? NO_RESOURCES);
+    return isEmpty(part) ? [] : { ...each, resources: part };
+  });
+  const split = { total, reservations: inEffect, suspendedReservations: suspended };
+  if (isClosed && !isTolerable(nodeFault(node, agent))) return split;
+  // No other task may take the reserved room that is not in effect.
+  const tasks = inChargeOrder(ledger.tasks.filter((task) => task.agent === node.metadata.name));
+  const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
   return {
-    total: subtract(total, idle),
-    reservations: reservations.filter((reservation) => !isSuspended(reservation)),
-    suspendedReservations: suspended,
+    ...split,
+    total: subtract(total, subtract(idleIn(bound, tasks), idleIn(inEffect, tasks))),
   };
+}
+
+function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]): Resources {
+  const charged = chargeReservations({ reservations }, tasks.map(taskAllocation));
+  return subtract(
+    sumOf(reservations.map((each) => each.resources)),
+    sumOf(charged.map(({ reserved = {} }) => reserved)),
+  );
 }
 
 /** True if the node's Ready condition is True. */

@@ -43,6 +43,8 @@ import type { RollbackQuota } from './rollbackQuota.ts';
 export interface LedgerEntry extends Promisee {
   readonly limit: Limit;
   readonly promised: Resources;
+  /** Where an instance will start. */
+  readonly room?: Pick<Allocation, 'agent' | 'role'>;
   /** The room that a hold keeps now. The allocator charges it to roles and pools like a task. */
   readonly held: Resources;
   /** The part of `promised` that a successor takes over from its ended task. */
@@ -91,7 +93,13 @@ export function quotaLedgerOf(cluster: Cluster, promises: Promises): QuotaLedger
       const key = `${to.jobKey}#${instance.instance} ${entry.limit.key}`;
       const promised = subtract(entry.promised, instances.get(key) ?? {});
       instances.set(key, add(promised, instances.get(key) ?? {}));
-      entries.push({ ...to, ...entry, instance: instance.instance, promised });
+      entries.push({
+        ...to,
+        ...entry,
+        instance: instance.instance,
+        promised,
+        room: { agent: room.agent, role: room.role },
+      });
     }
   };
   for (const hold of cluster.holds) {

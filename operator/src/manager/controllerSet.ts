@@ -395,6 +395,7 @@ function platformControllers(
       world,
       kube,
       clock,
+      suspensions: allocation.suspensions,
       agents: () => allocation.records(),
       snapshot: () => allocation.snapshot(),
       inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),

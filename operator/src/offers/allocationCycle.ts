@@ -82,6 +82,7 @@ export class AllocationCycle {
     agentCache.detectChanges();
     const firstHolds = agentCache.holds;
     yield* agentCache.refresh();
+    this.#parts.suspensions.review();
     const changes: LedgerChanges = { agents: new Map(), formerSpecs: undefined };
     yield* updater.update(changes);
     const holds = this.#enterHoldsSince(firstHolds, changes);

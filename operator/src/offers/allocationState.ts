@@ -55,6 +55,10 @@ export class AllocationState {
     return this.#parts.limits;
   }
 
+  get suspensions(): Pick<CycleParts['suspensions'], 'on' | 'changes'> {
+    return this.#parts.suspensions;
+  }
+
   /** The quota that is promised now. It also brings the Reservations in `limits` up to date. */
   quotaLedger(): QuotaLedger {
     this.#parts.agentCache.update();

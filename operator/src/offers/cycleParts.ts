@@ -7,6 +7,7 @@ import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
+import { Suspensions } from './agents/suspensions.ts';
 import { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { HoldWatch } from './holdWatch.ts';
 import { InverseOffers } from './inverseOffers.ts';
@@ -32,6 +33,7 @@ export class CycleParts {
   readonly promises: PromiseReader;
   readonly outstanding: OutstandingOffers;
   readonly agentCache: AgentCache;
+  readonly suspensions: Suspensions;
   readonly admitted: AdmittedFit;
   readonly holdWatch: HoldWatch;
   readonly pastUse: PastUse;
@@ -74,10 +76,12 @@ export class CycleParts {
       ...capacity,
       clock,
       holds,
+      returnedOn: (agent) => this.suspensions.on(agent),
       offersOn: (agent) => this.outstanding.onAgent(agent),
     });
     this.limits = new LimitSums({ world, launcher, agentCache: this.agentCache });
     this.promises = new PromiseReader(options, this.agentCache);
+    this.suspensions = this.#createSuspensions();
     this.admitted = new AdmittedFit({
       world,
       clock,
@@ -128,6 +132,18 @@ export class CycleParts {
   /** Returns the monotonic time. Offer timeouts and back-offs use this clock. */
   nowMs(): number {
     return this.options.clock.monotonicMs();
+  }
+
+  #createSuspensions(): Suspensions {
+    return new Suspensions({
+      world: this.options.world,
+      reservations: this.options.reservations,
+      agentCache: this.agentCache,
+      limits: this.limits,
+      ledger: () => this.promises.lastLedger(),
+      frameworks: () => this.members(this.connected.ids()),
+      waitingFor: (agent, role) => this.scheduler?.waitingFor(agent, role) ?? [],
+    });
   }
 
   #member(id: FrameworkId): AllocatorFramework | undefined {

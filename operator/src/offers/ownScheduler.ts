@@ -5,12 +5,14 @@ import type { Hold } from '../capacity/hold.ts';
 import type { LimitUse } from '../capacity/limits.ts';
 import type { QuotaLedger } from '../capacity/quotaLedger.ts';
 import type { Placement } from '../placement/matcher.ts';
+import type { ReturnInput } from '../reservations/decideReturn.ts';
 import type { Operations } from './operations.ts';
 
 /** Mezzo's own scheduler as the allocation cycle calls it. */
 export interface OwnScheduler {
   /** Returns the roles that have pending tasks. */
   roles(): ReadonlySet<RolePath>;
+  readonly waitingFor: ReturnInput['waitingFor'];
   /** Called after each update of the ledger, before anything is offered. */
   wake(news: LedgerNews): void;
   /** True if some task is worth trying in the cycle with this number. */

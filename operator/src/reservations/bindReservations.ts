@@ -24,7 +24,7 @@ import {
   KEEP_MISSING_MS,
 } from './binding.ts';
 import { ClaimedRoom } from './claimedRoom.ts';
-import { explainBinding, type NearestFit, nearer } from './explainBinding.ts';
+import { type Explanation, explainBinding, type NearestFit, nearer } from './explainBinding.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { type Share, whyRefused, withShare } from './poolQuota.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
@@ -33,7 +33,7 @@ export interface BindInput {
   readonly reservations: readonly ReservationObject[];
   readonly agents: readonly BindAgent[];
   readonly nowMs: number;
-  /** The present use, which includes the bindings in the statuses. Unset if no pool has a quota. */
+  /** The present use, which includes the bindings in the statuses. Unset if there is no Quota. */
   readonly quota?: QuotaUse | undefined;
 }
 
@@ -58,7 +58,8 @@ interface Board {
  * reservations go to open agents with free unreserved capacity: untainted agents first, then in
  * order of name. A refinement uses its parent's resources, on the parent's agents.
  * Guarantees: the reservations on an agent never exceed its capacity in total, and refinements
- * never exceed their parent. A new or larger binding keeps to the quotas of its agent's pool.
+ * never exceed their parent. A new or larger binding keeps to the quotas of its agent's pool, and
+ * takes no promised quota.
  */
 export function bindReservations(input: BindInput): ReadonlyMap<string, Binding> {
   const board: Board = {
@@ -161,7 +162,7 @@ function tryBind(board: Board, reservation: ReservationObject, request: BindRequ
   const closed: BindAgent[] = [];
   let nearest: NearestFit | undefined;
   let quota = isPromised(reservation) ? undefined : board.quota;
-  let refusal: string | undefined;
+  let refusal: Explanation | undefined;
   const consider = (agent: BindAgent, wasHere: boolean): void => {
     if (agents.length === wanted) return;
     if (agent.closed !== undefined && !wasHere && !isPromised(reservation)) {

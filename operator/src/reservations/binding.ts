@@ -10,6 +10,7 @@ export type BindReason =
   | 'LargerThanAgents'
   | 'NotEnoughFree'
   | 'RefusedByPoolQuota'
+  | 'AwaitingQuota'
   | 'AgentsClosed'
   | 'AgentNotReady'
   | 'AgentAway';

@@ -3,7 +3,7 @@ import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { type BindAgent, type Binding, isDown, KEEP_MISSING_MS } from './binding.ts';
 
-type Explanation = Pick<Binding, 'reason' | 'message'>;
+export type Explanation = Pick<Binding, 'reason' | 'message'>;
 
 /** The result of a search for a reservation's agents. */
 interface AgentSearch extends Pick<Binding, 'agents' | 'missing' | 'wanted'> {
@@ -13,8 +13,8 @@ interface AgentSearch extends Pick<Binding, 'agents' | 'missing' | 'wanted'> {
   /** Matching agents that were skipped because they take no new reservation. */
   readonly closed: readonly BindAgent[];
   readonly nearest: NearestFit | undefined;
-  /** Why a pool's quota refused the first agent that had room. */
-  readonly refusal: string | undefined;
+  /** Why a quota refused the first agent that had room. */
+  readonly refusal: Explanation | undefined;
 }
 
 /** Maximum number of closed or dead agents that a message names. */
@@ -32,6 +32,18 @@ export function explainBinding(search: AgentSearch): Explanation {
   return {
     reason: 'AgentNotReady',
     message: `agent ${listed(down.map(({ name }) => name))} is not ready, so the resources reserved there cannot be used and count against no quota; repair the node${advice}`,
+  };
+}
+
+/** Adds the agents that have opened again, and on which the reservation is still suspended. */
+export function explainSuspension(
+  { reason, message }: Explanation,
+  reopened: readonly string[],
+): Explanation {
+  if (reopened.length === 0) return { reason, message };
+  return {
+    reason: reason === 'Bound' ? 'AwaitingQuota' : reason,
+    message: `${message}; other work took its quota while ${listed(reopened)} was closed, so the room there returns only as quota becomes free; stop other tasks of the role, or raise the Quota`,
   };
 }
 
@@ -77,7 +89,7 @@ function shortfallMessage(search: AgentSearch): Explanation {
   }
   const soFar = `bound on ${agents.length} of ${wanted} agents; ${matching.length} match`;
   if (search.refusal !== undefined)
-    return { reason: 'RefusedByPoolQuota', message: `${soFar}; ${search.refusal}` };
+    return { ...search.refusal, message: `${soFar}; ${search.refusal.message}` };
   const usable = closed.filter((agent) => fits(needed, agent.total));
   if (closed.length > 0 && (nearest === undefined || usable.length > 0)) {
     const others = nearest === undefined ? '' : ', and the others lack free resources';

@@ -1,10 +1,13 @@
 import { agentId, rolePath } from '../../../common/model/ids.ts';
-import { type Resources, subtract } from '../../../common/model/resources.ts';
+import { amountOf, type Resources, subtract, sumOf } from '../../../common/model/resources.ts';
 import { isWithin } from '../../../common/model/rolePaths.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { formatQuantity, parseResources } from '../../../common/schema/quantity.ts';
+import { describeOverrun, limitsOn } from '../capacity/limits.ts';
+import { beyondConsumed, promisedIn } from '../capacity/quotaLedger.ts';
 import { poolVeto } from '../placement/quotaChecks.ts';
 import { type QuotaUse, withTask } from '../placement/quotaUse.ts';
+import type { Explanation } from './explainBinding.ts';
 
 /** The amounts that a reservation wants on one agent. */
 export interface Share {
@@ -37,8 +40,36 @@ export function withShare(quota: QuotaUse, share: Share): QuotaUse {
   return withTask(role === undefined ? quota : withTask(quota, { ...task, role }, -1), task, 1);
 }
 
-/** Says which quota of the agent's pool refuses a share. Amounts that are bound always stay. */
-export function whyRefused(quota: QuotaUse, share: Share): string | undefined {
+/** Says which quota refuses a share. Amounts that are bound always stay. */
+export function whyRefused(quota: QuotaUse, share: Share): Explanation | undefined {
+  const byPool = whyPoolRefuses(quota, share);
+  if (byPool !== undefined) return { reason: 'RefusedByPoolQuota', message: byPool };
+  const message = whyPromised(quota, share);
+  return message === undefined ? undefined : { reason: 'AwaitingQuota', message };
+}
+
+/** An administrator may reserve past the limit of a role, but a promise under it is kept first. */
+function whyPromised({ roles, kept, consumed }: QuotaUse, share: Share): string | undefined {
+  const { role, agent, resources } = addedBy(share);
+  for (const limit of limitsOn(roles, { role })) {
+    if (share.parentRole !== undefined && isWithin(share.parentRole, limit.role)) continue;
+    for (const [resource, amount] of Object.entries(limit.amounts)) {
+      if (amountOf(resources, resource) === 0) continue;
+      const promised = amountOf(promisedIn(kept, limit), resource);
+      const parts = [
+        consumed.get(limit.role) ?? {},
+        promisedIn(kept, limit, beyondConsumed),
+        resources,
+      ];
+      const total = amountOf(sumOf(parts), resource);
+      if (promised > 0 && total > amount)
+        return `on ${agent} it ${describeOverrun({ limit, resource, total, promised })}; it is bound when that promise ends, or when you raise the Quota`;
+    }
+  }
+  return undefined;
+}
+
+function whyPoolRefuses(quota: QuotaUse, share: Share): string | undefined {
   const { parentRole } = share;
   const task = addedBy(share);
   const agent = quota.agents?.get(task.agent);

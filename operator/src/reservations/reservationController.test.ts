@@ -6,6 +6,7 @@ import { FakeClock } from '../../../test/support/fakeClock.ts';
 import { nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWorld.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { Controller } from '../runtime/controller.ts';
+import { Channel } from '../runtime/controller.ts';
 import { createReservationController } from './reservationController.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
@@ -30,6 +31,7 @@ beforeEach(() => {
       ledger: ledgerOf([], []),
       snapshot: { agents: [], roles: [], frameworks: [], allocations: [], filters: [] },
     }),
+    suspensions: { on: () => undefined, changes: new Channel() },
     inMaintenance: () => new Set(['maintained']),
     suspects: () => new Set(['suspect']),
     agents: () => {

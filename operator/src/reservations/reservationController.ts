@@ -13,10 +13,15 @@ import {
   gpuConflictMessage,
   hasGpuConflict,
 } from '../../../common/schema/quantity.ts';
-import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { specsByPath } from '../allocator/quotaCheck.ts';
 import type { AgentFacts } from '../allocator/types.ts';
-import { attributesOf, isNodeReady, nodeCapacity, nodeFault } from '../capacity/agents.ts';
+import {
+  attributesOf,
+  isNodeReady,
+  nodeBacking,
+  nodeCapacity,
+  nodeFault,
+} from '../capacity/agents.ts';
 import { formatWithZeros } from '../capacity/amountsInStatus.ts';
 import { type Ledger, ledgerOf } from '../capacity/ledger.ts';
 import { roleTableOf, unknownRole } from '../capacity/roleTable.ts';
@@ -24,7 +29,7 @@ import type { GatheredSnapshot } from '../capacity/snapshot.ts';
 import { taintsOf } from '../capacity/taintsOf.ts';
 import { quotaLedgerAt } from '../placement/clusterFigures.ts';
 import { quotaUseOf } from '../placement/quotaUse.ts';
-import { type Controller, ownKey, watch } from '../runtime/controller.ts';
+import { type Channel, type Controller, ownKey, watch } from '../runtime/controller.ts';
 import { rememberFor } from '../runtime/rememberFor.ts';
 import { type ConditionValue } from '../runtime/rules/conditions.ts';
 import { withMainCondition } from '../runtime/rules/progressConditions.ts';
@@ -33,6 +38,7 @@ import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { BindAgent, Binding } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
+import { explainSuspension } from './explainBinding.ts';
 import { reservesResources } from './operationRecords.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 import { reservedShares } from './reservedShares.ts';
@@ -49,7 +55,12 @@ export interface ReservationOptions {
   readonly clock: Clock;
   /** Returns the current use of each agent. No reservation is bound to held room. */
   readonly agents: () => AgentUses;
-  /** Read only if a pool has a quota. */
+  readonly suspensions: {
+    /** Returns the part in effect of each Reservation that is suspended on the agent. */
+    on(agent: string): ReadonlyMap<string, Resources> | undefined;
+    readonly changes: Channel;
+  };
+  /** Read only if there is a Quota. */
   readonly snapshot: () => GatheredSnapshot;
   /** Returns the agents on which maintenance windows block new tasks. */
   readonly inMaintenance: () => ReadonlySet<string>;
@@ -76,7 +87,10 @@ export function createReservationController(options: ReservationOptions): Contro
   const figures = rememberFor(options.clock, FIGURES_MS, () => gather(options));
   return {
     name: 'reservation',
-    watches: [watch(world.reservations, ownKey)],
+    watches: [
+      watch(world.reservations, ownKey),
+      watch(options.suspensions.changes, (name) => [name]),
+    ],
     async reconcile(name) {
       const reservation = world.reservations.get({ name });
       if (reservation === undefined || world.reservations.isUnreadable({ name }))
@@ -122,15 +136,14 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
     status?.observedGeneration === metadata.generation &&
     equalJson(status?.agents, binding.agents) &&
     equalJson(status?.resources, formatResources(binding.resources)) &&
-    [binding.reason, 'RoleNotFound'].includes(
+    [binding.reason, 'RoleNotFound', 'AwaitingQuota'].includes(
       status?.conditions?.find((condition) => condition.type === 'Ready')?.reason ?? '',
     )
   );
 }
 
 function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<string, Binding> {
-  const { specs } = roleTableOf(options.world.roles.list(), options.world.quotas.list());
-  const gathered = poolsWithQuota(specs).size === 0 ? undefined : options.snapshot();
+  const gathered = options.world.quotas.size === 0 ? undefined : options.snapshot();
   return bindReservations({
     reservations: options.world.reservations
       .list()
@@ -220,13 +233,17 @@ async function writeBinding(
   const generation = metadata.generation ?? 0;
   const madeAtMs = timeOf(metadata.creationTimestamp) ?? clock.nowMs();
   const { ttlSeconds } = spec;
-  const isBound = binding.reason === 'Bound';
+  const suspended = binding.agents.filter((agent) =>
+    options.suspensions.on(agent)?.has(metadata.name),
+  );
+  const { reason, message } = explainSuspension(binding, openAmong(options, suspended));
+  const isBound = reason === 'Bound';
   const ready: ConditionValue = {
     type: 'Ready',
     status: isBound ? 'True' : 'False',
-    reason: binding.reason,
+    reason,
     message: [
-      binding.message,
+      message,
       ...(hasGpuConflict(spec.resources)
         ? [gpuConflictMessage('spec.resources', 'the larger applies')]
         : []),
@@ -238,6 +255,7 @@ async function writeBinding(
     observedGeneration: generation,
     agents: [...binding.agents],
     ...(binding.missing.length === 0 ? {} : { missing: missingIn(binding) }),
+    ...(suspended.length === 0 ? {} : { suspended }),
     resources: formatResources(binding.resources),
     wanted: binding.wanted,
     boundCount: binding.agents.length,
@@ -247,6 +265,14 @@ async function writeBinding(
       (isBound ? unknownRole(world.roles.list(), spec.role) : undefined) ?? ready,
       { kind: 'Reservation', generation, nowIso: isoTime(clock.nowMs()) },
     ),
+  });
+}
+
+function openAmong({ world, inMaintenance }: ReservationOptions, agents: readonly string[]) {
+  const maintained = lazy(inMaintenance);
+  return agents.filter((name) => {
+    const node = world.nodes.get({ name });
+    return node && nodeBacking(node, world.agents.get({ name }), maintained().has(name)) !== 'none';
   });
 }
 

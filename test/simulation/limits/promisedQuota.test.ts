@@ -187,6 +187,7 @@ describe('a rival that fits starts while the promise is open', () => {
     { limit: 'role', promise: 'preemption', rival: 'other scheduler' },
     { limit: 'tier', promise: 'preemption', rival: 'framework' },
     { limit: 'pool', promise: 'preemption', rival: 'Reservation' },
+    { limit: 'role', promise: 'growth', rival: 'Reservation' },
     { limit: 'tier', promise: 'rollback', rival: 'job' },
     { limit: 'pool', promise: 'rollback', rival: 'framework' },
     { limit: 'pool', promise: 'preempting growth', rival: 'update' },
@@ -228,17 +229,17 @@ describe('a promise inside a Reservation', () => {
   });
 });
 
-// Only the limit of a pool keeps a Reservation from binding: docs/concepts/reservations.md.
-describe('a new Reservation takes effect, and the promised task waits for a higher limit', () => {
+// An administrator may reserve past the limit of a role: docs/concepts/reservations.md.
+describe('a new Reservation takes effect only after the promised task has started', () => {
   test.each<Row>([
     { limit: 'role', promise: 'preemption', rival: 'Reservation' },
+    { limit: 'role', promise: 'rollback', rival: 'Reservation' },
     { limit: 'parent', promise: 'growth', rival: 'Reservation' },
   ])(ROW, async (row) => {
-    const { world, outcome } = await startContest(row, { limitCpus: 3 });
-    await world.pass(10);
-    expect(outcome().rivalHasCpu).toBe(true);
-    expect(outcome().peakCpus).toBeLessThanOrEqual(2);
-    setLimit(world, row.limit, 4);
-    await untilCpus(world, 'first', 2);
+    const { world, rival, outcome, usePromise } = await startContest(row, { limitCpus: 3 });
+    expect(outcome().rivalHasCpu).toBe(false);
+    await usePromise();
+    expect(outcome()).toMatchObject({ firstCpus: 2, stopped: PROMISES[row.promise].stops });
+    await world.until(rival.hasCpu, 15);
   });
 });

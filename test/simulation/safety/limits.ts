@@ -126,7 +126,10 @@ function leastConsumed(
     const above = reservations
       .possibleOn(node)
       .filter((pool) => pool.role !== role && isWithin(role, pool.role));
-    const own = isClosed ? 0 : totalOf(poolsWithin(reservations.certainOn(node), role), name);
+    const inEffect = reservations
+      .certainOn(node)
+      .filter((pool) => !reservations.isSuspended(pool, node));
+    const own = isClosed ? 0 : totalOf(poolsWithin(inEffect, role), name);
     return outside + Math.max(own, inPools - totalOf(above, name));
   });
 }

@@ -72,14 +72,13 @@ export function* viewedAgents(
       },
       allocated: sumOfHoldings(here),
       offered: sumOfHoldings(madeOn.get(agent.id) ?? []),
-      reservations: [...agent.reservations, ...(agent.suspendedReservations ?? [])].map(
-        (reservation) =>
-          viewedReservation(
-            reservation.role,
-            reservation.resources,
-            reservation.reservationId,
-            reservations,
-          ),
+      reservations: boundOn(agent).map((reservation) =>
+        viewedReservation(
+          reservation.role,
+          reservation.resources,
+          reservation.reservationId,
+          reservations,
+        ),
       ),
       pendingReservations: (pending.get(agent.id) ?? []).map((reservation) =>
         viewedReservation(
@@ -94,6 +93,11 @@ export function* viewedAgents(
     };
   });
 }
+
+/** Lists a reservation once and in full, also if only a part of it is in effect. */
+const boundOn = ({ reservations, suspendedReservations: suspended = [] }: AllocatorAgent) => [
+  ...new Map([...reservations, ...suspended].map((each) => [each.reservationId, each])).values(),
+];
 
 function viewedReservation(
   role: string,

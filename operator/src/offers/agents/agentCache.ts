@@ -12,7 +12,12 @@ import type {
   ClusterTotals,
   RoleSpec,
 } from '../../allocator/types.ts';
-import { allocatorAgentOf, isRecent, REVOCABLE_MAX_AGE_MS } from '../../capacity/agents.ts';
+import {
+  type AgentInput,
+  allocatorAgentOf,
+  isRecent,
+  REVOCABLE_MAX_AGE_MS,
+} from '../../capacity/agents.ts';
 import { countTotals, NO_FACTS, needSameSums, totalsAfter } from '../../capacity/clusterTotals.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { hasEnded, isLaunchCached, type Ledger, ledgerOf } from '../../capacity/ledger.ts';
@@ -29,6 +34,8 @@ export interface AgentCacheSources {
   readonly clock: Pick<Clock, 'nowMs'>;
   readonly holds: () => readonly Hold[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
+  /** The source must invalidate an agent whose entry changes. */
+  readonly returnedOn?: (agent: AgentId) => AgentInput['returned'];
   readonly inMaintenance: () => ReadonlySet<string>;
   /** Returns the agents whose nodes may be down. Default: none. */
   readonly suspects?: (() => ReadonlySet<string>) | undefined;
@@ -286,6 +293,7 @@ export class AgentCache {
       agent: world.agents.get({ name: id }),
       ledger,
       reservations: this.#reservations.get(id) ?? [],
+      returned: this.#sources.returnedOn?.(id),
       inMaintenance: this.#maintained.has(id),
       isSuspect: suspects.has(id),
       nowMs: clock.nowMs(),

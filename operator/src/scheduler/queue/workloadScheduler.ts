@@ -44,6 +44,7 @@ import { NextInLine } from './nextInLine.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
+import { waitingFor } from './waitingFor.ts';
 import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 
 /** How long a task may keep off an agent with scarce devices while a better one is on offer. */
@@ -206,6 +207,16 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   roles(): ReadonlySet<RolePath> {
     return this.#queue.lines.roles();
   }
+
+  readonly waitingFor: OwnScheduler['waitingFor'] = (agent, role) => {
+    const { world, clock, loop } = this.#options;
+    const rules = () => ({
+      ...gatherJobAgents(world, this.#launches.inFlight, clock.nowMs()),
+      cluster: loop.state.cluster(),
+    });
+    const successors = [...this.heldUpdates.values()].flat();
+    return waitingFor({ queue: this.#queue, successors, rules }, agent, role);
+  };
 
   wake(news: LedgerNews): void {
     this.#queue.reviewPoolWaits(news.holds);

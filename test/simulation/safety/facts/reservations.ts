@@ -85,8 +85,24 @@ export class Reservations {
     return [...this.#settings].flatMap(([name, { candidates }]) => {
       const [spec, later] = [candidates[0], candidates.length - 1];
       const isBound = spec && later === 0 && this.#chosen.get(spec)?.includes(nodeName);
-      return isBound ? [toPool(name, spec)] : [];
+      return isBound && !this.#awaitsQuota(name) ? [toPool(name, spec)] : [];
     });
+  }
+
+  /** Whether the node was closed, and the idle room of the pool has not fully returned since. */
+  isSuspended({ name }: Pool, nodeName: string): boolean {
+    return this.#statusOf(name)?.suspended?.includes(nodeName) === true;
+  }
+
+  /** A new or larger Reservation waits for the tasks to which its quota is promised. */
+  #awaitsQuota(name: string): boolean {
+    const { conditions = [], suspended } = this.#statusOf(name) ?? {};
+    return suspended === undefined && conditions.some(({ reason }) => reason === 'AwaitingQuota');
+  }
+
+  #statusOf(name: string): ReservationObject['status'] {
+    const all = [...this.#facts.api.all(RESERVATIONS)] as ReservationObject[];
+    return all.find(({ metadata }) => metadata.name === name)?.status;
   }
 
   /** A pool's limit can refuse a Reservation. Under such a limit, only its stored binding is certain. */
