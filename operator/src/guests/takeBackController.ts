@@ -21,7 +21,6 @@ import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { type Consumption, decideOverruns, fitsLimits } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
-import { withoutIdleRollbacks } from './idleRollbacks.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
@@ -93,7 +92,7 @@ export class TakeBackController implements Controller {
   readonly #suspects = new Map<string, Suspect>();
 
   constructor(options: Options) {
-    const { pods, podSets, serviceJobs } = options.world;
+    const { pods, podSets } = options.world;
     this.#options = options;
     this.#refusals = new Refusals(options);
     this.watches = [
@@ -102,9 +101,6 @@ export class TakeBackController implements Controller {
         event.kind === 'added' && !hasStarted(event.object) ? this.#seeStart(event.object) : [],
       ),
       watch({ subscribe: (handler) => pods.subscribeToChanges(handler) }, this.#seeChange),
-      watch(serviceJobs, ({ object }) =>
-        this.#suspects.size > 0 && object.status?.update?.held ? [KEY] : [],
-      ),
       watch(podSets, ({ kind, object }) => (kind === 'added' ? this.#seeRefusal(object) : [])),
     ];
   }
@@ -119,13 +115,8 @@ export class TakeBackController implements Controller {
     const { spared = [], liable = [] } = Object.groupBy(growths, ({ suspect, after }) =>
       this.#isSpared(after, suspect) ? 'spared' : 'liable',
     );
-    const { use, ledger } = this.#options.consumption();
-    // A Pod may stay in quota that is kept only in case of a rollback, but it remains a suspect.
-    const needed = withoutIdleRollbacks(this.#options.world, ledger);
-    const overruns = decideOverruns({ use, ledger: needed }, liable);
-    const unsafe = decideOverruns({ use, ledger }, liable);
-    for (const growth of liable)
-      if (!unsafe.has(growth) && !overruns.has(growth)) this.#suspects.delete(growth.uid);
+    const overruns = decideOverruns(this.#options.consumption(), liable);
+    for (const growth of liable) if (!overruns.has(growth)) this.#suspects.delete(growth.uid);
     await tryEach(
       [...overruns],
       ([{ suspect, after }, overrun]) => this.#takeBack(suspect, after, overrun),

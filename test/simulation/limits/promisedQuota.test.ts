@@ -8,7 +8,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
 import {
-  editService,
   type LimitKind,
   onNode,
   PRODUCTION,
@@ -207,25 +206,6 @@ describe("a Quota's headroom, by which the chart refuses resizes, leaves out the
     const { status } = [...world.api.all(QUOTAS)][0] as QuotaObject;
     expect((status?.tiers?.[0] ?? status?.pools?.[0] ?? status)?.headroom).toEqual({ cpus: '0' });
   });
-});
-
-test.each<LimitKind>(['role', 'tier', 'pool'])(
-  'a resize into the rollback quota of a %s limit stays if the update succeeds',
-  async (limit) => {
-    const row = { limit, promise: 'rollback', rival: 'resize' } as const;
-    const { world, outcome } = await startContest(row, { limitCpus: 3 });
-    await world.until(() => world.serviceStatus('first').update?.finishedAt !== undefined, 60);
-    await world.pass(6);
-    expect(outcome()).toMatchObject({ rivalHasCpu: true, peakCpus: 3, stopped: ['first'] });
-  },
-);
-
-test('a resize into rollback quota is taken back when the job rolls back', async () => {
-  const row = { limit: 'role', promise: 'rollback', rival: 'resize' } as const;
-  const { world, outcome } = await startContest(row, { limitCpus: 3 });
-  editService(world, 'first', { update: { revision: 1 } });
-  await untilCpus(world, 'first', 2);
-  expect(outcome()).toMatchObject({ rivalHasCpu: false, peakCpus: 3 });
 });
 
 describe('a promise inside a Reservation', () => {
