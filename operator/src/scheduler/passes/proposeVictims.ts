@@ -87,8 +87,10 @@ function planSuccessors(tools: PlanTools, state: GatheredState, question: Victim
   const { group, groupOf, candidates, count, sinceMs } = question;
   const limits = openLimits(tools, group.jobKey, count);
   const { forecast } = state;
+  const mayHoldComing = group.tier === 'production' && forecast.hasLeaving;
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   const { usable, kept } = splitGatherers(tools, state, group);
+  const needsVictims = usable.length === 0 && !mayHoldComing;
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const plans = new Map<TaskView, PreemptionPlan>();
   const failures: Failure[] = [];
@@ -106,7 +108,7 @@ function planSuccessors(tools: PlanTools, state: GatheredState, question: Victim
     for (const task of ending) expectVacancy(state, task, 1);
     // Call `hasVictims` after `expectVacancy`. The role's share decides what the role may reclaim,
     // and that share must not include the old task.
-    if (!hasVictims(state, successor, terms).now && usable.length === 0) break;
+    if (needsVictims && !hasVictims(state, successor, terms).now) break;
     const decision = state.gathered.beside(kept, () =>
       decidePreemption(state, successor, { ...terms, ...only, tasks: 1 }),
     );
