@@ -318,6 +318,18 @@ describe('an update of two instances to a larger size', () => {
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
   });
 
+  test('restarts the second instance if it is lost while its victim stops', async () => {
+    const shop = await productionShop(2, 4, 2);
+    await addJob(shop, 'train', { instances: 2, template: template(4, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.until('it evicts again', () => phases(shop)?.[1] === 'Evicting');
+    for (const pod of shop.live)
+      if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
+    expect(await secondsShort(shop, 60)).toBeLessThanOrEqual(18);
+    expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
+  });
+
   test('keeps the instance whose victim cannot be evicted, and updates the other', async () => {
     const shop = await onFullNodes('preemptible');
     shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);
@@ -447,11 +459,19 @@ describe('an update whose victim needs 40 s to stop', () => {
     await expectUpdate(shop, 'good:3');
   });
 
-  test('keeps its room if the old task is lost', async () => {
-    const shop = await evicting();
+  test.each([
+    { what: 'room', role: 'ml' },
+    { what: 'quota', role: 'eng' },
+  ])('restarts an old task that is lost, and keeps the $what of the victim', async ({ role }) => {
+    const shop = await productionShop(1, 4, role === 'eng' ? 2 : 1);
+    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '8' } });
+    await addJob(shop, 'train', { role, instances: 4, template: template(2, 'good:slow') });
+    shop.stopMs.set('good:slow', 40_000);
+    shop.change({ template: template(6, 'good:2') });
+    await shop.clock.advance(5_000);
     for (const pod of shop.live)
       if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
-    await shop.clock.advance(40_000);
+    expect(await secondsShort(shop, 30)).toBeLessThanOrEqual(15);
     await expectUpdate(shop);
   });
 
