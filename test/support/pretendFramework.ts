@@ -19,9 +19,10 @@ export class PretendFramework extends RecordingSink {
   call: (body: object) => void = () => undefined;
   /** The ids of the tasks that it has launched. It never removes one. */
   protected readonly taskIds = new Set<string>();
+  protected readonly capabilities = ['MULTI_ROLE', 'PARTITION_AWARE'];
   readonly #clock: Clock;
   readonly #role: string;
-  #id: { readonly value: string } | undefined;
+  protected id: { readonly value: string } | undefined;
 
   constructor(clock: Clock, role: string) {
     super();
@@ -33,20 +34,20 @@ export class PretendFramework extends RecordingSink {
   async subscribe(operator: Operator, more: object = {}): Promise<void> {
     const hub = operator.hub();
     const framework_info = {
-      id: this.#id,
+      id: this.id,
       user: 'root',
       name: this.#role,
       roles: [this.#role],
       failover_timeout: 3_600,
-      capabilities: [{ type: 'MULTI_ROLE' }, { type: 'PARTITION_AWARE' }],
+      capabilities: this.capabilities.map((type) => ({ type })),
     };
     const subscribe = { framework_info, ...more };
-    const call = callOf({ type: 'SUBSCRIBE', framework_id: this.#id, subscribe });
+    const call = callOf({ type: 'SUBSCRIBE', framework_id: this.id, subscribe });
     const outcome = await hub?.subscribe(call as never, ALICE);
     if (outcome?.kind !== 'accepted') throw new Error('the framework was not accepted');
     const caller = { principal: ALICE.name, streamId: outcome.streamId };
     this.call = (body) =>
-      void hub?.handleCall(callOf({ ...body, framework_id: this.#id }) as never, caller);
+      void hub?.handleCall(callOf({ ...body, framework_id: this.id }) as never, caller);
     this.events.length = 0;
     this.state = 'open';
     outcome.attach(this);
@@ -54,7 +55,7 @@ export class PretendFramework extends RecordingSink {
 
   override send(event: SchedulerEvent): void {
     super.send(event);
-    if (event.type === 'SUBSCRIBED') this.#id = event.subscribed.framework_id;
+    if (event.type === 'SUBSCRIBED') this.id = event.subscribed.framework_id;
     if (event.type === 'OFFERS' && !this.isSilent)
       for (const offer of event.offers.offers ?? [])
         this.#clock.setTimer(10, () => this.#answer(offer));
@@ -65,17 +66,30 @@ export class PretendFramework extends RecordingSink {
   }
 
   #answer({ id, agent_id, resources: offered }: Offer): void {
-    const scalars = offered.filter((it) => 'scalar' in it);
+    // A task takes reserved resources first, and may need several parts of an offer.
+    const parts = offered
+      .filter((it) => 'scalar' in it)
+      .toSorted((a, b) => (b.reservations?.length ?? 0) - (a.reservations?.length ?? 0))
+      .map((part) => ({ part, left: part.scalar.value }));
+    const partsOf = (name: string) => parts.filter(({ part }) => part.name === name);
     const needs = Object.entries({ cpus: this.cpus, mem: 64 });
     const fitting = needs.map(([name, value]) =>
-      Math.floor((scalars.find((it) => it.name === name)?.scalar.value ?? 0) / value),
+      Math.floor(partsOf(name).reduce((total, { left }) => total + left, 0) / value),
     );
-    const resources = needs.map(([name, value]) => ({ name, type: 'SCALAR', scalar: { value } }));
+    const take = ([name, needed]: [string, number]) => {
+      let lacking = needed;
+      return partsOf(name).flatMap((source) => {
+        const value = Math.min(lacking, source.left);
+        source.left -= value;
+        lacking -= value;
+        return value > 0 ? { ...source.part, scalar: { value } } : [];
+      });
+    };
     const wanted = this.agents.test(agent_id.value) ? this.wanted : 0;
     const tasks = Array.from({ length: Math.min(wanted, ...fitting) }, () => {
       const taskId = `task-${this.taskIds.size}`;
       this.taskIds.add(taskId);
-      return taskInfo(taskId, { resources }, agent_id.value);
+      return taskInfo(taskId, { resources: needs.flatMap(take) }, agent_id.value);
     });
     this.wanted -= tasks.length;
     if (tasks.length > 0) this.call({ type: 'ACCEPT', accept: launchOf([id.value], tasks) });

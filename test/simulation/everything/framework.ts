@@ -7,7 +7,7 @@ import type { Operator } from '../../../operator/src/manager/operator.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { isTerminal } from '../podFacts.ts';
-import type { Finding } from '../untidy/finding.ts';
+import type { Verdict } from '../swarm/judges/judge.ts';
 import type { FrameworkPlan } from '../swarm/story.ts';
 
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
@@ -33,6 +33,12 @@ export class StoryFramework extends PretendFramework {
     this.#api = api;
     this.plan = plan;
     this.cpus = plan.cpus;
+    this.capabilities.push('GPU_RESOURCES', 'RESERVATION_REFINEMENT');
+  }
+
+  /** The name of its Framework object, once it has subscribed. */
+  get objectName(): string | undefined {
+    return this.id?.value;
   }
 
   addTasks(count: number): void {
@@ -41,14 +47,17 @@ export class StoryFramework extends PretendFramework {
   }
 
   /** Finds the tasks that have no live Pod, although the framework was never told of their end. */
-  judgeUpdates(): readonly Finding[] {
+  judgeUpdates(): readonly Verdict[] {
     const live = ([...this.#api.all(PODS)] as Pod[])
       .filter((pod) => !isTerminal(pod))
       .map(({ metadata }) => metadata.annotations?.[ANNOTATION.taskId]);
-    const kind = 'a framework is not told that its task has ended';
-    return [...this.taskIds]
-      .filter((id) => !this.#ended.has(id) && !live.includes(id))
-      .map((id) => ({ oracle: 'status', kind, message: `${kind}: ${id}` }));
+    return Array.from(this.taskIds, (id) => ({
+      subject: id,
+      fault:
+        !this.#ended.has(id) &&
+        !live.includes(id) &&
+        'a framework is not told that its task has ended',
+    }));
   }
 
   /** Takes the framework's next action. The story calls this every second. */

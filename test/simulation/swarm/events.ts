@@ -41,7 +41,7 @@ const EVENTS: Table = {
   },
   drain: (run, { name }) => {
     act(run, cordon(name));
-    evictAll(run.stage.facts, name);
+    evictAll(run, name);
   },
   breakGang,
   killOperator: ({ stage }) => stage.operator && stage.killOperator(),
@@ -106,16 +106,19 @@ function breakNextPod({ admissions }: FakeApiServer, app: string): void {
   admissions.add(mark);
 }
 
-function evictAll(facts: Facts, node: string): void {
+function evictAll(run: Run, node: string): void {
+  const { facts } = run.stage;
   const left = facts.live.filter(({ pod, stopped }) => !stopped && pod.spec.nodeName === node);
-  if (left.length === 0 || !facts.node(node)?.spec?.unschedulable) return;
+  if (left.length === 0 || !facts.node(node)?.spec?.unschedulable)
+    return void run.drained.delete(node);
+  run.drained.add(node);
   for (const { pod } of left)
     try {
       evictPod(facts.api, keyOf(pod), { by: 'drain' });
     } catch (error) {
       if (!(error instanceof KubeApiError)) throw error;
     }
-  facts.api.clock.setTimer(DRAIN_RETRY_MS, () => evictAll(facts, node));
+  facts.api.clock.setTimer(DRAIN_RETRY_MS, () => evictAll(run, node));
 }
 
 function breakGang(run: Run, { closes }: Event & { kind: 'breakGang' }): void {

@@ -37,7 +37,11 @@ export class Run {
   /** The jobs as they were created, by name. */
   readonly plans = new Map<string, JobPlan>();
   readonly gangs = new Map<string, GangController>();
+  /** The nodes on which `kubectl drain` is running. */
+  readonly drained = new Set<string>();
   framework: StoryFramework | undefined;
+  /** True while the cluster has room for all work. */
+  hasPlenty = false;
   /** The monotonic time of the latest event. */
   editedMs = 0;
   readonly #awaited = new Map<() => void, Moment>();
@@ -72,6 +76,11 @@ export class Run {
   /** Calls `then` during the next write that is such a moment. */
   when(moment: Moment, then: () => void): void {
     this.#awaited.set(then, moment);
+  }
+
+  /** Drops the events whose moment has not come. */
+  forgetMoments(): void {
+    this.#awaited.clear();
   }
 
   /** Replaces `@held` and `@to` by the names of nodes. */

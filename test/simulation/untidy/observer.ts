@@ -21,7 +21,7 @@ interface Update {
   readonly old: ReadonlySet<string | undefined>;
 }
 
-const templateOf = ({ spec }: ServiceJobObject): string =>
+export const templateOf = ({ spec }: ServiceJobObject): string =>
   JSON.stringify([spec.template, spec.podTemplate, spec.update?.restart]);
 
 /**

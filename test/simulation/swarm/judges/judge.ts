@@ -1,4 +1,5 @@
-import { Run } from '../run.ts';
+import type { Finding } from '../../untidy/finding.ts';
+import type { Run } from '../run.ts';
 import type { Event } from '../story.ts';
 
 /** Judges one run. It may also listen to the API server, and add to `Run.findings` at any time. */
@@ -20,3 +21,25 @@ export interface Judge {
 
 /** Returns no judge if the story has nothing for it. */
 export type JudgeOf = (run: Run) => Judge | undefined;
+
+/** One case that a judge has looked at. Without a fault or an excuse, all is right. */
+export interface Verdict {
+  readonly subject: string;
+  /** The kind of the finding. */
+  readonly fault?: string | false | undefined;
+  /** Why the fault may be none. */
+  readonly excuse?: string | false | undefined;
+}
+
+export const isGuilty = ({ fault, excuse }: Verdict): boolean => Boolean(fault) && !excuse;
+
+/** Counts the case, and reports its fault unless that is excused. */
+export function pronounce(
+  { stage, findings }: Run,
+  judge: string,
+  oracle: Finding['oracle'],
+  { subject, fault, excuse }: Verdict,
+): void {
+  stage.facts.cases.note(judge, (fault && excuse) || undefined);
+  if (fault && !excuse) findings.push({ oracle, kind: fault, message: `${fault}: ${subject}` });
+}

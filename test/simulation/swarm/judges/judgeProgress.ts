@@ -1,25 +1,16 @@
-import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
-import { NAMESPACE } from '../../jobs.ts';
 import { copiesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
-import type { Facts } from '../../safety/facts/facts.ts';
-import { readGang } from '../../safety/facts/gang.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
-import {
-  deploymentOf,
-  isServing,
-  type PodRecord,
-  stopIntent,
-} from '../../safety/facts/podRecord.ts';
+import { type PodRecord } from '../../safety/facts/podRecord.ts';
 import { GangController } from '../../training/story/gangController.ts';
-import type { BudgetObject } from '../../untidy/disruptionController.ts';
-import type { Finding } from '../../untidy/finding.ts';
+import { Run } from '../run.ts';
+import { type Judge, pronounce, type Verdict } from './judge.ts';
 
 /** The first part of a gang starts, and the late part is created and released, within this time. */
 const START_MS = 10_000;
 
 /** Judges a move that begins now: the waiting task must fit once the moving and ending tasks are gone. */
-export function judgePlan(facts: Facts, { waiter, tasks }: MoveClaim): readonly Finding[] {
+function judgePlan({ stage: { facts }, editedMs }: Run, { waiter, tasks }: MoveClaim): Verdict {
   const node = tasks[0]?.from ?? '';
   const moving = facts.moves.since(facts.nowMs).flatMap((claim) => claim.tasks);
   const staying = facts.live
@@ -36,49 +27,60 @@ export function judgePlan(facts: Facts, { waiter, tasks }: MoveClaim): readonly 
         : owner === waiter.metadata.uid,
     )
     .flatMap((work) => work.sizes);
-  if (sizes.some((size) => copiesIn(room, size) > 0)) return [];
-  const message = `${waiter.metadata.name} would not fit on ${node} after the move that begins at ${facts.nowMs / 1000} s`;
-  return [{ oracle: 'moves', kind: 'a move would free too little', message }];
+  return {
+    subject: `${waiter.metadata.name} on ${node}`,
+    fault: sizes.every((size) => copiesIn(room, size) === 0) && 'a move would free too little',
+    excuse: facts.nowMs - editedMs <= facts.lagMs && 'an event came between',
+  };
 }
 
-/** Returns how many ready instances a service must keep when this one stops. */
-function promisedCount(facts: Facts, old: PodRecord): number {
-  const job = facts.jobs.get(old.owner ?? '')?.latest;
-  if (!facts.moveOf(old)) {
-    // No story scales a service down, so such a stop can only remove the extra instance of a move.
-    const isCleanUp =
-      job?.kind === 'ServiceJob' && stopIntent(old) === 'kill' && !readGang(facts, old);
-    return isCleanUp ? (job.spec.instances ?? 1) : 0;
-  }
-  if (job !== undefined) return ('sla' in job.spec && job.spec.sla?.minAvailable) || 0;
-  const key = { namespace: NAMESPACE, name: deploymentOf(old) ?? '' };
-  const budget = facts.api.peek(DISRUPTION_BUDGETS, key) as BudgetObject | undefined;
-  return budget?.spec.minAvailable ?? 0;
-}
-
-/** Judges the stop of a Pod that was ready. */
-export function judgeStop(facts: Facts, old: PodRecord): readonly Finding[] {
-  const ready = facts.podsOf(old.owner ?? '').filter(isServing).length;
-  const promised = promisedCount(facts, old);
-  if (ready >= promised) return [];
-  const message = `${old.pod.metadata.name} is stopped, which leaves ${ready} of ${promised} ready instances`;
-  return [{ oracle: 'availability', kind: 'a move takes a service below its minimum', message }];
-}
-
-/** Finds a gang whose first members have started, while the others do not follow. */
-export function judgeStart(facts: Facts, gang: GangController): readonly Finding[] {
-  const members = gang.placed.flatMap((pod) => facts.recordOf(pod) ?? []);
-  const [first] = members;
-  const startMs = Math.min(...members.map(({ placed }) => placed?.atMs ?? 0));
-  if (!first || gang.missing.length === 0 || !facts.hasHad(START_MS, startMs)) return [];
+/** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
+function judgeStart(
+  { stage: { facts }, editedMs }: Run,
+  gang: GangController,
+  first: PodRecord,
+): Verdict {
+  const startMs = first.placed?.atMs ?? 0;
   const hasLostAMember = facts
     .podsOf(first.owner ?? '')
-    .some(({ stopped, endedMs = -1 }) => (stopped?.atMs ?? endedMs) >= startMs);
+    .some(
+      ({ stopped, endedMs = Infinity }) => (stopped || endedMs < Infinity) && endedMs >= startMs,
+    );
   // More important work may take the room that is held for a late part.
   const isOutranked =
     first.tier !== 'production' &&
     facts.pods.some(({ tier, placed }) => tier === 'production' && (placed?.atMs ?? -1) >= startMs);
-  if (hasLostAMember || isOutranked) return [];
-  const message = `${gang.name} started at ${startMs / 1000} s, and lacks ${gang.missing.map(({ name }) => name).join(', ')}`;
-  return [{ oracle: 'gangs', kind: 'a part of a gang does not follow', message }];
+  const hasLostRoom = facts.edits.some(
+    ({ atMs, plural }) =>
+      atMs >= startMs - facts.lagMs && atMs <= editedMs && !plural.endsWith('jobs'),
+  );
+  return {
+    subject: `${gang.name} started at ${startMs / 1000} s, and lacks ${gang.missing.map(({ name }) => name).join(', ')}`,
+    fault: gang.missing.length > 0 && !hasLostAMember && 'a part of a gang does not follow',
+    excuse:
+      (isOutranked && 'production work has started') ||
+      (hasLostRoom && 'a node or a setting has changed'),
+  };
+}
+
+/** Judges each move when it begins, and each start of a gang with parts. */
+export function judgeProgress(run: Run): Judge {
+  const { api, facts } = run.stage;
+  const judged = new Set<unknown>();
+  const isNew = (subject: unknown): boolean => judged.size < judged.add(subject).size;
+  api.onCommit(() => {
+    for (const claim of facts.moves.since(Infinity).filter(isNew))
+      pronounce(run, 'plans of moves', 'moves', judgePlan(run, claim));
+  });
+  return {
+    onTick(hasLeader) {
+      for (const gang of hasLeader ? run.gangs.values() : []) {
+        const [first] = gang.placed
+          .flatMap((pod) => facts.recordOf(pod) ?? [])
+          .toSorted((a, b) => (a.placed?.atMs ?? 0) - (b.placed?.atMs ?? 0));
+        if (first?.placed && facts.hasHad(START_MS, first.placed.atMs) && isNew(first.placed))
+          pronounce(run, 'starts of parts', 'gangs', judgeStart(run, gang, first));
+      }
+    },
+  };
 }

@@ -1,7 +1,7 @@
-import { hasOpenRecord } from '../../training/story/judgeRest.ts';
 import type { JudgeOf } from './judge.ts';
+import { judgeProgress } from './judgeProgress.ts';
+import { judgeRest } from './judgeRest.ts';
+import { judgeStops } from './judgeStops.ts';
 
 /** The judges that need no model of the scheduler. They run in every story. */
-export const JUDGES: readonly JudgeOf[] = [
-  ({ stage }) => ({ isAtRest: () => !hasOpenRecord(stage.facts) }),
-];
+export const JUDGES: readonly JudgeOf[] = [judgeRest, judgeProgress, judgeStops];

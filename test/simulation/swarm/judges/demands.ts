@@ -1,0 +1,150 @@
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { readAmounts } from '../../safety/facts/amounts.ts';
+import { seenBy, withGatheredRoom } from '../../sharing/room.ts';
+import {
+  activeTasks,
+  dropping,
+  nextCount,
+  ownerOf,
+  type Scene,
+  type SharedJob,
+  waitingJobs,
+} from '../../sharing/scene.ts';
+import { appOf, GangController } from '../../training/story/gangController.ts';
+import { RACK } from '../../training/story/gangPlan.ts';
+import {
+  type Agent,
+  type Cluster,
+  type Job,
+  type LivePod,
+  matches,
+  perResource,
+  poolOf,
+  waitingCount,
+} from '../../untidy/cluster.ts';
+import { fits, withTask } from '../../untidy/reference.ts';
+import { forBorrowers, type Rest, workloads } from './restScene.ts';
+
+/** The tasks that a job or gang must start together. */
+export interface Demand {
+  readonly name: string;
+  readonly job: SharedJob;
+  readonly tasks: readonly SharedJob[];
+  /** Set for a gang. It needs one pool and one value of this label, those of its members on `nodes`. */
+  readonly gang?: { readonly label: string; readonly nodes: readonly string[] };
+}
+
+export function demandOf(scene: Scene, job: SharedJob): Demand {
+  const nodes = activeTasks(scene, job).map(({ node }) => node);
+  const tasks = Array.from({ length: nextCount(scene, job) }, () => job);
+  return {
+    name: job.name,
+    job,
+    tasks,
+    ...(job.gang && { gang: { label: job.gang.topologyKey ?? '', nodes } }),
+  };
+}
+
+/** A whole gang may still want an elastic worker. A late part has no Pod, so sizes come from the plan. */
+function demandOfParts({ jobs }: Scene, gang: GangController): readonly Demand[] {
+  const { name, plan, missing } = gang;
+  const job = jobs.find((other) => other.name.startsWith(name));
+  const elastic = gang.parts.filter((part) =>
+    gang.gated.some((pod) => jobNameOf(pod) === appOf(plan, part)),
+  );
+  const parts = missing.length > 0 ? missing : elastic.slice(0, 1);
+  if (job === undefined || parts.length === 0) return [];
+  const tasks = parts.map(({ cpus, gpus = 0, nodeSelector }) => ({
+    ...job,
+    amounts: { ...job.amounts, ...readAmounts({ cpus, gpus }) },
+    nodeSelector,
+  }));
+  const nodes = gang.placed.map(({ spec }) => spec.nodeName ?? '');
+  return [{ name, job, tasks, gang: { label: plan.needsOneRack ? RACK : '', nodes } }];
+}
+
+export const isPart = ({ run }: Rest, { name }: Job): boolean =>
+  run.gangs.has(name.split('-')[0] ?? '');
+
+/** Returns all work that waits. A gang that needs the instance of a stuck Pod asks for nothing. */
+export function demandsOf(rest: Rest): readonly Demand[] {
+  const { run, scene } = rest;
+  return [
+    ...waitingJobs(scene)
+      .filter((job) => !isPart(rest, job) && nextCount(scene, job) <= waitingCount(scene, job))
+      .map((job) => demandOf(scene, job)),
+    ...[...run.gangs.values()].flatMap((gang) =>
+      gang.gated.length > 0 ? demandOfParts(scene, gang) : [],
+    ),
+  ];
+}
+
+export const isFor = (workload: KubeObject, { name }: Demand): boolean =>
+  recordedJobOf(workload)?.startsWith(name) === true;
+
+/** Adds the room and quota that are gathered for other work. A gang holds at most the size of its largest part. */
+function withHolds(rest: Rest, scene: Scene, { name, job }: Demand): Scene {
+  const gatherers = workloads(rest.facts).flatMap((workload) => {
+    const places = (workload.status?.gathering?.places ?? []).flatMap(({ agent, instances }) =>
+      Array.from(decodeIndexRanges(instances), () => agent),
+    );
+    const owner = places.length > 0 && demandsOf(rest).find((other) => isFor(workload, other));
+    if (!owner || owner.name === name) return [];
+    const amounts = perResource((unit) =>
+      Math.max(...owner.tasks.map((task) => task.amounts[unit] ?? 0)),
+    );
+    return { ...owner.job, instances: Infinity, amounts, places };
+  });
+  return { ...withGatheredRoom({ ...scene, jobs: gatherers }, job), jobs: scene.jobs };
+}
+
+/** Tries every assignment of the tasks to the agents. Equal tasks take the first agent that fits. */
+function fitTogether(
+  cluster: Cluster,
+  [task, ...others]: readonly Job[],
+  agents: readonly Agent[],
+): boolean {
+  if (task === undefined) return true;
+  return agents
+    .filter((agent) => fits(cluster, task, agent))
+    .slice(0, task === others[0] ? 1 : Infinity)
+    .some((agent) => fitTogether(withTask(cluster, task, agent), others, agents));
+}
+
+/** Whether the demand can start on these agents of `scene`, which may differ from the real one. */
+export function canStart(
+  rest: Rest,
+  demand: Demand,
+  scene = rest.scene,
+  isUsable = (_agent: Agent) => true,
+): boolean {
+  const { job, tasks, gang } = demand;
+  const held = withHolds(rest, scene, demand);
+  const seen = job.tier === 'revocable' ? forBorrowers(rest, held) : seenBy(held, job);
+  const domainOf = (agent: Agent) => gang && `${poolOf(agent).name} ${agent.labels[gang.label]}`;
+  const used = seen.agents.filter(({ name }) => gang?.nodes.includes(name)).map(domainOf);
+  return [...Map.groupBy(seen.agents.filter(isUsable), domainOf)].some(
+    ([domain, agents]) =>
+      used.every((other) => other === domain) && fitTogether(seen, tasks, agents),
+  );
+}
+
+/** Whether a task can be preempted without regard to any other task. */
+export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
+  const owner = ownerOf(rest.scene, pod);
+  const isAlone = owner !== undefined && !owner.gang && !isPart(rest, owner);
+  const hasBudget = rest.scene.budgets.some(({ labels }) => matches(labels, pod.labels));
+  return isAlone && !hasBudget && owner.tier === 'preemptible' && pod.state === 'running';
+}
+
+/** Says how the demand gets room in `scene`, if it certainly does. */
+export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
+  if (canStart(rest, demand, scene)) return 'free room';
+  const { tier, mayPreempt } = demand.job;
+  const after = dropping(scene, (pod) => isPlainVictim(rest, pod));
+  return tier === 'production' && mayPreempt && canStart(rest, demand, after)
+    ? 'the room of victims'
+    : undefined;
+}

@@ -1,0 +1,208 @@
+import { isGated } from '../../guests/guestFacts.ts';
+import { jobNameOf } from '../../guests/guestJobs.ts';
+import { namesIn } from '../../safety/facts/amounts.ts';
+import { Facts } from '../../safety/facts/facts.ts';
+import { isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { isMovable } from '../../safety/moves.ts';
+import { mayBorrow, placing } from '../../sharing/room.ts';
+import {
+  activeTasks,
+  branch,
+  DEFAULT_POLICY,
+  dropping,
+  ownerOf,
+  policyBetween,
+  type Scene,
+} from '../../sharing/scene.ts';
+import { consumed } from '../../untidy/books.ts';
+import {
+  isWithin,
+  type LivePod,
+  onlyPool,
+  poolOf,
+  sum,
+  waitingCount,
+} from '../../untidy/cluster.ts';
+import { refusingBudgets } from '../../untidy/reference.ts';
+import {
+  canStart,
+  type Demand,
+  demandOf,
+  demandsOf,
+  isFor,
+  isPart,
+  isPlainVictim,
+  roomFor,
+} from './demands.ts';
+import type { Verdict } from './judge.ts';
+import { judgeRollout, outdatedTasks, replaceable } from './judgeServices.ts';
+import { historyOf, isHarmed, neverStarts, type Rest, recordOf, workloads } from './restScene.ts';
+
+/** Whether a guarantee covers the task beside all other work of its role, and borrowers have the room. */
+function isOwedGuarantee(rest: Rest, demand: Demand): boolean {
+  const [{ scene }, { job, gang }] = [rest, demand];
+  if (gang || job.tier !== 'preemptible' || !job.mayPreempt) return false;
+  const unit = job.amounts.gpus ? 'gpus' : 'cpus';
+  const wanted = sum(demandsOf(rest), ({ job: other, tasks }) => {
+    const count = other === job ? 1 : Math.max(1, waitingCount(scene, other));
+    return isWithin(other.role, job.role) ? count * sum(tasks, ({ amounts }) => amounts[unit]) : 0;
+  });
+  const covers = (part: Scene): boolean =>
+    part.quotas.some(
+      ({ role, guarantees }) =>
+        role === job.role && consumed(part, role, unit) + wanted <= (guarantees[unit] ?? 0),
+    );
+  const guaranteed = scene.quotas.filter((quota) =>
+    [quota, ...Object.values(quota.pools ?? {})].some(
+      ({ guarantees }) => namesIn(guarantees).length > 0,
+    ),
+  );
+  const after = dropping(scene, (pod) => {
+    const owner = ownerOf(scene, pod);
+    if (!owner || !isPlainVictim(rest, pod) || namesIn(pod.reserved).length > 0) return false;
+    return (
+      mayBorrow(scene, owner, job.role) &&
+      guaranteed.every(({ role }) => !branch(owner.role, job.role).includes(role))
+    );
+  });
+  return canStart(
+    rest,
+    demand,
+    after,
+    (agent) => covers(scene) || covers(onlyPool(scene, poolOf(agent).name)),
+  );
+}
+
+/** Whether the task has come from a move, or a move of its job has failed through the replacement. */
+function hasHadItsMove(
+  facts: Facts,
+  { owner = '', placed, node }: PodRecord,
+  { instance }: LivePod,
+): boolean {
+  const siblings = facts.podsOf(owner);
+  return facts.moves.since(0).some(({ tasks, openedMs, closedMs }) => {
+    const own = tasks.filter(({ uid }) => siblings.some(({ pod }) => pod.metadata.uid === uid));
+    const replacements = siblings.filter(
+      ({ createdMs }) => own.length > 0 && createdMs >= openedMs && createdMs <= closedMs,
+    );
+    return (
+      ((placed?.atMs ?? 0) >= openedMs &&
+        own.some((move) => move.to === node || move.instance === instance)) ||
+      replacements.some((next) => neverStarts(next) || (!next.stopped && isHarmed(next)))
+    );
+  });
+}
+
+/**
+ * Returns the scene after each simple move of a task: it is in no gang, its job is healthy, and its
+ * copy fits beside it in the same pool.
+ */
+function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
+  const { facts, scene } = rest;
+  const [job, record] = [ownerOf(scene, pod), recordOf(facts, pod)];
+  if (!job || !record || job.gang || job.tier === 'revocable' || isPart(rest, job)) return [];
+  const isSimple =
+    isServing(record) &&
+    isMovable(facts, record) &&
+    // A guest stops first, so the only Pod of a Deployment stays.
+    (!job.isGuest || job.isAdhoc || job.instances > 1) &&
+    historyOf(facts, job).filter(isServing).length === job.instances &&
+    outdatedTasks(rest, job).length === 0 &&
+    !hasHadItsMove(facts, record, pod) &&
+    refusingBudgets(scene, [pod]).length === 0;
+  if (!isSimple) return [];
+  const left = dropping(scene, (other) => other === pod);
+  // A service that has several nodes keeps two.
+  const others = new Set(activeTasks(left, job).map(({ node }) => node));
+  return scene.agents
+    .filter(
+      ({ name }) => name !== pod.node && (job.isAdhoc || others.size !== 1 || !others.has(name)),
+    )
+    .filter((agent) => poolOf(agent).name === facts.certainPoolOf(pod.node))
+    .filter((agent) => canStart(rest, demandOf(scene, job), scene, (other) => other === agent))
+    .map(({ name }) => placing(left, job, name));
+}
+
+const mayMoveFor = ({ run }: Rest, { job }: Demand): boolean =>
+  run.story.moves === true && job.mayPreempt && job.tier !== 'revocable';
+
+/** Returns a task whose move would start the demand. A job gets three attempts an hour. */
+function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
+  const failed = workloads(rest.facts)
+    .flatMap((workload) => (isFor(workload, demand) && workload.status?.preemptions) || [])
+    .filter(({ moves, phase }) => moves && phase === 'Abandoned');
+  if (!mayMoveFor(rest, demand) || failed.length >= 3) return undefined;
+  return rest.scene.pods.find(
+    (pod) =>
+      !pod.name.startsWith(demand.name) &&
+      afterMoves(rest, pod).some((next) => canStart(rest, demand, next)),
+  );
+}
+
+function kindOf({ run }: Rest, { name, job, gang }: Demand): string {
+  if (name === run.framework?.objectName) return 'framework';
+  if (job.tier === 'revocable') return 'borrower';
+  return gang ? 'gang' : 'task';
+}
+
+/** Kubernetes allows no change of the nodes that a released Pod may use. */
+export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
+  facts.pods.some(
+    ({ pod, endedMs }) =>
+      endedMs === undefined &&
+      jobNameOf(pod)?.startsWith(name) &&
+      !isGated(pod) &&
+      !pod.spec.nodeName &&
+      pod.spec.affinity?.nodeAffinity,
+  );
+
+/** Work starts if it has free room, plain victims, a guarantee or one simple move. */
+export const judgeDue = (rest: Rest): readonly Verdict[] =>
+  demandsOf(rest).map((demand) => {
+    const { name, job } = demand;
+    // The extra Pod of a rollout takes nothing from others if it fits in the room of an old one.
+    if (job.isGuest && replaceable(rest, job).length > 0 && !canStart(rest, demand))
+      return judgeRollout(rest, job);
+    const helper = helperOf(rest, demand);
+    const room =
+      roomFor(rest, demand) ??
+      (isOwedGuarantee(rest, demand) ? 'its guarantee back' : helper && 'the room of one move');
+    const { status } = workloads(rest.facts).find((workload) => isFor(workload, demand)) ?? {};
+    return {
+      subject: `${name} ("${status?.pending?.summary ?? ''}")${helper ? `; ${helper.name} can move` : ''}`,
+      fault: room && `a ${kindOf(rest, demand)} does not get ${room}`,
+      excuse: isPinned(rest, demand) && 'a released Pod is pinned',
+    };
+  });
+
+/** Returns the time until which the delays of a policy can hold back a reclaim or a move. */
+export function delayedUntilMs(rest: Rest): number {
+  const { run, facts, scene } = rest;
+  const afterMs = ({ afterSeconds } = DEFAULT_POLICY) => run.stage.changedMs + 1000 * afterSeconds;
+  const times = demandsOf(rest).flatMap((demand) => {
+    const { role, tier } = demand.job;
+    const hasQuota = scene.quotas.some((quota) => isWithin(role, quota.role));
+    const dueMs = (pod: LivePod): number => {
+      const record = recordOf(facts, pod);
+      if (!record || !pod.task || pod.task.job.startsWith(demand.name)) return 0;
+      const policy = policyBetween(scene, role, pod.task.role);
+      const isOn = policy.reclaim === 'FairShare' || (policy.reclaim === 'Guarantee' && hasQuota);
+      const mayReclaim =
+        isOn && tier === 'preemptible' && record.tier === tier && record.role !== role;
+      return Math.max(
+        mayReclaim
+          ? Math.max(afterMs(policy), (record.placed?.atMs ?? 0) + 1000 * policy.minRunSeconds)
+          : 0,
+        mayMoveFor(rest, demand) && isMovable(facts, record) ? afterMs(run.story.policy) : 0,
+      );
+    };
+    return canStart(
+      rest,
+      demand,
+      dropping(scene, (pod) => dueMs(pod) > 0),
+    )
+      ? scene.pods.map(dueMs)
+      : [];
+  });
+  return Math.max(0, ...times);
+}

@@ -1,0 +1,122 @@
+import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
+import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { ownerOf } from '../../sharing/scene.ts';
+import { isOpen } from '../../untidy/cluster.ts';
+import { Run } from '../run.ts';
+import { Chronicle } from './chronicle.ts';
+import { demandsOf, isFor } from './demands.ts';
+import { judgePlenty } from './endings.ts';
+import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
+import { delayedUntilMs, judgeDue } from './judgeDue.ts';
+import { hasRolledOut, judgeDrains, judgeServices } from './judgeServices.ts';
+import { neverStarts, openWindows, type Rest, readRest, workloads } from './restScene.ts';
+
+/** A fault counts if it lasts this long. A new leader waits 60 s for the writes of the former one. */
+const PATIENCE_MS = 130_000;
+/** A move waits this long for a replacement, and a rollout holds room this long for a successor. */
+const LONG_WAIT_MS = 600_000;
+/** A cluster in which no Pod or hold changes is read this often. */
+const REVIEW_MS = 10_000;
+/** A rest waits for the end of a window that is this near. */
+const SHORT_WINDOW_MS = 60_000;
+
+/** Whether a Pod is about to start, to end or to be declared lost. */
+function isInMotion(facts: Facts, record: PodRecord): boolean {
+  const { pod, node, kind, stopped } = record;
+  if (!isReady(facts.node(node))) return kind === 'task' && !facts.isLost(record);
+  if (stopped) return facts.nowMs <= facts.stuckMs(record);
+  if (pod.status?.phase !== 'Running') return Boolean(pod.spec.nodeName) && !neverStarts(record);
+  return pod.spec.containers[0]?.env?.some(({ name }) => name === 'SIM_DURATION_SECONDS') === true;
+}
+
+const holdsForSuccessors = ({ status }: { readonly status?: unknown }): boolean =>
+  Boolean((status as PodSetObject['status'])?.successors?.length);
+
+/** Room may stay held only for work that waits, and gathered only while a task runs that can end. */
+function judgeHolds(rest: Rest): readonly Verdict[] {
+  const { facts, scene } = rest;
+  const mayEnd =
+    scene.pods.some((pod) => ownerOf(scene, pod)?.isAdhoc) ||
+    facts.live.some(({ kind, pod }) => kind === 'guest' && pod.spec.restartPolicy !== 'Always');
+  const demands = demandsOf(rest);
+  return workloads(facts).map((workload) => {
+    const { preemptions = [], gathering } = workload.status ?? {};
+    const waits = demands.some((demand) => isFor(workload, demand));
+    const faults = [
+      ...preemptions.filter(isOpen).map(({ phase }) => `a preemption stays ${phase}`),
+      Boolean(gathering?.places?.length) && !(waits && mayEnd) && 'room stays gathered',
+      holdsForSuccessors(workload) && !waits && 'room stays held for a successor',
+    ];
+    return { subject: workload.metadata.name, fault: faults.find(Boolean) };
+  });
+}
+
+/** Children are preempted one by one, and their parent stays. */
+const judgeParts = ({ run }: Rest): readonly Verdict[] =>
+  Array.from(run.gangs.values(), ({ name, plan, placed, missing, gated }) => ({
+    subject: name,
+    fault:
+      plan.kind !== 'children' &&
+      placed.length > 0 &&
+      missing.length > 0 &&
+      'a part of a gang runs alone',
+    excuse:
+      gated.length === 0 &&
+      run.stage.facts.live.some(
+        (record) => record.stopped && record.pod.metadata.name.startsWith(name),
+      ) &&
+      'its controller waits for a lost Pod',
+  }));
+
+const QUESTIONS = [
+  ['waiting work', 'due', judgeDue],
+  ['services at rest', 'due', judgeServices],
+  ['drains', 'due', judgeDrains],
+  ['plenty of room', 'due', judgePlenty],
+  ['holds at rest', 'holds', judgeHolds],
+  ['parts at rest', 'gangs', judgeParts],
+  ['status updates', 'status', ({ run }: Rest) => run.framework?.judgeUpdates() ?? []],
+] as const;
+
+/** Whether one of the product's long timers runs. */
+const hasLongWait = (rest: Rest): boolean =>
+  (rest.facts.moves.since(Infinity).length > 0 && rest.facts.live.some(neverStarts)) ||
+  rest.scene.jobs.some(
+    (job) =>
+      job.status.conditions?.some(({ reason }) => reason === 'GangBackOff') ||
+      (holdsForSuccessors(job) && hasRolledOut(rest, job)),
+  );
+
+function review(rest: Rest) {
+  const { stage, observer } = rest.run;
+  const cases = QUESTIONS.flatMap(([judge, oracle, ask]) =>
+    ask(rest).map((verdict: Verdict) => ({ judge, oracle, verdict })),
+  );
+  const isSuspect = cases.some(({ verdict }) => isGuilty(verdict));
+  const calmMs = Math.max(stage.changedMs, delayedUntilMs(rest)) + 2 * REACTION_MS;
+  const patienceMs = PATIENCE_MS + (hasLongWait(rest) ? LONG_WAIT_MS : 0);
+  const dueMs = isSuspect ? Math.max(calmMs, observer.pauses.endMs) + patienceMs : calmMs;
+  return { cases, dueMs, atMs: stage.facts.nowMs };
+}
+
+/** Decides when the cluster is at rest. As long as something is wrong with it, the operator gets more time. */
+export function judgeRest(run: Run): Judge {
+  const { stage } = run;
+  const { facts } = stage;
+  const chronicle = new Chronicle(run);
+  let last: ReturnType<typeof review> | undefined;
+  return {
+    isAtRest() {
+      if (facts.live.some((record) => isInMotion(facts, record))) return false;
+      if (openWindows(facts).some(({ leftMs }) => leftMs < SHORT_WINDOW_MS)) return false;
+      if (!last || last.atMs <= Math.max(stage.changedMs, facts.nowMs - REVIEW_MS))
+        last = review(readRest(run, chronicle));
+      return facts.nowMs >= last.dueMs;
+    },
+    onRest() {
+      for (const { judge, oracle, verdict } of last?.cases ?? [])
+        pronounce(run, judge, oracle, verdict);
+    },
+  };
+}

@@ -1,0 +1,161 @@
+import { LABEL } from '../../../../common/model/labels.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../sharing/scene.ts';
+import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy/cluster.ts';
+import { templateOf } from '../../untidy/observer.ts';
+import { refusingBudgets } from '../../untidy/reference.ts';
+import { canStart, demandOf, roomFor } from './demands.ts';
+import type { Verdict } from './judge.ts';
+import { borrowedBy, historyOf, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
+
+// Judges updates, rollouts and drains at rest.
+// Source: docs/reference/{update,guest}-rules.md and docs/concepts/maintenance.md.
+
+const revisionOf = (record: PodRecord | undefined): string | undefined => {
+  const labels = record?.pod.metadata.labels;
+  return labels?.['pod-template-hash'] ?? labels?.[LABEL.templateHash];
+};
+
+/** Returns the tasks with a revision that existed before the service's latest template. */
+export function outdatedTasks({ facts, scene }: Rest, job: SharedJob): readonly LivePod[] {
+  const history = historyOf(facts, job);
+  const newest = [...new Set(history.map(revisionOf))].at(-1);
+  const isOld = (record: PodRecord): boolean => {
+    const specs = facts.jobs.get(record.owner ?? '')?.since(record.createdMs + 1) ?? [];
+    const size = borrowedBy(record) || record.amounts.cpus;
+    return (
+      revisionOf(record) !== newest ||
+      (!job.isGuest && size !== cpus(job)) ||
+      new Set((specs as ServiceJobObject[]).map(templateOf)).size > 1
+    );
+  };
+  const old = new Set(history.filter(isOld).map(revisionOf));
+  return activeTasks(scene, job).filter((pod) => old.has(revisionOf(recordOf(facts, pod))));
+}
+
+/** Returns the old Pods in whose room the next Pod of a rollout would fit. */
+export const replaceable = (rest: Rest, job: SharedJob): readonly LivePod[] =>
+  outdatedTasks(rest, job).filter((old) =>
+    canStart(
+      rest,
+      demandOf(rest.scene, job),
+      dropping(rest.scene, (pod) => pod === old),
+    ),
+  );
+
+/** Whether a Pod of the job never starts or never ends, for which everything else waits. */
+export const hangs = ({ scene }: Rest, { name }: Job): boolean =>
+  scene.pods.some(
+    ({ task, state }) => task?.job === name && (state === 'starting' || state === 'stuck'),
+  );
+
+/** Mezzo evicts an old Pod for a blocked rollout, within the budgets, unless it is the last one. */
+export function judgeRollout(rest: Rest, job: SharedJob): Verdict {
+  const { scene } = rest;
+  const old = replaceable(rest, job).find((pod) => refusingBudgets(scene, [pod]).length === 0);
+  const isDue = old && activeTasks(scene, job).length > 1 && !hangs(rest, job);
+  return {
+    subject: `${job.name} ("${job.status.pending?.summary}") fits in place of ${old?.name}`,
+    fault: isDue && 'a rollout does not use the room of an old Pod',
+  };
+}
+
+const describe = ({ name, status }: Job): string =>
+  `${name} ("${status.conditions?.find(({ type }) => type === 'Ready')?.message}")`;
+
+/** Returns how many ready instances the job has above its minimum, and whether an extra one can start. */
+function marginOf(rest: Rest, job: SharedJob) {
+  const { sla, update } = objectOf(rest.facts, job)?.spec ?? {};
+  const tasks = activeTasks(rest.scene, job);
+  return {
+    spare: tasks.filter(({ state }) => state === 'running').length - (sla?.minAvailable ?? 0),
+    canSurge:
+      Boolean(update?.maxSurge) &&
+      tasks.length === job.instances &&
+      canStart(rest, demandOf(rest.scene, job)),
+  };
+}
+
+/**
+ * The update may take the instances in any order, so it is due only if each successor has room. The
+ * room of an extra instance, which has the highest number, counts as free if the minimum allows.
+ */
+function roomOfUpdate(rest: Rest, job: SharedJob, old: readonly LivePod[]): string | undefined {
+  const { scene } = rest;
+  const { spare, canSurge } = marginOf(rest, job);
+  if (spare <= 0) return canSurge ? 'free room' : undefined;
+  const extra = activeTasks(scene, job)
+    .filter((pod) => spare > 1 && !old.includes(pod))
+    .toSorted((a, b) => (a.instance ?? 0) - (b.instance ?? 0))
+    .slice(Math.max(0, job.instances - old.length));
+  const rooms = old.map((replaced) =>
+    roomFor(
+      rest,
+      demandOf(scene, job),
+      dropping(scene, (pod) => pod === replaced || extra.includes(pod)),
+    ),
+  );
+  return rooms.includes(undefined) ? undefined : rooms[0];
+}
+
+/** While a new template has found no room and the former one would, missing instances get the former one. */
+function fitsAsBefore(rest: Rest, job: SharedJob): boolean {
+  const last = historyOf(rest.facts, job).at(-1);
+  if (last === undefined || job.tier === 'revocable') return false;
+  const canStartAs = (amounts: Amounts) =>
+    canStart(rest, demandOf(rest.scene, { ...job, amounts }));
+  return canStartAs(last.amounts) && !canStartAs(job.amounts);
+}
+
+function faultOfService(rest: Rest, job: SharedJob): Verdict['fault'] {
+  const { scene } = rest;
+  const missing = waitingCount(scene, job);
+  if (missing > 0) return fitsAsBefore(rest, job) && 'an update leaves a service below what it had';
+  const old = outdatedTasks(rest, job);
+  const leaving = activeTasks(scene, job).filter(({ node }) =>
+    scene.agents.some(({ name, isCordoned }) => name === node && isCordoned),
+  );
+  // An extra instance is needed while a wanted instance is still old, or may be drained.
+  if (-missing > (old.length > 1 || leaving.length > 0 ? 1 : 0)) return 'an extra instance remains';
+  const room = old.length > 0 && roomOfUpdate(rest, job, old);
+  return room && `an update does not use ${room}`;
+}
+
+export const judgeServices = (rest: Rest): readonly Verdict[] =>
+  rest.scene.jobs
+    .filter((job) => objectOf(rest.facts, job)?.kind === SERVICE_JOBS.kind)
+    .map((job) => ({
+      subject: describe(job),
+      fault: faultOfService(rest, job),
+      excuse: hangs(rest, job) && 'a Pod never starts or never ends',
+    }));
+
+/** A window drains one node at a time, in any order. So it must go on if each node has a task that may go. */
+export function judgeDrains(rest: Rest): readonly Verdict[] {
+  const { run, facts, scene } = rest;
+  const mayGo = (pod: LivePod): boolean => {
+    const job = ownerOf(scene, pod);
+    if (!job || pod.state !== 'running' || refusingBudgets(scene, [pod]).length > 0) return false;
+    const { spare, canSurge } = marginOf(rest, job);
+    return spare > 0 || (canSurge && spare === 0 && !hangs(rest, job));
+  };
+  const windows = openWindows(facts).flatMap(({ mode, agents = [] }) =>
+    mode === 'Freeze' ? [] : [agents],
+  );
+  return [...windows, ...Array.from(run.drained, (node) => [node])].map((nodes) => {
+    const left = scene.pods.filter(
+      (pod) => nodes.includes(pod.node) && recordOf(facts, pod)?.kind === 'task',
+    );
+    const isDue = [...Map.groupBy(left, ({ node }) => node).values()].every((pods) =>
+      pods.some(mayGo),
+    );
+    return {
+      subject: left.map(({ name }) => name).join(', '),
+      fault: left.length > 0 && isDue && 'a drain does not end',
+    };
+  });
+}
+
+export const hasRolledOut = ({ facts }: Rest, job: Job): boolean =>
+  new Set(historyOf(facts, job).map(revisionOf)).size > 1;

@@ -1,0 +1,129 @@
+import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
+import type { BudgetObject } from '../../untidy/disruptionController.ts';
+import { Run } from '../run.ts';
+import { type Judge, pronounce } from './judge.ts';
+import { neverStarts } from './restScene.ts';
+
+/** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
+const STOPS_PER_INSTANCE = 3;
+
+/** Returns the time since which the operator may not have seen a change. */
+const unseenSinceMs = (facts: Facts, atMs = facts.nowMs): number =>
+  atMs - facts.lagMs - REACTION_MS;
+
+/** Returns why a ready instance of a ServiceJob stops, and how many must then remain. */
+function promiseFor(facts: Facts, old: PodRecord): readonly [string, number] | undefined {
+  const job = facts.jobs.get(old.owner ?? '');
+  if (job?.latest?.kind !== SERVICE_JOBS.kind) return undefined;
+  const versions = job.since(unseenSinceMs(facts)) as ServiceJobObject[];
+  const instances = Math.min(...versions.map(({ spec }) => spec.instances ?? 1));
+  const minimum = Math.min(instances, ...versions.map(({ spec }) => spec.sla?.minAvailable ?? 0));
+  const intent = stopIntent(old);
+  if (intent === 'drain') return [facts.moveOf(old) ? 'a move' : 'a drain', minimum];
+  if (intent === 'restart') return ['an update', minimum];
+  // In a job that was never edited, only the extra instance of a move or a drain is surplus.
+  if (intent === 'kill' && !job.latest.spec.gang)
+    return [
+      'the stop of a surplus instance',
+      job.since(-Infinity).length > 1 ? minimum : instances,
+    ];
+  // A budget of the user replaces the one by which Mezzo keeps the minimum from `kubectl drain`.
+  const hasBudget = facts.edits.some(
+    ({ plural, object }) =>
+      plural === DISRUPTION_BUDGETS.plural &&
+      matches((object as BudgetObject).spec.selector.matchLabels, old.pod.metadata.labels ?? {}),
+  );
+  return old.stopped?.by === 'drain' && !hasBudget ? ['kubectl drain', minimum] : undefined;
+}
+
+/** `lostMs` has the times at which other instances were lost without the operator. */
+function judgeMinimum(run: Run, old: PodRecord, lostMs: readonly number[]): void {
+  const { facts } = run.stage;
+  const [cause, promised = 0] = promiseFor(facts, old) ?? [];
+  if (promised === 0) return;
+  const ready = facts.podsOf(old.owner ?? '').filter(isServing).length;
+  const unseen = lostMs.filter((atMs) => atMs >= unseenSinceMs(facts)).length;
+  pronounce(run, 'minimums', 'availability', {
+    subject: `${old.pod.metadata.name} leaves ${ready} of ${promised} ready instances`,
+    fault: ready < promised && `${cause} takes a service below its minimum`,
+    excuse:
+      cause !== 'kubectl drain' && ready + unseen >= promised && 'another instance was just lost',
+  });
+}
+
+function judgeLoop(run: Run, { pod, owner }: PodRecord): void {
+  const own = run.stage.facts.pods.filter((other) => other.role && other.owner === owner);
+  const stops = own.filter(
+    (other) => stopIntent(other) && (other.placed?.atMs ?? 0) > run.editedMs,
+  );
+  const aliveAt = (atMs: number) =>
+    own.filter(
+      ({ placed, stopped, endedMs = Infinity }) =>
+        placed && placed.atMs <= atMs && atMs <= (stopped?.atMs ?? endedMs),
+    );
+  const instances = Math.max(1, ...stops.map(({ placed }) => aliveAt(placed?.atMs ?? 0).length));
+  pronounce(run, 'repeated stops', 'loops', {
+    subject: `${pod.metadata.name} is stop ${stops.length} since the last event`,
+    fault: stops.length > STOPS_PER_INSTANCE * instances && 'a job is stopped again and again',
+  });
+}
+
+/** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
+function judgeOutcome(
+  run: Run,
+  { preemptor, phase, victims, moves = [], message }: PreemptionRecord,
+): void {
+  const { facts } = run.stage;
+  const named = [...victims, ...moves].flatMap(
+    ({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [],
+  );
+  const firstMs = Math.min(...named.filter(stopIntent).map(({ stopped }) => stopped?.atMs ?? 0));
+  if (firstMs === Infinity) return;
+  const sinceMs = unseenSinceMs(facts, firstMs);
+  const excuses = {
+    'an event came between': run.editedMs >= sinceMs,
+    'a Pod never starts or never ends': facts.live.some(
+      (record) => neverStarts(record) || facts.stuckMs(record) <= facts.nowMs + REACTION_MS,
+    ),
+    'a budget protects another victim': message?.includes('cannot be evicted'),
+    'a CronJob began a run': [...facts.jobs.values()].some(
+      (job) =>
+        job.latest?.metadata.ownerReferences &&
+        Date.parse(job.latest.metadata.creationTimestamp ?? '') >=
+          facts.api.clock.nowMs() - facts.nowMs + sinceMs,
+    ),
+  };
+  pronounce(run, 'outcomes of preemptions', 'preemption', {
+    subject: `${preemptor}: ${message}`,
+    fault: phase === 'Abandoned' && 'a task is stopped in vain',
+    excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+  });
+}
+
+const recordsOf = (object: unknown) =>
+  (object as ServiceJobObject | undefined)?.status?.preemptions ?? [];
+
+/** No task is stopped in vain, again and again, or below the minimum of its service. */
+export function judgeStops(run: Run): Judge {
+  const { api, facts } = run.stage;
+  const latest = new Map<string | undefined, PodRecord>();
+  const losses = new Map<string | undefined, readonly number[]>();
+  api.onCommit(({ change: { object, previous } }) => {
+    for (const record of recordsOf(object))
+      if (!isOpen(record) && recordsOf(previous).some((old) => old.id === record.id && isOpen(old)))
+        judgeOutcome(run, record);
+    const [before, after] = [latest.get(object.metadata.uid), facts.recordOf(object)];
+    if (after === undefined) return;
+    latest.set(object.metadata.uid, after);
+    if (stopIntent(after) && !before?.stopped) judgeLoop(run, after);
+    if (!isServing(before) || isServing(after)) return;
+    const lostMs = losses.get(after.owner) ?? [];
+    judgeMinimum(run, after, lostMs);
+    if (!stopIntent(after)) losses.set(after.owner, [...lostMs, facts.nowMs]);
+  });
+  return {};
+}

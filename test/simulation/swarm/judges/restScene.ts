@@ -1,0 +1,198 @@
+import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  MAINTENANCE_WINDOWS,
+  type MaintenanceWindowObject,
+  POD_SETS,
+  QUOTAS,
+  type QuotaObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { isActive } from '../../guests/guestFacts.ts';
+import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { FAILS_TO_START } from '../../kubelet.ts';
+import { readAmounts } from '../../safety/facts/amounts.ts';
+import { countFinished } from '../../safety/facts/demand.ts';
+import { Facts } from '../../safety/facts/facts.ts';
+import {
+  hasFinished,
+  isOperator,
+  type PodRecord,
+  writtenGangSize,
+} from '../../safety/facts/podRecord.ts';
+import { readQuota } from '../../safety/facts/quotaRules.ts';
+import {
+  DEFAULT_POLICY,
+  type Policy,
+  ROOT,
+  type Role,
+  type Scene,
+  type SharedJob,
+} from '../../sharing/scene.ts';
+import type { Job, LivePod } from '../../untidy/cluster.ts';
+import { LENT } from '../nodeAgents.ts';
+import { Run } from '../run.ts';
+import { Chronicle } from './chronicle.ts';
+
+/** A cluster in which no Pod starts, stops or runs to an end. */
+export interface Rest {
+  readonly run: Run;
+  readonly facts: Facts;
+  readonly scene: Scene;
+}
+
+// biome-ignore format: defaults
+const PLAIN_JOB = {
+  priority: 0, mayPreempt: false, labels: {}, ports: [], antiAffinity: [], affinity: [], tolerates: [],
+  maxPerValue: [], status: {}, isAdhoc: false, finished: 0, runSecondsLeft: Infinity, retryMs: -Infinity,
+  waitsSinceMs: 0, gang: undefined, places: [],
+};
+
+export const workloads = ({ api }: Facts) =>
+  [SERVICE_JOBS, ADHOC_JOBS, POD_SETS].flatMap(
+    (ref) => [...api.all(ref)] as (ServiceJobObject & AdhocJobObject)[],
+  );
+
+export const objectOf = (facts: Facts, { name }: Pick<Job, 'name'>) =>
+  workloads(facts).find((workload) => recordedJobOf(workload) === name);
+
+export const recordOf = (facts: Facts, { name, uid = '' }: LivePod): PodRecord | undefined =>
+  facts.recordOf({ metadata: { name, uid } });
+
+/** Returns every Pod that a job, or an owner of guests, has had. */
+export const historyOf = (facts: Facts, job: Job): readonly PodRecord[] =>
+  job.isGuest
+    ? facts.pods.filter(({ pod }) => jobNameOf(pod) === job.name)
+    : facts.podsOf(objectOf(facts, job)?.metadata.uid ?? '');
+
+/** Returns the milli-CPUs that a Pod borrows. */
+export const borrowedBy = (record: PodRecord | undefined): number =>
+  (readAmounts({ cpus: record?.pod.spec.containers[0]?.resources?.limits?.[LENT] ?? 0 }).cpus ??
+    0) / 1000;
+
+export const neverStarts = ({ pod }: PodRecord): boolean =>
+  pod.metadata.annotations?.[FAILS_TO_START] !== undefined;
+
+/** Whether a Pod has failed, is lost, or was stopped by someone other than the operator. */
+export const isHarmed = ({ pod, stopped }: PodRecord): boolean =>
+  ANNOTATION.lost in (pod.metadata.annotations ?? {}) ||
+  (stopped ? !isOperator(stopped.by) : pod.status?.phase === 'Failed');
+
+/** Returns the windows that have not ended. In a story, each opens when it is created. */
+export const openWindows = ({ api }: Facts) =>
+  ([...api.all(MAINTENANCE_WINDOWS)] as MaintenanceWindowObject[])
+    .map(({ spec }) => ({
+      ...spec,
+      leftMs: Date.parse(spec.start) + 1000 * spec.durationSeconds - api.clock.nowMs(),
+    }))
+    .filter(({ leftMs }) => leftMs > 0);
+
+/** The size of a guest is that of the newest Pod that waits, which matters in a rollout. */
+function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
+  const history = historyOf(facts, job);
+  const wanted = history.filter(({ pod, endedMs }) => isActive(pod) && endedMs === undefined);
+  const next = wanted.findLast(({ node }) => node === '') ?? wanted.at(-1);
+  const size = next && writtenGangSize(next.pod);
+  return {
+    instances: wanted.length,
+    finished: history.filter(hasFinished).length,
+    amounts: next?.amounts ?? job.amounts,
+    gang: size ? ({ minCount: Number(size) } as SharedJob['gang']) : undefined,
+  };
+}
+
+/** A status may say that a job or an instance has failed. That counts only if there was a cause. */
+function readJob(facts: Facts, job: Job, chronicle: Chronicle): Partial<SharedJob> {
+  const { spec, status } = objectOf(facts, job) ?? {};
+  const history = historyOf(facts, job);
+  const finished = job.isAdhoc ? countFinished(history) : 0;
+  const mayFail =
+    history.some(isHarmed) || spec?.maxRunSeconds !== undefined || job.name.startsWith('cron');
+  const failed = status?.result ? Infinity : [...decodeIndexRanges(status?.failed ?? '')].length;
+  const left = Math.max(0, job.instances - finished - (mayFail ? failed : 0));
+  return {
+    instances: chronicle.awaitedParents(job.name).length > 0 ? 0 : left,
+    finished,
+    gang: spec?.gang,
+  };
+}
+
+function readFramework({ framework }: Run): readonly SharedJob[] {
+  const name = framework?.objectName;
+  if (framework === undefined || name === undefined) return [];
+  const {
+    instances,
+    plan: { role, tier, cpus },
+  } = framework;
+  return [
+    { ...PLAIN_JOB, name, role, tier, instances, amounts: readAmounts({ cpus, mem: '64Mi' }) },
+  ];
+}
+
+/**
+ * Reads the cluster. The framework counts as a job, and a node in a window as cordoned.
+ * Assumes: the status of a Quota says truly what is in effect. The reference of `untidy` checks that.
+ */
+export function readRest(run: Run, chronicle: Chronicle): Rest {
+  const { facts, api } = run.stage;
+  const { cluster } = run.observer;
+  const closed = new Set(openWindows(facts).flatMap(({ agents = [] }) => agents));
+  const roles = new Map<string, Role>([
+    [ROOT, { weight: 1, policy: run.story.policy ?? DEFAULT_POLICY }],
+  ]);
+  for (const { spec } of facts.roles.latest ?? [])
+    roles.set(spec.path, { weight: 1, policy: { ...DEFAULT_POLICY, ...spec.sharing } as Policy });
+  const jobs = cluster.jobs.map((job) => ({
+    ...PLAIN_JOB,
+    ...job,
+    ...(job.isGuest ? readGuest(facts, job) : readJob(facts, job, chronicle)),
+  }));
+  // The Pod of a borrower requests nothing, but its memory is allocated.
+  const withMemory = (pod: LivePod): LivePod => ({
+    ...pod,
+    amounts: { mem: jobs.find(({ name }) => name === pod.task?.job)?.amounts.mem ?? 0 },
+  });
+  const scene: Scene = {
+    ...cluster,
+    roles,
+    nowMs: api.clock.nowMs(),
+    createdMs: new Map(),
+    jobs: [...jobs, ...readFramework(run)],
+    agents: cluster.agents.map((agent) =>
+      closed.has(agent.name) ? { ...agent, isCordoned: true } : agent,
+    ),
+    pods: cluster.pods.map((pod) => (pod.task?.tier === 'revocable' ? withMemory(pod) : pod)),
+    quotas: ([...api.all(QUOTAS)] as QuotaObject[]).map(({ spec, status }) =>
+      readQuota(spec.role, status?.inEffect ?? {}),
+    ),
+  };
+  return { run, facts, scene };
+}
+
+const withCpus = <T extends Pick<Job, 'amounts'>>(item: T, cpus: number): T => ({
+  ...item,
+  amounts: { ...item.amounts, cpus },
+});
+
+/** Returns the scene in which the only CPUs are the lent ones. A node lends at most half of its own. */
+export const forBorrowers = ({ run, facts }: Rest, scene: Scene): Scene => ({
+  ...scene,
+  agents: scene.agents.map(({ allocatable, ...agent }) => ({
+    ...agent,
+    allocatable: {
+      ...allocatable,
+      cpus: Math.min(run.nodeAgents.millis ?? 0, (allocatable.cpus ?? 0) / 2),
+    },
+  })),
+  pods: scene.pods.map((pod) => withCpus(pod, borrowedBy(recordOf(facts, pod)))),
+  pools: scene.pools.map((pool) => withCpus(pool, 0)),
+  quotas: scene.quotas.map(({ role, tierLimits }) => ({
+    role,
+    tierLimits,
+    guarantees: {},
+    limits: {},
+  })),
+});
