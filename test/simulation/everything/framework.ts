@@ -10,7 +10,7 @@ import { isTerminal } from '../podFacts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import type { FrameworkPlan } from '../swarm/story.ts';
 
-const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
+const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN|UNREACHABLE)$/;
 
 /**
  * A framework that follows docs/guide/frameworks.md. It replaces the tasks that end, subscribes to

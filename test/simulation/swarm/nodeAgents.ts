@@ -5,13 +5,13 @@ import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
 import { FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { isReady } from '../safety/facts/facts.ts';
 
-export const LENT = 'mezzo.dev/revocable-cpu';
+const LENT = 'mezzo.dev/revocable-cpu';
 const REPORT_EVERY_MS = 30_000;
 
 /** The node agents' reports of idle CPU, and the kubelets that make the lent CPU allocatable. */
 export class NodeAgents {
   readonly #api: FakeApiServer;
-  millis: number | undefined;
+  #millis: number | undefined;
   #reportedMs: number | undefined;
 
   constructor(api: FakeApiServer) {
@@ -20,7 +20,7 @@ export class NodeAgents {
 
   /** Reports this amount from now on. Without one, the reports end. */
   lend(cpuMillis: number | undefined): void {
-    this.millis = cpuMillis;
+    this.#millis = cpuMillis;
     if (cpuMillis === undefined) return;
     this.#reportedMs = this.#api.clock.nowMs();
     const observedAt = new Date(this.#reportedMs).toISOString();
@@ -30,7 +30,7 @@ export class NodeAgents {
 
   tick(): void {
     if (this.#reportedMs === undefined) return;
-    if (this.#api.clock.nowMs() - this.#reportedMs > REPORT_EVERY_MS) this.lend(this.millis);
+    if (this.#api.clock.nowMs() - this.#reportedMs > REPORT_EVERY_MS) this.lend(this.#millis);
     for (const { metadata, status } of this.#readyNodes)
       if (status?.capacity?.[LENT] !== status?.allocatable?.[LENT])
         this.#patch(NODES, metadata.name, {

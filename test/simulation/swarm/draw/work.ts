@@ -179,9 +179,20 @@ export const drawFramework = (author: Author): Event[] => [
   },
 ];
 
-export const drawBorrower = (author: Author): Change[] => [
-  drawJob(author, 'borrower', 0.5, { tier: 'revocable', isGuest: false }),
-];
+/** A revocable job cannot have a `podTemplate`, so it gets none of the fields that need one. */
+export function drawBorrower(author: Author): Change[] {
+  const job = drawJob(author, 'borrower', 0.5, { tier: 'revocable', isGuest: false });
+  const {
+    tolerates: _a,
+    nodeSelector: _b,
+    hostPort: _c,
+    near: _d,
+    avoids: _e,
+    neverStops: _f,
+    ...plain
+  } = job;
+  return [plain];
+}
 
 export function drawCron(author: Author): Change[] {
   const name = author.name('cron');

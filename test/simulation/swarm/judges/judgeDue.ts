@@ -100,7 +100,7 @@ function hasHadItsMove(
 function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
   const { facts, scene } = rest;
   const [job, record] = [ownerOf(scene, pod), recordOf(facts, pod)];
-  if (!job || !record || job.gang || job.tier === 'revocable' || isPart(rest, job)) return [];
+  if (!job || job.gang || job.tier === 'revocable' || isPart(rest, job)) return [];
   const isSimple =
     isServing(record) &&
     isMovable(facts, record) &&
@@ -184,7 +184,7 @@ export function delayedUntilMs(rest: Rest): number {
     const hasQuota = scene.quotas.some((quota) => isWithin(role, quota.role));
     const dueMs = (pod: LivePod): number => {
       const record = recordOf(facts, pod);
-      if (!record || !pod.task || pod.task.job.startsWith(demand.name)) return 0;
+      if (!pod.task || pod.task.job.startsWith(demand.name)) return 0;
       const policy = policyBetween(scene, role, pod.task.role);
       const isOn = policy.reclaim === 'FairShare' || (policy.reclaim === 'Guarantee' && hasQuota);
       const mayReclaim =

@@ -14,8 +14,6 @@ import { neverStarts, openWindows, type Rest, readRest, workloads } from './rest
 
 /** A fault counts if it lasts this long. A new leader waits 60 s for the writes of the former one. */
 const PATIENCE_MS = 130_000;
-/** A move waits this long for a replacement, and a rollout holds room this long for a successor. */
-const LONG_WAIT_MS = 600_000;
 /** A cluster in which no Pod or hold changes is read this often. */
 const REVIEW_MS = 10_000;
 /** A rest waits for the end of a window that is this near. */
@@ -79,7 +77,7 @@ const QUESTIONS = [
   ['status updates', 'status', ({ run }: Rest) => run.framework?.judgeUpdates() ?? []],
 ] as const;
 
-/** Whether one of the product's long timers runs. */
+/** Whether a move waits for a replacement, a gang backs off or a rollout holds room. Each can last minutes. */
 const hasLongWait = (rest: Rest): boolean =>
   (rest.facts.moves.since(Infinity).length > 0 && rest.facts.live.some(neverStarts)) ||
   rest.scene.jobs.some(
@@ -88,16 +86,19 @@ const hasLongWait = (rest: Rest): boolean =>
       (holdsForSuccessors(job) && hasRolledOut(rest, job)),
   );
 
-function review(rest: Rest) {
+/** `waitedMs` is the last time at which one of those long waits was seen. */
+function review(rest: Rest, formerWaitedMs = 0) {
   const { stage, observer } = rest.run;
   const cases = QUESTIONS.flatMap(([judge, oracle, ask]) =>
     ask(rest).map((verdict: Verdict) => ({ judge, oracle, verdict })),
   );
   const isSuspect = cases.some(({ verdict }) => isGuilty(verdict));
   const calmMs = Math.max(stage.changedMs, delayedUntilMs(rest)) + 2 * REACTION_MS;
-  const patienceMs = PATIENCE_MS + (hasLongWait(rest) ? LONG_WAIT_MS : 0);
-  const dueMs = isSuspect ? Math.max(calmMs, observer.pauses.endMs) + patienceMs : calmMs;
-  return { cases, dueMs, atMs: stage.facts.nowMs };
+  const waitedMs = hasLongWait(rest) ? stage.facts.nowMs : formerWaitedMs;
+  const dueMs = isSuspect
+    ? Math.max(calmMs, waitedMs, observer.pauses.endMs) + PATIENCE_MS
+    : calmMs;
+  return { cases, dueMs, waitedMs, atMs: stage.facts.nowMs };
 }
 
 /** Decides when the cluster is at rest. As long as something is wrong with it, the operator gets more time. */
@@ -111,7 +112,7 @@ export function judgeRest(run: Run): Judge {
       if (facts.live.some((record) => isInMotion(facts, record))) return false;
       if (openWindows(facts).some(({ leftMs }) => leftMs < SHORT_WINDOW_MS)) return false;
       if (!last || last.atMs <= Math.max(stage.changedMs, facts.nowMs - REVIEW_MS))
-        last = review(readRest(run, chronicle));
+        last = review(readRest(run, chronicle), last?.waitedMs);
       return facts.nowMs >= last.dueMs;
     },
     onRest() {

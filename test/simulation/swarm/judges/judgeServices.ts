@@ -1,21 +1,19 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import type { PodRecord } from '../../safety/facts/podRecord.ts';
+import { borrowedBy, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../sharing/scene.ts';
 import { type Amounts, type Job, type LivePod, waitingCount } from '../../untidy/cluster.ts';
 import { templateOf } from '../../untidy/observer.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
 import { canStart, demandOf, roomFor } from './demands.ts';
 import type { Verdict } from './judge.ts';
-import { borrowedBy, historyOf, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
+import { historyOf, objectOf, openWindows, type Rest, recordOf } from './restScene.ts';
 
 // Judges updates, rollouts and drains at rest.
 // Source: docs/reference/{update,guest}-rules.md and docs/concepts/maintenance.md.
 
-const revisionOf = (record: PodRecord | undefined): string | undefined => {
-  const labels = record?.pod.metadata.labels;
-  return labels?.['pod-template-hash'] ?? labels?.[LABEL.templateHash];
-};
+const revisionOf = ({ pod: { metadata } }: PodRecord): string | undefined =>
+  metadata.labels?.['pod-template-hash'] ?? metadata.labels?.[LABEL.templateHash];
 
 /** Returns the tasks with a revision that existed before the service's latest template. */
 export function outdatedTasks({ facts, scene }: Rest, job: SharedJob): readonly LivePod[] {
@@ -145,7 +143,7 @@ export function judgeDrains(rest: Rest): readonly Verdict[] {
   );
   return [...windows, ...Array.from(run.drained, (node) => [node])].map((nodes) => {
     const left = scene.pods.filter(
-      (pod) => nodes.includes(pod.node) && recordOf(facts, pod)?.kind === 'task',
+      (pod) => nodes.includes(pod.node) && recordOf(facts, pod).kind === 'task',
     );
     const isDue = [...Map.groupBy(left, ({ node }) => node).values()].every((pods) =>
       pods.some(mayGo),

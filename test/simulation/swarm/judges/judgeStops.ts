@@ -1,6 +1,8 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { jobNameOf } from '../../guests/guestJobs.ts';
 import { Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { readGang } from '../../safety/facts/gang.ts';
 import { isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
@@ -88,6 +90,12 @@ function judgeOutcome(
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= facts.nowMs + REACTION_MS,
+    ),
+    'its gang has timed out': facts.live.some(
+      (member) =>
+        preemptor.endsWith(`/${jobNameOf(member.pod)}`) &&
+        readGang(facts, member) &&
+        message?.includes('no longer needed'),
     ),
     'a budget protects another victim': message?.includes('cannot be evicted'),
     'a CronJob began a run': [...facts.jobs.values()].some(

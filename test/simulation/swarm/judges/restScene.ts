@@ -18,6 +18,7 @@ import { readAmounts } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
 import { Facts } from '../../safety/facts/facts.ts';
 import {
+  borrowedBy,
   hasFinished,
   isOperator,
   type PodRecord,
@@ -33,7 +34,6 @@ import {
   type SharedJob,
 } from '../../sharing/scene.ts';
 import type { Job, LivePod } from '../../untidy/cluster.ts';
-import { LENT } from '../nodeAgents.ts';
 import { Run } from '../run.ts';
 import { Chronicle } from './chronicle.ts';
 
@@ -59,19 +59,15 @@ export const workloads = ({ api }: Facts) =>
 export const objectOf = (facts: Facts, { name }: Pick<Job, 'name'>) =>
   workloads(facts).find((workload) => recordedJobOf(workload) === name);
 
-export const recordOf = (facts: Facts, { name, uid = '' }: LivePod): PodRecord | undefined =>
-  facts.recordOf({ metadata: { name, uid } });
+/** Assumes: the Pod is real, and stands for no hold or planned task. */
+export const recordOf = (facts: Facts, { name, uid = '' }: LivePod): PodRecord =>
+  facts.recordOf({ metadata: { name, uid } }) as PodRecord;
 
 /** Returns every Pod that a job, or an owner of guests, has had. */
 export const historyOf = (facts: Facts, job: Job): readonly PodRecord[] =>
   job.isGuest
     ? facts.pods.filter(({ pod }) => jobNameOf(pod) === job.name)
     : facts.podsOf(objectOf(facts, job)?.metadata.uid ?? '');
-
-/** Returns the milli-CPUs that a Pod borrows. */
-export const borrowedBy = (record: PodRecord | undefined): number =>
-  (readAmounts({ cpus: record?.pod.spec.containers[0]?.resources?.limits?.[LENT] ?? 0 }).cpus ??
-    0) / 1000;
 
 export const neverStarts = ({ pod }: PodRecord): boolean =>
   pod.metadata.annotations?.[FAILS_TO_START] !== undefined;
@@ -139,7 +135,6 @@ function readFramework({ framework }: Run): readonly SharedJob[] {
 export function readRest(run: Run, chronicle: Chronicle): Rest {
   const { facts, api } = run.stage;
   const { cluster } = run.observer;
-  const closed = new Set(openWindows(facts).flatMap(({ agents = [] }) => agents));
   const roles = new Map<string, Role>([
     [ROOT, { weight: 1, policy: run.story.policy ?? DEFAULT_POLICY }],
   ]);
@@ -150,21 +145,15 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
     ...job,
     ...(job.isGuest ? readGuest(facts, job) : readJob(facts, job, chronicle)),
   }));
-  // The Pod of a borrower requests nothing, but its memory is allocated.
-  const withMemory = (pod: LivePod): LivePod => ({
-    ...pod,
-    amounts: { mem: jobs.find(({ name }) => name === pod.task?.job)?.amounts.mem ?? 0 },
-  });
   const scene: Scene = {
     ...cluster,
     roles,
     nowMs: api.clock.nowMs(),
     createdMs: new Map(),
     jobs: [...jobs, ...readFramework(run)],
-    agents: cluster.agents.map((agent) =>
-      closed.has(agent.name) ? { ...agent, isCordoned: true } : agent,
-    ),
-    pods: cluster.pods.map((pod) => (pod.task?.tier === 'revocable' ? withMemory(pod) : pod)),
+    agents: cluster.agents.map((agent) => ({ ...agent, isCordoned: !facts.isOpen(agent.name) })),
+    // The Pod of a borrower requests nothing, but its memory is allocated.
+    pods: cluster.pods.map((pod) => ({ ...pod, amounts: recordOf(facts, pod).amounts })),
     quotas: ([...api.all(QUOTAS)] as QuotaObject[]).map(({ spec, status }) =>
       readQuota(spec.role, status?.inEffect ?? {}),
     ),
@@ -178,16 +167,16 @@ const withCpus = <T extends Pick<Job, 'amounts'>>(item: T, cpus: number): T => (
 });
 
 /** Returns the scene in which the only CPUs are the lent ones. A node lends at most half of its own. */
-export const forBorrowers = ({ run, facts }: Rest, scene: Scene): Scene => ({
+export const forBorrowers = ({ facts }: Rest, scene: Scene): Scene => ({
   ...scene,
   agents: scene.agents.map(({ allocatable, ...agent }) => ({
     ...agent,
     allocatable: {
       ...allocatable,
-      cpus: Math.min(run.nodeAgents.millis ?? 0, (allocatable.cpus ?? 0) / 2),
+      cpus: Math.min(facts.lentOn(agent.name).at(-1) ?? 0, (allocatable.cpus ?? 0) / 2),
     },
   })),
-  pods: scene.pods.map((pod) => withCpus(pod, borrowedBy(recordOf(facts, pod)))),
+  pods: scene.pods.map((pod) => withCpus(pod, pod.uid ? borrowedBy(recordOf(facts, pod)) : 0)),
   pools: scene.pools.map((pool) => withCpus(pool, 0)),
   quotas: scene.quotas.map(({ role, tierLimits }) => ({
     role,

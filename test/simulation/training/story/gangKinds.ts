@@ -48,7 +48,7 @@ export const GANG_KINDS: { readonly [Kind in GangPlan['kind']]: GangKind } = {
     annotations: ({ worker }, part) => ({
       ...(part !== worker && {
         'mezzo.dev/children': String(worker.minCount),
-        'mezzo.dev/child-requests': `cpu=${worker.cpus},memory=64Mi,nvidia.com/gpu=${worker.gpus}`,
+        'mezzo.dev/child-requests': `cpu=${worker.cpus},memory=64Mi,nvidia.com/gpu=${worker.gpus ?? 0}`,
       }),
     }),
     restartsWith: ['head'],
