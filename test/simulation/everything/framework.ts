@@ -9,6 +9,7 @@ import { PretendFramework } from '../../support/pretendFramework.ts';
 import { isTerminal } from '../podFacts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import type { FrameworkPlan } from '../swarm/story.ts';
+import type { Finding } from '../untidy/finding.ts';
 
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN|UNREACHABLE)$/;
 
@@ -20,13 +21,14 @@ export class StoryFramework extends PretendFramework {
   readonly plan: FrameworkPlan;
   /** The number of tasks that it wants to run. */
   instances = 0;
+  /** Since when it has suppressed offers. */
+  suppressedMs: number | undefined;
   readonly #api: FakeApiServer;
   readonly #ended = new Set<string>();
   /** The tasks whose state the current leader has reported. */
   readonly #reported = new Set<string>();
   #leader: Operator | undefined;
   #isSubscribing = false;
-  #isSuppressed = false;
 
   constructor(api: FakeApiServer, plan: FrameworkPlan) {
     super(api.clock, plan.role);
@@ -69,9 +71,10 @@ export class StoryFramework extends PretendFramework {
     );
     const tasks = unknown.map((value) => ({ task_id: { value } }));
     if (tasks.length > 0) this.call({ type: 'RECONCILE', reconcile: { tasks } });
-    if (this.#isSuppressed === (this.wanted === 0)) return;
-    this.#isSuppressed = this.wanted === 0;
-    this.call({ type: this.#isSuppressed ? 'SUPPRESS' : 'REVIVE' });
+    const hasEnough = this.wanted === 0;
+    if (hasEnough === (this.suppressedMs !== undefined)) return;
+    this.suppressedMs = hasEnough ? this.#api.clock.monotonicMs() : undefined;
+    this.call({ type: hasEnough ? 'SUPPRESS' : 'REVIVE' });
   }
 
   override send(event: SchedulerEvent): void {
@@ -87,7 +90,7 @@ export class StoryFramework extends PretendFramework {
   #connect(operator: Operator): void {
     const connected = (): void => {
       this.#leader = operator;
-      this.#isSuppressed = false;
+      this.suppressedMs = undefined;
       this.#reported.clear();
       const patch = { spec: { tier: this.plan.tier } };
       for (const { metadata } of this.#api.all(FRAMEWORKS))

@@ -33,6 +33,9 @@ const REPORT_AGE_MS = 12_000;
 /** The repetition of an event is written after a pause of at most this time. */
 const MAX_WRITE_DELAY_MS = 300_000;
 
+const RULES =
+  /(pools|topology-key|required-topology|affinity|hostPort|nodeSelector|SpreadConstraints|Claims?)"/;
+
 interface Subject extends Books {
   readonly guest: PodRecord;
   /** The event reports a state between these two times. */
@@ -229,9 +232,7 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
   GangTooLarge: (subject) => {
     const { facts, guest, sinceMs } = subject;
     const nodes = facts.nodes.filter((node) => !facts.hasEdit(node, sinceMs));
-    const hasRules = waitersSince(facts, sinceMs).some(
-      (waiter) => waiter.owner === guest.owner && waiter.hasRules,
-    );
+    const hasRules = RULES.test(JSON.stringify([guest.pod, neededMembers(facts, guest)]));
     const pools = Map.groupBy(nodes, ({ metadata }) => facts.certainPoolOf(metadata.name, sinceMs));
     const limited = poolsNamedBy(quotasAbove(subject));
     const isLargeEnough = ([pool, inPool]: [string | undefined, Node[]]): boolean =>

@@ -1,8 +1,10 @@
 import { type Books, type Check, isLaunch, isStop } from './check.ts';
+import { findDisturbance } from './disturbance.ts';
 import { copiesIn, perResource, readAmounts, sum } from './facts/amounts.ts';
+import { ranksOf } from './facts/demand.ts';
 import { REACTION_MS } from './facts/facts.ts';
 import { type Gang, isPartial, readGang } from './facts/gang.ts';
-import { isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 
 /** The operator launches or evicts all members of a gang within this time. */
 const TOGETHER_MS = 4000;
@@ -19,6 +21,8 @@ const KINDS = {
 interface Shortage {
   readonly cause: keyof typeof KINDS;
   readonly sinceMs: number;
+  /** Why a launch or preemption is judged like a loss. */
+  excuse?: string | undefined;
 }
 
 /**
@@ -26,17 +30,27 @@ interface Shortage {
  * way, it is stopped after its time-out.
  * Source: docs/concepts/gangs.md, and "Gangs" in pods.md and docs/reference/guest-rules.md.
  */
-export function gangs({ facts }: Books): Check {
+export function gangs(books: Books): Check {
+  const { facts } = books;
   const shortages = new Map<string, Shortage>();
 
-  /** Whether a user, a node or another scheduler may have kept the other members from following. */
-  const isDisturbed = ({ sinceMs }: Shortage): boolean =>
-    facts.edits.some(
-      ({ atMs, type }) => atMs >= sinceMs - (type === 'added' ? 0 : facts.lagMs + REACTION_MS),
-    ) ||
-    facts.pods.some(
-      ({ placed }) => placed && !isOperator(placed.by) && placed.atMs >= sinceMs - facts.lagMs,
-    );
+  /** Names what may have kept the other members from following. An eviction needs no room or quota. */
+  function findExcuse({ cause, sinceMs: atMs }: Shortage, member: PodRecord): string | undefined {
+    const { owner = '' } = member;
+    if ((facts.jobs.get(owner)?.since(atMs - facts.lagMs - REACTION_MS).length ?? 0) > 1)
+      return 'its job changed';
+    const pods = facts.podsOf(owner).filter(isActive);
+    const needs =
+      cause === 'launch'
+        ? { ranks: ranksOf(facts, member, atMs) }
+        : { ranks: [], nodes: pods.map(({ node }) => node) };
+    return findDisturbance(books, { atMs, pods, ...needs });
+  }
+
+  function close(owner: string): void {
+    const shortage = shortages.get(owner);
+    if (shortages.delete(owner)) facts.cases.note('gangs', shortage?.excuse);
+  }
 
   function spansDomains({ topologyKey, members }: Gang, launched: PodRecord): boolean {
     const { owner = '', placed } = launched;
@@ -83,7 +97,7 @@ export function gangs({ facts }: Books): Check {
       if (
         isFirst &&
         lacksRoom(gang, change.after) &&
-        !isDisturbed({ cause: 'launch', sinceMs: facts.nowMs })
+        !findExcuse({ cause: 'launch', sinceMs: facts.nowMs }, change.after)
       )
         yield {
           kind: 'a gang starts before there is room for all members',
@@ -93,7 +107,7 @@ export function gangs({ facts }: Books): Check {
       const loses =
         change.before !== undefined && isActive(change.before) && !isActive(change.after);
       const old = shortages.get(owner);
-      if (!isPartial(gang)) shortages.delete(owner);
+      if (!isPartial(gang)) close(owner);
       else if (old !== undefined && loses && intent !== 'preempt')
         shortages.set(owner, { ...old, cause: 'loss' });
       else if (old === undefined) {
@@ -105,20 +119,19 @@ export function gangs({ facts }: Books): Check {
     *overdue() {
       for (const [owner, shortage] of shortages) {
         if (!facts.hasHad(TOGETHER_MS, shortage.sinceMs)) continue;
-        const gang = readGang(facts, facts.podsOf(owner).at(-1) as PodRecord);
+        const member = facts.podsOf(owner).at(-1) as PodRecord;
+        const gang = readGang(facts, member);
         if (gang === undefined || !isPartial(gang)) {
-          shortages.delete(owner);
+          close(owner);
           continue;
         }
-        const cause = isDisturbed(shortage) ? 'loss' : shortage.cause;
+        if (shortage.cause !== 'loss') shortage.excuse ??= findExcuse(shortage, member);
+        const cause = shortage.excuse ? 'loss' : shortage.cause;
         const timedFromMs = Math.max(shortage.sinceMs, gang.coveredUntilMs);
-        if (cause === 'loss' && gang.isProtected) shortages.delete(owner);
-        if (
-          cause === 'loss' &&
-          (gang.isProtected || !facts.hasHad(gang.timeoutMs + SLACK_MS, timedFromMs))
-        )
-          continue;
-        shortages.delete(owner);
+        const isDue = facts.hasHad(gang.timeoutMs + SLACK_MS, timedFromMs);
+        if (cause === 'loss' && !gang.isProtected && !isDue) continue;
+        close(owner);
+        if (cause === 'loss' && gang.isProtected) continue;
         yield {
           kind: KINDS[cause],
           message: `${gang.name} has had ${gang.members.length} of ${gang.quorum} members since ${shortage.sinceMs / 1000} s: ${KINDS[cause]}`,

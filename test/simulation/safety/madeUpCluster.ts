@@ -73,7 +73,8 @@ export class MadeUpCluster {
   job(name: string, given: JobSpec = {}): void {
     const { cpus = 2, ...spec } = { role: 'eng/web', tier: 'preemptible', instances: 1, ...given };
     this.#jobs.set(name, { ...spec, cpus });
-    this.create(SERVICE_JOBS, name, { ...spec, template: { image: 'a:1', resources: { cpus } } });
+    const template = { image: 'a:1', resources: { cpus } };
+    this.create(SERVICE_JOBS, name, 'podTemplate' in spec ? spec : { ...spec, template });
   }
 
   /** Creates the running task `JOB-INSTANCE`, or `JOB-INSTANCE-SUFFIX`. */

@@ -1,38 +1,54 @@
 import { expect, test } from '@jest/globals';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { POOLS, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit } from '../../support/fakeApiServer.ts';
 import { MadeUpCluster } from './madeUpCluster.ts';
 
 /** Moves `web-INSTANCE` to node 2 for the job `large`. The new instance has the next number. */
-function move(cluster: MadeUpCluster, instance: number): void {
+function move(cluster: MadeUpCluster, instance: number, node = 'node-2'): void {
   const { api, safety, clock } = cluster;
   const name = `web-${instance}`;
   const { uid } = api.get(PODS, { namespace: 'apps', name }).metadata;
-  const moves = [{ uid, to: 'node-2', instance: instance + 1 }];
+  const moves = [{ uid, from: 'node-1', to: 'node-2', instance: instance + 1 }];
   const object: object = {
     ...api.get(SERVICE_JOBS, { namespace: 'apps', name: 'large' }),
     status: { preemptions: [{ id: name, phase: 'Evicting', moves }] },
   };
   safety.books.facts.moves.note({ change: { object } } as Commit, clock.monotonicMs());
-  cluster.launch(`web-${instance + 1}`, { node: 'node-2' });
+  cluster.launch(`web-${instance + 1}`, { node });
   cluster.stop(name, 'drain');
   cluster.end(name);
 }
 
-function afterOneMove(): MadeUpCluster {
-  const cluster = new MadeUpCluster();
+function afterOneMove(cluster = new MadeUpCluster(), node?: string): MadeUpCluster {
   cluster.job('web');
   cluster.job('large', { cpus: 4 });
   cluster.launch('web-0');
-  move(cluster, 0);
+  move(cluster, 0, node);
   return cluster;
 }
 
-test('finds a move after which the waiting task does not start', async () => {
+test.each([
+  ['ops', ['a move lets no waiting task start']],
+  ['eng', []],
+])('judges a useless move after an edit of the role %s', async (role, expected) => {
   const cluster = afterOneMove();
+  await cluster.lead(1);
+  cluster.edit(ROLES, role, { weight: 2 });
   await cluster.lead(60);
-  expect(cluster.found).toEqual(['a move lets no waiting task start']);
+  expect(cluster.found).toEqual(expected);
+});
+
+test('finds a held place in another pool, and a new task that ignores it', async () => {
+  const cluster = new MadeUpCluster();
+  cluster.create(POOLS, 'zone', { byLabel: 'zone' });
+  await cluster.lead(5);
+  afterOneMove(cluster, 'node-1').launch('large-0', { node: 'node-2' });
+  await cluster.lead(60);
+  expect(cluster.found).toEqual([
+    'a move leaves its pool',
+    'a moved task starts outside its held place',
+  ]);
 });
 
 test.each([

@@ -1,6 +1,8 @@
 import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
+import { findDisturbance } from './disturbance.ts';
+import { jobRank, neededMembers, ranksOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import type { MoveClaim } from './facts/moveClaims.ts';
@@ -74,6 +76,16 @@ const movedSiblings = (facts: Facts, record: PodRecord): readonly PodRecord[] =>
 const FAULTS: readonly (readonly [string, (facts: Facts, old: PodRecord) => boolean])[] = [
   ['a task moves that may not', (facts, old) => !isMovable(facts, old)],
   [
+    'a move leaves its pool',
+    (facts, old) => {
+      const { tasks, openedMs } = facts.moveOf(old) as MoveClaim;
+      const poolsOf = (node: string) => facts.poolsOf(node, openedMs - facts.lagMs - REACTION_MS);
+      return tasks.some(
+        ({ from, to }) => !poolsOf(from).some((pool) => poolsOf(to).includes(pool)),
+      );
+    },
+  ],
+  [
     'a task moves twice within an hour',
     (facts, old) =>
       movedSiblings(facts, old).some(
@@ -114,30 +126,72 @@ function hasWaiterStarted(facts: Facts, claim: MoveClaim): boolean {
   );
 }
 
-/** Whether a user, another scheduler or a Pod that fails has changed what the move was planned on. */
-function isDisturbed(facts: Facts, claim: MoveClaim): boolean {
-  const moved = stoppedBy(facts, claim);
-  const firstMs = Math.min(...moved.map(({ stopped }) => stopped?.atMs ?? 0));
-  const sinceMs = firstMs - facts.lagMs - REACTION_MS;
-  const isUnready = (old: PodRecord) => successorOf(facts, old)?.pod.status?.phase === 'Pending';
-  return (
-    facts.edits.some(({ atMs, type }) => atMs >= sinceMs && type !== 'added') ||
-    (moved.length < claim.tasks.length && moved.some(isUnready)) ||
-    facts.pods.some(
-      ({ pod, stopped, endedMs = -1 }) =>
-        !stopped && pod.status?.phase === 'Failed' && endedMs >= sinceMs,
-    ) ||
-    facts.pods
-      .flatMap(({ placed, stopped }) => [placed, stopped])
-      .some((write) => write !== undefined && write.atMs >= sinceMs && !isOperator(write.by))
+/** Names an event since `atMs` that has changed what the move was planned on. */
+function findExcuse(books: Books, claim: MoveClaim, atMs: number): string | undefined {
+  const { facts } = books;
+  const { waiter, tasks, openedMs } = claim;
+  const sinceMs = atMs - facts.lagMs - REACTION_MS;
+  const pods = tasks.flatMap(({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? []);
+  // No Pod names its PodSet, so any guest that waited may be the waiter.
+  const guests = facts.pods.filter(
+    ({ kind, createdMs, placed, endedMs }) =>
+      waiter.kind === 'PodSet' &&
+      kind === 'guest' &&
+      createdMs <= openedMs &&
+      (placed?.atMs ?? endedMs ?? Infinity) >= sinceMs,
   );
+  const owners = [waiter.metadata.uid, ...[...pods, ...guests].map(({ owner }) => owner)];
+  if (
+    facts.edits.some(
+      (edit) =>
+        edit.atMs >= sinceMs && edit.type !== 'added' && owners.includes(edit.object.metadata.uid),
+    )
+  )
+    return 'its job changed';
+  const isLost = ({ pod, stopped, endedMs = -1 }: PodRecord): boolean =>
+    stopped
+      ? stopped.atMs >= sinceMs && !isOperator(stopped.by)
+      : pod.status?.phase === 'Failed' && endedMs >= sinceMs;
+  if (owners.some((owner = '') => facts.podsOf(owner).some(isLost)))
+    return 'one of its Pods was lost';
+  const moved = stoppedBy(facts, claim);
+  const isUnready = (old: PodRecord) => successorOf(facts, old)?.pod.status?.phase === 'Pending';
+  if (moved.length < tasks.length && moved.some(isUnready)) return 'a new task does not get ready';
+  const job = facts.jobs.get(waiter.metadata.uid ?? '')?.latest;
+  const isGang = job?.spec.gang ?? guests.some((guest) => neededMembers(facts, guest).length > 1);
+  return findDisturbance(books, {
+    atMs,
+    pods,
+    ranks: [
+      ...(job ? [jobRank(job)] : []),
+      ...[...pods, ...guests].flatMap((pod) => ranksOf(facts, pod, atMs)),
+    ],
+    nodes: isGang ? undefined : tasks.flatMap(({ from, to }) => [from, to]),
+    ignores: owners,
+  });
+}
+
+/** Returns what a move has not achieved. The tasks of one owner may swap their places. */
+function shortfalls(facts: Facts, claim: MoveClaim): readonly string[] {
+  const moved = stoppedBy(facts, claim);
+  const held = facts.moves.since(claim.openedMs).flatMap(({ tasks }) => tasks.map(({ to }) => to));
+  const isAstray = (next: PodRecord | undefined): boolean =>
+    next !== undefined && !held.includes(next.firstNode);
+  return [
+    hasWaiterStarted(facts, claim) ? [] : 'a move lets no waiting task start',
+    moved.some((old) => lacksSuccessor(facts, old)) ? 'a moved task gets no place' : [],
+    moved.some((old) => isAstray(successorOf(facts, old)))
+      ? 'a moved task starts outside its held place'
+      : [],
+  ].flat();
 }
 
 /**
  * Only a movable task moves, at most once an hour, and a service keeps its ready instances. The
- * waiting task then starts, and so does the moved one.
+ * waiting task then starts, and so does the moved one, in a held place in its pool.
  */
-export function moves({ facts }: Books): Check {
+export function moves(books: Books): Check {
+  const { facts } = books;
   const unfinished = new Set<MoveClaim>();
   return {
     *onPod(change) {
@@ -153,17 +207,15 @@ export function moves({ facts }: Books): Check {
     *overdue() {
       for (const claim of unfinished) {
         const moved = stoppedBy(facts, claim);
-        const kinds = [
-          ...(hasWaiterStarted(facts, claim) ? [] : ['a move lets no waiting task start']),
-          ...(moved.some((old) => lacksSuccessor(facts, old))
-            ? ['a moved task gets no place']
-            : []),
-        ];
+        const kinds = shortfalls(facts, claim);
         const isStuck = moved.some((old) => facts.stuckMs(old) < facts.nowMs);
-        if (kinds.length === 0 || isStuck) unfinished.delete(claim);
         const endMs = Math.max(...moved.map(({ endedMs = Infinity }) => endedMs));
-        if (!facts.hasHad(PATIENCE_MS, endMs) || !unfinished.delete(claim)) continue;
-        if (isDisturbed(facts, claim)) continue;
+        if (kinds.length > 0 && !isStuck && !facts.hasHad(PATIENCE_MS, endMs)) continue;
+        unfinished.delete(claim);
+        const firstMs = Math.min(...moved.map(({ stopped }) => stopped?.atMs ?? 0));
+        const excuse = isStuck ? 'a Pod is stuck' : findExcuse(books, claim, firstMs);
+        facts.cases.note('moves', kinds.length > 0 ? excuse : undefined);
+        if (excuse !== undefined) continue;
         const subject = `${moved.map(({ pod }) => podKey(pod)).join(', ')} moved for ${claim.waiter.metadata.name}`;
         for (const kind of kinds) yield { kind, message: `${kind}: ${subject}` };
       }

@@ -3,7 +3,9 @@ import { ANNOTATION } from '../../../common/model/labels.ts';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import {
   AGENTS,
+  FRAMEWORKS,
   MAINTENANCE_WINDOWS,
+  POOLS,
   QUOTAS,
   RESERVATIONS,
   SERVICE_JOBS,
@@ -219,6 +221,8 @@ describe('successors', () => {
     ['nothing follows', () => undefined, NO_ROOM],
     ['work of the same tier takes the room', launchRival('preemptible'), NO_ROOM],
     ['the leader changes', () => Object.assign(cluster, { operator: 'operator-2' }), NO_ROOM],
+    ['another role gets a limit', () => cluster.quota('ops', { limits: { cpus: 1 } }), NO_ROOM],
+    ['its role gets a limit', () => cluster.quota('eng', { limits: { cpus: 1 } }), []],
     ['the successor starts', () => cluster.launch('web-0-b'), []],
     ['production work takes the room', launchRival('production'), []],
     ['the node is cordoned', () => cluster.edit(NODES, 'node-1', { unschedulable: true }), []],
@@ -341,6 +345,48 @@ describe('victims', () => {
     expect(cluster.found).toEqual(expected);
   });
 
+  const needing = (rules: object, hostPort?: number) => {
+    const container = { name: 'main', image: 'a:1', resources: { requests: { cpu: '2' } } };
+    const ports = [{ containerPort: 80, hostPort }];
+    return {
+      ...URGENT,
+      podTemplate: { spec: { containers: [{ ...container, ports }], ...rules } },
+    };
+  };
+
+  test.each([
+    ['selects its node', needing({ nodeSelector: { zone: 'node-1' } }), []],
+    ['selects another node', needing({ nodeSelector: { zone: 'node-2' } }), NOBODY],
+    ['has a free port', needing({}, 80), NEEDLESS],
+    ['needs a port twice', { ...needing({}, 80), instances: 2 }, []],
+    ['lists a free pool first', { ...URGENT, pools: ['default', 'slow'] }, NEEDLESS],
+    ['waits for its pool', { ...URGENT, pools: ['slow', 'default'] }, []],
+  ])('judges a victim of a job that %s', async (_name, job, expected) => {
+    cluster.create(POOLS, 'slow', { selector: { zone: 'node-1' }, fallbackSeconds: 60 });
+    cluster.job('batch', { cpus: 4 });
+    cluster.launch('batch-0');
+    await cluster.lead(10);
+    cluster.job('web', job);
+    cluster.stop('batch-0', 'preempt');
+    expect(cluster.found).toEqual(expected);
+  });
+
+  test.each([
+    [undefined, []],
+    [0, NOBODY],
+  ])(
+    'judges a victim of a framework that suppressed offers at %s',
+    async (suppressedMs, expected) => {
+      cluster.create(FRAMEWORKS, 'spark', { roles: ['ops'] });
+      cluster.safety.books.facts.frameworks.set('ops', { wanted: 0, cpus: 1, suppressedMs });
+      cluster.job('batch');
+      cluster.launch('batch-0');
+      await cluster.lead(10);
+      cluster.stop('batch-0', 'preempt');
+      expect(cluster.found).toEqual(expected);
+    },
+  );
+
   test('accepts a victim that frees quota', async () => {
     cluster.quota('eng', { limits: { cpus: 2 } });
     cluster.job('batch');
@@ -359,8 +405,9 @@ describe('gangs', () => {
     cluster.launch('train-0');
   };
 
-  test('finds a start in part', async () => {
+  test('finds a start in part, also if another job arrives', async () => {
     await submit();
+    cluster.job('other');
     await cluster.lead(5);
     expect(cluster.found).toEqual(['a gang starts only in part']);
   });

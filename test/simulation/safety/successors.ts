@@ -3,10 +3,11 @@ import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
-import { isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
-import { outranks, ranksOf, sizeOf } from './facts/demand.ts';
-import { type Edit, type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
-import { instanceOf, isActive, isOperator, type PodRecord, stopIntent } from './facts/podRecord.ts';
+import { findDisturbance } from './disturbance.ts';
+import { copiesIn, isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
+import { ranksOf, sizeOf } from './facts/demand.ts';
+import { type Facts, REACTION_MS } from './facts/facts.ts';
+import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import type { Quota } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
 import type { Versions } from './facts/versions.ts';
@@ -37,6 +38,9 @@ interface Gap {
 export function successors(books: Books): Check {
   const { facts } = books;
   const gaps = new Set<Gap>();
+  const close = (gap: Gap, excuse?: string): void => {
+    if (gaps.delete(gap)) facts.cases.note('successors', excuse);
+  };
   return {
     *onPod(change) {
       const { before, after } = change;
@@ -51,7 +55,7 @@ export function successors(books: Books): Check {
           kind: 'an update stops an instance in vain again and again',
           message: `${podKey(after.pod)} has the template with which its instance was stopped ${FUTILE_STOPS} times`,
         };
-      for (const gap of gaps) if (gap.job === job && isClosed(facts, gap)) gaps.delete(gap);
+      for (const gap of gaps) if (gap.job === job && isClosed(facts, gap)) close(gap);
     },
 
     *overdue() {
@@ -59,10 +63,13 @@ export function successors(books: Books): Check {
         if (!gap.lackedRoom && facts.hasHad(PATIENCE_MS, lastEndMs(awaitedPods(facts, gap))))
           gap.lackedRoom = !hasRoom(books, gap);
         const awaited = awaitedPods(facts, gap);
-        if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs)) gaps.delete(gap);
+        if (awaited.some((record) => facts.stuckMs(record) < facts.nowMs))
+          close(gap, 'a Pod is stuck');
         const dueMs = Math.max(lastEndMs(awaited), nextTryMs(facts, gap));
-        if (!facts.hasHad(patienceMs(facts, gap), dueMs) || !gaps.delete(gap)) continue;
-        if (isClosed(facts, gap) || EXCUSES.some((excuses) => excuses(facts, gap))) continue;
+        if (!facts.hasHad(patienceMs(facts, gap), dueMs) || !gaps.has(gap)) continue;
+        const excuse = isClosed(facts, gap) ? 'judged' : findExcuse(books, gap);
+        close(gap, excuse);
+        if (excuse !== undefined) continue;
         yield {
           kind: 'an update stops an instance whose successor gets no room',
           message: `${podKey(gap.old.pod)} was stopped for an update at ${gap.stoppedMs / 1000} s, and has no successor at ${facts.nowMs / 1000} s`,
@@ -222,56 +229,32 @@ function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
   return [...awaited, ...later];
 }
 
-/** Returns the edits that the operator cannot have considered when it stopped the instance. */
-const unseenEdits = (facts: Facts, { stoppedMs }: Gap): readonly Edit[] =>
-  facts.edits.filter(({ atMs }) => atMs > stoppedMs - facts.lagMs - REACTION_MS);
-
-/** The events that may take the room of a successor. */
-const EXCUSES: readonly ((facts: Facts, gap: Gap) => boolean)[] = [
-  // The job was edited again, after the edit that began the update.
-  (facts, gap) => {
-    const own = unseenEdits(facts, gap).filter(
-      ({ type, object }) => type !== 'added' && object.metadata.uid === gap.job,
-    );
-    return own.length > 1 || own.some(({ atMs }) => atMs > gap.stoppedMs);
-  },
-  // A node moved to another pool.
-  (facts, { stoppedMs }) =>
-    facts.nodeNames.some(
-      (node) => facts.certainPoolOf(node, stoppedMs - facts.lagMs - REACTION_MS) === undefined,
-    ),
-  // A Role, a Quota, a Pool, a Reservation or a budget changed.
-  (facts, gap) =>
-    unseenEdits(facts, gap).some(({ plural }) => plural !== 'nodes' && !plural.endsWith('jobs')),
-  // A node closed. The successor may have been meant for another node than the old instance's.
-  (facts, gap) =>
-    unseenEdits(facts, gap).some(
-      ({ plural, type, object: { metadata }, atMs }) =>
-        plural === 'nodes' &&
-        (type === 'deleted' ||
-          (type === 'modified' && !facts.nodeVersions(metadata.name, atMs + 1).every(isOpen))),
-    ),
-  // A preemption took the gang below its minimum. `victims.ts` judges that preemption.
-  (facts, { job, stoppedMs }) =>
-    facts.podsOf(job).filter(isActive).length + 1 <
-      (facts.jobs.get(job)?.latest?.spec.gang?.minCount ?? 0) &&
-    facts
-      .podsOf(job)
-      .some(
-        ({ pod, stopped }) =>
-          ANNOTATION.preemptedBy in (pod.metadata.annotations ?? {}) &&
-          (stopped?.atMs ?? -1) >= stoppedMs,
-      ),
-  // Another scheduler placed a Pod, or work started that could have preempted the successor.
-  (facts, { old, stoppedMs }) =>
-    facts.pods.some((record) => {
-      const { placed } = record;
-      if (placed === undefined || record.owner === old.owner) return false;
-      if (!isOperator(placed.by)) return placed.atMs >= stoppedMs - facts.lagMs;
-      const own = ranksOf(facts, old, stoppedMs);
-      return (
-        placed.atMs >= stoppedMs &&
-        ranksOf(facts, record, stoppedMs).some((rank) => own.some((other) => outranks(rank, other)))
-      );
-    }),
-];
+/** Names an event that may have taken the room of a successor. */
+function findExcuse(books: Books, { job, old, stoppedMs }: Gap): string | undefined {
+  const { facts } = books;
+  const sinceMs = stoppedMs - facts.lagMs - REACTION_MS;
+  const versions = facts.jobs.get(job) as Versions<JobObject>;
+  // One edit began the update.
+  if (versions.since(sinceMs).length > 2 || versions.since(stoppedMs + 1).length > 1)
+    return 'its job changed';
+  const latest = versions.latest as JobObject;
+  const own = facts.podsOf(job);
+  const isVictim = (record: PodRecord): boolean =>
+    stopIntent(record) === 'preempt' && (record.stopped?.atMs ?? -1) >= stoppedMs;
+  if (own.filter(isActive).length + 1 < (latest.spec.gang?.minCount ?? 0) && own.some(isVictim))
+    return 'its gang was preempted';
+  const lendsLess = (node: string): boolean =>
+    facts.lentOn(node, sinceMs).some((millis, at, all) => millis < (all[at - 1] ?? 0));
+  if (old.tier === 'revocable' && facts.nodeNames.some(lendsLess)) return 'less is lent';
+  // Any other successor may have been meant for another node, and may need victims.
+  const stays =
+    !latest.spec.gang &&
+    copiesIn(old.amounts, sizeOf(latest)) > 0 &&
+    facts.isOpen(old.node, sinceMs);
+  const needs = stays ? { nodes: [old.node], pods: own } : { pods: [old, ...facts.live] };
+  return findDisturbance(books, {
+    atMs: stoppedMs,
+    ranks: ranksOf(facts, old, stoppedMs),
+    ...needs,
+  });
+}

@@ -1,52 +1,29 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
-import { FRAMEWORKS, type FrameworkObject } from '../../../common/schema/mezzoKinds.ts';
 import { isEvicted, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
+import { readPod } from '../untidy/cluster.ts';
 import { type Books, type Check, isStop } from './check.ts';
-import {
-  type Amounts,
-  copiesIn,
-  isWithin,
-  namesIn,
-  perResource,
-  type Resource,
-  readAmounts,
-  sum,
-} from './facts/amounts.ts';
-import {
-  largest,
-  outranks,
-  type Rank,
-  ranksOf,
-  type Waiter,
-  waitersSince,
-} from './facts/demand.ts';
-import { type Facts, isOpen, REACTION_MS } from './facts/facts.ts';
+import { isWithin } from './facts/amounts.ts';
+import { outranks, type Rank, ranksOf } from './facts/demand.ts';
+import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { mayBeMisplaced } from './facts/misplaced.ts';
-import { deploymentOf, type PodRecord, stopIntent } from './facts/podRecord.ts';
-import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
-import { totalOf } from './facts/reservations.ts';
+import { type Need, needsSince } from './facts/needs.ts';
+import { deploymentOf, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
+import { hasGuarantee, type Quota } from './facts/quotaRules.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
+import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
 
 /** A preemption whose victims all still run after this time is decided again. */
 const DECISION_MS = 3000;
 /** The operator waits for a terminating Pod whose grace period ends within this time. */
 const LONG_GRACE_MS = 120_000;
 
-/** The fullest state of the cluster in which the operator can have chosen a victim. */
-interface Moment extends Books {
-  readonly sinceMs: number;
-  /** The Pods whose room the operator could not count on. The victim is one of them. */
-  readonly occupants: readonly PodRecord[];
-  readonly waiters: readonly Waiter[];
-}
-
 /**
- * Each eviction has a beneficiary: waiting work that may take the victim's place, that could run at
- * all, and that does not fit while the victim stays. A Pod that is over a limit needs none.
+ * Each eviction has a beneficiary: waiting work that may take the victim's place, in whose way the
+ * victim is, and that does not fit while the victim stays. A Pod that is over a limit needs none.
  * Source: docs/concepts/preemption.md and sharing.md; docs/reference/scheduling-rules.md.
  */
 export const victims = (books: Books): Check => ({
@@ -59,40 +36,92 @@ export const victims = (books: Books): Check => ({
         kind: 'a victim is deleted instead of evicted',
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
       };
-    if (followsItsGang(facts, victim) || isOverLimit(books, victim)) return;
-    if (repaysForDatabase(books, victim.pod)) return;
-    if (makesWayForRollout(facts, victim)) return;
-    const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
-    const ranks = ranksOf(facts, victim, sinceMs);
-    const isMovable = mayBeMisplaced(facts, victim, sinceMs);
-    const mayTake = (taker: Rank): boolean =>
-      ranks.some(
-        (rank) =>
-          outranks(taker, rank) || mayReclaim(taker, rank) || (isMovable && mayMove(taker, rank)),
-      );
-    if (frameworkRanks(facts).some(mayTake)) return;
-    const waiters = waitersSince(facts, sinceMs).filter((waiter) => !isTooLarge(facts, waiter));
-    const takers = waiters.filter(
-      ({ owner, ranks: own, isMoving }) =>
-        !isMoving && (owner === undefined || owner !== victim.owner) && own.some(mayTake),
-    );
-    const occupants = facts
-      .aliveSince(sinceMs)
-      .filter((record) => isOccupant(facts, record, { victim, sinceMs }));
-    const moment = { ...books, sinceMs, occupants, waiters };
-    const subject = `${change.by} evicted ${podKey(victim.pod)} at ${facts.nowMs / 1000} s`;
-    if (takers.length === 0)
+    const needsNoTaker =
+      followsItsGang(facts, victim) ||
+      isOverLimit(books, victim) ||
+      repaysForDatabase(books, victim.pod) ||
+      makesWayForRollout(facts, victim);
+    const { kind, excuse } = needsNoTaker ? {} : judgeNeed(books, victim);
+    facts.cases.note('victims', excuse);
+    if (kind !== undefined)
       yield {
-        kind: 'a victim has no beneficiary',
-        message: `${subject}, but nothing waits that may take its place`,
-      };
-    else if (takers.every((taker) => surelyFits(moment, taker)))
-      yield {
-        kind: 'a victim was not needed',
-        message: `${subject}, but all work that may take its place fits beside it`,
+        kind,
+        message: `${kind}: ${change.by} evicted ${podKey(victim.pod)} at ${facts.nowMs / 1000} s`,
       };
   },
 });
+
+/**
+ * A victim is wrong if its takers fit in the fullest state that the operator can have seen. It is
+ * right if one of them lacks room now, and evictions can give it room. Any other victim is excused.
+ */
+function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: string } {
+  const { facts } = books;
+  const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS + REACTION_MS);
+  const occupants = facts
+    .aliveSince(sinceMs)
+    .filter((record) => isOccupant(facts, record, { victim, sinceMs }));
+  const past = { ...books, sinceMs, occupants, rivals: [] };
+  const rivals = needsSince(facts, sinceMs).filter((need) =>
+    facts.nodeNames.some((node) => mayUse(past, need, node)),
+  );
+  const takers = rivals.filter(
+    (need) => mayTake(past, need, victim) && isInTheWay(past, need, victim),
+  );
+  if (takers.length === 0) return { kind: 'a victim has no beneficiary' };
+  if (takers.every((taker) => surelyFits({ ...past, rivals }, taker)))
+    return { kind: 'a victim was not needed' };
+  const staying = facts.live.filter((record) =>
+    isOccupant(facts, record, { victim, sinceMs: facts.nowMs + 1 }),
+  );
+  const now = { ...past, sinceMs: Infinity, occupants: staying };
+  const holders = rivals.filter((need) => need.isUpdating || takers.includes(need));
+  const gains = (taker: Need): boolean => {
+    const rest = staying.filter((record) => !mayTake(past, taker, record));
+    const most = countPlaced({ ...now, occupants: rest }, taker);
+    return [[], holders].some((first) => countPlaced({ ...now, rivals: first }, taker) < most);
+  };
+  if (takers.some(gains)) return {};
+  if (takers.some(({ isOpaque }) => isOpaque))
+    return { excuse: 'a framework or an unknown rule may ask for more' };
+  const allFit = takers.every((taker) => countPlaced(now, taker) === taker.tasks.length);
+  return {
+    excuse: allFit ? 'the free room may be held or new' : 'no place was found for the taker',
+  };
+}
+
+function mayTake(
+  { facts, sinceMs }: Moment,
+  { owner, ranks, isMoving }: Need,
+  record: PodRecord,
+): boolean {
+  if (isMoving || record.kind === 'foreign' || (owner !== undefined && owner === record.owner))
+    return false;
+  return ranksOf(facts, record, sinceMs).some((rank) =>
+    ranks.some(
+      (taker) =>
+        outranks(taker, rank) ||
+        mayReclaim(taker, rank) ||
+        (mayMove(taker, rank) && mayBeMisplaced(facts, record, sinceMs)),
+    ),
+  );
+}
+
+/** Whether the victim or its gang uses a node or quota that the taker needs, or breaks one of its rules. */
+function isInTheWay(moment: Moment, taker: Need, victim: PodRecord): boolean {
+  const { facts, quotas, sinceMs } = moment;
+  const isShared = ({ role }: Quota): boolean =>
+    isWithin(victim.role, role) && taker.ranks.some((rank) => isWithin(rank.role, role));
+  return (
+    taker.isOpaque ||
+    quotas.possible(sinceMs).some((quota) => isShared(quota) || hasGuarantee(quota)) ||
+    taker.shapes.some((shape) => conflicts(shape, readPod(victim.pod, facts.api))) ||
+    (readGang(facts, victim) || settingOf(victim.pod, 'children')
+      ? facts.podsOf(victim.owner ?? '')
+      : [victim]
+    ).some(({ node }) => mayUse(moment, taker, node))
+  );
+}
 
 /** A preemption overrides the budget that Mezzo keeps for `sla.minAvailable`, by a deletion. */
 const hasOwnBudget = ({ jobs }: Facts, { owner = '' }: PodRecord): boolean =>
@@ -107,12 +136,6 @@ const mayReclaim = (taker: Rank, rank: Rank): boolean =>
 /** A task may move a misplaced task of its own role. It needs no higher priority for that. */
 const mayMove = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
-
-/** The API server does not know what a framework waits for, so it may always want to reclaim. */
-const frameworkRanks = ({ api }: Facts): readonly Rank[] =>
-  ([...api.all(FRAMEWORKS)] as FrameworkObject[]).flatMap(({ spec }) =>
-    (spec.roles ?? []).map((role) => ({ role, tier: 'preemptible', priority: 0 })),
-  );
 
 /** Whether the victim's gang was already below its minimum, so that its members must go too. */
 function followsItsGang(facts: Facts, victim: PodRecord): boolean {
@@ -166,11 +189,6 @@ interface DeploymentObject extends KubeObject {
   };
 }
 
-const isTooLarge = (facts: Facts, { sizes }: Waiter): boolean =>
-  !facts.nodes.some(({ status }) =>
-    sizes.some((size) => copiesIn(readAmounts(status?.allocatable), size) > 0),
-  );
-
 function isOccupant(
   facts: Facts,
   record: PodRecord,
@@ -185,87 +203,6 @@ function isOccupant(
     preemption !== undefined &&
     preemption === victim.pod.metadata.annotations?.[ANNOTATION.preemptedBy];
   return !isFellow && !(isEnding && stopped.atMs < sinceMs);
-}
-
-/** Whether one pool has room for the taker. A wait for an earlier pool may close any pool to it. */
-function surelyFits(moment: Moment, taker: Waiter): boolean {
-  const { facts, occupants, sinceMs } = moment;
-  if (taker.hasRules || occupants.some(({ pod }) => pod.spec.affinity?.podAntiAffinity))
-    return false;
-  if (facts.pools.since(sinceMs).some((pools) => pools.some(({ spec }) => spec.fallbackSeconds)))
-    return false;
-  const poolsOf = (node: string) => facts.poolsOf(node, sinceMs);
-  const members = occupants.filter(
-    (record) => record.owner === taker.owner && readGang(facts, record),
-  );
-  return [...new Set(facts.nodeNames.flatMap(poolsOf))].some(
-    (pool) =>
-      members.every(({ node }) => facts.certainPoolOf(node, sinceMs) === pool) &&
-      surelyFitsIn(moment, taker, pool),
-  );
-}
-
-/** Whether all instances of the taker fit, even if all rivals and all guarantees are served first. */
-function surelyFitsIn(moment: Moment, taker: Waiter, pool: string): boolean {
-  const { facts, quotas, reservations, occupants, sinceMs } = moment;
-  const ofPool = quotasIn(quotas.possible(sinceMs), pool);
-  const size = largest(taker);
-  const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
-  // Work of a lower tier has a hold on free room only while an update replaces it.
-  const rivals = moment.waiters.filter(
-    (rival) =>
-      rival !== taker &&
-      (!isProduction || rival.isUpdating || rival.ranks.some(({ tier }) => tier === 'production')),
-  );
-  const displaced = (amounts: Amounts): number =>
-    Math.max(
-      0,
-      ...namesIn(size).map((name) => Math.ceil((amounts[name] ?? 0) / (size[name] ?? 1))),
-    );
-  const needed =
-    taker.count +
-    sum(rivals, (rival) => rival.count * displaced(largest(rival))) +
-    displaced(
-      perResource(
-        (name) =>
-          quotas.guaranteedBelow(undefined, name, sinceMs) +
-          guaranteedBelow(ofPool, undefined, name),
-      ),
-    );
-  const reserved = (node: string, name: Resource) =>
-    totalOf(reservations.possibleOn(node, sinceMs), name);
-  const onNodes = sum(facts.nodes, ({ metadata: { name: node }, status }) => {
-    if (facts.hasEdit({ metadata: { name: node } }, sinceMs) || !isOpen(facts.node(node))) return 0;
-    if (!facts.isOpen(node, sinceMs) || facts.certainPoolOf(node, sinceMs) !== pool) return 0;
-    const pods = occupants.filter((record) => record.node === node);
-    const free = (name: Resource): number =>
-      (readAmounts(status?.allocatable)[name] ?? 0) -
-      reserved(node, name) -
-      sum(pods, ({ amounts }) => amounts[name]);
-    const slots = Number(status?.allocatable?.['pods'] ?? Infinity) - pods.length;
-    return Math.min(slots, copiesIn(perResource(free), size));
-  });
-  const underLimits = (specs: readonly Quota[], charged: readonly PodRecord[]) =>
-    specs
-      .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
-      .flatMap(({ role, limits, tierLimits }) => {
-        const tasks = charged.filter((record) => isWithin(record.role, role));
-        const used = (name: Resource): number =>
-          sum(tasks, ({ amounts }) => amounts[name]) +
-          sum(facts.nodes, ({ metadata }) => reserved(metadata.name, name));
-        return [limits, ...taker.ranks.map(({ tier }) => tierLimits[tier] ?? {})].map((limit) =>
-          copiesIn(
-            perResource((name) => (limit[name] ?? Infinity) - used(name)),
-            size,
-          ),
-        );
-      });
-  const inPool = occupants.filter(({ node }) => facts.poolsOf(node, sinceMs).includes(pool));
-  const allowed = [
-    ...underLimits(quotas.possible(sinceMs), occupants),
-    ...underLimits(ofPool, inPool),
-  ];
-  return Math.min(onNodes, ...allowed) >= needed;
 }
 
 /** Whether the victim's owner has just deleted its job or scaled it down, which deletes Pods too. */

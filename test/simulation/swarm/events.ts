@@ -25,8 +25,10 @@ type Table = {
 /** What each event does. The stage applies the changes of single objects. */
 const EVENTS: Table = {
   gang: ({ gangs, stage }, { plan }) => gangs.set(plan.name, new GangController(stage.api, plan)),
-  framework: (run, { tasks, ...plan }) =>
-    (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks),
+  framework: (run, { tasks, ...plan }) => {
+    (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks);
+    run.stage.facts.frameworks.set(run.framework.plan.role, run.framework);
+  },
   crash: ({ stage }, { app }) => crash(stage.facts, app),
   break: ({ stage }, { app }) => breakNextPod(stage.api, app),
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),

@@ -215,7 +215,7 @@ export function readCluster(api: FakeApiServer): Cluster {
   };
 }
 
-function readAgent({ metadata, spec, status }: Node, pools: readonly PoolObject[]): Agent {
+export function readAgent({ metadata, spec, status }: Node, pools: readonly PoolObject[]): Agent {
   return {
     name: metadata.name,
     labels: { ...metadata.labels, hostname: metadata.name },
@@ -243,7 +243,7 @@ function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): S
   };
 }
 
-function readPod(pod: Pod, api: FakeApiServer): LivePod {
+export function readPod(pod: Pod, api: FakeApiServer): LivePod {
   const { name, uid = '', labels = {}, annotations = {} } = pod.metadata;
   const job = jobNameOf(pod) ?? labels[LABEL.framework];
   const role = annotations[ANNOTATION.rolePath] ?? roleOf(pod);
@@ -270,7 +270,7 @@ function readState(pod: Pod, nowMs: number): LivePod['state'] {
   return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
 }
 
-function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
+export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
   const { kind, metadata, spec, status } = job;
   const podSpec = spec.podTemplate?.spec as Pod['spec'] | undefined;
   const role = roles.find((candidate) => candidate.spec.path === spec.role);
@@ -293,7 +293,7 @@ function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
   };
 }
 
-const readReservation = ({ metadata, spec, status }: ReservationObject): Reservation => ({
+export const readReservation = ({ metadata, spec, status }: ReservationObject): Reservation => ({
   name: metadata.name,
   role: spec.role,
   parent: spec.parent,
@@ -303,7 +303,7 @@ const readReservation = ({ metadata, spec, status }: ReservationObject): Reserva
   nodes: status?.agents ?? [],
 });
 
-function readPools(reservations: readonly Reservation[]): readonly Pool[] {
+export function readPools(reservations: readonly Reservation[]): readonly Pool[] {
   const bound = reservations.flatMap((kept) => kept.nodes.map((node) => ({ ...kept, node })));
   return bound.map(({ name, node, role, amounts }) => {
     const refinements = bound.filter((other) => other.parent === name && other.node === node);

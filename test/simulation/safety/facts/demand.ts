@@ -30,15 +30,14 @@ export interface Waiter {
   readonly isUpdating: boolean;
   /** True for a moving task. Its new place is held, but it takes the room of no other task. */
   readonly isMoving?: boolean;
-  /** Whether constraints, a list of pools, affinity, host ports or volumes may keep it from a node that has room. */
-  readonly hasRules: boolean;
+  readonly guests?: readonly PodRecord[];
   readonly createdMs: number;
 }
 
 export const largest = ({ sizes }: Waiter): Amounts =>
   perResource((name) => Math.max(...sizes.map((size) => size[name] ?? 0)));
 
-const jobRank = ({ spec }: JobObject): Rank => ({
+export const jobRank = ({ spec }: JobObject): Rank => ({
   role: spec.role,
   tier: spec.tier ?? 'preemptible',
   priority: spec.priority ?? 0,
@@ -58,10 +57,6 @@ export const outranks = (rank: Rank, other: Rank): boolean =>
   rank.tier === other.tier
     ? rank.tier !== 'revocable' && rank.role === other.role && rank.priority > other.priority
     : rank.tier === 'production';
-
-const RULES =
-  /"((mezzo.dev\/)?pools|mezzo.dev\/topology-key|kueue.x-k8s.io\/podset-required-topology|affinity|hostPort|nodeSelector|topologySpreadConstraints|constraints|topologyKey|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims)"/;
-const hasRules = (spec: object): boolean => RULES.test(JSON.stringify(spec));
 
 export const sizeOf = ({ spec }: JobObject): Amounts =>
   spec.podTemplate === undefined
@@ -111,7 +106,6 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
     ranks: recent.map(jobRank),
     sizes: all.map(sizeOf),
     isUpdating: replaced.length > 0 || pods.some((record) => stopIntent(record) === 'restart'),
-    hasRules: all.some(({ spec }) => hasRules(spec)),
     createdMs: facts.edits.find(({ object }) => object.metadata.uid === owner)?.atMs ?? 0,
   };
   return waiter.count > 0 ? [waiter] : [];
@@ -170,7 +164,6 @@ const movingWaiters = (facts: Facts, sinceMs: number): readonly Waiter[] =>
       sizes: [record.amounts],
       isUpdating: true,
       isMoving: true,
-      hasRules: true,
       createdMs: record.createdMs,
     }));
 
@@ -193,7 +186,7 @@ function guestWaiters(facts: Facts, sinceMs: number): readonly Waiter[] {
       ranks: records.flatMap((record) => takersOf(facts, record, sinceMs)),
       sizes: [...records.map(({ amounts }) => amounts), ...members.map(readRequests)],
       isUpdating: false,
-      hasRules: hasRules([pod.spec, members, pod.metadata.labels, pod.metadata.annotations]),
+      guests: records,
       createdMs,
     };
   });

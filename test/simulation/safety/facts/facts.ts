@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { NODES, SECRETS } from '../../../../common/schema/kubeKinds.ts';
@@ -16,6 +17,7 @@ import {
 import type { Commit, FakeApiServer } from '../../../support/fakeApiServer.ts';
 import { isLostGuest } from '../../guests/guestFacts.ts';
 import { Cases } from '../cases.ts';
+import { readAmounts } from './amounts.ts';
 import { GangOwners } from './gangOwners.ts';
 import { type MoveClaim, MoveClaims } from './moveClaims.ts';
 import { DEFAULT_POOL, poolFor } from './nodePools.ts';
@@ -84,6 +86,11 @@ export class Facts {
   /** The versions of the list of all Pools. */
   readonly pools = new Versions<readonly PoolObject[]>();
   readonly gangOwners = new GangOwners();
+  /** The frameworks that tell what they want, by role. `suppressedMs` is unset while one takes offers. */
+  readonly frameworks = new Map<
+    string,
+    { wanted: number; cpus: number; suppressedMs?: number | undefined }
+  >();
   readonly windows = new Windows();
   readonly moves = new MoveClaims();
   /** The versions of the list of all Roles. */
@@ -178,6 +185,31 @@ export class Facts {
       this.windows
         .on(node)
         .every(({ fromMs, untilMs }) => fromMs > nowMs || untilMs <= Math.min(sinceMs, nowMs))
+    );
+  }
+
+  /** Whether a node has come, gone, opened or closed since `sinceMs`, or has other labels, taints, amounts or another pool. */
+  hasChanged(name: string, sinceMs: number, only?: 'for the worse'): boolean {
+    const versions = this.nodeVersions(name, sinceMs);
+    const isUp = (node: Node): boolean => isReady(node) && !node.spec?.unschedulable;
+    const traits = versions
+      .filter((_, at) => !only || versions.slice(0, at + 1).some(isUp))
+      .map((node) => [
+        isUp(node),
+        node.spec?.taints ?? [],
+        node.metadata.labels,
+        readAmounts(node.status?.allocatable),
+      ]);
+    const times = [
+      ...this.windows.on(versions[0]).map(({ fromMs }) => fromMs),
+      ...this.edits
+        .filter(({ type, object }) => !only && type === 'added' && object.metadata.name === name)
+        .map(({ atMs }) => atMs),
+    ];
+    return (
+      traits.some((one) => this.node(name) === undefined || !equalJson(one, traits[0])) ||
+      times.some((atMs) => sinceMs <= atMs && atMs <= this.nowMs) ||
+      this.certainPoolOf(name, sinceMs) === undefined
     );
   }
 

@@ -1,4 +1,5 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import { sum } from './amounts.ts';
 import { countFinished } from './demand.ts';
@@ -32,6 +33,10 @@ export interface Gang {
 /** True if a member runs, and the gang has too few. A member that is being replaced does not run. */
 export const isPartial = ({ members, quorum, isWanted }: Gang): boolean =>
   isWanted && members.some(isActive) && members.length < quorum;
+
+export const topologyKeyOf = (pod: Pod): string | undefined =>
+  settingOf(pod, 'topology-key') ??
+  pod.metadata.annotations?.['kueue.x-k8s.io/podset-required-topology'];
 
 const isUnschedulable = ({ pod: { spec, status } }: PodRecord): boolean =>
   !spec.nodeName && status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
@@ -106,9 +111,7 @@ export function readGang(
           .map((record) => Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record))),
       ),
       timeoutMs: 1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? 60),
-      topologyKey:
-        settingOf(pod, 'topology-key') ??
-        pod.metadata.annotations?.['kueue.x-k8s.io/podset-required-topology'],
+      topologyKey: topologyKeyOf(pod),
     };
   const { timeoutSeconds = 300, topologyKey } = job.spec.gang ?? {};
   const name = `the gang ${job.metadata.name}`;

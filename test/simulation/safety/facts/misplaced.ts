@@ -34,7 +34,11 @@ export function mayBeMisplaced(facts: Facts, task: PodRecord, sinceMs: number): 
   );
 }
 
-const hasReclaim = (facts: Facts, { role }: PodRecord, sinceMs: number): boolean =>
+export const hasReclaim = (
+  facts: Facts,
+  { role }: Pick<PodRecord, 'role'>,
+  sinceMs: number,
+): boolean =>
   facts.topLevelReclaim !== 'Never' ||
   facts.roles
     .since(sinceMs)

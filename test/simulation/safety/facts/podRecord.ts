@@ -44,6 +44,8 @@ export interface PodRecord {
   readonly reserved: Amounts;
   /** The node that the Pod is bound to or was chosen for. It is empty while the Pod is gated. */
   readonly node: string;
+  /** The node that was chosen first. kube-scheduler may bind a guest elsewhere. */
+  readonly firstNode: string;
   readonly createdMs: number;
   /** The write that gave the Pod its present node. */
   readonly placed: Stamp | undefined;
@@ -147,12 +149,21 @@ function grewMsOf(old: PodRecord | undefined, amounts: Amounts, { atMs }: Stamp)
     : undefined;
 }
 
+const annotated = ({ metadata }: Pod, name: string): Amounts =>
+  readAmounts(JSON.parse(metadata.annotations?.[name] ?? '{}') as Quantities);
+
+/** The Pod of a revocable task has no requests. */
+const amountsOf = (pod: Pod): Amounts => ({
+  ...readRequests(pod.spec),
+  ...(settingOf(pod, 'tier') === 'revocable' && annotated(pod, ANNOTATION.resources)),
+});
+
 export function nextRecord(
   api: FakeApiServer,
   old: PodRecord | undefined,
   { pod, gang, isRemoved, ...stamp }: PodWrite,
 ): PodRecord {
-  const { annotations = {}, deletionTimestamp } = pod.metadata;
+  const { deletionTimestamp } = pod.metadata;
   const role = isMezzo(pod) ? roleOf(pod) : guestRoleOf(api, pod);
   const node = isGated(pod) ? '' : placeOf(pod);
   const hasNewDeadline = pod.spec.activeDeadlineSeconds !== old?.pod.spec.activeDeadlineSeconds;
@@ -160,13 +171,7 @@ export function nextRecord(
     old !== undefined &&
     old.endedMs === undefined &&
     (isRemoved || deletionTimestamp !== undefined || hasNewDeadline);
-  // The Pod of a revocable task has no requests.
-  const owned =
-    settingOf(pod, 'tier') === 'revocable' ? annotations[ANNOTATION.resources] : undefined;
-  const amounts = {
-    ...readRequests(pod.spec),
-    ...readAmounts(JSON.parse(owned ?? '{}') as Quantities),
-  };
+  const amounts = amountsOf(pod);
   const kind = role === undefined ? 'foreign' : 'guest';
   return {
     pod,
@@ -178,8 +183,9 @@ export function nextRecord(
     amounts,
     firstAmounts: old?.firstAmounts ?? amounts,
     grewMs: grewMsOf(old, amounts, stamp),
-    reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Quantities),
+    reserved: annotated(pod, ANNOTATION.reserved),
     node,
+    firstNode: old?.firstNode || node,
     createdMs: old?.createdMs ?? stamp.atMs,
     placed: node === (old?.node ?? '') ? old?.placed : stamp,
     stopped: old?.stopped ?? (isStop ? stamp : undefined),

@@ -1,5 +1,5 @@
 import type { QuotaObject } from '../../../../common/schema/mezzoKinds.ts';
-import { type Amounts, RESOURCES, type Resource, readAmounts, sum } from './amounts.ts';
+import { type Amounts, namesIn, RESOURCES, type Resource, readAmounts, sum } from './amounts.ts';
 
 // The rules by which a Quota is accepted or refused. The safety checks apply them to the worst
 // figures that a lagging operator can have seen, and `untidy/quotas.ts` to the exact ones.
@@ -33,6 +33,11 @@ export function readQuota(
     }),
   };
 }
+
+export const hasGuarantee = (quota: Quota): boolean =>
+  [quota, ...Object.values(quota.pools ?? {})].some(
+    ({ guarantees }) => namesIn(guarantees).length > 0,
+  );
 
 /** Returns a Quota as if the pool were the whole cluster. */
 export const quotaIn = ({ role, pools }: Quota, pool: string): Quota => ({

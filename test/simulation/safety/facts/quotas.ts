@@ -1,9 +1,14 @@
-import { type QuotaObject, ROLES, type RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import {
+  QUOTAS,
+  type QuotaObject,
+  ROLES,
+  type RoleObject,
+} from '../../../../common/schema/mezzoKinds.ts';
 import { isWithin, type Resource, readAmounts, sum } from './amounts.ts';
 import { largest, waitersSince } from './demand.ts';
 import { type Edit, type Facts } from './facts.ts';
 import { tierCharge } from './podRecord.ts';
-import { guaranteedBelow, isRefused, type Quota, readQuota } from './quotaRules.ts';
+import { isRefused, type Quota, readQuota } from './quotaRules.ts';
 import { poolsWithin, type Reservations, totalOf } from './reservations.ts';
 import { Setting } from './setting.ts';
 
@@ -32,6 +37,12 @@ export class Quotas {
       .map((setting) => setting.specs());
   }
 
+  /** The specs that the operator says are in effect. No finding rests on them. */
+  get stored(): readonly Quota[] {
+    const objects = [...this.#facts.api.all(QUOTAS)] as QuotaObject[];
+    return objects.map(({ spec, status }) => readQuota(spec.role, status?.inEffect ?? {}));
+  }
+
   note({ type, object }: Edit): void {
     const quota = object as QuotaObject;
     // The former spec stays in effect while the stored one is unreadable.
@@ -49,11 +60,6 @@ export class Quotas {
 
   settle(): void {
     for (const setting of this.#settings.values()) setting.settle(this.#facts);
-  }
-
-  /** Returns the most that may be guaranteed to the roles below `parent`, or to all roles. */
-  guaranteedBelow(parent: string | undefined, name: Resource, sinceMs?: number): number {
-    return guaranteedBelow(this.possible(sinceMs), parent, name);
   }
 
   /** Whether the spec fits beside every other spec and every use that the operator can have seen. */

@@ -1,0 +1,123 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import {
+  FRAMEWORKS,
+  type FrameworkObject,
+  type JobObject,
+  type ServiceJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { type Job, readJob } from '../../untidy/cluster.ts';
+import { readRequests } from './amounts.ts';
+import { countFinished, neededMembers, sizeOf, type Waiter, waitersSince } from './demand.ts';
+import type { Facts } from './facts.ts';
+import { topologyKeyOf } from './gang.ts';
+import { listedPools } from './nodePools.ts';
+import { isActive, type PodRecord } from './podRecord.ts';
+
+/** Waiting work in the terms of `untidy/reference.ts`. */
+export interface Need extends Waiter {
+  /** Each revision or part that may have waited. */
+  readonly shapes: readonly Job[];
+  /** One entry for each task that waits now. */
+  readonly tasks: readonly Job[];
+  /** `missing` is the number of tasks that must start together. */
+  readonly gang?: { readonly missing: number; readonly topologyKey?: string | undefined };
+  /** Whether it has placement rules that the reference does not know. */
+  readonly isOpaque?: boolean;
+}
+
+const OPAQUE =
+  /"(nodeAffinity|matchExpressions|topologySpreadConstraints|perAgent|persistentVolumeClaim|volumeClaimTemplates|resourceClaims|values)"|\{"operator":"Exists"/;
+
+const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
+const toShape = (name: string | undefined, spec: object): Job => {
+  const job = { metadata: { name }, spec } as ServiceJobObject;
+  return { ...readJob(job, []), amounts: sizeOf(job) };
+};
+
+function ofJob(facts: Facts, waiter: Waiter, jobs: readonly JobObject[]): Need {
+  const { instances = 1, gang } = (jobs.at(-1) as JobObject).spec;
+  const pods = facts.podsOf(waiter.owner ?? '');
+  const present =
+    pods.filter((pod) => isActive(pod) && !facts.isLost(pod)).length + countFinished(pods);
+  const shapes = jobs.map(({ spec }) => toShape(waiter.owner, spec));
+  const hasOtherConstraint = ({ spec }: JobObject) =>
+    spec.constraints?.some(({ operator }) => operator !== 'MaxPerValue');
+  return {
+    ...waiter,
+    shapes,
+    tasks: times(Math.max(instances - present, waiter.isUpdating ? 1 : 0), shapes.at(-1) as Job),
+    ...(gang && { gang: { ...gang, missing: gang.minCount - present } }),
+    isOpaque: OPAQUE.test(JSON.stringify(jobs)) || jobs.some(hasOtherConstraint),
+  };
+}
+
+function ofGuests(facts: Facts, waiter: Waiter, guests: readonly PodRecord[]): Need {
+  const first = guests.at(-1) as PodRecord;
+  const shapeOf = (pod: Pod): Job => ({
+    ...toShape(waiter.owner, {
+      role: first.role,
+      tier: first.tier,
+      podTemplate: pod,
+      pools: listedPools(pod),
+    }),
+    isGuest: true,
+  });
+  const members = neededMembers(facts, first).map((spec) => ({ ...first.pod, spec }));
+  const pods = guests.map(({ pod }) => pod);
+  const gated = guests.filter(({ node, endedMs }) => node === '' && endedMs === undefined);
+  const running = facts.podsOf(waiter.owner ?? '').filter(isActive);
+  const unborn = members.length > 1 ? [...members] : [];
+  for (const { amounts } of [...gated, ...running]) {
+    const at = unborn.findIndex(({ spec }) => equalJson(readRequests(spec), amounts));
+    if (at >= 0) unborn.splice(at, 1);
+  }
+  const gang = { missing: members.length - running.length, topologyKey: topologyKeyOf(first.pod) };
+  return {
+    ...waiter,
+    shapes: [...pods, ...members].map(shapeOf),
+    tasks: [...gated.map(({ pod }) => pod), ...unborn].map(shapeOf),
+    ...(members.length > 1 && { gang }),
+    isOpaque: OPAQUE.test(JSON.stringify([...pods, ...members].map(({ spec }) => spec))),
+  };
+}
+
+function ofSize(waiter: Waiter): Need {
+  const shape = { ...toShape('', waiter.ranks[0] ?? {}), amounts: waiter.sizes[0] ?? {} };
+  return { ...waiter, shapes: [shape], tasks: times(waiter.count, shape) };
+}
+
+/**
+ * A framework asks for room until it suppresses offers, and Mezzo may make as much as an agent has.
+ * One that has not registered with the facts may always ask. Source: docs/reference/scheduler-api.md, "Reclaim".
+ */
+const frameworkNeeds = (facts: Facts, sinceMs: number): readonly Need[] =>
+  ([...facts.api.all(FRAMEWORKS)] as FrameworkObject[])
+    .flatMap(({ spec }) => spec.roles ?? [])
+    .flatMap((role) => {
+      const {
+        wanted = 0,
+        cpus = 0.001,
+        suppressedMs = Infinity,
+      } = facts.frameworks.get(role) ?? {};
+      const need = ofSize({
+        owner: undefined,
+        count: wanted,
+        ranks: [{ role, tier: 'preemptible', priority: 0 }],
+        sizes: [{ cpus: 1000 * cpus }],
+        isUpdating: false,
+        createdMs: 0,
+      });
+      return suppressedMs < sinceMs ? [] : [{ ...need, isOpaque: true }];
+    });
+
+/** Returns all work that may have asked for room since `sinceMs`. */
+export const needsSince = (facts: Facts, sinceMs: number): readonly Need[] => [
+  ...waitersSince(facts, sinceMs).map((waiter) => {
+    if (waiter.guests) return ofGuests(facts, waiter, waiter.guests);
+    // A rollback returns to an earlier revision.
+    const jobs = facts.jobs.get(waiter.owner ?? '')?.since(waiter.isUpdating ? 0 : sinceMs);
+    return jobs ? ofJob(facts, waiter, jobs) : ofSize(waiter);
+  }),
+  ...frameworkNeeds(facts, sinceMs),
+];

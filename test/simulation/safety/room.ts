@@ -1,0 +1,234 @@
+import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  type Agent,
+  type Cluster,
+  type Job,
+  matches,
+  poolOf,
+  readAgent,
+  readPod,
+  readPools,
+  readReservation,
+} from '../untidy/cluster.ts';
+import { fits, nodeFaults, withTask } from '../untidy/reference.ts';
+import type { Books } from './check.ts';
+import {
+  type Amounts,
+  copiesIn,
+  isWithin,
+  namesIn,
+  perResource,
+  type Resource,
+  sum,
+} from './facts/amounts.ts';
+import { largest } from './facts/demand.ts';
+import { hasReclaim } from './facts/misplaced.ts';
+import type { Need } from './facts/needs.ts';
+import type { NodePool } from './facts/nodePools.ts';
+import { isActive, type PodRecord } from './facts/podRecord.ts';
+import { guaranteedBelow, type Quota, quotasIn } from './facts/quotaRules.ts';
+import { totalOf } from './facts/reservations.ts';
+
+// Whether waiting work has room. `countPlaced` answers for one state, and `surelyFits` for every
+// state that the operator can have seen. Both take the placement rules from `untidy/reference.ts`.
+
+/** A state of the cluster in which the operator can have chosen a victim. */
+export interface Moment extends Books {
+  readonly sinceMs: number;
+  /** The Pods whose room the operator could not count on. */
+  readonly occupants: readonly PodRecord[];
+  /** The work that may be served first. */
+  readonly rivals: readonly Need[];
+}
+
+const toCluster = ({ facts, occupants, sinceMs }: Moment): Cluster => ({
+  agents: facts.nodes.map((node) => ({
+    ...readAgent(node, facts.pools.latest ?? []),
+    isCordoned: !facts.isOpen(node.metadata.name, sinceMs),
+  })),
+  pods: occupants.map(({ pod, owner = '', role, tier, amounts }) => ({
+    ...readPod(pod, facts.api),
+    amounts,
+    ...(role !== undefined && { task: { job: owner, role, tier } }),
+  })),
+  jobs: [],
+  quotas: [],
+  reservations: [],
+  pools: [],
+  budgets: [],
+});
+
+/** Groups the agents by pool and topology domain. A gang that runs stays in its group. */
+function domainsFor({ agents, pods }: Cluster, { gang, owner }: Need): readonly Agent[][] {
+  const members = gang ? pods.filter(({ task }) => task?.job === owner) : [];
+  const keyOf = (agent: Agent) => `${poolOf(agent).name} ${agent.labels[gang?.topologyKey ?? '']}`;
+  return [...Map.groupBy(agents, keyOf).values()].filter((group) =>
+    members.every(({ node }) => group.some(({ name }) => name === node)),
+  );
+}
+
+/** Adds the tasks that fit, the largest first. A gang gets its minimum or nothing. */
+function withNeed(cluster: Cluster, need: Need): Cluster {
+  const tasks = need.tasks.toSorted(
+    ({ amounts: a }, { amounts: b }) =>
+      (b.gpus ?? 0) - (a.gpus ?? 0) || (b.cpus ?? 0) - (a.cpus ?? 0),
+  );
+  let best = cluster;
+  for (const agents of need.gang ? domainsFor(cluster, need) : [cluster.agents]) {
+    let state = cluster;
+    for (const task of tasks) {
+      const agent = agents.find(fits.bind(undefined, state, task));
+      if (agent !== undefined) state = withTask(state, task, agent);
+    }
+    if (state.pods.length > best.pods.length) best = state;
+  }
+  return best.pods.length - cluster.pods.length < (need.gang?.missing ?? 0) ? cluster : best;
+}
+
+/** Counts the waiting tasks that fit after those of the rivals. */
+export function countPlaced(moment: Moment, need: Need): number {
+  const { facts, quotas, rivals } = moment;
+  const mayBorrow = need.ranks.some(
+    (rank) => rank.tier === 'preemptible' && hasReclaim(facts, rank, facts.nowMs),
+  );
+  const lent = <T>(quota: T): T => ({ ...quota, guarantees: {} });
+  const onlyLimits = ({ pools = {}, ...quota }: Quota): Quota => ({
+    ...lent(quota),
+    pools: Object.fromEntries(Object.entries(pools).map(([name, own]) => [name, lent(own)])),
+  });
+  let cluster: Cluster = {
+    ...toCluster(moment),
+    quotas: quotas.stored.map((quota) => (mayBorrow ? onlyLimits(quota) : quota)),
+    pools: readPools(
+      ([...facts.api.all(RESERVATIONS)] as ReservationObject[]).map(readReservation),
+    ),
+  };
+  for (const rival of rivals) if (rival !== need) cluster = withNeed(cluster, rival);
+  return withNeed(cluster, need).pods.length - cluster.pods.length;
+}
+
+/** Whether the work could have run on the node if that had been empty. */
+export const mayUse = ({ facts, sinceMs }: Moment, need: Need, node: string): boolean =>
+  facts
+    .nodeVersions(node, sinceMs)
+    .flatMap((version) => facts.pools.since(sinceMs).map((pools) => readAgent(version, pools)))
+    .some((agent) =>
+      need.shapes.some(
+        (shape) =>
+          copiesIn(agent.allocatable, shape.amounts) > 0 &&
+          (need.isOpaque || nodeFaults(shape, agent).length === 0),
+      ),
+    );
+
+type Shape = Pick<Job, 'labels' | 'ports' | 'antiAffinity'>;
+
+export const conflicts = (one: Shape, other: Shape): boolean =>
+  one.ports.some((port) => other.ports.includes(port)) ||
+  one.antiAffinity.some(({ labels }) => matches(labels, other.labels)) ||
+  other.antiAffinity.some(({ labels }) => matches(labels, one.labels));
+
+/** Whether one pool or domain has room for the taker, and no wait for an earlier pool closes it. */
+export function surelyFits(moment: Moment, taker: Need): boolean {
+  const { facts, sinceMs } = moment;
+  const others = moment.rivals.flatMap((rival) => (rival === taker ? [] : rival.shapes));
+  if (taker.isOpaque || taker.shapes.some((own) => others.some((other) => conflicts(own, other))))
+    return false;
+  const cluster = toCluster(moment);
+  const waitsBefore = (pool: NodePool, { poolList }: Job): boolean =>
+    facts.pools
+      .since(sinceMs)
+      .flat()
+      .some(
+        ({ metadata, spec: { fallbackSeconds, order = 0 } }) =>
+          fallbackSeconds &&
+          (poolList
+            ?.slice(0, poolList.indexOf(pool.name))
+            .some((name) => isWithin(name, metadata.name)) ??
+            order < pool.order),
+      );
+  return domainsFor(cluster, taker).some((group) => {
+    const pool = poolOf(group[0]);
+    const agents = group.filter(({ name }) => !facts.hasChanged(name, sinceMs));
+    const room = Math.min(
+      ...taker.shapes.map((shape) =>
+        waitsBefore(pool, shape)
+          ? 0
+          : placesOn(moment, cluster, agents, { ...shape, amounts: largest(taker) }),
+      ),
+    );
+    return (
+      Math.min(room, ...placesBelowLimits(moment, taker, pool.name)) >=
+      placesNeeded(moment, taker, pool.name)
+    );
+  });
+}
+
+const reservedOn = ({ reservations, sinceMs }: Moment, node: string, name: Resource): number =>
+  totalOf(reservations.possibleOn(node, sinceMs), name);
+
+/** Counts the tasks of a shape that fit on the agents, outside all reservations. */
+function placesOn(moment: Moment, cluster: Cluster, agents: readonly Agent[], shape: Job): number {
+  const { facts, occupants, sinceMs } = moment;
+  // Affinity needs a Pod that has been there all the time.
+  const stayed = occupants.filter((pod) => isActive(pod) && (pod.placed?.atMs ?? 0) < sinceMs);
+  const emptiest =
+    shape.affinity.length > 0 ? toCluster({ ...moment, occupants: stayed }) : cluster;
+  let state = cluster;
+  for (const agent of agents.filter((one) => fits(emptiest, shape, one))) {
+    const allocatable = perResource(
+      (name) => (agent.allocatable[name] ?? 0) - reservedOn(moment, agent.name, name),
+    );
+    let slots = Number(facts.node(agent.name)?.status?.allocatable?.['pods'] ?? 110);
+    slots -= occupants.filter(({ node }) => node === agent.name).length;
+    for (; slots > 0 && fits(state, shape, { ...agent, allocatable }); slots -= 1)
+      state = withTask(state, shape, agent);
+  }
+  return state.pods.length - cluster.pods.length;
+}
+
+/** Counts the taker's instances, and the places that it loses if all rivals and guarantees are served first. */
+function placesNeeded({ quotas, sinceMs, rivals }: Moment, taker: Need, pool: string): number {
+  const size = largest(taker);
+  const isProduction = taker.ranks.every(({ tier }) => tier === 'production');
+  // Work of a lower tier has a hold on free room only while an update replaces it.
+  const first = rivals.filter(
+    (rival) =>
+      rival !== taker &&
+      (!isProduction || rival.isUpdating || rival.ranks.some(({ tier }) => tier === 'production')),
+  );
+  const displaced = (amounts: Amounts): number =>
+    Math.max(
+      0,
+      ...namesIn(size).map((name) => Math.ceil((amounts[name] ?? 0) / (size[name] ?? 1))),
+    );
+  const specs = quotas.possible(sinceMs);
+  const guaranteed = perResource((name) =>
+    sum([specs, quotasIn(specs, pool)], (some) => guaranteedBelow(some, undefined, name)),
+  );
+  return (
+    taker.count +
+    sum(first, (rival) => rival.count * displaced(largest(rival))) +
+    displaced(guaranteed)
+  );
+}
+
+function placesBelowLimits(moment: Moment, taker: Need, pool: string): readonly number[] {
+  const { facts, quotas, occupants, sinceMs } = moment;
+  const below = (specs: readonly Quota[], charged: readonly PodRecord[]) =>
+    specs
+      .filter(({ role }) => taker.ranks.some((rank) => isWithin(rank.role, role)))
+      .flatMap(({ role, limits, tierLimits }) => {
+        const used = (name: Resource): number =>
+          sum(charged, (record) => (isWithin(record.role, role) ? record.amounts[name] : 0)) +
+          sum(facts.nodeNames, (node) => reservedOn(moment, node, name));
+        return [limits, ...taker.ranks.map(({ tier }) => tierLimits[tier] ?? {})].map((limit) =>
+          copiesIn(
+            perResource((name) => (limit[name] ?? Infinity) - used(name)),
+            largest(taker),
+          ),
+        );
+      });
+  const inPool = occupants.filter(({ node }) => facts.poolsOf(node, sinceMs).includes(pool));
+  const specs = quotas.possible(sinceMs);
+  return [...below(specs, occupants), ...below(quotasIn(specs, pool), inPool)];
+}
