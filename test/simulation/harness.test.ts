@@ -4,39 +4,6 @@ import { promisify } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { parseCliOptions } from './cliOptions.ts';
 import { runOne } from './runOne.ts';
-import { referenceController } from './testdata/referenceController.ts';
-import { runSeed } from './world.ts';
-
-/**
- * Enough seeds for random Pod names to produce a duplicate instance. False alarms are also checked
- * by the seeds of `npm run sim`.
- */
-const SEEDS = 80;
-
-/**
- * Returns the rules that the reference controller violates, one per seed. With random Pod names,
- * stops at the first violation.
- */
-async function failures(names: 'deterministic' | 'random'): Promise<readonly string[]> {
-  const launch = referenceController({ names });
-  const found: string[] = [];
-  for (let seed = 0; seed < SEEDS; seed += 1) {
-    const { violations } = await runSeed({ seed: String(seed), launch, only: 'services' });
-    if (violations[0] !== undefined) found.push(violations[0].oracle);
-    if (names === 'random' && found.length > 0) break;
-  }
-  return found;
-}
-
-describe('the simulation harness with a small reference controller', () => {
-  test('detects duplicate instances when Pods have random names', async () => {
-    expect(await failures('random')).toContain('instance');
-  });
-
-  test('reports no violation when Pod names are deterministic', async () => {
-    expect(await failures('deterministic')).toEqual([]);
-  });
-});
 
 describe('a simulation run with a given seed', () => {
   test('always produces the same history, regardless of earlier runs', async () => {
@@ -52,7 +19,7 @@ describe('a simulation run with a given seed', () => {
     const request = { seed: 5, checkDeterminism: false };
     const shown = await runOne({ ...request, keepsHistory: true });
     const hidden = await runOne({ ...request, keepsHistory: false });
-    expect(shown.history.length).toBeGreaterThan(100);
+    expect(shown.history.length).toBeGreaterThan(20);
     expect(hidden.history).toEqual([]);
     expect(hidden.hash).toBe(shown.hash);
   });

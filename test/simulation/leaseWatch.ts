@@ -1,7 +1,7 @@
 import type { Clock } from '../../common/ports/clock.ts';
 import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Oracles } from './oracles.ts';
+import type { Finding } from './untidy/finding.ts';
 
 interface LeaseSpec {
   readonly holderIdentity?: string;
@@ -11,9 +11,7 @@ interface LeaseSpec {
 export interface LeaseWatchOptions {
   readonly identity: string;
   readonly clock: Clock;
-  readonly oracles: Oracles;
-  /** Called right after a Pod write is sent, which is the riskiest moment for a crash. */
-  readonly onPodWrite: () => void;
+  readonly findings: Finding[];
 }
 
 const specOf = (lease: KubeObject): LeaseSpec => (lease as { spec?: LeaseSpec }).spec ?? {};
@@ -56,16 +54,16 @@ class RivalLease {
  */
 export function watchLease(
   kube: KubeApi,
-  { identity, clock, oracles, onPodWrite }: LeaseWatchOptions,
+  { identity, clock, findings }: LeaseWatchOptions,
 ): KubeApi {
   let validUntilMs = -Infinity;
+  const fail = (kind: string, message: string) => findings.push({ oracle: 'lease', kind, message });
   const judge = (verb: string, ref: ResourceRef, name: string): void => {
-    if (ref.plural === 'pods') onPodWrite();
     const isGuarded = ref.plural === 'pods' || ref.group === 'mezzo.dev';
     if (!isGuarded || clock.monotonicMs() <= validUntilMs) return;
     const late = Math.round(clock.monotonicMs() - validUntilMs);
-    oracles.fail(
-      'lease',
+    fail(
+      'a process writes without a lease',
       `${identity} sends ${verb} ${ref.plural} ${name} ${late} ms after its lease ended`,
     );
   };
@@ -97,7 +95,7 @@ export function watchLease(
       judge('update', ref, object.metadata.name);
       const earlyMs = ref.plural === LEASES.plural ? rival.takenEarlyMs(object) : 0;
       if (earlyMs > 0)
-        oracles.fail('lease', `${identity} takes the lease ${earlyMs} ms before it ends`);
+        fail('a valid lease is taken', `${identity} takes the lease ${earlyMs} ms before it ends`);
       return renewed(ref, () => kube.update(ref, object, options));
     },
     patch: (ref, key, type, body, options) => {

@@ -2,7 +2,6 @@ import { createSeededRng } from '../../common/model/seededRng.ts';
 import { drawStory as drawOwnerStory } from './owner/drawStory.ts';
 import { runStory as runOwnerStory } from './owner/runStory.ts';
 import { runStory as runPipelineStory } from './pipelines/runStory.ts';
-import { realOperator, statusDelayOf } from './realOperator.ts';
 import type { RunResult } from './runResult.ts';
 import type { StoryOptions } from './stage.ts';
 import { drawStory } from './swarm/draw/drawStory.ts';
@@ -10,7 +9,6 @@ import { PRESETS } from './swarm/draw/features.ts';
 import { play } from './swarm/play.ts';
 import type { Story } from './swarm/story.ts';
 import { runStory as runWakeStory } from './wakes/runStory.ts';
-import { runSeed } from './world.ts';
 
 interface Scenario {
   /** Set for a preset of the generator. */
@@ -32,18 +30,8 @@ export const SCENARIOS = {
   'sharing-guests': preset('sharing-guests'),
   pools: preset('pools'),
   training: preset('training'),
-  /**
-   * Two operators under faults of the network, the nodes and their own processes. In odd seeds the
-   * Pods of other controllers run beside the jobs.
-   */
-  faults: {
-    run: (options) =>
-      runSeed({
-        ...options,
-        launch: (ports) => realOperator(ports, statusDelayOf(options.seed)),
-        hasGuests: Number(options.seed) % 2 === 1,
-      }),
-  },
+  faults: preset('faults'),
+  databases: preset('databases'),
   /** An owner changes one ServiceJob in any order, and every order must end well. */
   owner: {
     run: (options) =>
@@ -51,11 +39,6 @@ export const SCENARIOS = {
   },
   /** An owner runs, stops, retries and suspends the steps of a pipeline. */
   pipelines: { run: runPipelineStory },
-  /** `faults` with guests, among them a database that its namespace protects. */
-  databases: {
-    run: (options) =>
-      runSeed({ ...options, launch: realOperator, hasGuests: true, hasDatabases: true }),
-  },
   /** Tasks sleep on obstacles, and must start soon after the events that remove them. */
   wakes: { run: runWakeStory },
 } as const satisfies Record<string, Scenario>;

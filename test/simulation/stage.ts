@@ -4,22 +4,20 @@ import type { Webhook } from '../../common/ports/webhook.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
-import { NO_FAULTS } from '../support/fakeApi/conditions.ts';
-import {
-  DirectTransport,
-  sendFailing,
-  type WriteFault,
-} from '../support/fakeApi/directTransport.ts';
-import { FakeKubeClient, type Transport } from '../support/fakeApi/fakeKubeClient.ts';
+import type { NetworkConditions } from '../support/fakeApi/conditions.ts';
+import { type WriteFault } from '../support/fakeApi/directTransport.ts';
+import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { GarbageCollector } from '../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
-import { SimulatedNetwork } from '../support/fakeApi/network.ts';
 import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { NO_METRICS } from '../support/operatorWorld.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
+import { watchLease } from './leaseWatch.ts';
+import { Replica, type ReplicaOptions } from './replica.ts';
 import type { RunResult } from './runResult.ts';
 import { type Safety, watchSafety } from './safety/safety.ts';
 import { applyChange, type Change } from './untidy/changes.ts';
@@ -33,12 +31,25 @@ export interface StoryOptions extends HistoryOptions {
   readonly sabotage?: (kube: KubeApi, identity: string) => KubeApi;
   /** If true, kube-scheduler and other controllers run too. */
   readonly hasGuests?: boolean;
-  /** The longest delay of a watch's event. */
-  readonly lagMs?: number | undefined;
+  /** If true, a second replica waits for the lease. */
+  readonly hasStandby?: boolean | undefined;
+  /** If true, each process has a clock with an offset and a rate of its own. */
+  readonly hasSkew?: boolean | undefined;
+  /** Without it, calls and events take no time. */
+  readonly network?: {
+    readonly conditions: () => NetworkConditions;
+    /** A working watch delivers an event within this time. */
+    readonly delayMs: number;
+    /** If true, watches can break, and calls can be late or outlive their sender. */
+    readonly canFail: boolean;
+  };
 }
 
 export const NOTICE_URL = 'https://notices.test/log';
 const RESTART_MS = 1000;
+const MEASURE_MS = 500;
+/** What a leader has decided on an old view may take effect this much later. */
+const AFTERMATH_MS = 60_000;
 const CONFIG: ConfigChanges = {
   ...leaseOf(7500),
   expectsReports: false,
@@ -46,7 +57,7 @@ const CONFIG: ConfigChanges = {
   noticeWebhooks: [NOTICE_URL],
 };
 
-/** One operator whose watches never lag, so that its records are decided on the true state. */
+/** A cluster with the real operator. By default it has one replica, whose watches never lag. */
 export class Stage {
   readonly clock = new FakeClock();
   readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
@@ -54,8 +65,7 @@ export class Stage {
   readonly findings: Finding[] = [];
   readonly history: History;
   readonly guests: StoryGuests | undefined;
-  /** Undefined before the first start, and between a kill and the next start. */
-  operator: Operator | undefined;
+  readonly kubelets: SeededKubelets;
   /** Monotonic time of the last change by the user, of a Pod or of a hold. */
   changedMs = 0;
   killedMs = -Infinity;
@@ -66,10 +76,11 @@ export class Stage {
   onPost: Webhook['post'] = () => Promise.resolve({ status: 200, body: '' });
   readonly #options: StoryOptions;
   readonly #config: ConfigChanges;
-  readonly #kubelets: SeededKubelets;
   readonly #safety: Safety;
-  #stopOperator: () => void = () => undefined;
-  #operators = 0;
+  /** All processes that have run. */
+  readonly #processes: Replica[] = [];
+  readonly #startedMs = new Map<string, number>();
+  #disturbedUntilMs = -1;
 
   constructor(options: StoryOptions, config: ConfigChanges = {}) {
     const { api, clock } = this;
@@ -77,7 +88,8 @@ export class Stage {
     this.#config = { ...CONFIG, ...config };
     this.history = new History(clock, options);
     this.#safety = watchSafety(api, (finding) => this.findings.push(finding), {
-      lagMs: options.lagMs ? options.lagMs + 100 : 0,
+      lagMs: options.network?.delayMs ?? 0,
+      startedMs: this.#startedMs,
     });
     this.facts.gangOwners.kinds = config.gangsOf ?? [];
     this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
@@ -87,10 +99,30 @@ export class Stage {
         this.changedMs = clock.monotonicMs();
       for (const line of lines) this.history.record('   ', line);
     });
-    this.#kubelets = new SeededKubelets(api, createSeededRng(`${options.seed}/kubelets`));
+    this.kubelets = new SeededKubelets(api, createSeededRng(`${options.seed}/kubelets`));
     void new GarbageCollector(api, clock, () => 200);
     startDisruptionController(api);
     this.guests = options.hasGuests ? new StoryGuests(this.#safety.books) : undefined;
+    if (options.network?.canFail) this.#followLag(options.network.delayMs);
+  }
+
+  /** The processes that exist. The leader comes first. */
+  get replicas(): readonly Replica[] {
+    return this.#processes
+      .filter(({ isDead }) => !isDead)
+      .toSorted(
+        (left, right) => Number(right.operator.isLeader()) - Number(left.operator.isLeader()),
+      );
+  }
+
+  /** The leader, or else another replica. Undefined while none runs. */
+  get operator(): Operator | undefined {
+    return this.replicas.find(({ clock }) => clock.state === 'running')?.operator;
+  }
+
+  /** Whether a fault lasts, or the leader has missed a write. Nothing is due meanwhile. */
+  get isDisturbed(): boolean {
+    return this.clock.monotonicMs() <= this.#disturbedUntilMs;
   }
 
   get facts(): Safety['books']['facts'] {
@@ -102,17 +134,33 @@ export class Stage {
     for (const change of changes) {
       this.history.record('==>', describeChange(change));
       this.changedMs = this.clock.monotonicMs();
-      if (!this.guests?.apply(change)) applyChange(this.api, this.#kubelets, change);
+      if (!this.guests?.apply(change)) applyChange(this.api, this.kubelets, change);
     }
-    if (this.#operators === 0) this.#startOperator();
+    while (this.#processes.length < (this.#options.hasStandby ? 2 : 1)) this.#startOperator();
   }
 
-  #faultOn(write: string): WriteFault | undefined {
-    const fault = this.faultOf(write);
-    if (fault === undefined) return undefined;
-    this.failedWrites += 1;
-    this.facts.noteFailedWrite(write);
-    return fault;
+  /** Notes a fault that lasts for `ms`, and calls `end` afterwards. */
+  disturb(ms: number, end?: () => void): void {
+    this.#disturbedUntilMs = Math.max(this.#disturbedUntilMs, this.clock.monotonicMs() + ms);
+    if (end) this.clock.setTimer(ms, end);
+  }
+
+  /** Lets the checks allow a view as old as the network has recently made that of a leader. */
+  #followLag(delayMs: number): void {
+    const [leaders, recent] = [new Set<Replica>(), [] as number[]];
+    const measure = (): void => {
+      const lags = this.#processes.map((replica) => {
+        if (!replica.isDead && replica.operator.isLeader()) leaders.add(replica);
+        const lagMs = replica.measureLagMs(delayMs);
+        return leaders.has(replica) ? lagMs : 0;
+      });
+      const lagMs = Math.max(delayMs, ...lags);
+      if (lagMs > delayMs + MEASURE_MS) this.disturb(2 * MEASURE_MS);
+      if (recent.push(lagMs) > AFTERMATH_MS / MEASURE_MS) recent.shift();
+      this.facts.lagMs = Math.max(...recent) + MEASURE_MS;
+      this.clock.setTimer(MEASURE_MS, measure);
+    };
+    measure();
   }
 
   /** Judges the guests, and returns whether they or a safety check still wait for the operator. */
@@ -121,17 +169,18 @@ export class Stage {
   }
 
   /** Kills the operator. Another one starts soon after, and waits for the lease. */
-  killOperator(): void {
+  killOperator(replica = this.replicas[0], restartMs = RESTART_MS): void {
+    if (replica === undefined || replica.isDead) return;
     this.history.record('   ', 'the operator is killed');
     this.killedMs = this.clock.monotonicMs();
-    this.#stopOperator();
-    this.operator = undefined;
-    this.clock.setTimer(RESTART_MS, () => this.#startOperator());
+    replica.clock.kill();
+    if (this.#options.network?.canFail) replica.network?.processDied();
+    this.clock.setTimer(restartMs, () => this.#startOperator());
   }
 
   /** Ends the run. */
   close(findings: readonly Finding[]): RunResult {
-    this.#stopOperator();
+    for (const replica of this.#processes) replica.clock.kill();
     const { history, clock } = this;
     return {
       seed: this.#options.seed,
@@ -150,37 +199,49 @@ export class Stage {
   }
 
   #startOperator(): void {
-    this.#operators += 1;
-    const identity = `operator-${this.#operators}`;
-    const { seed, sabotage = (kube: KubeApi) => kube } = this.#options;
-    const clock = this.clock.forProcess();
-    const refusal = (): string | undefined => (clock.state === 'killed' ? 'killed' : undefined);
-    const { lagMs = 0 } = this.#options;
-    const conditions = { ...NO_FAULTS, watches: { ...NO_FAULTS.watches, maxEventDelayMs: lagMs } };
-    const rng = createSeededRng(`${seed}/${identity}/network`);
-    const link =
-      lagMs > 0
-        ? new SimulatedNetwork({
-            world: this.clock,
-            process: clock,
-            rng,
-            conditions: () => conditions,
-          })
-        : new DirectTransport(this.clock, refusal);
-    this.#stopOperator = () => clock.kill();
-    const faultOf = (what: string) => (clock.state === 'killed' ? undefined : this.#faultOn(what));
-    const transport: Transport = {
-      replicaLag: () => link.replicaLag(),
-      watch: (exchange) => link.watch(exchange),
-      exchange: (exchange) => sendFailing(exchange, faultOf, (sent) => link.exchange(sent)),
+    const identity = `operator-${this.#processes.length + 1}`;
+    const { seed, hasSkew, network, sabotage = (kube: KubeApi) => kube } = this.#options;
+    const options: ReplicaOptions = {
+      api: this.api,
+      world: this.clock,
+      rng: createSeededRng(`${seed}/${identity}/network`),
+      hasSkew,
+      conditions: network?.conditions,
+      faultOf: (write) => this.faultOf(write),
+      onFailedWrite: (write) => {
+        this.failedWrites += 1;
+        this.facts.noteFailedWrite(write);
+      },
     };
-    this.operator = createTestOperator({
-      kube: sabotage(new FakeKubeClient(this.api, identity, transport), identity),
-      clock,
-      webhook: { post: (...request) => this.onPost(...request) },
-      rng: createSeededRng(`${seed}/${identity}`),
-      config: { identity, ...this.#config },
+    const illegalTransition = (from: string, to: string): void => {
+      const kind = `a task that was ${from} is ${to}`;
+      this.findings.push({ oracle: 'lifecycle', kind, message: `${identity} sees that ${kind}` });
+    };
+    const replica = new Replica(options, (transport) => {
+      const { clock } = transport;
+      const client = new FakeKubeClient(this.api, identity, transport);
+      const kube = network
+        ? watchLease(client, { identity, clock, findings: this.findings })
+        : client;
+      return createTestOperator({
+        kube: sabotage(kube, identity),
+        clock,
+        metrics: { ...NO_METRICS, illegalTransition },
+        webhook: { post: (...request) => this.onPost(...request) },
+        rng: createSeededRng(`${seed}/${identity}`),
+        config: { identity, ...this.#config },
+      });
     });
-    void this.operator.start();
+    this.#processes.push(replica);
+    this.#startedMs.set(identity, this.clock.monotonicMs());
+    const started = replica.operator.start();
+    // A process exits if it cannot start, or has lost its lease.
+    if (network?.canFail)
+      void started
+        .then(
+          () => replica.operator.exited,
+          () => undefined,
+        )
+        .then(() => this.killOperator(replica));
   }
 }

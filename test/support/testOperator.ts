@@ -1,11 +1,12 @@
 import { createSeededRng } from '../../common/model/seededRng.ts';
+import type { IdSource } from '../../common/ports/idSource.ts';
+import type { Rng } from '../../common/ports/rng.ts';
 import {
   createOperator,
   type Operator,
   type OperatorOptions,
 } from '../../operator/src/manager/operator.ts';
 import { DEFAULT_CONFIG, type OperatorConfig } from '../../operator/src/manager/operatorConfig.ts';
-import { seededIds } from '../simulation/process.ts';
 import { judgedLog } from './failures/judgedLog.ts';
 import { judgedPort } from './failures/judgedPort.ts';
 import { isForeseen, isProgrammingError } from './failures/judgeLogEntry.ts';
@@ -96,4 +97,10 @@ export async function startOperatorIn(
   if (!(await clock.runUntil(() => operator.hub() !== undefined, LEADS_WITHIN_MS)))
     throw new Error('the operator does not lead though no other one is there');
   return operator;
+}
+
+export function seededIds(rng: Rng): IdSource {
+  const hex = (length: number): string =>
+    Array.from({ length }, () => rng.int(16).toString(16)).join('');
+  return { uuid: () => `${hex(8)}-${hex(4)}-4${hex(3)}-a${hex(3)}-${hex(12)}` };
 }

@@ -10,13 +10,28 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { isMezzo, isTerminal, placeOf } from '../podFacts.ts';
 import { listedPools } from '../safety/facts/nodePools.ts';
-import { eventsAbout, isActive, isGated, isRelease, isReleased } from './guestFacts.ts';
+import {
+  eventsAbout,
+  guestRoleOf,
+  isActive,
+  isGated,
+  isProtectedDatabase,
+  isRelease,
+  isReleased,
+} from './guestFacts.ts';
 
 // The references of the stories know only jobs. This file presents the guests of one owner as a job.
 
 const isStoryGuest = (pod: Pod): boolean => isGated(pod) || isReleased(pod);
+
+/** A Pod without a controller preempts nothing, and is no victim once it is placed. */
+const guestTierOf = (api: FakeApiServer, pod: Pod): string | undefined =>
+  pod.metadata.labels?.[LABEL.tier] ??
+  (isProtectedDatabase(api, pod) || !(pod.metadata.ownerReferences ?? isGated(pod))
+    ? 'production'
+    : undefined);
 
 /** Returns the job of a task or the owner of a guest; undefined for a foreign Pod. */
 export const jobNameOf = (pod: Pod): string | undefined =>
@@ -64,8 +79,8 @@ export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
     const minCount = Number(annotations['mezzo.dev/gang-size'] ?? 0);
     const timeoutSeconds = Number(annotations['mezzo.dev/gang-timeout-seconds']);
     const spec = {
-      role: roleOf(pod),
-      tier: labels[LABEL.tier],
+      role: guestRoleOf(api, pod),
+      tier: guestTierOf(api, pod),
       priority: Number(labels['mezzo.dev/priority'] ?? 0),
       instances: pods.filter(isActive).length + finished.length,
       podTemplate: pod,

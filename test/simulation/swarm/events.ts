@@ -12,6 +12,7 @@ import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon } from '../untidy/changes.ts';
 import { compact } from '../untidy/narrate.ts';
 import { withReceiver } from '../untidy/noticeLog.ts';
+import { FAULT_EVENTS } from './faultEvents.ts';
 import { Run } from './run.ts';
 import type { Event } from './story.ts';
 
@@ -24,6 +25,7 @@ type Table = {
 
 /** What each event does. The stage applies the changes of single objects. */
 const EVENTS: Table = {
+  ...FAULT_EVENTS,
   gang: ({ gangs, stage }, { plan }) => gangs.set(plan.name, new GangController(stage.api, plan)),
   framework: (run, { tasks, ...plan }) => {
     (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks);

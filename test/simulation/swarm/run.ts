@@ -1,5 +1,6 @@
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { StoryFramework } from '../everything/framework.ts';
+import type { PodOwner } from '../guests/podOwner.ts';
 import type { Stage, StoryOptions } from '../stage.ts';
 import { GangController } from '../training/story/gangController.ts';
 import type { JobPlan } from '../untidy/changes.ts';
@@ -39,6 +40,7 @@ export class Run {
   readonly gangs = new Map<string, GangController>();
   /** The nodes on which `kubectl drain` is running. */
   readonly drained = new Set<string>();
+  readonly tenants = new Map<string, PodOwner>();
   framework: StoryFramework | undefined;
   /** True while the cluster has room for all work. */
   hasPlenty = false;
@@ -116,7 +118,7 @@ export class Run {
 
   #tick(): void {
     const { stage } = this;
-    const hasLeader = stage.operator?.isLeader() === true;
+    const hasLeader = stage.operator?.isLeader() === true && !stage.isDisturbed;
     if (!hasLeader) stage.changedMs = stage.facts.nowMs;
     this.framework?.poll(stage.operator);
     this.nodeAgents.tick();

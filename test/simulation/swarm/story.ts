@@ -3,6 +3,7 @@ import type { Policy } from '../sharing/scene.ts';
 import type { GangPlan } from '../training/story/gangPlan.ts';
 import type { Change } from '../untidy/changes.ts';
 import type { Night } from '../untidy/night.ts';
+import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
 
 /** An external framework that runs equal tasks. */
@@ -18,6 +19,7 @@ export interface FrameworkPlan {
  */
 export type Event =
   | Change
+  | FaultEvent
   | { readonly kind: 'gang'; readonly plan: GangPlan }
   /** The framework wants this many further tasks. The first of these events describes it. */
   | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
@@ -74,6 +76,14 @@ export interface Story {
   readonly lagMs?: number;
   /** The share of the operator's writes that fail shortly after each event. */
   readonly failureRate?: number;
+  /** From 0 to 1: how often calls and watches fail or are late shortly after each event. */
+  readonly roughness?: number;
+  readonly hasStandby?: boolean;
+  readonly hasSkew?: boolean;
+  /** If true, every status waits as long as in a busy cluster. */
+  readonly delaysStatuses?: boolean;
+  /** If true, a bound Pod keeps its nomination, as in older versions of Kubernetes. */
+  readonly keepsNominations?: boolean;
   /** The guests, by the name of their owner, whose nominations kube-scheduler ignores. */
   readonly strays?: readonly string[];
   /** The exact reference that knows all features of the story, if there is one. */

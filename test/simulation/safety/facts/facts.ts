@@ -79,7 +79,8 @@ export const isOpen = (node: Node | undefined): boolean =>
 export class Facts {
   readonly cases = new Cases();
   readonly api: FakeApiServer;
-  readonly lagMs: number;
+  /** On a network that can fail, it changes over time. */
+  lagMs: number;
   readonly lostAfterMs: number;
   /** The readable specs of each job, by uid. */
   readonly jobs = new Map<string, Versions<JobObject>>();

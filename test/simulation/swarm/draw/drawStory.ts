@@ -4,6 +4,7 @@ import { Author, REST, wait } from './author.ts';
 import { drawDuel } from './drawDuel.ts';
 import { drawNight } from './drawNight.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
+import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
 import { type Preset, referenceFor } from './features.ts';
 import { drawOpening } from './openings.ts';
 import { drawPolicy } from './platform.ts';
@@ -22,6 +23,7 @@ export function drawStory(preset: Preset, seed: string): Story {
   const actions = [
     ...(author.has('gathering') ? drawInterruptions(author) : []),
     ...drawOpening(author),
+    ...drawSmallWork(author),
     ...author.some([1, 1, 2], contest),
     ...endings(author),
   ];
@@ -84,6 +86,7 @@ function settings(author: Author): Omit<Story, 'actions'> {
     ...(author.has('receivers') && !author.has('guests') && { hasReceivers: true }),
     ...(author.has('lag') && { lagMs: author.pick([20, 200, 800]) }),
     ...(author.has('apiFaults') && { failureRate: author.pick([0.02, 0.05, 0.15]) }),
+    ...drawFaultSettings(author),
     ...(strays.length > 0 && { strays }),
     ...(reference && { reference }),
   };

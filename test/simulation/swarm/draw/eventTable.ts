@@ -3,6 +3,7 @@ import { cordon, editService, type JobPlan, taintsFor } from '../../untidy/chang
 import type { Moment } from '../moments.ts';
 import type { Action, Event } from '../story.ts';
 import { Author, REST, type Row, wait } from './author.ts';
+import { FAULT_TABLE } from './faultTable.ts';
 import {
   drawNode,
   drawQuota,
@@ -186,6 +187,7 @@ export const EVENT_TABLE: readonly Row[] = [
   [['crashes'],      2, () => [{ kind: 'deleteYoungest' }]],
   [['crashes', 'moves'], 1, ofService(({ name }, a) => [{ kind: 'break', app: name }, ...a.oneOf(ARRIVALS)])],
   [['leaderChange'], 2, () => [KILL]],
+  ...FAULT_TABLE,
 ];
 
 /** The writes after which the leader has unfinished work. */

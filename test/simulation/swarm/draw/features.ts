@@ -16,6 +16,9 @@ const SWARM = {
   haste: 0.9, restarts: 0.5, resizes: 0.45, cordons: 0.3, drains: 0.25, maintenance: 0.35,
   // Faults
   nodeFailure: 0.35, nodeChurn: 0.2, crashes: 0.2, leaderChange: 0.35, apiFaults: 0.3, lag: 0.3,
+  outages: 0.08, standby: 0.05, roughNetwork: 0.05, lateStatuses: 0.04,
+  // Small work beside the contest: careless users, guests by namespace, and a protected database
+  chores: 0.08, tenants: 0.06, databases: 0.05,
   // Openings and endings
   gathering: 0.05, splitGuarantee: 0.02,
   duel: 0, night: 0, pipeline: 0, freshLeader: 0.1, plenty: 0.3,
@@ -44,10 +47,19 @@ const POOLS: Preset = {
   gangs: 0.3, guests: 0.35, strays: 1, restarts: 0.4, resizes: 0.25, leaderChange: 0.15,
 };
 
+// biome-ignore format: a table
+const FAULTS: Preset = {
+  outages: 1, standby: 1, roughNetwork: 0.8, lateStatuses: 0.08, chores: 1, tenants: 0.5, haste: 1,
+  guests: 0.4, gangs: 0.2, batch: 0.7, cron: 0.3, limits: 0.5, foreignPods: 0.5, restarts: 0.5,
+  surges: 0.5, crashes: 0.5, nodeChurn: 0.15, plenty: 0.5,
+};
+
 /** Each scenario of the generator is a table of chances. A feature that it does not list is off. */
 // biome-ignore format: a table
 export const PRESETS = {
   swarm: SWARM,
+  faults: FAULTS,
+  databases: { ...FAULTS, databases: 1, chores: 0.2, cron: 0 },
   everything: {
     reclaim: 1, haste: 1, resizes: 1, framework: 0.8, slowStops: 1, limits: 0.75, guarantees: 0.75,
     forcedQuotas: 0.3, reservations: 0.35, budgets: 0.6, gangs: 0.75, guests: 0.65, batch: 0.3,

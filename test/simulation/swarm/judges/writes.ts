@@ -1,0 +1,156 @@
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import {
+  ADHOC_JOBS,
+  type AdhocJobObject,
+  CRON_JOBS,
+  type CronJobObject,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { timestamp } from '../../../support/fakeApi/objectRules.ts';
+import { isRunning } from '../../guests/guestFacts.ts';
+import { cronTargetOf, type Oracle } from '../../oracles.ts';
+import { slotOf } from '../../podFacts.ts';
+import { isOpen } from '../../safety/facts/facts.ts';
+import { readGang } from '../../safety/facts/gang.ts';
+import { isOperator, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import type { Run } from '../run.ts';
+import { type JudgeOf, pronounce } from './judge.ts';
+import { leavesRoom } from './leftovers.ts';
+
+/** A leader creates a scheduled run within this time. */
+const CRON_MS = 20_000;
+const ROLLBACK_MS = 50_000;
+
+const failureOf =
+  ({ findings }: Run) =>
+  (oracle: Oracle, kind: string, { metadata }: KubeObject): void =>
+    void findings.push({ oracle, kind, message: `${kind}: ${metadata.name}` });
+
+/** A job succeeds only if each instance has finished. */
+const judgeFinished: JudgeOf = (run) => {
+  const [{ api, facts }, fail] = [run.stage, failureOf(run)];
+  const finished = new Set<string | undefined>();
+  api.onCommit(({ ref, change }) => {
+    const pod = change.object as Pod;
+    if (ref.plural !== PODS.plural || pod.status?.phase !== 'Succeeded') return;
+    const { annotations = {}, deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
+    // After the kubelet's last step, a Pod no longer shows whether it ended before its deletion.
+    if (!deletionTimestamp || !(annotations[ANNOTATION.killedAt] ?? deletionGracePeriodSeconds))
+      finished.add(slotOf(pod));
+  });
+  api.onCommit(({ ref, change: { object, previous } }) => {
+    const { metadata, spec, status } = object as AdhocJobObject;
+    if (ref.plural !== ADHOC_JOBS.plural || status?.result !== 'Succeeded') return;
+    if ((previous as AdhocJobObject | undefined)?.status?.result) return;
+    facts.cases.note('results');
+    for (let instance = 0; instance < (spec.instances ?? 1); instance += 1)
+      if (!finished.has(`${metadata.uid}/${instance}`))
+        fail('unfinished', 'a job succeeds although an instance was stopped half-way', object);
+  });
+  return {};
+};
+
+/** Returns what may justify a stop that no preemption names. */
+function excuseOf({ stage: { facts } }: Run, record: PodRecord): string | undefined {
+  const { owner = '', node, createdMs } = record;
+  const specs = facts.jobs
+    .get(owner)
+    ?.since(-Infinity)
+    .map(({ spec }) => JSON.stringify(spec));
+  const moved = facts.moves.since(-Infinity).flatMap(({ tasks }) => tasks.map(({ uid }) => uid));
+  if (new Set(specs).size > 1) return 'its job was edited';
+  if (readGang(facts, record)) return 'member of a gang';
+  if (facts.podsOf(owner).some((other) => moved.includes(other.pod.metadata.uid ?? '')))
+    return 'its job moves';
+  if (![facts.node(node), ...facts.nodeVersions(node, createdMs - facts.lagMs)].every(isOpen))
+    return 'its node was closed';
+  return undefined;
+}
+
+/** The operator writes to no foreign Pod, and stops no running Pod without a cause. */
+const judgeOtherStops: JudgeOf = (run) => {
+  const [{ api, facts }, fail] = [run.stage, failureOf(run)];
+  /** The placeholders and stand-ins, which an operator has created. */
+  const own = new Set<string | undefined>();
+  // `safety/` judges preemptions, and all stops of guests.
+  const isWanted = (record: PodRecord): boolean =>
+    run.plans.has(facts.jobs.get(record.owner ?? '')?.latest?.metadata.name ?? '') &&
+    ['kill', 'restart', undefined].includes(stopIntent(record));
+  api.onCommit(({ change: { object, previous }, by }) => {
+    const record = facts.recordOf(object);
+    if (!previous && isOperator(by) && record?.kind !== 'task') own.add(object.metadata.uid);
+    if (!record || !isOperator(by) || own.has(object.metadata.uid)) return;
+    if (record.kind === 'foreign') return fail('foreign', 'a foreign Pod is changed', object);
+    const isStop = previous && isRunning(previous as Pod) && object.metadata.deletionTimestamp;
+    if (!isStop || !isWanted(record)) return;
+    const excuse = excuseOf(run, record);
+    facts.cases.note('other stops', excuse);
+    if (!excuse) fail('needless', 'a running and wanted Pod is stopped', object);
+  });
+  return {};
+};
+
+/** Each scheduled time has at most one run. It has one unless an earlier run is in the way. */
+const judgeCron: JudgeOf = (run) => {
+  const [{ api, facts, clock }, fail] = [run.stage, failureOf(run)];
+  const [targets, names] = [new Set<string>(), new Set<string>()];
+  /** When each CronJob last had an unfinished run, or no leader. */
+  const busyMs = new Map<string, number>();
+  api.onCommit(({ ref, change: { type, object } }) => {
+    const target = ref.plural === ADHOC_JOBS.plural && type === 'added' && cronTargetOf(object);
+    if (!target) return;
+    facts.cases.note('scheduled runs');
+    if (targets.has(target)) fail('cron', 'a scheduled time has two runs', object);
+    targets.add(target);
+  });
+  return {
+    onEvent: (event) => event.kind === 'create' && event.of === 'cron' && names.add(event.name),
+    onTick(hasLeader) {
+      const targetMs = clock.nowMs() - (clock.nowMs() % 60_000);
+      for (const cron of api.all(CRON_JOBS) as Iterable<CronJobObject>) {
+        const { name, uid = '' } = cron.metadata;
+        const isRunningOne = ([...api.all(ADHOC_JOBS)] as AdhocJobObject[]).some(
+          (job) => cronTargetOf(job)?.startsWith(uid) && !job.status?.result,
+        );
+        if (!hasLeader || isRunningOne || cron.spec.suspend || !busyMs.has(uid))
+          busyMs.set(uid, clock.nowMs());
+        const wasIdle = (busyMs.get(uid) ?? 0) < targetMs - facts.lagMs - 3000;
+        const isDue =
+          names.has(name) && wasIdle && clock.nowMs() > targetMs + CRON_MS + facts.lagMs;
+        if (isDue && !targets.has(`${uid}@${timestamp(targetMs)}`))
+          fail('convergence', 'a scheduled time has no run', cron);
+      }
+    },
+  };
+};
+
+/** A service leaves the image `broken` by itself. */
+const judgeRollback: JudgeOf = (run) => {
+  const { facts } = run.stage;
+  let calmSinceMs = Infinity;
+  return {
+    onEvent: (event) =>
+      void (calmSinceMs =
+        event.kind === 'image' && event.image === 'broken' ? facts.nowMs : Infinity),
+    onTick(hasLeader) {
+      if (!hasLeader) calmSinceMs = Math.max(calmSinceMs, facts.nowMs);
+      if (!facts.hasHad(ROLLBACK_MS, calmSinceMs)) return;
+      calmSinceMs = Infinity;
+      const last = facts.pods.findLast(({ pod }) => pod.spec.containers[0]?.image === 'broken');
+      if (last === undefined) return;
+      const excuse = !leavesRoom(facts, last) && 'the good image may lack room';
+      const fault =
+        facts.podsOf(last.owner ?? '').at(-1) === last && 'a service does not roll back';
+      pronounce(run, 'rollbacks', 'convergence', {
+        subject: last.pod.metadata.name,
+        fault,
+        excuse,
+      });
+    },
+  };
+};
+
+/** The judges of single writes. */
+export const WRITE_JUDGES = [judgeFinished, judgeOtherStops, judgeCron, judgeRollback];
