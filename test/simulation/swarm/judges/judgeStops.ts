@@ -97,6 +97,7 @@ function judgeOutcome(
         readGang(facts, member) &&
         message?.includes('no longer needed'),
     ),
+    'more important work takes the room': message?.includes('leaves its room to'),
     'a budget protects another victim': message?.includes('cannot be evicted'),
     'a CronJob began a run': [...facts.jobs.values()].some(
       (job) =>
