@@ -356,6 +356,16 @@ describe('capacity held by a preemption', () => {
       ['vip-1 on a1'],
     );
   });
+  test('is the only place of a moved task, although another agent would spread its job', () => {
+    const moved = { ...hold, movesFor: { jobKey: 'Workload/apps/big', instance: 0 } };
+    const input = {
+      agents: [free('a0', 4000), ...agents],
+      pending: [pending('vip', 1500, { instance: 1, spread: true })],
+      agentsOfJob: () => [agentId('a1')],
+    };
+    expect(match({ ...input, holds: [moved] })).toEqual(['vip-1 on a1']);
+    expect(match({ ...input, holds: [{ ...moved, state: 'waiting' }] })).toEqual([]);
+  });
   test('leaves the rest of the agent to other tasks', () => {
     expect(match({ agents, pending: [pending('other', 500)], holds: [hold] })).toEqual([
       'other-0 on a1',

@@ -203,8 +203,9 @@ export class Matcher {
     { among, hold }: Pick<Scope, 'among'> & { readonly hold?: Hold | undefined },
   ): Generator<Room, undefined> {
     const own = hold && isUsable(hold) ? hold : undefined;
-    // A gang member uses only its held room, because the agents of all members were chosen together.
-    const others = own && group.gang ? [] : search.rooms(among, own?.agent);
+    // The agents of a gang or a move were chosen together, so its tasks use only their held room.
+    const isPlanned = hold?.movesFor ? hold.state !== 'idle' : own && group.gang;
+    const others = isPlanned ? [] : search.rooms(among, own?.agent);
     for (let room of chain(search.rooms(own ? [own.agent] : []), others)) {
       for (const other of this.#held.get(room.agent.id) ?? [])
         if (other !== own && other.role === group.role) room = withoutHold(room, other);

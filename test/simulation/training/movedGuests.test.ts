@@ -137,3 +137,16 @@ test('a Deployment on two nodes is not moved onto one', async () => {
   expect(recordsOf(world)).toEqual([]);
   expect(world.serviceStatus('big').pending?.summary).toContain('on a single agent');
 });
+
+test.each([
+  { Owner: Deployment, records: ['Move Completed'] },
+  { Owner: StatefulSet, records: [] },
+])('a $Owner.name with a lost Pod moves only if it has replaced it', async ({ Owner, records }) => {
+  const world = await startWithMoves([4, 4, 4, 4]);
+  const web = world.run<PodOwner>(Owner, 'web/web', 4);
+  await world.until(() => web.running.length === 4, 30);
+  world.apply({ kind: 'nodeDies', name: 'node-4' });
+  world.service('big', 'batch', 1, { cpus: 4 });
+  await world.pass(60);
+  expect(recordsOf(world)).toEqual(records);
+});

@@ -1,6 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import { describeAnswer } from '../../../common/model/whatIfText.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import {
+  API_VERSION,
+  MAINTENANCE_WINDOWS,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+} from '../../../common/schema/mezzoKinds.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { NAMESPACE } from '../jobs.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
@@ -264,6 +270,39 @@ describe('a production task', () => {
     await untilRuns(world, 'urgent', 1, 10);
     expect(recordsOf(world)).toEqual(['Move Abandoned']);
   });
+});
+
+test('a task gets a second move if the node of its replacement is drained', async () => {
+  const { world, submit, untilExtra } = await fragmented({ stopSeconds: 5 });
+  world.apply({ kind: 'node', name: 'node-4', cpus: 4 });
+  submit({ nodeSelector: { 'kubernetes.io/hostname': 'node-1' } });
+  await untilExtra();
+  await world.pass(4);
+  const agents = world.serviceStatus('web').moves?.map(({ to }) => to);
+  const spec = { agents, start: isoTime(world.clock.nowMs()), durationSeconds: 900, mode: 'Drain' };
+  const window = {
+    apiVersion: API_VERSION,
+    kind: 'MaintenanceWindow',
+    metadata: { name: 'repair' },
+    spec,
+  };
+  world.api.create(MAINTENANCE_WINDOWS, window);
+  await world.pass(150);
+  expect(recordsOf(world)).toEqual(['Move Abandoned', 'Move Completed']);
+});
+
+test('tasks move for a role whose whole limit is reserved', async () => {
+  const world = await startWithMoves();
+  for (const agent of ['node-1', 'node-2', 'node-3']) {
+    const spec = { role: 'web', agent, resources: { cpus: 4 } };
+    world.apply({ kind: 'create', of: 'reservation', name: agent, spec });
+  }
+  world.quota('web', { limits: { cpus: 12 } });
+  await world.pass(3);
+  await world.deploy('web/web', 3);
+  world.service('big', 'web', 1, { cpus: 4 });
+  await world.pass(40);
+  expect(recordsOf(world)).toEqual(['Move Completed']);
 });
 
 test('a move is abandoned if the extra instance never becomes ready', async () => {

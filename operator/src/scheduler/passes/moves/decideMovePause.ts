@@ -9,11 +9,13 @@ const MAX_ATTEMPTS = 3;
 /** An abandoned move counts for this long. */
 const REMEMBERED_MS = 3_600_000;
 
-interface MovePause {
+export interface MovePause {
   /** Set while no task moves for the workload. */
   readonly why?: string | undefined;
   /** The workloads whose replacements have failed. */
   readonly spared: readonly string[];
+  /** The uids of the Pods in abandoned moves. One that still runs has not moved, and needs no rest. */
+  readonly tried: readonly string[];
 }
 
 /** Limits the attempts of a workload. One that may preempt does so in the first pause. */
@@ -27,13 +29,15 @@ export function decideMovePause(records: readonly Preemption[], nowMs: number): 
   const spared = failed.flatMap(({ reason, moves = [] }) =>
     reason === REPLACEMENT_FAILED ? moves.map(({ job }) => job) : [],
   );
+  const tried = failed.flatMap(({ moves = [] }) => moves.map(({ uid }) => uid));
   const [last] = failed;
-  if (last === undefined) return { spared };
+  if (last === undefined) return { spared, tried };
   const limiting = failed[MAX_ATTEMPTS - 1];
   const untilMs = Math.max(endOf(last) + PAUSE_MS, limiting ? endOf(limiting) + REMEMBERED_MS : 0);
-  if (nowMs >= untilMs) return { spared };
+  if (nowMs >= untilMs) return { spared, tried };
   return {
     spared,
+    tried,
     why: `moves pause until ${isoTime(untilMs)}; the last one ended because ${last.message}`,
   };
 }

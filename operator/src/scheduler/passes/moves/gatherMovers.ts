@@ -6,7 +6,9 @@ import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../../capacity/ledger.ts';
 import type { World } from '../../../runtime/world.ts';
+import { isLostWithNode } from '../../../tasks/endCause.ts';
 import { hasClaims } from '../../../tasks/hasClaims.ts';
+import { ownerKindOf } from '../../../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../../../tasks/shownJob.ts';
 import { chargedTaskOf, isLeaving, type TaskView, taskViewOf } from '../../../tasks/taskView.ts';
 import { withoutRevocable } from '../../holds/moveHolds.ts';
@@ -15,6 +17,7 @@ import { openMoves } from '../../records/moveRecords.ts';
 import type { RecentMove, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Mover } from './decideDestination.ts';
+import type { MovePause } from './decideMovePause.ts';
 import type { MoveQuestion } from './decideMoves.ts';
 import { MAX_MOVED } from './hindrances.ts';
 
@@ -55,14 +58,25 @@ export const hasSpare = (world: World, { minAvailable = 0 }: Workload, task: Tas
 
 /** True if the task's owner is complete and at rest, and can do without one task for a while. */
 export function mayStopOne(world: World, workload: Workload, task: TaskView): boolean {
-  const peers = peersOf(world, task).filter((pod) => !hasEnded(pod));
+  const { lost = [], peers = [] } = Object.groupBy(
+    peersOf(world, task).filter((pod) => !hasEnded(pod)),
+    (pod) => (isLostWithNode(pod) ? 'lost' : 'peers'),
+  );
   const isAlike = (pod: Pod) =>
     workload.gang !== undefined || revisionOf(pod) === revisionOf(task.pod);
   return (
     workload.pending.length === 0 &&
+    lost.every((pod) => isReplaced(pod, peers, workload)) &&
     peers.every((pod) => isReady(taskViewOf(pod)) && isAlike(pod)) &&
     peers.length > (task.pod.guest ? 1 : (workload.minAvailable ?? 0))
   );
+}
+
+/** A lost Pod exists until its node is deleted. Some owners, such as a StatefulSet, wait for that. */
+function isReplaced(lost: Pod, peers: readonly Pod[], { gang }: Workload): boolean {
+  return lost.guest && !ownerKindOf(lost.guest.owner).succession?.isNumbered
+    ? peers.length >= (gang?.minCount ?? 0)
+    : peers.some((pod) => taskViewOf(pod).instance === taskViewOf(lost).instance);
 }
 
 /** Reads the claims of the tasks that have some and may move. Lightly used agents come first. */
@@ -89,7 +103,7 @@ export async function gatherMovedClaims(
 export function gatherMovers(
   { world, workloads, clock }: Sources,
   waiting: TaskGroup,
-  { claims, spared = [] }: { readonly claims: ClaimsByTask; readonly spared?: readonly string[] },
+  { claims, spared = [], tried = [] }: { readonly claims: ClaimsByTask } & Partial<MovePause>,
 ): Pick<MoveQuestion, 'moverOf' | 'whyFixed'> {
   const busy = new Set([waiting.jobKey, ...spared]);
   for (const { waiter, move } of openMoves(workloads)) busy.add(waiter.key).add(move.job);
@@ -110,7 +124,7 @@ export function gatherMovers(
       return { why: `may not move (see ${setting} in docs/concepts/moves.md)` };
     }
     if (!isReady(task)) return { why: 'may not move while it is not ready' };
-    const rest = restOf(workload, task, clock.nowMs());
+    const rest = restOf(recentMovesOf(workload, clock.nowMs()), task, tried);
     if (rest) return { why: `may not move again before ${isoTime(parseTime(rest.at) + REST_MS)}` };
     if (busy.has(workload.key))
       return { why: 'may not move now, because its job is in another move, or one has failed' };
@@ -125,10 +139,10 @@ export function gatherMovers(
  * Returns the move after which a task rests. A workload also rests while its status could not record
  * the moves of one more search.
  */
-function restOf(workload: Workload, task: TaskView, nowMs: number): RecentMove | undefined {
-  const recent = recentMovesOf(workload, nowMs);
+function restOf(recent: readonly RecentMove[], task: TaskView, tried: MovePause['tried']) {
+  const made = tried.includes(task.pod.metadata.uid ?? '') ? [] : recent;
   return (
-    recent.findLast(({ pod, instance }) => pod === task.key || instance === task.instance) ??
+    made.findLast(({ pod, instance }) => pod === task.key || instance === task.instance) ??
     recent.at(MAX_MOVED - MAX_RECENT_MOVES - 1)
   );
 }

@@ -1,6 +1,7 @@
 import type { AgentId } from '../../../../../common/model/ids.ts';
 import type { TaskGroup, Tier } from '../../../../../common/model/job.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
+import { isWithin } from '../../../../../common/model/rolePaths.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { hasVictims } from '../../../placement/preemption/rights.ts';
 import { quotaVeto } from '../../../placement/quotaChecks.ts';
@@ -199,14 +200,14 @@ export class MovePasses {
     const tools = this.#tools;
     const { group } = next.tasks[0];
     const records = tools.workloads.get(group.jobKey)?.records.preemptions ?? [];
-    const { why, spared } = decideMovePause(records, nowMs);
+    const { why, ...earlier } = decideMovePause(records, nowMs);
     if (why !== undefined) return why;
     const search = () => {
       const state = pass.state();
       const waiting = withoutPlace(pass.latest(next)?.tasks ?? [], state.gathered.of(group.jobKey));
       const { tasks: count, whole } = wantedOf(tools, state, group, waiting);
       const tasks = waiting.slice(0, Math.max(0, count));
-      const movers = gatherMovers(tools, group, { claims, spared });
+      const movers = gatherMovers(tools, group, { claims, ...earlier });
       const groups = tasks.map((task) => task.group);
       const decision = this.#decide(state, group, { groups, whole, ...movers });
       return { ...decision, state, tasks, isWhole: whole !== undefined };
@@ -231,7 +232,12 @@ export class MovePasses {
     question: Omit<MoveQuestion, 'closed'>,
   ): MoveDecision {
     const { gathered, forecast } = state;
-    const isAtLimit = quotaVeto(forecast.quota, group)?.limitOf !== undefined;
+    // Reserved room needs no further quota. The search checks how much of it each agent has.
+    const hasReservation = forecast
+      .agentsFor(group)
+      .some(({ reservations }) => reservations.some(({ role }) => isWithin(group.role, role)));
+    const reserved = hasReservation ? group.resources : {};
+    const isAtLimit = quotaVeto(forecast.quota, { ...group, reserved })?.limitOf !== undefined;
     if (isAtLimit || group.tier === 'revocable') return { plans: [] };
     const others = gathered.gatherers.filter(({ workload }) => workload.key !== group.jobKey);
     const closed = new Set(others.flatMap(({ open }) => open.map(({ hold }) => hold.agent)));

@@ -1,8 +1,11 @@
 import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { MAX_RECENT_MOVES } from '../../../../../common/schema/crd/moves.ts';
+import { isNodeReady } from '../../../capacity/agents.ts';
 import { holdKey } from '../../../capacity/hold.ts';
+import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
+import { type EndCause, endOf, endOfPod } from '../../../tasks/endCause.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
-import { chargedTaskOf, isLeaving } from '../../../tasks/taskView.ts';
+import { chargedTaskOf, isLeaving, type TaskView } from '../../../tasks/taskView.ts';
 import { evictionRefusal } from '../../../tasks/taskWrites.ts';
 import { moveKey } from '../../holds/moveHolds.ts';
 import { newTaskOf, oldTaskOf, openMoves } from '../../records/moveRecords.ts';
@@ -20,6 +23,17 @@ import { hasSpare, isReady, mayStopOne, recentMovesOf } from './gatherMovers.ts'
 
 /** An extra instance must have been ready for this long, so that a crash at its start is seen. */
 const STEADY_MS = 10_000;
+
+/** The ends that another replacement would probably meet too. */
+const OWN_FAILURES: ReadonlySet<EndCause | undefined> = new Set([
+  'finished',
+  'failed',
+  'outOfMemory',
+  'outOfDisk',
+  'launchFailed',
+  'unstartable',
+  'unhealthy',
+]);
 
 interface Failure {
   readonly why: string;
@@ -50,9 +64,12 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
   const [old, next] = [oldTaskOf(world, move), newTaskOf(world, move)];
   const because = (cause: string) => `gets no room on ${record.agent}, because ${cause}`;
   const isLost = tools.holds.hasEnded(moveKey(record, move)) && (!next || isLeaving(next));
+  const displaced = {
+    why: because(`the replacement of ${move.pod} was stopped or has lost its place`),
+  };
   // A move that has stopped all its tasks goes on, because its waiting instance is about to start.
   if (isLost && record.phase === 'Evicting' && !liveVictims(world, record).every(isLeaving))
-    return { why: because(`the replacement of ${move.pod} was stopped or has lost its place`) };
+    return displaced;
   if (old === undefined || isLeaving(old)) return undefined;
   const failed = (how: string) => ({
     why: because(`the replacement of ${move.pod} ${how}`),
@@ -68,8 +85,8 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
     endsOnOneAgent(tools, move)
   )
     return { why: because(`a move of ${move.pod} would now leave its service on a single agent`) };
-  if (isLost || (next && (next.terminal || isLeaving(next))))
-    return failed('has ended or is being stopped');
+  if (next ? isDisplaced(tools, next) : isLost) return displaced;
+  if (next && (next.terminal || isLeaving(next))) return failed('has ended or is being stopped');
   if (clock.nowMs() < (timeOf(record.readyBy) ?? 0)) return undefined;
   return move.order === 'StartFirst' && !isReady(next)
     ? failed(`was not ready by ${record.readyBy}`)
@@ -77,6 +94,14 @@ function whyFailed(tools: PlanTools, record: Preemption, move: TaskMove): Failur
         why: because(`${move.pod} could not be stopped safely by ${record.readyBy}`),
         reason: REPLACEMENT_FAILED,
       };
+}
+
+/** True if the task has lost its node or was stopped from outside, which is no fault of its workload. */
+function isDisplaced({ world }: PlanTools, task: TaskView): boolean {
+  const node = world.nodes.get({ name: task.agent });
+  if (node === undefined || !isNodeReady(node)) return true;
+  if (!task.terminal && !isLeaving(task)) return false;
+  return !OWN_FAILURES.has(endOfPod(task.pod) ?? endOf(task.pod, TASK_CONTAINER, true)?.cause);
 }
 
 /** True if the open moves take a job from several agents to one, as after it has lost an instance. */
