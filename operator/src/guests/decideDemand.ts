@@ -24,6 +24,8 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly promised: TicketFacts['promised'];
   readonly gang: GuestGangPlan | undefined;
   readonly succession: SuccessionPlan;
+  /** False if the node is closed to the group, whatever room it has. */
+  readonly mayStartOn: (node: string, group: TaskGroup) => boolean;
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
   readonly policy: JobPolicy;
@@ -49,7 +51,7 @@ export const PENDING = 'Pending';
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
-  const pending = withExtraPods(single, facts.succession);
+  const pending = withExtraPods(single, facts);
   if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -125,7 +127,7 @@ function withElastic(
  */
 function withExtraPods(
   pending: readonly GuestDemand[],
-  { rollout, own }: SuccessionPlan,
+  { succession: { rollout, own }, mayStartOn }: DemandFacts,
 ): readonly GuestDemand[] {
   if (rollout === undefined) return pending;
   const held = new Set(own.map(({ instance }) => instance));
@@ -134,8 +136,15 @@ function withExtraPods(
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]
       .filter(
-        ([, [first]]) =>
-          first && rollout.predecessorsOf(first.pod).some((old) => fitsIn(first.pod, old)),
+        ([group, [first]]) =>
+          first &&
+          rollout
+            .predecessorsOf(first.pod)
+            .some(
+              (old) =>
+                fitsIn(first.pod, old) &&
+                (old.pod.guest?.isWaiting || mayStartOn(old.agent, group)),
+            ),
       )
       .map(([group]) => [group, { ...group, neverPreempts }]),
   );

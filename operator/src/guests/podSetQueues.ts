@@ -6,6 +6,7 @@ import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
 import { gatherClaims, usersOf } from '../jobs/claims/gatherClaims.ts';
 import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
 import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import { gatherOpenNodes } from '../placement/gather/openNodes.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts';
@@ -33,6 +34,7 @@ export interface QueueOptions extends SuccessionOptions {
   readonly preempting: Workloads['preempting'];
   /** Returns the Pods that are being created or released. */
   readonly coming: () => readonly Pod[];
+  readonly inMaintenance: () => ReadonlySet<string>;
   readonly scheduler: Pick<WorkloadScheduler, 'sync'>;
 }
 
@@ -115,6 +117,7 @@ export class PodSetQueues {
       promised,
       gang,
       succession,
+      mayStartOn: gatherOpenNodes(world, this.#options.inMaintenance),
       claims,
       policy: gatherJobPolicy(world),
       bounds: gang && gatherGangBounds(world, gang, { key, staying, gathering: status.gathering }),

@@ -140,5 +140,6 @@ const WITHOUT_HISTORY = {
   vacancies: [],
   vacated: [],
   gang: undefined,
+  mayStartOn: () => true,
   succession: { unneeded: [], ofRollout: [], own: [] },
 };

@@ -4,6 +4,7 @@ import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
+import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
@@ -46,6 +47,7 @@ export function guestControllers(
       workloads: podSets,
       preempting: () => workloads.preempting(),
       successors: holds.successors,
+      inMaintenance: () => agentsInMaintenance(options.world, options.clock.nowMs()),
       protectHolds: standIns.protect,
       snapshot: () => allocation.snapshot(),
       coming: () => launcher.assumed(),

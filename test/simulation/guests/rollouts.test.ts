@@ -46,6 +46,17 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
+  test.each(['cordoned', 'no longer selected'])('preempts if the old node is %s', async (how) => {
+    const { world, web, rival } = await onFullNode(2);
+    rival.remove();
+    world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+    await world.deploy('batch/filler', 2, { tier: 'preemptible' });
+    const unschedulable = how === 'cordoned';
+    world.apply({ kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable } });
+    const podSpec = unschedulable ? {} : { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+    expect(await rollOut(world, web, { tier: 'production', podSpec })).toBe(2);
+  });
+
   test('goes on after the request for an eviction was lost', async () => {
     const { world, web, rival } = await onFullNode(3);
     let evictions = 0;

@@ -7,13 +7,10 @@ import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import type { PoolObject } from '../../../../common/schema/mezzoKinds.ts';
 import { inPrecedence, poolNamed } from '../../../../common/schema/poolTable.ts';
 import { poolsWithQuota } from '../../allocator/poolRoles.ts';
-import { attributesOf, nodeCapacity, nodeFault } from '../../capacity/agents.ts';
+import { nodeCapacity, nodeFault } from '../../capacity/agents.ts';
 import { isNodeChange, isQuotaChange } from '../../capacity/changes.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
-import { brokenConstraint } from '../../placement/constraints.ts';
-import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
+import { allowsNode } from '../../placement/gather/openNodes.ts';
 import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import { fitKeyOf } from '../../placement/preemption/possibleAgents.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
@@ -90,16 +87,12 @@ function otherValuesOf(
 }
 
 function fitAmong(
-  { agents }: World,
+  world: World,
   nodes: readonly Node[],
   group: TaskGroup,
 ): Pick<PoolChoice, 'hasFit' | 'hasNodesSinceMs'> {
-  const attributes = (node: Node) => attributesOf(node, agents.get({ name: node.metadata.name }));
   const hasFit = nodes.some(
-    (node) =>
-      fits(group.resources, nodeCapacity(node)) &&
-      !nodeFaultFor(groupPlacement(group), seenNodeOf(node)) &&
-      !brokenConstraint(group.constraints, attributes(node), () => 0),
+    (node) => fits(group.resources, nodeCapacity(node)) && allowsNode(world, group, node),
   );
   return { hasFit, ...oldestWorking(nodes) };
 }
