@@ -94,6 +94,16 @@ test("the tasks beyond a pool's limit do not wait for it", async () => {
   await expectAfter(world, 3, { spot: 2, dear: 1 });
 });
 
+test('a role whose whole limit is reserved in a later pool does not wait', async () => {
+  const world = await start();
+  const spec = { role: 'a', agent: 'dear-1', resources: { cpus: 4 } };
+  world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
+  world.quota('a', { limits: { cpus: '4' } });
+  await world.pass(3);
+  world.service('shop', 'a', 2);
+  await expectAfter(world, 3, { dear: 2 });
+});
+
 test('the successor of an update starts in its held room at once', async () => {
   const world = await start();
   world.service('shop', 'a', 1);

@@ -30,6 +30,7 @@ export interface PoolWait {
 interface WaitFacts {
   readonly choices: PoolChoices;
   readonly consumption: RoleConsumption;
+  readonly mayUseReservations: boolean;
   readonly sinceMs: number;
   readonly nowMs: number;
   /** The pools in which room is held for the task. They stay open, and have its quota. */
@@ -47,9 +48,13 @@ export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | u
   const { choices, consumption, sinceMs, nowMs, heldIn } = facts;
   if (group.constraints.some(({ perAgent }) => perAgent)) return undefined;
   const needed = times(group.resources, group.gang?.choosesPool ? partMinimumOf(group.gang) : 1);
+  // At its cluster limit a role can start only in reserved room, and a new node brings none.
+  const needsReserved =
+    facts.mayUseReservations && limitExcesses(consumption, group.role, needed).length > 0;
   const hasQuota = ({ name }: Pool): boolean =>
     heldIn.includes(name) ||
-    limitExcesses(consumptionIn(consumption, name), group.role, needed).length === 0;
+    (!needsReserved &&
+      limitExcesses(consumptionIn(consumption, name), group.role, needed).length === 0);
   const possible = choices.map((step) =>
     possibleIn(step, sinceMs).filter(({ hasFit }) => hasFit || canUseNewNode(group)),
   );

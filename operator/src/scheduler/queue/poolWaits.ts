@@ -18,6 +18,7 @@ interface Options {
   readonly world: World;
   readonly clock: Clock;
   readonly consumption: () => RoleConsumption;
+  readonly mayUseReservations: (role: string) => boolean;
   /** Asks for a call of `review`. */
   readonly onDue: () => void;
 }
@@ -108,6 +109,7 @@ export class PoolWaits {
     return decidePoolWait(group, {
       choices: this.catalog.choicesOf(group),
       consumption: consumption(),
+      mayUseReservations: this.#options.mayUseReservations(group.role),
       sinceMs,
       nowMs: clock.nowMs(),
       heldIn: holds.map(({ agent }) => poolOf(world.nodes.get({ name: agent })?.status).name),

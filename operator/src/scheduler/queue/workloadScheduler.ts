@@ -132,6 +132,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     this.poolWaits = new PoolWaits({
       ...options,
       consumption: () => options.loop.state.lastTotals().consumption,
+      mayUseReservations: (role) => mayUseReservations(options, role),
       onDue: () => options.loop.trigger(),
     });
     this.#queue = new PendingQueue({
@@ -247,8 +248,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
       guarantees,
-      mayUseReservations: (role) =>
-        pathAndAncestors(role).some((path) => loop.state.lastTotals().reserved.has(path)),
+      mayUseReservations: (role) => mayUseReservations(this.#options, role),
       awaitedOffers: (task) =>
         clock.nowMs() - (starts.sinceOf(task) ?? 0) < OFFER_WAIT_MS ? loop.state.offers() : [],
     });
@@ -317,3 +317,6 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     this.#queue.get(jobKey)?.requestReport();
   }
 }
+
+const mayUseReservations = ({ loop }: WorkloadSchedulerOptions, role: string): boolean =>
+  pathAndAncestors(role).some((path) => loop.state.lastTotals().reserved.has(path));
