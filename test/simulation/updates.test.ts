@@ -327,6 +327,15 @@ describe('an update with a surge instance', () => {
     await shop.until('done', shop.state('ROLLED_FORWARD'), 600_000);
   });
 
+  test('keeps the extra instance if the last old one has no room for a successor', async () => {
+    const shop = new Shop({ instances: 2, sla: { minAvailable: 2 } });
+    await shop.untilRolledOut('good:1');
+    shop.change({ template: { image: 'good:2', resources: { cpus: '5' } } });
+    await shop.until('done', shop.state('ROLLED_FORWARD'), 180_000);
+    await shop.untilRolledOut('good:2');
+    expect([shop.fewestReady, shop.images]).toEqual([2, ['good:2', 'good:2']]);
+  });
+
   test('reports that it is blocked if there is no spare capacity and spec.sla.minAvailable does not allow any instance to stop', async () => {
     const shop = new Shop({ instances: 16, sla: { minAvailable: 16 } });
     await shop.untilRolledOut('good:1');

@@ -20,6 +20,8 @@ import { type StepEnd, stepEnd } from './updateSteps.ts';
 
 export interface RollingPlan {
   readonly restart: readonly TaskView[];
+  /** Set if the job's own numbers change. */
+  readonly own?: ReadonlySet<number>;
   readonly upcoming?: readonly number[];
   /** A successor without an entry in `successors.agents` takes its old task's agent. */
   readonly successors: SuccessorRoom;
@@ -57,7 +59,7 @@ export function decideRolling(facts: ServiceJobFacts, job: JobInstances): Rollin
   const plan = roll(facts, job);
   const status = withEvents(facts, facts.status.update, superseded(facts, plan.status));
   if (status === undefined || status.finishedAt !== undefined) return { ...plan, status };
-  return { ...plan, status: { ...status, numbers: encodeIndexRanges(job.own) } };
+  return { ...plan, status: { ...status, numbers: encodeIndexRanges(plan.own ?? job.own) } };
 }
 
 const idle = (status: UpdateStatus | undefined, more: Partial<RollingPlan> = {}): RollingPlan => ({
@@ -187,12 +189,13 @@ interface UpdateAssessment {
 function proceed(
   facts: ServiceJobFacts,
   { live, behind }: JobInstances,
-  { progress: { decision, held, successors }, end, judged }: UpdateAssessment,
+  { progress: { decision, held, successors, renumbered }, end, judged }: UpdateAssessment,
 ): RollingPlan {
   const stop = missedPulse(facts, judged) ?? (end?.kind === 'Waits' ? end.status : undefined);
   if (stop !== undefined) return idle({ ...judged, ...stop });
   if (decision.kind === 'RolledForward' || end !== undefined)
     return idle({ ...judged, step: (judged.step ?? 0) + 1 }, { nextWakeMs: facts.nowMs });
+  if (renumbered) return idle(judged, { own: new Set(renumbered), nextWakeMs: facts.nowMs });
   const plan = replaceNext(facts, live, { decision, held, behind, judged });
   const dueMs = judged.state === 'ROLLING_FORWARD' ? pulseDueMs(facts, judged.pulsedAt) : undefined;
   return { ...plan, successors, nextWakeMs: earliest([plan.nextWakeMs, dueMs]) };

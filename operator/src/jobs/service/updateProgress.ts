@@ -35,6 +35,8 @@ export interface UpdateProgress {
   readonly successors: SuccessorRoom;
   /** True if the update can go on only in the room of its extra instances. */
   readonly endsSurge: boolean;
+  /** Set if the update can end only by keeping its extra instances: the job's new own numbers. */
+  readonly renumbered: readonly number[] | undefined;
 }
 
 /** Decides which instances to replace next, and why no more can be replaced. */
@@ -53,6 +55,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   let held: string | undefined;
   let successors = NO_SUCCESSORS;
   let endsSurge = false;
+  let isStuck = false;
   const decision = decideJobUpdate({
     wanted: instances,
     instances: live.map((task) => ({
@@ -93,7 +96,8 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const candidates = withSuccessors(facts, pending, liveAmong(inTurn));
       const wish = { candidates, count: Math.min(count, spare), leaving, owed };
       const found = facts.replaceable(wish);
-      endsSurge = !goesOn(found) && needsRoomOfExtras(facts, job, wish);
+      isStuck = !goesOn(found) && isSettled(facts, job);
+      endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
       successors = withFound(successors, found);
       held = whyNoRoom(facts, job, found);
       return found.tasks.map((task) => task.instance);
@@ -110,6 +114,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     decision,
     successors,
     endsSurge,
+    renumbered: isStuck && !endsSurge ? completeNumbers(facts, job, working) : undefined,
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
 }
@@ -154,10 +159,28 @@ function needsRoomOfExtras(
   wish: ReplaceableInput<TaskView>,
 ): boolean {
   const dropped = live.filter(({ instance }) => !own.has(instance));
-  const isSettled = (task: TaskView): boolean =>
-    !task.deleting && facts.nowMs - task.createdAtMs >= LONG_WAIT_MS;
   if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
-  return live.every(isSettled) && goesOn(facts.replaceable({ ...wish, dropped }));
+  return goesOn(facts.replaceable({ ...wish, dropped }));
+}
+
+const isSettled = ({ nowMs }: ServiceJobFacts, { live }: JobInstances): boolean =>
+  live.every((task) => !task.deleting && nowMs - task.createdAtMs >= LONG_WAIT_MS);
+
+/** Returns as many updated instances as the job wants, if so many have passed their watch. */
+function completeNumbers(
+  facts: ServiceJobFacts,
+  { own }: JobInstances,
+  working: readonly TaskView[],
+) {
+  const hasArrived = (task: TaskView): boolean => {
+    const { hasPassed, sinceMs } = facts.readinessOf(task);
+    return hasPassed || facts.nowMs - sinceMs >= watchMsOf(facts);
+  };
+  const arrived = working
+    .filter((task) => task.templateHash === facts.templateHash && hasArrived(task))
+    .map(({ instance }) => instance)
+    .sort((left, right) => Number(own.has(right)) - Number(own.has(left)));
+  return arrived.length < own.size ? undefined : arrived.slice(0, own.size);
 }
 
 const goesOn = ({ tasks, preempting, held }: Replaceable<TaskView>): boolean =>
