@@ -63,7 +63,7 @@ export const isAborted = ({ spec, templates }: UpdateFacts): boolean =>
   spec.update?.abort !== undefined && templates?.asked.revision === spec.update.abort;
 
 /** Whether the revision with this hash is the good one, or once was. */
-export const hasWorked = ({ status }: UpdateFacts, hash: string): boolean =>
+export const hasWorked = ({ status }: Pick<UpdateFacts, 'status'>, hash: string): boolean =>
   status.revisions?.some(
     (entry) => (entry.worked ?? entry.good) === true && isSameRevision(entry.hash, hash),
   ) === true;

@@ -11,6 +11,7 @@ import { tasksOf } from '../shared/gatherJob.ts';
 import type { JobContext, JobControllerOptions } from '../shared/jobContext.ts';
 import type { SizingBook } from '../sizing/sizingBook.ts';
 import { ConfigReader } from './configReader.ts';
+import { hasWorked } from './currentUpdate.ts';
 import { readTemplates } from './readTemplates.ts';
 import { RevisionBook } from './revisionBook.ts';
 import { seenRequests } from './rules/requests.ts';
@@ -63,6 +64,10 @@ export function prepareServiceJobs(
       return {
         templates,
         samePodHashes,
+        isUntriedGang:
+          job.spec.gang !== undefined &&
+          live.length === 0 &&
+          !hasWorked({ status: job.status ?? {} }, templates.former?.hash ?? ''),
         requests: seenRequests(stored),
         budget,
         ...(refusal === undefined ? {} : { refusal: unrecorded(refusal, clock.nowMs()) }),

@@ -54,6 +54,8 @@ export async function checkTemplates<Reads extends Prepared>(
   const result = isRunByAll(options, job, target)
     ? await check(options, job, target)
     : (unrecorded ?? (await checkUpdate(options, job, target)));
+  if ('reason' in result && result !== unrecorded && prepared.isUntriedGang)
+    return { ...prepared, ...(await check(options, job, target)), templates };
   if ('reason' in result)
     return {
       ...prepared,

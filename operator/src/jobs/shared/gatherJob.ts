@@ -84,6 +84,8 @@ export interface Prepared {
   /** The result of a dry run with the template of new instances. */
   readonly trial?: Trial;
   readonly formerTrial?: Trial;
+  /** True for a gang without tasks whose former template has never worked, and so is no substitute. */
+  readonly isUntriedGang?: boolean;
   /** The claims of the instance that the pending report explains, and sentences to add to it. */
   readonly waiting?:
     | { readonly claims: ClaimsVerdict; readonly notes: readonly string[] }
