@@ -104,10 +104,10 @@ const fitsClusterLimits = ({ scope }: ShareBook, { role, resources }: TaskClass)
 /** Returns tests of whether a branch has room for one more instance, or for the rest of a gang. */
 function testsFor(book: ShareBook, taskClass: TaskClass) {
   const { scope } = book;
-  const { pools, minCount } = taskClass;
+  const { pools } = taskClass;
   // A role's work without devices must not keep it from its devices, so only these are counted.
   const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
-  const count = Math.max(1, minCount - book.countOf(taskClass));
+  const count = Math.max(1, book.minCountOf(taskClass) - book.countOf(taskClass));
   const fits = (bound: Bound, held: Resources): boolean =>
     countCovered(resources, boundAfter(bound, held)) >= count;
   const staysWithin = (path: string, bound: Bound = {}): boolean => fits(bound, book.keptBy(path));

@@ -92,6 +92,13 @@ export class ShareBook {
     charge(held, taskClass, this.misplacedOf(taskClass) - misplaced);
   }
 
+  /** Returns a gang's minimum, less the members that count in other pools. */
+  minCountOf({ role, key, minCount }: TaskClass): number {
+    if (minCount === 1 || this.scope === undefined) return minCount;
+    const wanted = this.entitlements.tree.classesOf.get(role)?.find((other) => other.key === key);
+    return wanted?.minCount ?? minCount;
+  }
+
   /** Returns how many tasks of a class run here although they are entitled in another pool. */
   misplacedOf(taskClass: TaskClass): number {
     const belonging = this.scope?.belonging.get(taskClass.key);
@@ -179,7 +186,9 @@ export class ShareBook {
     return (fillings[cover] ??= fill(
       this.entitlements.ofTasks[cover].get(ownPath(role)) ?? {},
       Array.from(this.classesOf(role), (all) =>
-        all.pools ? counted(all, all.count - this.misplacedOf(all)) : all,
+        this.scope
+          ? { ...all, count: all.count - this.misplacedOf(all), minCount: this.minCountOf(all) }
+          : all,
       ),
       inner && this.covered(role, inner),
     ));

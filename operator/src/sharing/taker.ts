@@ -146,7 +146,7 @@ export class Taker {
     const [own, other] = [this.levelTo(victim.role).branch, this.pathsTo(victim.role).at(-1)];
     // The book already shows the members of a gang that this search has taken or placed.
     const lost = Math.min(victim.minCount, book.countOf(victim));
-    const gained = Math.max(1, this.#class.minCount - book.countOf(this.#class));
+    const gained = Math.max(1, book.minCountOf(this.#class) - book.countOf(this.#class));
     return (
       shareOf(other as string, subtract, victim, lost) >= shareOf(own, add, this.#class, gained)
     );
@@ -207,8 +207,9 @@ export class Taker {
   /** Whether a branch exceeds a bound in a resource of the task, or the bound cannot cover it. */
   #isAbove(victim: TaskClass, path: string, bound: Bound): boolean {
     // The members of a gang go together, so those that are gone already still count.
-    const gone = Math.max(0, victim.minCount - this.#bookOf(victim).countOf(victim));
-    const held = this.#bookOf(victim).heldBy(path);
+    const book = this.#bookOf(victim);
+    const gone = Math.max(0, book.minCountOf(victim) - book.countOf(victim));
+    const held = book.heldBy(path);
     const named = Object.keys(victim.resources).filter((name) => name in bound);
     const isExceeded = (name: string): boolean =>
       amountOf(held, name) + gone * amountOf(victim.resources, name) > amountOf(bound, name);

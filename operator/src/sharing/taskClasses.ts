@@ -50,6 +50,10 @@ export const flexible = <Class extends TaskClass>(
   pools,
 });
 
+/** Returns the key that a class had before `flexible`. */
+export const poolFreeKey = ({ key, pools }: TaskClass): string =>
+  pools ? key.slice(0, key.lastIndexOf(' in ')) : key;
+
 /** Returns a copy of a class with this count, and without any further fields. */
 export const counted = (
   { key, role, tier, priority, resources, minCount, jointKey, pools }: TaskClass,

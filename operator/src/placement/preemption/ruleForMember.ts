@@ -27,7 +27,7 @@ export function ruleForMember(
     return ruleForClass(own);
   const running = index.classOf(main);
   const [book, taskClass] = [shares.in(running.pool), shares.classOfRunning(running)];
-  const beyondMinimum = book.countOf(taskClass) - taskClass.minCount;
+  const beyondMinimum = book.countOf(taskClass) - book.minCountOf(taskClass);
   if (beyondMinimum === 0) return ruleForClass(running);
   book.change(taskClass, -beyondMinimum);
   const rule = ruleForClass(running);

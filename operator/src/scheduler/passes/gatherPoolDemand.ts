@@ -3,7 +3,12 @@ import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
 import { limitsItself } from '../../placement/preemption/twins.ts';
 import type { PoolDemand } from '../../sharing/pools/allotment.ts';
 import { type RouteOf, runningClassOf } from '../../sharing/shareBooks.ts';
-import { type CountedClass, flexible, mergeClasses } from '../../sharing/taskClasses.ts';
+import {
+  type CountedClass,
+  flexible,
+  mergeClasses,
+  poolFreeKey,
+} from '../../sharing/taskClasses.ts';
 import type { ClassDemand } from './gatherSupply.ts';
 import type { PoolRoutes } from './poolRoutes.ts';
 
@@ -49,20 +54,36 @@ export function gatherPoolDemand(
     });
   }
   const classes = Map.groupBy(located, ({ key, pool, pools }) => (pools ? key : `${key} ${pool}`));
+  const gangs = Map.groupBy(
+    located.filter(({ minCount }) => minCount > 1),
+    poolFreeKey,
+  );
   return Array.from(classes.values(), (parts): PoolDemand => {
     const merged = mergeClasses(parts)[0] as CountedClass;
-    const { pools, tier, minCount } = merged;
-    // A bound covers a gang only as a whole, even if some members run in another pool.
+    const { pools, tier } = merged;
+    const running = runningOf(parts);
+    // The members of a split gang that count in other pools are a part of its minimum.
+    const elsewhere = runningOf(gangs.get(poolFreeKey(merged)) ?? parts) - running;
+    const minCount = Math.max(1, merged.minCount - elsewhere);
+    // A bound covers a gang only as a whole, even if it has lost a member.
     const count = Math.max(merged.count, tier === 'preemptible' && !pools ? minCount : 0);
     const room = pools?.map((pool) => {
       const tasks = roomIn(pool, parts);
       return [pool, tasks < Math.min(count, minCount) ? 0 : tasks] as const;
     });
-    const running = sumBy(parts, (part) => Math.min(part.count, part.staying ?? 0));
     const fixed = tier === 'production' ? running : 0;
-    return { ...merged, count, fixed, room: new Map(room ?? [[parts[0]?.pool ?? '', count]]) };
+    return {
+      ...merged,
+      minCount,
+      count,
+      fixed,
+      room: new Map(room ?? [[parts[0]?.pool ?? '', count]]),
+    };
   });
 }
+
+const runningOf = (parts: readonly ClassDemand[]): number =>
+  sumBy(parts, ({ count, staying = 0 }) => Math.min(count, staying));
 
 const sumBy = <Item>(items: readonly Item[], countOf: (item: Item) => number): number =>
   items.reduce((sum, item) => sum + countOf(item), 0);

@@ -29,6 +29,8 @@ export type Counts = (demand: PoolDemand) => number;
 
 /** The number of tasks of each class that are allotted to each pool. */
 export class Allotment {
+  /** By pool, the `ownPath`s whose tasks were allotted without a remainder of related roles. */
+  exact: ReadonlyMap<string, ReadonlySet<string>> | undefined;
   readonly #byPool = new Map<string, Map<PoolDemand, number>>();
   readonly #totals: Map<PoolDemand, number>;
 

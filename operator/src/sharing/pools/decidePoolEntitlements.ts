@@ -131,6 +131,7 @@ class Divider {
         result = copy();
         for (const demand of open) ask(demand);
       } while (due.size > 0);
+      result.exact = exact;
       return result;
     };
     const rounded = run();
@@ -144,7 +145,8 @@ class Divider {
     const divided = Array.from(this.#input.pools.keys(), (pool) => {
       const wanted: Counts = (demand) =>
         Math.min(demand.room.get(pool) ?? 0, into.leftFor(demand, pool, counts(demand)));
-      return [pool, this.#divide(pool, wanted, { cover: 'entitled', first, into })] as const;
+      const exact = entitled.exact?.get(pool);
+      return [pool, this.#divide(pool, wanted, { cover: 'entitled', first, into, exact })] as const;
     });
     const totals = totalsOf(this.#input.demand, first, into);
     return new Map(
