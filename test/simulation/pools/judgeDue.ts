@@ -1,3 +1,4 @@
+import type { Cases } from '../safety/cases.ts';
 import { poolsNamedBy, quotasIn } from '../safety/facts/quotaRules.ts';
 import { guarantee, used } from '../sharing/entitlements.ts';
 import {
@@ -6,18 +7,14 @@ import {
   SLACK_SECONDS,
   type Suspicion,
 } from '../sharing/oracle.ts';
-import {
-  awaitsOtherGang,
-  mayFairSharesPause,
-  owedRoom,
-  unheldAgents,
-} from '../sharing/owedRoom.ts';
+import { awaitsOtherGang, unheldAgents } from '../sharing/owedRoom.ts';
 import { hasGuarantee, hasRoom, withGatheredRoom } from '../sharing/room.ts';
 import {
   activeTasks,
   branch,
   dropping,
   isBackingOff,
+  lineage,
   nextCount,
   ownerOf,
   type Policy,
@@ -31,15 +28,17 @@ import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
-import { smallCluster } from './poolEntitlements.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
-import { contestFor, contestIn, surplusOf } from './weightedShares.ts';
+import { doubtAbout, mainResource, shareOf, shownIn } from './weightedShares.ts';
 
 const SECONDS = SLACK_SECONDS + MAX_WAIT_SECONDS;
+/** Fair shares come back at a rate per minute. Source: docs/concepts/sharing.md. */
+const FAIR_SHARE_SECONDS = SECONDS + 60;
 
 interface Waiting extends Moment {
   readonly job: SharedJob;
   readonly pool: string;
+  readonly cases: Cases;
 }
 
 /** Returns whether a task may be a victim once `earlier` are gone, or undefined if nothing is owed. */
@@ -64,45 +63,70 @@ function byGuarantee(scene: Scene, job: SharedJob): ReturnType<Right> {
     !scene.quotas.some((quota) => hasGuarantee(quota) && isWithin(owner.role, quota.role));
 }
 
+/** Whether the owner's tasks are all that its role has in the pool, and the job may reclaim a fair share of them. */
+const isPlainGiver = ({ scene, job, pool }: Waiting, owner: SharedJob): boolean =>
+  reclaimOf(scene, job, owner) === 'FairShare' &&
+  owner.update === undefined &&
+  onlyPool(scene, pool).pods.every(
+    ({ task }) => task?.role !== owner.role || task.job === owner.name,
+  );
+
+const usedIn = (scene: Scene, pool: string, path: string, gone: readonly LivePod[] = []) =>
+  used(
+    dropping(onlyPool(scene, pool), (pod) => gone.includes(pod)),
+    path,
+  );
+
 /** The job stays within its weighted share of the pool, and the victim is beyond its own. */
 const byWeight: Right = (waiting) => {
-  const { scene, job, pool } = waiting;
-  const contest = contestIn(scene, pool);
-  if (contest === undefined || mayFairSharesPause(waiting)) return undefined;
-  const needed = nextCount(scene, job) * (job.amounts[contest.resource] ?? 0);
+  const { scene, job, pool, cases } = waiting;
+  const doubt = doubtAbout(scene, pool, job.role);
+  const name = mainResource(scene, pool, job.role);
+  cases.note('share of a pool is due', doubt);
+  if (doubt || !name) return undefined;
+  const surplusIn = (where: string, path: string): number =>
+    usedIn(scene, where, path)[name] - shareOf(scene, where, path)[name];
   // An eviction would only swap places if the role has the missing part in another of the job's pools.
-  const others = usablePools(scene, job)
-    .filter((other) => other !== pool)
-    .map((other) => contestFor(scene, other, contest.resource));
-  const isWithinShare = (path: string): boolean => {
-    const limits = contest.scene.quotas.filter(({ role }) => isWithin(job.role, role));
-    const missing = Math.min(
-      -surplusOf(contest, path),
-      ...limits.map(
-        (quota) =>
-          (quota.limits[contest.resource] ?? Infinity) -
-          used(contest.scene, path)[contest.resource],
-      ),
+  const isWithinShare = (path: string): boolean =>
+    roomFor(job.amounts, shareOf(scene, pool, path), usedIn(scene, pool, path)) >=
+      nextCount(scene, job) &&
+    nextCount(scene, job) * (job.amounts[name] ?? 0) +
+      sum(usablePools(scene, job), (other) => Math.max(0, surplusIn(other, path))) <=
+      -surplusIn(pool, path);
+  // The share of the victim is largest if only the two roles want the pool.
+  const bare = { ...scene, quotas: [], pods: [] };
+  return (owner, earlier) =>
+    isPlainGiver(waiting, owner) &&
+    owner.amounts[name] !== undefined &&
+    ![...scene.quotas, ...quotasIn(scene.quotas, pool)].some(
+      (quota) => hasGuarantee(quota) && lineage(quota.role)[0] === lineage(owner.role)[0],
+    ) &&
+    branch(job.role, owner.role).every(isWithinShare) &&
+    branch(owner.role, job.role).every(
+      (path) =>
+        usedIn(scene, pool, path, earlier)[name] > shareOf(bare, pool, path, [job, owner])[name],
     );
-    return needed + sum(others, (other) => Math.max(0, surplusOf(other, path))) <= missing;
-  };
-  return (owner, earlier) => {
-    // The share of the victim is largest if only the two roles want the pool.
-    const duel = {
-      ...contest,
-      rivals: [job, owner],
-      scene: dropping(contest.scene, (pod) => earlier.includes(pod)),
-    };
-    const isOnlyJob = contest.rivals.every(
-      (other) => other.role !== owner.role || other.name === owner.name,
-    );
-    return (
-      isOnlyJob &&
-      reclaimOf(scene, job, owner) === 'FairShare' &&
-      branch(job.role, owner.role).every(isWithinShare) &&
-      branch(owner.role, job.role).every((path) => surplusOf(duel, path) > 0)
-    );
-  };
+};
+
+/** The job has one pool, and fits what its Role shows there. The victim's role keeps what its own shows. */
+const byStatus: Right = (waiting) => {
+  const { scene, job, pool } = waiting;
+  if (usablePools(scene, job).length > 1) return undefined;
+  return (owner, earlier) =>
+    isPlainGiver(waiting, owner) &&
+    branch(job.role, owner.role).every(
+      (path) =>
+        roomFor(job.amounts, shownIn(scene, pool, path), usedIn(scene, pool, path)) >=
+        nextCount(scene, job),
+    ) &&
+    branch(owner.role, job.role).every((path) => {
+      const [held, shown] = [usedIn(scene, pool, path, earlier), shownIn(scene, pool, path)];
+      const name = owner.amounts.gpus ? 'gpus' : 'cpus';
+      return (
+        held[name] - (owner.amounts[name] ?? 0) >=
+        Math.max(shown[name], guarantee(onlyPool(scene, pool), path)[name] ?? 0)
+      );
+    });
 };
 
 /** The rights that users expect, however entitlements are computed. */
@@ -120,15 +144,8 @@ const RIGHTS: { readonly [kind: string]: Right } = {
       : undefined;
   },
   'waits below its weighted share of a pool': byWeight,
+  'waits below the entitlement that its Role shows': byStatus,
 };
-
-/** Whether the job pauses because kube-scheduler has bound a guest to its room, against the nomination. */
-function pausesForStray({ scene, past, job }: Waiting): boolean {
-  const agent = job.status.preemptions?.at(-1)?.agent;
-  const isStray = ({ name, node }: LivePod): boolean =>
-    (past.launches.findLast((launch) => launch.name === name)?.node ?? node) !== node;
-  return job.isPaused === true && scene.pods.some((pod) => pod.node === agent && isStray(pod));
-}
 
 function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   const { scene, job, pool } = waiting;
@@ -143,7 +160,6 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
     };
     return;
   }
-  if (pausesForStray(waiting)) return;
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
     const victims =
@@ -156,31 +172,27 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
       });
     if (victims === undefined) continue;
     const detail = `it fits in pool ${pool} without ${victims.map(({ name }) => name).join(', ')}`;
-    yield { kind: `a job ${kind}`, job, seconds: SECONDS, detail };
+    const seconds = [byWeight, byStatus].includes(right) ? FAIR_SHARE_SECONDS : SECONDS;
+    yield { kind: `a job ${kind}`, job, seconds, detail };
   }
 }
 
-/** A job that can use one pool is owed there all that it would be owed in a cluster of those nodes. */
-function* entitledRoom(waiting: Waiting): Generator<Suspicion> {
-  if (pausesForStray(waiting)) return;
-  const view = smallCluster(waiting, waiting.pool);
-  const job = view?.scene.jobs.find(({ name }) => name === waiting.job.name);
-  const owed = view && job && owedRoom({ ...view, past: waiting.past }, job);
-  if (owed !== undefined) yield { ...owed, seconds: SECONDS };
+function excuseFor(scene: Scene, job: SharedJob): string | undefined {
+  if (awaitsOtherGang(scene, job)) return 'another gang gathers';
+  return isSplit(scene, job) ? 'a gang runs in several pools' : undefined;
 }
 
-export const due: SharingOracle = {
+export const due = (cases: Cases): SharingOracle => ({
   *onState(moment) {
     const { scene } = moment;
     for (const job of waitingJobs(scene)) {
-      if (isBackingOff(scene, job) || awaitsOtherGang(scene, job) || isSplit(scene, job)) continue;
-      const pools = usablePools(scene, job);
+      const excuse = excuseFor(scene, job);
+      cases.note('room in a pool is due', excuse);
+      if (excuse || isBackingOff(scene, job)) continue;
       const [member] = job.gang ? activeTasks(scene, job) : [];
-      for (const pool of pools) {
-        if (member !== undefined && poolAt(scene, member.node).name !== pool) continue;
-        yield* expectedRoom({ ...moment, job, pool });
-        if (pools.length === 1) yield* entitledRoom({ ...moment, job, pool });
-      }
+      for (const pool of usablePools(scene, job))
+        if (member === undefined || poolAt(scene, member.node).name === pool)
+          yield* expectedRoom({ ...moment, job, pool, cases });
     }
   },
-};
+});

@@ -1,12 +1,11 @@
-import { guarantee, used } from '../sharing/entitlements.ts';
+import type { Cases } from '../safety/cases.ts';
+import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
-import {
-  ABOVE_ENTITLEMENT,
-  judgePolicy,
-  reclaim as reclaimInCluster,
-} from '../sharing/judgeReclaim.ts';
+import { judgePolicy, reclaim as reclaimInCluster } from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
+import { hasRoom, placing } from '../sharing/room.ts';
 import {
+  branch,
   dropping,
   leafOf,
   lineage,
@@ -15,21 +14,10 @@ import {
   type SharedJob,
 } from '../sharing/scene.ts';
 import { roomFor, SHARED } from '../sharing/taskClasses.ts';
-import { isWithin, type LivePod, onlyPool } from '../untidy/cluster.ts';
+import { isWithin, type LivePod, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
-import { mayDetour, smallCluster } from './poolEntitlements.ts';
-import { poolAt, sceneOf, usablePools } from './poolScene.ts';
-import { contestIn, surplusOf } from './weightedShares.ts';
-
-/** Yields the part of a decision in each pool for which the reference knows the entitlements. */
-function* inSmallClusters(decision: Decision): Generator<Decision> {
-  const byPool = Map.groupBy(decision.records, ({ agent }) => poolAt(decision.scene, agent).name);
-  for (const [pool, records] of byPool) {
-    const view = smallCluster(decision, pool);
-    const job = view?.scene.jobs.find(({ name }) => name === decision.job.name);
-    if (view && job) yield { ...decision, ...view, job, records };
-  }
-}
+import { agentsIn, poolAt, usablePools } from './poolScene.ts';
+import { doubtAbout, limitOf, shareOf, weightOf } from './weightedShares.ts';
 
 /** Whether the owner's role holds no more than its own guarantee, which the taker has no part in. */
 function isGuaranteed(scene: Scene, owner: SharedJob, taker: SharedJob): boolean {
@@ -41,8 +29,71 @@ function isGuaranteed(scene: Scene, owner: SharedJob, taker: SharedJob): boolean
   );
 }
 
-/** Judges a victim of reclaim by the rules that need no entitlements. */
-function* judgeVictim(decision: Decision, rule: string, pod: LivePod): Generator<string> {
+/** Whether, by weight, the taker's branch ends with more of these pools than the giver's had. */
+function overtakes(
+  { scene, job, records }: Decision,
+  giver: string,
+  pools: readonly string[],
+): boolean {
+  const after = records
+    .filter(
+      ({ rule, tasks }) =>
+        rule === 'ReclaimFairShare' && tasks.some(({ task }) => task?.role === giver),
+    )
+    .reduce(
+      (state, { agent }) => placing(state, job, agent),
+      dropping(scene, (pod) => records.some(({ tasks }) => tasks.includes(pod))),
+    );
+  const partOf = (state: Scene, [path = '']: readonly string[], name: Resource): number =>
+    sum(pools, (pool) => used(onlyPool(state, pool), path)[name]) /
+      (sum(pools, (pool) => capacityOf(onlyPool(state, pool))[name]) * weightOf(state, path)) || 0;
+  const had = Math.max(...SHARED.map((name) => partOf(scene, branch(giver, job.role), name)));
+  return partOf(after, branch(job.role, giver), job.amounts.gpus ? 'gpus' : 'cpus') > had;
+}
+
+/** A fair share is taken from a role above its own, and does not turn the inequality round. */
+function* judgeFairness(decision: Decision, owner: SharedJob, node: string, cases: Cases) {
+  const { scene, job } = decision;
+  const pool = poolAt(scene, node).name;
+  const pools = [...new Set([pool, ...usablePools(scene, owner), ...usablePools(scene, job)])];
+  const here = onlyPool(scene, pool);
+  const [held, share] = [used(here, leafOf(owner.role)), shareOf(scene, pool, leafOf(owner.role))];
+  const isAboveLimit = lineage(owner.role).some((path) =>
+    SHARED.some((name) => used(here, path)[name] > limitOf(here, path, name)),
+  );
+  const faults = [];
+  if (SHARED.every((name) => held[name] <= share[name]))
+    faults.push('a task within its weighted share of a pool is reclaimed');
+  if (
+    !isAboveLimit &&
+    !hasClaim(decision, node) &&
+    [[pool], pools].every((some) => overtakes(decision, owner.role, some))
+  )
+    faults.push('the taker ends better off than the victim was');
+  const others = usablePools(scene, owner).filter((other) => other !== pool);
+  const hasPlace = others.some(
+    (other) =>
+      hasRoom(scene, owner, agentsIn(scene.agents, other)) ||
+      roomFor(
+        owner.amounts,
+        shareOf(scene, other, leafOf(owner.role)),
+        used(onlyPool(scene, other), leafOf(owner.role)),
+      ) > 0,
+  );
+  // A task with free room or an unused share in another pool loses nothing but its place.
+  if (faults.length === 0 || hasPlace) return cases.note('victim for a share of a pool');
+  const excuse =
+    others.length > 0 ? 'it may be entitled in another pool' : doubtAbout(scene, pool, owner.role);
+  cases.note('victim for a share of a pool', excuse);
+  if (excuse === undefined) yield* faults;
+}
+
+function* judgeVictim(
+  decision: Decision,
+  rule: string,
+  pod: LivePod,
+  cases: Cases,
+): Generator<string> {
   const { scene, job } = decision;
   const owner = ownerOf(scene, pod);
   if (owner === undefined || outranks(job, owner)) return;
@@ -56,10 +107,7 @@ function* judgeVictim(decision: Decision, rule: string, pod: LivePod): Generator
   if (job.update === undefined) yield* judgePolicy(decision, rule, pod);
   if (isGuaranteed(onlyPool(scene, pool), owner, job))
     yield "a task within a pool's guarantee is reclaimed";
-  const isLimited = scene.quotas.some(({ role }) => isWithin(owner.role, role));
-  const contest = canMove || isLimited ? undefined : contestIn(scene, pool);
-  if (contest !== undefined && surplusOf(contest, leafOf(owner.role)) <= 0)
-    yield 'a task within its weighted share of a pool is reclaimed';
+  if (rule === 'ReclaimFairShare') yield* judgeFairness(decision, owner, pod.node, cases);
 }
 
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
@@ -71,34 +119,29 @@ function hasClaim({ scene, job, records }: Decision, node: string): boolean {
   );
 }
 
-export const reclaim: SharingOracle = {
+export const reclaim = (cases: Cases): SharingOracle => ({
   *onDecision(decision) {
     for (const { rule, agent, tasks } of decision.records) {
       if (!rule.startsWith('Reclaim')) continue;
-      for (const pod of tasks) yield* judgeVictim(decision, rule, pod);
+      for (const pod of tasks) yield* judgeVictim(decision, rule, pod, cases);
       if (rule === 'ReclaimGuarantee' && !hasClaim(decision, agent))
         yield 'the taker has no guarantee for that pool';
     }
-    for (const part of inSmallClusters(decision))
-      for (const kind of reclaimInCluster.onDecision?.(part) ?? [])
-        if (kind !== ABOVE_ENTITLEMENT || !mayDetour(decision)) yield kind;
   },
 
   *onLaunch(launch) {
     if (launch.job.update !== undefined) return;
-    const scene = sceneOf(launch.scene, poolAt(launch.scene, launch.pod.node).name);
+    const scene = onlyPool(launch.scene, poolAt(launch.scene, launch.pod.node).name);
     yield* reclaimInCluster.onLaunch?.({ ...launch, scene }) ?? [];
   },
-};
+});
 
 export const loops: SharingOracle = {
   ...loopsInCluster,
 
-  *onDecision(decision) {
-    const { scene, job, records } = decision;
+  *onDecision({ scene, job, records }) {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
     if (victims.flatMap((pod) => ownerOf(scene, pod) ?? []).some((owner) => !outranks(job, owner)))
       yield 'a victim does not have a lower rank';
-    for (const part of inSmallClusters(decision)) yield* loopsInCluster.onDecision?.(part) ?? [];
   },
 };

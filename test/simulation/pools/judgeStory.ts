@@ -1,3 +1,4 @@
+import type { Cases } from '../safety/cases.ts';
 import { gangs } from '../sharing/judgeGangs.ts';
 import { hopeless } from '../sharing/judgeHopeless.ts';
 import { judgeSharing } from '../sharing/judgeStory.ts';
@@ -14,7 +15,15 @@ import { agentsIn, poolsIn } from './poolScene.ts';
 /** Gangs in different pools may gather at the same time. */
 const { onState: _oneGangAtATime, ...gangsInPools } = gangs;
 
-const judges: Judges = { loops, reclaim, due, hopeless, gangs: gangsInPools, pools: order, shares };
+const judgesFor = (cases: Cases): Judges => ({
+  loops,
+  reclaim: reclaim(cases),
+  due: due(cases),
+  hopeless,
+  gangs: gangsInPools,
+  pools: order,
+  shares: shares(cases),
+});
 
 function describePool(scene: Scene, pool: string): string {
   const nodes = agentsIn(scene.agents, pool).map(({ name }) => name);
@@ -26,4 +35,6 @@ function describePool(scene: Scene, pool: string): string {
 }
 
 export const judgePools = (run: Run): Judge =>
-  judgeSharing(run, judges, (scene) => poolsIn(scene).map(({ name }) => describePool(scene, name)));
+  judgeSharing(run, judgesFor(run.stage.facts.cases), (scene) =>
+    poolsIn(scene).map(({ name }) => describePool(scene, name)),
+  );

@@ -1,9 +1,8 @@
-import { memoize } from '../../../common/model/memo.ts';
 import type { NodePool } from '../safety/facts/nodePools.ts';
 import { quotasIn } from '../safety/facts/quotaRules.ts';
-import { isActive, quorum, type Scene, type SharedJob } from '../sharing/scene.ts';
+import { quorum, type Scene, type SharedJob } from '../sharing/scene.ts';
 import { copies, sized } from '../sharing/taskClasses.ts';
-import { type Agent, isWithin, type LivePod, onlyPool, poolOf, sum } from '../untidy/cluster.ts';
+import { type Agent, isWithin, type LivePod, poolOf, sum } from '../untidy/cluster.ts';
 import { nodeFaults } from '../untidy/reference.ts';
 
 // The pools of a scene, and which of them a job can use.
@@ -24,19 +23,16 @@ export const agentsIn = (agents: readonly Agent[], pool: string): readonly Agent
 
 export const isProduction = ({ task }: LivePod): boolean => task?.tier === 'production';
 
-/** Counts the tasks of a job that would fit on the agents if only `staying` ran there. */
-export const placesOn = (
-  agents: readonly Agent[],
-  job: SharedJob,
-  staying: readonly LivePod[] = [],
-): number =>
-  sum(agents, (agent) => {
-    const pods = staying.filter(({ node }) => node === agent.name);
-    const free = sized(
-      (name) => (agent.allocatable[name] ?? 0) - sum(pods, ({ amounts }) => amounts[name]),
-    );
-    return nodeFaults(job, agent).length > 0 ? 0 : copies(job.amounts, free);
-  });
+/** Counts the tasks of a job that would fit on the agents if they were empty. */
+export const placesOn = (agents: readonly Agent[], job: SharedJob): number =>
+  sum(agents, (agent) =>
+    nodeFaults(job, agent).length > 0
+      ? 0
+      : copies(
+          job.amounts,
+          sized((name) => agent.allocatable[name] ?? 0),
+        ),
+  );
 
 /** Returns the pools in which the job could run if it were alone, in the order in which it tries them. */
 export const usablePools = (scene: Scene, job: SharedJob): readonly string[] =>
@@ -48,28 +44,6 @@ export const usablePools = (scene: Scene, job: SharedJob): readonly string[] =>
           !isWithin(job.role, role) || copies(job.amounts, limits) >= quorum(job),
       ),
   );
-
-export const withUsablePools = memoize(
-  (scene: Scene): Scene => ({
-    ...scene,
-    jobs: scene.jobs.map((job) => ({ ...job, usablePools: usablePools(scene, job) })),
-  }),
-);
-
-/** Returns one pool as a scene for the oracles of sharing. Its jobs lack the tasks that run elsewhere. */
-export function sceneOf(whole: Scene, pool: string): Scene {
-  const scene = onlyPool(withUsablePools(whole), pool);
-  const elsewhere = whole.pods.filter((pod) => !scene.pods.includes(pod));
-  const jobs = scene.jobs.map((job) => ({
-    ...job,
-    instances:
-      job.instances -
-      sum(elsewhere, (pod) =>
-        Number(pod.task?.job === job.name && (!job.isGuest || isActive(pod))),
-      ),
-  }));
-  return { ...scene, jobs };
-}
 
 /** Whether a relabelled node or a changed Pool has put the members of a gang in several pools. */
 export const isSplit = (scene: Scene, job: SharedJob): boolean =>

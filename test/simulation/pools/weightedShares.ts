@@ -1,59 +1,108 @@
-import { quotasIn } from '../safety/facts/quotaRules.ts';
-import { capacityOf, used } from '../sharing/entitlements.ts';
-import { hasGuarantee } from '../sharing/room.ts';
-import { activeTasks, lineage, type Scene, type SharedJob } from '../sharing/scene.ts';
-import { SHARED } from '../sharing/taskClasses.ts';
-import { type Amounts, sum } from '../untidy/cluster.ts';
-import { sceneOf } from './poolScene.ts';
+import { readAmounts } from '../safety/facts/amounts.ts';
+import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
+import {
+  activeTasks,
+  dropping,
+  lineage,
+  ROOT,
+  type Scene,
+  type SharedJob,
+} from '../sharing/scene.ts';
+import { SHARED, type Size, sized } from '../sharing/taskClasses.ts';
+import { isWithin, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
+import { isProduction, usablePools } from './poolScene.ts';
 
-// The share of a pool as a user would work it out, from weights alone and without entitlements.
+// The share of a pool as a user would work it out, or read it. A path is a role or a `leafOf`.
 
-/** A pool in which only weights decide. */
-interface Contest {
-  readonly scene: Scene;
-  /** The jobs that run in the pool, or could. */
-  readonly rivals: readonly SharedJob[];
-  /** The resource of which every task needs the largest part of the pool. */
-  readonly resource: keyof Amounts;
-}
+export const weightOf = ({ roles }: Scene, path: string): number => roles.get(path)?.weight ?? 1;
 
-export function contestFor(whole: Scene, pool: string, resource: keyof Amounts): Contest {
-  const scene = sceneOf(whole, pool);
-  const rivals = scene.jobs.filter(
-    (job) => job.usablePools?.includes(pool) || activeTasks(scene, job).length > 0,
+export const limitOf = ({ quotas }: Scene, path: string, name: Resource): number =>
+  quotas.find(({ role }) => role === path)?.limits[name] ?? Infinity;
+
+export const productionOf = (scene: Scene, path: string): Size =>
+  used(
+    dropping(scene, (pod) => !isProduction(pod)),
+    path,
   );
-  return { scene, rivals, resource };
-}
 
-/** Returns undefined if guarantees, production, taints or a second scarce resource have a say. */
-export function contestIn(whole: Scene, pool: string): Contest | undefined {
-  if ([...whole.quotas, ...quotasIn(whole.quotas, pool)].some(hasGuarantee)) return undefined;
-  const { scene, rivals } = contestFor(whole, pool, 'cpus');
-  const capacity = capacityOf(scene);
-  const part = ({ amounts }: SharedJob, name: keyof Amounts) =>
-    (amounts[name] ?? 0) / capacity[name] || 0;
-  const resource = SHARED.find((name) =>
-    rivals.every((job) => SHARED.every((other) => part(job, name) >= part(job, other))),
+export const childrenOf = ({ roles }: Scene, path: string): readonly string[] =>
+  [...roles.keys()].filter((role) => role !== ROOT && (lineage(role).at(-3) ?? ROOT) === path);
+
+/** Returns the jobs that run in the pool, or could. */
+export function rivalsIn(whole: Scene, pool: string): readonly SharedJob[] {
+  const scene = onlyPool(whole, pool);
+  return whole.jobs.filter(
+    (job) => usablePools(whole, job).includes(pool) || activeTasks(scene, job).length > 0,
   );
-  const isPlain =
-    rivals.every(({ tier, update }) => tier === 'preemptible' && update === undefined) &&
-    new Set(scene.agents.map(({ taints }) => taints.join())).size === 1;
-  return resource && isPlain ? { scene, rivals, resource } : undefined;
 }
 
-/** Returns how much a branch holds beyond its weighted share among `rivals`. It may be negative. */
-export function surplusOf({ scene, rivals, resource }: Contest, path: string): number {
-  const weightOf = (branch: string): number => scene.roles.get(branch)?.weight ?? 1;
+/** Returns the amounts in the status of a Role. Its own jobs have what its children leave. */
+export function shownIn(
+  scene: Scene,
+  pool: string,
+  path: string,
+  field: 'entitlement' | 'allocated' = 'entitlement',
+): Size {
+  const role = path.replace('/.', '');
+  const row = scene.roles.get(role)?.status?.pools?.find(({ name }) => name === pool);
+  const all = readAmounts(row?.[field]);
+  const parts =
+    role === path ? [] : childrenOf(scene, role).map((child) => shownIn(scene, pool, child, field));
+  return sized((name) => (all[name] ?? 0) - sum(parts, (part) => part[name]));
+}
+
+/**
+ * Returns the least that a path gets of a pool if `rivals` want all of it. At each level, production and
+ * guarantees of the siblings go first. The path gets its guarantee or its weighted share of the rest, up to its limit.
+ */
+export function shareOf(
+  whole: Scene,
+  pool: string,
+  path: string,
+  rivals = rivalsIn(whole, pool),
+): Size {
+  const scene = onlyPool(whole, pool);
+  const lineages = rivals.map(({ role }) => lineage(role));
+  const firstFor = (other: string, name: Resource): number =>
+    productionOf(scene, other)[name] +
+    sum([...whole.quotas, ...scene.quotas], ({ role, guarantees }) =>
+      isWithin(role, other) ? guarantees[name] : 0,
+    );
   const own = lineage(path).slice(0, -1);
-  const fractions = own.map((branch, depth) => {
-    const siblings = rivals
-      .map(({ role }) => lineage(role))
-      .flatMap((other) => (other[depth - 1] === own[depth - 1] ? (other[depth] ?? []) : []));
-    return weightOf(branch) / sum([...new Set([branch, ...siblings])], weightOf);
-  });
-  const share = fractions.reduce(
-    (amount, fraction) => Math.floor(amount * fraction),
-    capacityOf(scene)[resource],
+  return own.reduce((budget, branch, depth) => {
+    const level = lineages.flatMap((other) =>
+      other[depth - 1] === own[depth - 1] ? (other[depth] ?? []) : [],
+    );
+    const siblings = [...new Set(level)].filter((other) => other !== branch);
+    const weights = sum([branch, ...siblings], (each) => weightOf(scene, each));
+    return sized((name) => {
+      const rest = Math.max(0, budget[name] - sum(siblings, (other) => firstFor(other, name)));
+      const share = Math.floor((rest * weightOf(scene, branch)) / weights);
+      return Math.min(
+        rest,
+        limitOf(scene, branch, name),
+        Math.max(share, guarantee(scene, branch)[name] ?? 0),
+      );
+    });
+  }, capacityOf(scene));
+}
+
+/** Returns the resource of which each job of the role's top-level branch needs the largest part of the pool. */
+export function mainResource(whole: Scene, pool: string, role: string): Resource | undefined {
+  const capacity = capacityOf(onlyPool(whole, pool));
+  const part = ({ amounts }: SharedJob, name: Resource) =>
+    (amounts[name] ?? 0) / capacity[name] || 0;
+  const related = rivalsIn(whole, pool).filter((job) => lineage(job.role)[0] === lineage(role)[0]);
+  return SHARED.find((name) =>
+    related.every((job) => SHARED.every((other) => part(job, name) >= part(job, other))),
   );
-  return used(scene, path)[resource] - share;
+}
+
+/** Returns why a role may get less of a pool than `shareOf` says, if there is a reason. */
+export function doubtAbout(whole: Scene, pool: string, role: string): string | undefined {
+  if (new Set(onlyPool(whole, pool).agents.map(({ taints }) => taints.join())).size > 1)
+    return 'a part of the pool is tainted';
+  if (lineage(role).some((path) => SHARED.some((name) => limitOf(whole, path, name) < Infinity)))
+    return 'a limit for the cluster';
+  return mainResource(whole, pool, role) ? undefined : 'two main resources';
 }

@@ -50,7 +50,7 @@ export interface Entitlements {
 }
 
 /** What is divided, and among which tasks. */
-export interface Demand {
+interface Demand {
   readonly capacity: Size;
   readonly classesOf: (role: string) => readonly TaskClass[];
 }
@@ -283,7 +283,8 @@ function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
   return cuts;
 }
 
-function compute(scene: Scene, wanted = demandIn(scene)): Entitlements {
+function compute(scene: Scene): Entitlements {
+  const wanted = demandIn(scene);
   const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
   const entitled = new Map(
     handDown(root, capacity, (budget, claims) => divide(budget, claims, capacity)),
@@ -322,11 +323,11 @@ function compute(scene: Scene, wanted = demandIn(scene)): Entitlements {
 }
 
 /** Returns the entitlements at the scene's demand. They are computed when they are first read. */
-export function entitlements(scene: Scene, wanted?: Demand): Entitlements {
+export function entitlements(scene: Scene): Entitlements {
   let known: Entitlements | undefined;
   return {
-    ofBranch: (cover, path) => (known ??= compute(scene, wanted)).ofBranch(cover, path),
-    ofTasks: (cover, role) => (known ??= compute(scene, wanted)).ofTasks(cover, role),
-    isCut: (role) => (known ??= compute(scene, wanted)).isCut(role),
+    ofBranch: (cover, path) => (known ??= compute(scene)).ofBranch(cover, path),
+    ofTasks: (cover, role) => (known ??= compute(scene)).ofTasks(cover, role),
+    isCut: (role) => (known ??= compute(scene)).isCut(role),
   };
 }

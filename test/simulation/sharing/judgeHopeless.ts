@@ -1,20 +1,30 @@
-import { NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
+import { type Moment, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
 import { isHopeless } from './room.ts';
-import { openRecords } from './scene.ts';
+import { openRecords, type SharedJob } from './scene.ts';
+
+/** A gang that has run starts with its former template while the new one is too large. */
+const cannotStart = ({ scene, past }: Moment, job: SharedJob): boolean =>
+  isHopeless(scene, job) &&
+  past.launches.every(
+    ({ job: { name, gang, amounts } }) =>
+      !gang || name !== job.name || isHopeless(scene, { ...job, amounts }),
+  );
 
 /** The reference gives hopeless jobs no entitlement, so `due` reports any delay that they cause. */
 export const hopeless: SharingOracle = {
-  *onDecision({ scene, job, past }) {
-    if (scene.nowMs - past.reconfiguredMs >= NOTICE_MS && isHopeless(scene, job))
+  *onDecision(decision) {
+    const { scene, job, past } = decision;
+    if (scene.nowMs - past.reconfiguredMs >= NOTICE_MS && cannotStart(decision, job))
       yield 'a hopeless job preempts';
   },
 
-  *onState({ scene, past }) {
+  *onState(moment) {
+    const { scene, past } = moment;
     for (const job of scene.jobs) {
       if (
         job.instances === 0 ||
         job.places.length + openRecords(job).length === 0 ||
-        !isHopeless(scene, job)
+        !cannotStart(moment, job)
       )
         continue;
       const wasHopeless =

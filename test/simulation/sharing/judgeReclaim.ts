@@ -16,8 +16,6 @@ import {
 } from './scene.ts';
 import { findVictims, standingsOf, staysWithin } from './standings.ts';
 
-export const ABOVE_ENTITLEMENT = 'the taker ends above its entitlement';
-
 export const reclaim: SharingOracle = {
   *onDecision(decision) {
     const { scene, job, records } = decision;
@@ -44,7 +42,8 @@ export const reclaim: SharingOracle = {
           if (!isGuaranteed) yield 'the taker ends above its guarantee';
           continue;
         }
-        if (!staysWithin(after, 'entitled', need, owner.role)) yield ABOVE_ENTITLEMENT;
+        if (!staysWithin(after, 'entitled', need, owner.role))
+          yield 'the taker ends above its entitlement';
         const mayTakeEntitled =
           standing === 'entitled' && staysWithin(after, 'base', need, owner.role);
         if ((standing === 'entitled' && !mayTakeEntitled) || standing === 'base')

@@ -25,7 +25,7 @@ import {
 /** Reclaim of fair shares may pause after this many victims in a minute. */
 const VICTIMS_PER_MINUTE = 10;
 
-export const mayFairSharesPause = ({ scene, past }: Moment): boolean =>
+const mayFairSharesPause = ({ scene, past }: Moment): boolean =>
   past.evictions.filter(
     ({ atMs, rule }) => rule === 'ReclaimFairShare' && scene.nowMs - atMs < 60_000,
   ).length >= VICTIMS_PER_MINUTE;

@@ -32,8 +32,6 @@ export interface SharedJob extends Job {
   readonly gang: AdhocJobObject['spec']['gang'];
   /** The agent of each instance for which room is gathered, as the operator records it. */
   readonly places: readonly string[];
-  /** The pools in which the job could run, in its order. Only `pools/poolScene.ts` sets it. */
-  readonly usablePools?: readonly string[];
 }
 
 export interface Role {

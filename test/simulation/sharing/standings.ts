@@ -34,8 +34,6 @@ export interface View {
   /** The tasks that run, or that have been promised room. */
   readonly scene: Scene;
   readonly entitled: Entitlements;
-  /** The scene whose demand gives the entitlements, if that is another one. */
-  readonly demandScene?: Scene;
 }
 
 /** The innermost bound that protects a task. */

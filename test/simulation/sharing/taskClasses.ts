@@ -15,8 +15,6 @@ export interface TaskClass {
   readonly isProduction: boolean;
   readonly priority: number;
   readonly size: Size;
-  /** The number of pools in which the tasks could run. */
-  readonly poolCount: number;
   /** The number of tasks that are covered together or not at all. */
   readonly minCount: number;
   readonly count: number;
@@ -52,8 +50,7 @@ type Owner = SharedJob | Pick<SharedJob, 'tier' | 'amounts'>;
 export function classOf(owner: Owner, count: number): TaskClass {
   const job = 'priority' in owner ? owner : undefined;
   const [size, priority] = [sized((name) => owner.amounts[name] ?? 0), job?.priority ?? 0];
-  const poolCount = Math.max(1, job?.usablePools?.length ?? 1);
-  const traits = [owner.tier, priority, Object.values(size), poolCount > 1 && job?.usablePools];
+  const traits = [owner.tier, priority, Object.values(size)];
   const key = job?.gang ? job.name : traits.join(' ');
   const minCount = job ? quorum(job) : 1;
   return {
@@ -61,7 +58,6 @@ export function classOf(owner: Owner, count: number): TaskClass {
     isProduction: owner.tier === 'production',
     priority,
     size,
-    poolCount,
     minCount,
     count,
   };
@@ -79,7 +75,7 @@ export const countOf = (classes: readonly TaskClass[], key: string): number =>
   classes.find((taskClass) => taskClass.key === key)?.count ?? 0;
 
 /**
- * Fills a bound by tier, priority, GPUs, fewer pools, and from large to small, and returns the covered
+ * Fills a bound by tier, priority, GPUs, and from large to small, and returns the covered
  * tasks. Production and the tasks of `inner` are covered in any case. Equal classes keep their order.
  */
 export function fill(
@@ -91,7 +87,6 @@ export function fill(
     (left, right) =>
       right.priority - left.priority ||
       Math.sign(right.size.gpus) - Math.sign(left.size.gpus) ||
-      left.poolCount - right.poolCount ||
       right.size.cpus * right.minCount - left.size.cpus * left.minCount ||
       right.size.mem - left.size.mem,
   );

@@ -75,7 +75,6 @@ export function* viewsOf(
     const entitled = entitlements(then);
     const plain = { ...settled, roles: then.roles, quotas: then.quotas, agents: then.agents };
     for (const start of new Set([plain, withGatherers(plain, taker)]))
-      for (const scene of withRivals(start, taker, MAX_RIVALS))
-        yield { scene, entitled, demandScene: then };
+      for (const scene of withRivals(start, taker, MAX_RIVALS)) yield { scene, entitled };
   }
 }
