@@ -1,5 +1,4 @@
 import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
 
 export const ORACLES = {
   instance: 'never two live Pods for one instance',

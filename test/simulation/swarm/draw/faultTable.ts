@@ -9,6 +9,7 @@ import { type Author, type Row, wait } from './author.ts';
 
 type Of<Kind> = FaultEvent & { kind: Kind };
 const STORES = { namespace: 'stores', role: 'stores' } as const;
+const DELETE = { kind: 'deleteYoungest' } as const;
 const URGENT = { tier: 'production', priority: 5 } as const;
 
 const team = (role: string, limitMillis?: number): Event[] => [
@@ -92,13 +93,14 @@ const image = (name: string): Event => ({ kind: 'image', name: 'wiki', image: na
 
 /** Pods end and are collected before any operator has seen their end. */
 function outage(author: Author): Action[] {
-  const seconds = 2 + author.rng.int(45);
-  const work = author.has('chores') ? [...errand(author), wait(2)] : [];
+  const seconds = author.pick([5, 30, 45]);
   return [
-    ...work,
+    ...(author.has('chores') ? [...errand(author), wait(2)] : []),
     fault('refuseCalls', seconds, 'all'),
+    DELETE,
     wait(seconds - 1),
-    { kind: author.pick(['deleteEndedPods', 'compact']) },
+    { kind: 'deleteEndedPods' },
+    { kind: 'compact' },
   ];
 }
 
@@ -108,10 +110,11 @@ export const FAULT_TABLE: readonly Row[] = [
   [['outages'],   5, (a) => [fault('pause', 2 + a.rng.int(30), anyone(a))]],
   [['outages'],   2, (a) => [fault(a.pick(['refuseCalls', 'swallowCalls']), 1 + a.rng.int(40), anyone(a))]],
   [['outages'],   1, (a) => [fault('silenceWatches', 0, anyone(a))]],
-  [['outages'],   2, outage],
+  [['outages'],   3, outage],
   [['outages'],   1, () => [{ kind: 'compact' }]],
   [['outages'],   2, (a) => [{ kind: 'nodeOutage', name: a.pick(a.nodes).name, seconds: 5 + a.rng.int(85), reboots: a.chance(0.4) }]],
-  [['chores'],    3, (a) => [...errand(a), wait(a.pick([4, 15])), { kind: a.pick(['deleteEndedPods', 'deleteYoungest']) }]],
+  [['chores'],    3, (a) => [...errand(a), wait(4), DELETE, DELETE]],
+  [['chores'],    1, () => [{ kind: 'deleteEndedPods' }]],
   [['chores'],    2, (a) => [image(a.name('app:'))]],
   [['chores'],    2, (a) => [image('broken'), wait(a.pick([3, 60, 60])), image(a.name('app:'))]],
   [['chores'],    2, () => [{ kind: 'recreate', name: 'wiki' }]],
