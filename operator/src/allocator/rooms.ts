@@ -1,7 +1,15 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import { type TaskGroup, TIERS } from '../../../common/model/job.ts';
 import { type Pool, poolOf } from '../../../common/model/pools.ts';
-import { add, amountOf, NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  min,
+  NO_RESOURCES,
+  type Resources,
+} from '../../../common/model/resources.ts';
+import { isAllocatableTo } from '../../../common/model/rolePaths.ts';
 import { type Toleration, tolerates } from '../../../common/model/taints.ts';
 import { BucketKind, Openness } from './engine/agentTable.ts';
 import { allowanceOf, hasGrown, REVOCABLE_ROW, TIER_ROW } from './engine/allowance.ts';
@@ -142,6 +150,23 @@ export class RoomSearch {
       if (ids[row] === except || !this.#mayFitOn(row)) continue;
       if (this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
     }
+  }
+
+  /** Like `rooms` for all agents, but those with reserved room for the task come first. */
+  *reservedFirst(except?: AgentId): Generator<Room, void> {
+    const { ledger, freeAgents } = this.#core;
+    const { role, resources } = this.#need;
+    const reach = new Map(Array.from(this.#reach(), ([pool]) => [pool, 'reserving'] as const));
+    const first = new Set<AgentId>();
+    for (const row of freeAgents.drawFor(this.#size, reach)) {
+      const { id, reservations } = ledger.agents.facts[row] as AllocatorAgent;
+      if (!reservations.some((each) => isAllocatableTo(each.role, role))) continue;
+      const room = this.rooms([id], except).next().value;
+      if (!room || isEmpty(min(room.reserved, resources))) continue;
+      first.add(id);
+      yield room;
+    }
+    for (const room of this.rooms(undefined, except)) if (!first.has(room.agent.id)) yield room;
   }
 
   /** Returns the agent's room if it may be enough, even if the agent does not suit the task. */

@@ -43,6 +43,8 @@ export interface AllocatorAgent {
    * of a lost task. A part that has returned is also in `reservations`.
    */
   readonly suspendedReservations?: readonly AgentReservation[];
+  /** The idle parts of these that have not returned. `total` leaves them out. */
+  readonly withheld?: readonly AgentReservation[];
   readonly attributes: Readonly<Record<string, string>>;
   /** Unset in the default pool. Read it with `poolOf`. */
   readonly pool?: Pool;

@@ -100,7 +100,7 @@ function splitReservations(
   { node, agent, inMaintenance, reservations, returned, ledger }: AgentInput,
   lost: readonly TaskView[],
   total: Resources,
-): Pick<AllocatorAgent, 'total' | 'reservations' | 'suspendedReservations'> {
+): Pick<AllocatorAgent, 'total' | 'reservations' | 'suspendedReservations' | 'withheld'> {
   if (reservations.length === 0) return { total, reservations };
   const isClosed = nodeBacking(node, agent, inMaintenance) === 'none';
   const suspended = reservations.filter(({ reservationId, volume }) =>
@@ -120,18 +120,22 @@ function splitReservations(
   // No other task may take the reserved room that is not in effect.
   const tasks = inChargeOrder(ledger.tasks.filter((task) => task.agent === node.metadata.name));
   const bound = reservations.filter((each) => !each.volume || !suspended.includes(each));
-  return {
-    ...split,
-    total: subtract(total, subtract(idleIn(bound, tasks), idleIn(inEffect, tasks))),
-  };
+  const [idle, idleInEffect] = [idleIn(bound, tasks), idleIn(inEffect, tasks)];
+  const withheld = suspended
+    .filter(({ volume }) => volume === undefined)
+    .map((each) => ({ ...each, resources: subtract(idle(each), idleInEffect(each)) }));
+  const lacking = subtract(sumOf(bound.map(idle)), sumOf(inEffect.map(idleInEffect)));
+  return { ...split, withheld, total: subtract(total, lacking) };
 }
 
-function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]): Resources {
-  const charged = chargeReservations({ reservations }, tasks.map(taskAllocation));
-  return subtract(
-    sumOf(reservations.map((each) => each.resources)),
-    sumOf(charged.map(({ reserved = {} }) => reserved)),
-  );
+/** Returns a function that gives the unused part of one of the reservations. */
+function idleIn(reservations: readonly AgentReservation[], tasks: readonly TaskView[]) {
+  const idle = new Map(reservations.map((each) => [each.reservationId, each.resources]));
+  const idleOf = ({ reservationId }: AgentReservation) => idle.get(reservationId) ?? NO_RESOURCES;
+  for (const { reservedParts } of chargeReservations({ reservations }, tasks.map(taskAllocation)))
+    for (const { reservation, amount } of reservedParts)
+      idle.set(reservation.reservationId, subtract(idleOf(reservation), amount));
+  return idleOf;
 }
 
 /** True if the node's Ready condition is True. */

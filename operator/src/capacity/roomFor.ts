@@ -43,3 +43,13 @@ export function roomFor(
   const resources = min(free, add(reserved, unreserved));
   return { resources, reserved: min(reserved, resources) };
 }
+
+/** Returns the agent's capacity, with the reserved room that returns once the role has quota for it. */
+export const totalFor = (
+  { total, withheld }: Pick<AllocatorAgent, 'total' | 'withheld'>,
+  role: string,
+): Resources =>
+  withheld?.reduce(
+    (sum, each) => (isAllocatableTo(each.role, role) ? add(sum, each.resources) : sum),
+    total,
+  ) ?? total;

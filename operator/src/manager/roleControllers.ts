@@ -11,7 +11,7 @@ import { roleViews, shownRoles, type ViewInput } from '../views/gatherViews.ts';
 /** Creates the controllers of Roles, Quotas and Pools. */
 export const roleControllers = (
   options: RefreshOptions,
-  allocation: Pick<AllocationState, 'snapshot' | 'totals'>,
+  allocation: Pick<AllocationState, 'snapshot' | 'totals' | 'suspensions'>,
   viewInput: () => ViewInput,
 ): readonly Controller[] => [
   createRoleController({
@@ -23,6 +23,7 @@ export const roleControllers = (
   }),
   createQuotaController({
     ...options,
+    suspensions: allocation.suspensions,
     ledger: () => quotaLedgerAt(allocation.snapshot()),
     totals: (withoutHolds) =>
       (withoutHolds && allocation.snapshot().snapshot.sums?.withoutHolds().sums?.totals()) ||

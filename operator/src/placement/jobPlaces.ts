@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { byOrder, poolOf } from '../../../common/model/pools.ts';
-import { amountOf } from '../../../common/model/resources.ts';
+import { amountOf, NO_RESOURCES } from '../../../common/model/resources.ts';
 import { type DeviceFit, deviceFit, isPackedService } from './deviceFit.ts';
 import { checksReading, type FitContext, failedCheck, type Host } from './fitChecks.ts';
 import { stepRank } from './poolSteps.ts';
@@ -30,6 +30,8 @@ interface Candidate<H> {
    */
   left: number;
   devices: DeviceFit;
+  /** See `reservedPart`. */
+  reserved: number;
   /** True if the agent has refused a task of the job before, which makes it the last choice. */
   readonly hasRefused: boolean;
   /** The `stepRank` of the agent's pool. */
@@ -83,9 +85,10 @@ function countsBy<Name>(initialCount: (name: Name) => number): (name: Name) => C
  * 5. Only if `group.spread` is set: the agent has fewer tasks of the job, or else its zone has
  *    fewer. A service with devices (`isPackedService`) spreads only while it is on one agent.
  * 6. The task's room is held on the agent.
- * 7. The agent's pool comes first within its step (`byOrder`).
- * 8. The host has the better `DeviceFit`.
- * 9. The host has less room left after the task is placed (best fit).
+ * 7. Reservations cover more of the task (`reservedPart`).
+ * 8. The agent's pool comes first within its step (`byOrder`).
+ * 9. The host has the better `DeviceFit`.
+ * 10. The host has less room left after the task is placed (best fit).
  */
 export class JobPlaces<H extends Host> {
   readonly group: TaskGroup;
@@ -122,6 +125,7 @@ export class JobPlaces<H extends Host> {
         onAgent: counts.onAgent,
         inZone: counts.inZone,
         left: leftOver(host, group),
+        reserved: reservedPart(host, group),
         devices: this.#deviceFit(host),
         hasRefused: refusals?.has(agent) === true,
         step: stepRank(poolOf(host.agent), group),
@@ -150,6 +154,7 @@ export class JobPlaces<H extends Host> {
       Object.assign(candidate, {
         host,
         left: leftOver(host, this.group),
+        reserved: reservedPart(host, this.group),
         devices: this.#deviceFit(host),
       });
   }
@@ -180,7 +185,8 @@ export class JobPlaces<H extends Host> {
     const [pool, otherPool] = [poolOf(candidate.host.agent), poolOf(other.host.agent)];
     const byPool = pool.name === otherPool.name ? 0 : byOrder(pool, otherPool);
     const apart = bySpread(candidate, other) || this.#nearness(candidate) - this.#nearness(other);
-    return (apart || byHold || byPool || byFit(candidate, other)) < 0;
+    const byReserved = other.reserved - candidate.reserved;
+    return (apart || byHold || byReserved || byPool || byFit(candidate, other)) < 0;
   }
 
   /** Returns 2 for the only agent of a packed service, 1 for the rest of its zone, and else 0. */
@@ -194,6 +200,18 @@ export class JobPlaces<H extends Host> {
   #deviceFit(host: H): DeviceFit {
     return deviceFit(host, this.group, this.#simulation.commonSizes());
   }
+}
+
+/**
+ * Returns the fraction of each request that the host's Reservations cover, summed over the resources.
+ * Higher is better, because the role pays for that room anyway, and no other role can use it.
+ */
+export function reservedPart({ reserved = NO_RESOURCES }: Host, { resources }: TaskGroup): number {
+  let part = 0;
+  for (const name in reserved)
+    if (amountOf(resources, name) > 0)
+      part += Math.min(1, amountOf(reserved, name) / amountOf(resources, name));
+  return part;
 }
 
 /**

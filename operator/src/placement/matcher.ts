@@ -203,9 +203,13 @@ export class Matcher {
     { among, hold }: Pick<Scope, 'among'> & { readonly hold?: Hold | undefined },
   ): Generator<Room, undefined> {
     const own = hold && isUsable(hold) ? hold : undefined;
+    const all =
+      among === undefined && this.#input.mayUseReservations(group.role)
+        ? search.reservedFirst(own?.agent)
+        : search.rooms(among, own?.agent);
     // The agents of a gang or a move were chosen together, so its tasks use only their held room.
     const isPlanned = hold?.movesFor ? hold.state !== 'idle' : own && group.gang;
-    const others = isPlanned ? [] : search.rooms(among, own?.agent);
+    const others = isPlanned ? [] : all;
     for (let room of chain(search.rooms(own ? [own.agent] : []), others)) {
       for (const other of this.#held.get(room.agent.id) ?? [])
         if (other !== own && other.role === group.role) room = withoutHold(room, other);

@@ -3,6 +3,7 @@ import { selects, selectsAll } from '../../../common/model/labelSelector.ts';
 import type { PodPlacement, SpreadRule } from '../../../common/model/podPlacement.ts';
 import { amountOf, fits, type Resources } from '../../../common/model/resources.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
+import { totalFor } from '../capacity/roomFor.ts';
 import { brokenConstraint } from './constraints.ts';
 import { checksReading, type FitContext, failedCheck } from './fitChecks.ts';
 import { gangDomainOf } from './gangStarts.ts';
@@ -35,7 +36,8 @@ export const fitsWhenEmpty = (
   context: FitContext,
   checks = OF_AGENT,
 ): boolean =>
-  fits(context.group.resources, agent.total) && isAllowedWhenEmpty(agent, context, checks);
+  fits(context.group.resources, totalFor(agent, context.group.role)) &&
+  isAllowedWhenEmpty(agent, context, checks);
 
 /** Returns how many times `size` fits into `room`. */
 export const copiesIn = (room: Resources, size: Resources): number =>
@@ -45,7 +47,7 @@ export const copiesIn = (room: Resources, size: Resources): number =>
       .map(([name, amount]) => Math.floor(amountOf(room, name) / amount)),
   );
 
-export type EmptyAgent = Pick<AllocatorAgent, 'id' | 'total' | 'attributes'>;
+export type EmptyAgent = Pick<AllocatorAgent, 'id' | 'total' | 'withheld' | 'attributes'>;
 
 interface CountOptions {
   /** The source of node labels. If unset, each agent's attributes are used as its node's labels. */
@@ -99,10 +101,15 @@ export function roomWhenEmpty(
   const perAgent = placement.hostPorts.length > 0 ? 1 : enough;
   const rooms: AgentRoom[] = [];
   let [sum, nextCount] = [0, 1];
-  for (const { id, total, attributes } of agents) {
+  for (const agent of agents) {
+    const { id, attributes } = agent;
     const { labels = attributes, podLimit = enough } = cluster?.node(id) ?? {};
     if (neededLabels.some(({ topologyKey }) => labels[topologyKey] === undefined)) continue;
-    const tasks = Math.min(perAgent, podLimit, copiesIn(total, group.resources));
+    const tasks = Math.min(
+      perAgent,
+      podLimit,
+      copiesIn(totalFor(agent, group.role), group.resources),
+    );
     rooms.push({ attributes, labels, tasks });
     sum += tasks;
     // A few agents usually suffice, so try to return early. `countOn` reads all agents collected so

@@ -193,6 +193,16 @@ describe('a refined (child) reservation', () => {
     const busy = { ...agent('a', 4000), reservedUse: used };
     expect(bind([base, finer('f')], [busy]).get('f')?.reason).toBe('NotEnoughFree');
   });
+  test.each([
+    ['ops/db', 'Bound'],
+    ['ops', 'Bound'],
+    ['ops/web', 'NotEnoughFree'],
+  ])('with tasks of ops/db, and another reservation of %s, is %s', (role, reason) => {
+    const other = { ...reservation('other', { agent: 'a', role }), status: { agents: ['a'] } };
+    const reservedUse = [{ role: 'ops/db', resources: { cpus: 3000 } }];
+    const bound = bind([base, other, finer('f')], [{ ...agent('a', 8000), reservedUse }]);
+    expect(bound.get('f')?.reason).toBe(reason);
+  });
   test('is bound only on agents where its parent is bound', () => {
     const bound = bind([base, finer('f', { agent: 'b' })], [agent('a', 4000), agent('b', 4000)]);
     expect(bound.get('f')).toMatchObject({

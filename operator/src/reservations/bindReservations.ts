@@ -1,3 +1,4 @@
+import { agentId, rolePath } from '../../../common/model/ids.ts';
 import {
   add,
   amountOf,
@@ -27,6 +28,8 @@ import { ClaimedRoom } from './claimedRoom.ts';
 import { type Explanation, explainBinding, type NearestFit, nearer } from './explainBinding.ts';
 import { isMadeByOperation } from './operationRecords.ts';
 import { type Share, whyRefused, withShare } from './poolQuota.ts';
+import { reservedIn } from './reservedByAgent.ts';
+import { usedByReservation } from './reservedUse.ts';
 import { isVolume, sourcesOf, type VolumeSource } from './volumeObjects.ts';
 
 export interface BindInput {
@@ -293,16 +296,33 @@ function volumeRoom(
 }
 
 /**
- * Sums the reserved resources of all tasks whose role may use the parent reservation. The whole sum
- * is charged to the parent, so its usage may be overestimated.
+ * Returns what tasks need of the parent reservation: their reserved resources, less what the other
+ * reservations of its role and sub-roles cover.
  */
-function usedOfParent({ byName }: Board, parent: string, agent: BindAgent): Resources {
+function usedOfParent(
+  { byName, input, unrefined }: Board,
+  parent: string,
+  agent: BindAgent,
+): Resources {
   const owner = byName.get(parent)?.spec.role ?? '';
-  return sumOf(
-    (agent.reservedUse ?? [])
-      .filter((use) => isAllocatableTo(owner, use.role))
-      .map((use) => use.resources),
-  );
+  const tasks = (agent.reservedUse ?? [])
+    .filter(({ role }) => isAllocatableTo(owner, role))
+    .map(({ role, resources }) => ({
+      agent: agentId(agent.name),
+      role: rolePath(role),
+      reserved: resources,
+      volumes: [],
+    }));
+  const others = (reservedIn(input.reservations).get(agent.name) ?? [])
+    .filter(({ reservationId, role }) => reservationId !== parent && isAllocatableTo(owner, role))
+    .map((other) => {
+      const decided = unrefined.get(other.reservationId);
+      return decided
+        ? { ...other, resources: min(other.resources, decided.get(agent.name) ?? {}) }
+        : other;
+    });
+  const covered = usedByReservation(new Map([[agent.name, others]]), tasks);
+  return subtract(sumOf(tasks.map(({ reserved }) => reserved)), sumOf([...covered.values()]));
 }
 
 function take(board: Board, reservation: ReservationObject, binding: Binding): void {

@@ -1,19 +1,22 @@
 import { poolOf } from '../../../common/model/pools.ts';
-import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import { amountOf, min, type Resources } from '../../../common/model/resources.ts';
 import { isNodeReady, nodeBacking } from '../capacity/agents.ts';
 import { describeReserved, type ReservedShare } from '../capacity/describeReserved.ts';
 import type { World } from '../runtime/world.ts';
 import { reservedIn } from './reservedByAgent.ts';
 
+export interface ShareSources {
+  readonly world: World;
+  readonly inMaintenance: () => ReadonlySet<string>;
+  readonly suspensions?: { on(agent: string): ReadonlyMap<string, Resources> | undefined };
+}
+
 /**
- * Finds the Reservations that count against each of these limits of a role. A reservation on a closed
- * node counts against no limit. With `pool`, the limits are those of that pool.
+ * Finds the Reservations that count against each of these limits of a role. A suspended one counts
+ * only as far as it has returned. With `pool`, the limits are those of that pool.
  */
 export function reservedShares(
-  {
-    world: { reservations, nodes, agents },
-    inMaintenance,
-  }: { readonly world: World; readonly inMaintenance: () => ReadonlySet<string> },
+  { world: { reservations, nodes, agents }, inMaintenance, suspensions }: ShareSources,
   role: string,
   limits: Resources,
   pool?: string,
@@ -26,7 +29,11 @@ export function reservedShares(
     const isInPool = pool === undefined || poolOf(node?.status).name === pool;
     if (node === undefined || !isNodeReady(node) || !isInPool) return [];
     const isOpen = nodeBacking(node, agents.get({ name }), maintained.has(name)) !== 'none';
-    return onAgent.filter(({ volume }) => isOpen || volume !== undefined);
+    return onAgent.flatMap((each) => {
+      const returned = suspensions?.on(name)?.get(each.reservationId);
+      if (returned) return { ...each, resources: min(each.resources, returned) };
+      return isOpen || each.volume ? each : [];
+    });
   });
   return resources.flatMap(
     (resource) =>

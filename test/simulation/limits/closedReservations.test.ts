@@ -28,13 +28,18 @@ async function cordon(world: GuestWorld, unschedulable: boolean): Promise<void> 
 }
 
 /** All 4 CPUs of the cordoned node-1 are reserved. `away` has started on node-2 meanwhile. */
-async function startCordoned(kind: LimitKind, limit: number, away: number): Promise<GuestWorld> {
+async function startCordoned(
+  kind: LimitKind,
+  limit: number,
+  away: number,
+  plan: object = PRODUCTION,
+): Promise<GuestWorld> {
   const world = await startWithLimit(kind, limit, { nodes: [4, 8] });
   const spec = { role: WEB, agent: 'node-1', resources: { cpus: 4 } };
   world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
   await world.pass(2);
   await cordon(world, true);
-  world.service('away', WEB, away, { ...PRODUCTION, spec: onNode('node-2') });
+  world.service('away', WEB, away, { ...plan, spec: onNode('node-2') });
   await untilCpus(world, 'away', away);
   return world;
 }
@@ -92,6 +97,27 @@ describe('the Reservation of a reopened node', () => {
     await untilCpus(world, 'away', 3);
   });
 
+  test.each<[LimitKind, number, object]>([
+    ['role', 4, {}],
+    ['pool', 3, {}],
+    ['parent', 4, { gang: { minCount: 2 } }],
+  ])('returns for tasks that preempt under a %s limit', async (kind, away, gang) => {
+    const world = await startCordoned(kind, 4, away, {});
+    await cordon(world, false);
+    const seen = watchPods(world);
+    world.service('here', WEB, 2, { ...HERE, cpus: 1.5, spec: { ...HERE.spec, ...gang } });
+    await untilCpus(world, 'here', 3);
+    expect([seen.stopped.length, seen.peakCpus]).toEqual([away - 1, 4]);
+  });
+
+  test('is named with its returned part by an over-committed Quota', async () => {
+    const world = await startCordoned('role', 4, 3);
+    await cordon(world, false);
+    world.quota(WEB, { limits: { cpus: 3 }, force: true });
+    await world.pass(2);
+    expect(JSON.stringify([...world.api.all(QUOTAS)])).toContain('Reservations (kept) keep 1 cpus');
+  });
+
   test('returns in full if an administrator has reserved past the limit', async () => {
     const world = await startCordoned('role', 2, 0);
     await cordon(world, false);
@@ -114,6 +140,13 @@ describe('a task that tolerates the cordon', () => {
     await untilCpus(world, 'here', 3);
     editService(world, 'away', { instances: 3 });
     await untilCpus(world, 'away', 3);
+  });
+
+  test('preempts for the quota of the reserved room', async () => {
+    const world = await startCordoned('role', 4, 4, {});
+    world.service('here', WEB, 1, { ...TOLERANT, cpus: 2 });
+    await untilCpus(world, 'here', 2);
+    expect(runningCpus(world, 'away')).toBe(2);
   });
 
   test('grows in the reserved room by an update', async () => {

@@ -4,7 +4,9 @@ import {
   type Cluster,
   isWithin,
   type LivePod,
+  onlyPool,
   type Pool,
+  poolOf,
   type Resource,
   sum,
 } from './cluster.ts';
@@ -33,7 +35,50 @@ function charge(cluster: Cluster, node: string, name: Resource) {
   return { unused, charged };
 }
 
-/** The free amount of a resource on an agent: reserved for `role` or an ancestor, and unreserved. */
+const isLive = ({ agents }: Cluster, node: string): boolean =>
+  agents.some((agent) => agent.name === node && agent.isReady && !agent.isCordoned);
+
+/**
+ * Returns for each suspended pool on an open node the idle amount for which a limit has no room.
+ * With `isEachLast`, each is judged as if all others had returned. Otherwise the first returns first.
+ * Source: docs/concepts/reservations.md, "Closed nodes".
+ */
+export function beyondLimits(cluster: Cluster, name: Resource, isEachLast = false) {
+  const beyond = new Map<Pool, number>();
+  for (const pool of cluster.pools.toReversed()) {
+    if (!pool.suspendedAs || !isLive(cluster, pool.node)) continue;
+    const agent = cluster.agents.find((each) => each.name === pool.node);
+    const excesses = [cluster, onlyPool(cluster, poolOf(agent).name)].flatMap((part) =>
+      part.quotas.map(({ role, limits }) => {
+        const under = part.pools.filter(
+          (each) => isWithin(each.role, role) && isLive(part, each.node),
+        );
+        const most = Math.max(limits[name] ?? Infinity, reservedFor(part, role, name));
+        const later = isEachLast ? 0 : sum(under, (each) => beyond.get(each));
+        return under.includes(pool) ? consumed(part, role, name) - later - most : 0;
+      }),
+    );
+    const idle = charge(cluster, pool.node, name).unused.get(pool) ?? 0;
+    beyond.set(pool, Math.min(idle, Math.max(0, ...excesses)));
+  }
+  return beyond;
+}
+
+/** The idle part of a pool that has not returned. Only its role may use it, and needs quota for it. */
+function withheldOf(cluster: Cluster, pool: Pool, name: Resource): number {
+  const { origin } = cluster;
+  if (!origin || !pool.suspendedAs || !pool.amounts[name] || !isLive(cluster, pool.node)) return 0;
+  const agents = origin.agents.map(
+    (agent) => cluster.agents.find((each) => each.name === agent.name) ?? agent,
+  );
+  const idle = charge(cluster, pool.node, name).unused.get(pool) ?? 0;
+  return Math.min(idle, beyondLimits({ ...origin, agents }, name).get(pool) ?? 0);
+}
+
+/**
+ * The free amount of a resource on an agent: reserved for `role` or an ancestor, and unreserved.
+ * `paid` is the part of `reserved` that needs no quota.
+ */
 export function freeOn(cluster: Cluster, agent: Agent, name: Resource, role = '') {
   const pods = cluster.pods.filter((pod) => pod.node === agent.name);
   const unused = [...charge(cluster, agent.name, name).unused];
@@ -41,29 +86,35 @@ export function freeOn(cluster: Cluster, agent: Agent, name: Resource, role = ''
   const unreserved = free - sum(unused, ([, left]) => left);
   const own = sum(unused, ([pool, left]) => (isWithin(role, pool.role) ? left : 0));
   // Foreign Pods ignore reservations, so they may occupy a part of them.
-  return {
-    reserved: Math.max(0, own + Math.min(0, unreserved)),
-    unreserved: Math.max(0, unreserved),
-  };
+  const reserved = Math.max(0, own + Math.min(0, unreserved));
+  const withheld = sum(unused, ([pool]) =>
+    isWithin(role, pool.role) ? withheldOf(cluster, pool, name) : 0,
+  );
+  return { reserved, paid: Math.max(0, reserved - withheld), unreserved: Math.max(0, unreserved) };
 }
 
 const tasksOf = ({ pods }: Cluster, role: string): readonly LivePod[] =>
   pods.filter((pod) => pod.task && pod.state !== 'lost' && isWithin(pod.task.role, role));
+
+/** What the Reservations of a role and its sub-roles keep on nodes that are open. */
+export const reservedFor = (cluster: Cluster, role: string, name: Resource): number =>
+  sum(cluster.pools, (pool) =>
+    isWithin(pool.role, role) && isLive(cluster, pool.node)
+      ? (pool.amounts[name] ?? 0) - withheldOf(cluster, pool, name)
+      : 0,
+  );
 
 /**
  * The amount that a limit is compared with: reservations on nodes that are open, and tasks outside
  * of reservations.
  */
 export function consumed(cluster: Cluster, role: string, name: Resource): number {
-  const isOpen = (node: string): boolean =>
-    cluster.agents.some((agent) => agent.name === node && agent.isReady && !agent.isCordoned);
-  const pools = cluster.pools.filter((pool) => isWithin(pool.role, role) && isOpen(pool.node));
   const reservedPart = (pod: LivePod): number =>
-    pod.reserved[name] && isOpen(pod.node)
+    pod.reserved[name] && isLive(cluster, pod.node)
       ? (charge(cluster, pod.node, name).charged.get(pod) ?? 0)
       : 0;
   return (
-    sum(pools, (pool) => pool.amounts[name]) +
+    reservedFor(cluster, role, name) +
     sum(tasksOf(cluster, role), (pod) => (pod.amounts[name] ?? 0) - reservedPart(pod))
   );
 }

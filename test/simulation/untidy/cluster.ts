@@ -115,10 +115,16 @@ export interface Reservation {
   readonly count: number;
   /** The agents that the operator has chosen. `judgeReservations` checks the choice. */
   readonly nodes: readonly string[];
+  /** A claim of the status, which `judgeSuspensions` checks. */
+  readonly awaitsQuota?: boolean;
+  /** Also such a claim: the nodes on which the idle room has not fully returned. */
+  readonly suspended?: readonly string[];
 }
 
 /** One reservation on one node, less the parts that its refinements take. */
 export interface Pool {
+  /** The name of the Reservation, if that is suspended on the node. */
+  readonly suspendedAs?: string | undefined;
   readonly node: string;
   readonly role: string;
   readonly amounts: Amounts;
@@ -142,6 +148,8 @@ export interface Cluster {
   readonly budgets: readonly Budget[];
   /** True for the result of `onlyPool`. */
   readonly isPool?: boolean;
+  /** If a Reservation waits for quota: the cluster before any supposed change, with the Quotas in effect. */
+  readonly origin?: Cluster | undefined;
 }
 
 export const matches = (selector: Labels, labels: Labels): boolean =>
@@ -185,7 +193,7 @@ export function readCluster(api: FakeApiServer): Cluster {
   const all = <T extends KubeObject>(ref: ResourceRef): T[] => [...api.all(ref)] as T[];
   const roles = all<RoleObject>(ROLES);
   const reservations = all<ReservationObject>(RESERVATIONS).map(readReservation);
-  return {
+  const cluster: Cluster = {
     agents: all<Node>(NODES).map((node) => readAgent(node, all<PoolObject>(POOLS))),
     pods: all<Pod>(PODS)
       .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
@@ -213,6 +221,11 @@ export function readCluster(api: FakeApiServer): Cluster {
         allowsAll: spec.minAvailable === 0,
       })),
   };
+  if (!reservations.some((each) => each.awaitsQuota || each.suspended?.length)) return cluster;
+  const quotas = all<QuotaObject>(QUOTAS).map(({ spec, status }) =>
+    readQuota(spec.role, status?.inEffect ?? {}),
+  );
+  return { ...cluster, origin: { ...cluster, quotas } };
 }
 
 export function readAgent({ metadata, spec, status }: Node, pools: readonly PoolObject[]): Agent {
@@ -301,14 +314,17 @@ export const readReservation = ({ metadata, spec, status }: ReservationObject): 
   selector: spec.agent === undefined ? (spec.selector ?? {}) : { hostname: spec.agent },
   count: spec.count ?? 1,
   nodes: status?.agents ?? [],
+  awaitsQuota: status?.conditions?.some(({ reason }) => reason === 'AwaitingQuota') === true,
+  suspended: status?.suspended ?? [],
 });
 
 export function readPools(reservations: readonly Reservation[]): readonly Pool[] {
   const bound = reservations.flatMap((kept) => kept.nodes.map((node) => ({ ...kept, node })));
-  return bound.map(({ name, node, role, amounts }) => {
+  return bound.map(({ name, node, role, amounts, suspended }) => {
     const refinements = bound.filter((other) => other.parent === name && other.node === node);
     const rest = (resource: Resource): number =>
       Math.max(0, (amounts[resource] ?? 0) - sum(refinements, (part) => part.amounts[resource]));
-    return { node, role, amounts: perResource(rest) };
+    const suspendedAs = suspended?.includes(node) ? name : undefined;
+    return { node, role, suspendedAs, amounts: perResource(rest) };
   });
 }

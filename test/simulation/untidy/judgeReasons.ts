@@ -1,13 +1,12 @@
 import { parseQuantity } from '../../../common/schema/quantity.ts';
+import { reservedFor } from './books.ts';
 import { isCheckTrue, isTooSmall } from './checks.ts';
 import {
   type Agent,
   type Cluster,
   isOpen,
-  isWithin,
   type Job,
   type Resource,
-  sum,
   waitingCount,
 } from './cluster.ts';
 import type { Finding } from './finding.ts';
@@ -38,20 +37,11 @@ const blockingBudgets = (cluster: Cluster, job: Job): readonly string[] =>
 
 const BLOCKED = /preemption is blocked by PodDisruptionBudget ([\w-]+\/[\w-]+)/;
 
-/** Returns what the Reservations of a role and its sub-roles keep on nodes that are open. */
-const reservedFor = ({ pools, agents }: Cluster, role: string, resource: string): number =>
-  sum(pools, (pool) =>
-    isWithin(pool.role, role) &&
-    agents.some(({ name, isReady, isCordoned }) => name === pool.node && isReady && !isCordoned)
-      ? pool.amounts[resource as Resource]
-      : 0,
-  );
-
 /** Whether the summary blames a limit, and omits the Reservations that count against it. */
 const omitsReservations = (cluster: Cluster, summary: string): boolean =>
   [...summary.matchAll(/role (\S+) is at its limit: (\w+) limit/g)].some(
     ([, role = '', resource = '']) =>
-      reservedFor(cluster, role, resource) > 0 &&
+      reservedFor(cluster, role, resource as Resource) > 0 &&
       !summary.includes(` ${resource} for role ${role} and its sub-roles`),
   );
 
@@ -91,7 +81,7 @@ const CLAIMS: readonly Claim[] = [
     name: 'Reservations keep',
     pattern: /Reservations \(.*?\) keep (\S+) (\S+) for role (\S+)/,
     isTrue: (cluster, _job, ...[amount = '', resource = '', role = '']) =>
-      reservedFor(cluster, role, resource) === parseQuantity(resource, amount),
+      reservedFor(cluster, role, resource as Resource) === parseQuantity(resource, amount),
   },
   {
     name: 'limits tier',

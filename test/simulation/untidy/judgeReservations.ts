@@ -50,6 +50,7 @@ function faultOf(cluster: Cluster, reservation: Reservation): string | undefined
   const isOpen = (agent: Agent): boolean =>
     agent.isReady && !agent.isCordoned && !bound.includes(agent);
   return nodes.length < count &&
+    !reservation.awaitsQuota &&
     eligible.some((agent) => isOpen(agent) && hasRoom(cluster, reservation, agent))
     ? 'is not bound although there is room'
     : undefined;

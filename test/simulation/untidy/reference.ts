@@ -112,7 +112,7 @@ const AGENT_RULES: readonly Rule[] = [
 
 /** The part of the task that the reservations of the agent do not cover. */
 const unreservedPart = (cluster: Cluster, job: Job, agent: Agent, name: Resource): number =>
-  Math.max(0, (job.amounts[name] ?? 0) - freeOn(cluster, agent, name, job.role).reserved);
+  Math.max(0, (job.amounts[name] ?? 0) - freeOn(cluster, agent, name, job.role).paid);
 
 /** What the updates of other jobs keep for a rollback. None is kept from a job that outranks them. */
 const keptFrom = ({ jobs, pods }: Cluster, job: Job, role: string, name: Resource): number =>
@@ -134,6 +134,11 @@ const limitFaults: Rule = (cluster, job, agent) =>
           consumed(cluster, role, name) + keptFrom(cluster, job, role, name) + extra >
             (limits[name] ?? Infinity);
         return [
+          // Reserved room that has not returned is not free.
+          ...when(
+            isOver && extra > freeOn(cluster, agent, name).unreserved,
+            `Insufficient:${name}`,
+          ),
           ...when(isOver, `RoleLimit:${role}`),
           ...when(inTier > (tierLimits[job.tier]?.[name] ?? Infinity), `TierLimit:${role}`),
         ];
@@ -280,8 +285,8 @@ export const freeRoom = (cluster: Cluster, job: Job): Agent | undefined =>
 /** Returns the cluster with one more task of the job. The task uses reservations first. */
 export function withTask(cluster: Cluster, job: Job, agent: Agent): Cluster {
   const { name, role, tier, labels, amounts, ports, antiAffinity } = job;
-  const reserved = perResource(
-    (resource) => (amounts[resource] ?? 0) - unreservedPart(cluster, job, agent, resource),
+  const reserved = perResource((resource) =>
+    Math.min(amounts[resource] ?? 0, freeOn(cluster, agent, resource, role).reserved),
   );
   const pod: LivePod = {
     name: `${name}-next`,

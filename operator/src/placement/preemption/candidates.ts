@@ -221,7 +221,13 @@ export class Candidates {
     const hasDevices = mainDeviceOf(group.resources) !== undefined;
     this.#roomy ??= new Set(
       (this.#screening ??= this.#screen()).first
-        .map((agent) => ({ agent, fit: hasDevices ? forecast.deviceFitOn(agent, group) : [] }))
+        .map((agent) => ({
+          agent,
+          fit: [
+            -forecast.reservedPartOn(agent, group),
+            ...(hasDevices ? forecast.deviceFitOn(agent, group) : []),
+          ],
+        }))
         .sort(
           (left, right) =>
             compareDamage(left.fit, right.fit) || comparePaths(left.agent.id, right.agent.id),

@@ -64,7 +64,8 @@ export function* closestSites(
   const { group, count } = batches[0] as MemberBatch;
   const freeOn = memoize((agent: AllocatorAgent) => {
     const leaving = sumOf(forecast.leavingFrom(agent.id).map(({ resources }) => resources));
-    return { ...agent, total: subtract(forecast.hostFor(agent, group).resources, leaving) };
+    const total = subtract(forecast.hostFor(agent, group).resources, leaving);
+    return { id: agent.id, attributes: agent.attributes, total };
   });
   const counting = { cluster: forecast.cluster, enough: MAX_COUNTED };
   const rooms = new Map<Domain, number>();

@@ -18,6 +18,7 @@ export const preferenceFor = (forecast: Forecast, group: TaskGroup, agent: Alloc
   stepOf(group, agent),
   -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
   forecast.unusedDevicesOn(agent.id, group),
+  -forecast.reservedPartOn(agent, group),
 ];
 
 /** Sorts domains by the order of their pools. Among equals, the best agent of each decides. */
@@ -77,6 +78,23 @@ export function draftFreeRoom(
   return { drafts: [...first.drafts, ...drafts], obstacles };
 }
 
+/** Uses the reserved room of the leading agents, before any of their shared room. */
+function fillReserved(
+  forecast: Forecast,
+  group: TaskGroup,
+  count: number,
+  agents: Domain,
+): Draft[] {
+  const drafts: Draft[] = [];
+  for (const agent of agents) {
+    const isReserved = (): boolean => forecast.reservedPartOn(agent, group) > 0;
+    if (!isReserved()) break;
+    while (drafts.length < count && isReserved() && !obstacleOn(forecast, group, agent))
+      drafts.push({ placed: forecast.place(group, agent), victims: [] });
+  }
+  return drafts;
+}
+
 function fill(
   forecast: Forecast,
   group: TaskGroup,
@@ -85,7 +103,7 @@ function fill(
 ): FreeRoomDrafts {
   let open = agents;
   const obstacles = new Map<AllocatorAgent, AgentObstacle>();
-  const drafts: Draft[] = [];
+  const drafts = group.spread === true ? [] : fillReserved(forecast, group, count, agents);
   // An agent that fails a spread rule may pass it once tasks are placed elsewhere, so the loop
   // repeats while it makes progress.
   for (let before = -1; drafts.length > before && drafts.length < count; ) {

@@ -48,7 +48,7 @@ export function domainsOf(
  * members get room, or none does.
  *
  * 1. Sort the domains. A domain comes first if it is large enough for all waiting instances. Then
- *    the order of the pools decides.
+ *    the order of the pools decides, and then the role's reserved room.
  * 2. Take the first domain that has enough room without victims, and move the members as close
  *    together as free room allows (`closestSites`).
  * 3. Otherwise allow victims. In the first pools where they help, take the domain where the
@@ -62,9 +62,14 @@ export function draftGang(
 ): Drafted {
   const { forecast } = state;
   const { choosesPool, batches = [{ group, count: wanted.tasks }] } = wanted.whole ?? {};
+  const reservedIn = (agents: Domain): number =>
+    agents.reduce((sum, agent) => sum + forecast.reservedPartOn(agent, group), 0);
   const ordered = choosesPool
     ? inPoolOrder(forecast, group, inSharedPools(forecast, batches, allowed))
-    : allowed;
+    : allowed
+        .map((agents) => ({ agents, reserved: reservedIn(agents) }))
+        .sort((left, right) => right.reserved - left.reserved)
+        .map(({ agents }) => agents);
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);
   const mayPreempt = batches.some((batch) => hasVictims(state, batch.group, wanted).now);

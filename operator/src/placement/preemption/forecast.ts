@@ -3,6 +3,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { type Pool, poolOf } from '../../../../common/model/pools.ts';
 import {
+  fits,
   isEmpty,
   min,
   NO_RESOURCES,
@@ -13,13 +14,14 @@ import {
 import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
-import { roomFor } from '../../capacity/roomFor.ts';
+import { roomFor, totalFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { agentsById } from '../clusterFigures.ts';
 import { type DeviceFit, deviceFit, isPackedService } from '../deviceFit.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
+import { reservedPart } from '../jobPlaces.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
 import { unusedDevices } from '../scarceDevices.ts';
@@ -190,6 +192,13 @@ export class Forecast {
     return deviceFit(this.hostFor(agent, group), group, this.#simulation.commonSizes());
   }
 
+  /** Returns the `reservedPart` of a task that starts now, beside the tasks that are still ending. */
+  reservedPartOn(agent: AllocatorAgent, group: TaskGroup): number {
+    if (agent.reservations.length === 0) return 0;
+    const host = this.hostFor(agent, group, this.leavingFrom(agent.id).map(taskAllocation));
+    return fits(group.resources, host.resources) ? reservedPart(host, group) : 0;
+  }
+
   unusedDevicesOn(agent: AgentId, group: TaskGroup): number {
     return unusedDevices(this.#simulation.scarceDevices, agent, group);
   }
@@ -253,16 +262,21 @@ export class Forecast {
 
   /**
    * Returns the resources that are free for the group on an agent. The allocations in `more`, such
-   * as offers, count as used.
+   * as offers, count as used. Reserved room that has not returned is free, but needs quota.
    */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, more?: readonly Allocation[]): AgentHost {
+    const total = totalFor(agent, role);
     if (more === undefined && agent.reservations.length === 0) {
-      const resources = subtract(agent.total, this.#usedOn(agent.id));
+      const resources = subtract(total, this.#usedOn(agent.id));
       return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
     }
     const running = this.tasksOn(agent.id).map((task) => this.#notHandedOver(task));
     const taken = running.concat(this.#placedOn.get(agent.id) ?? []);
-    const room = roomFor(agent, role, more === undefined ? taken : [...taken, ...more]);
+    const room = roomFor(
+      { ...agent, total },
+      role,
+      more === undefined ? taken : [...taken, ...more],
+    );
     return { agent, role, revocable: NO_RESOURCES, ...room };
   }
 

@@ -1,5 +1,6 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { memoize } from '../../../../common/model/memo.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { FitContext } from '../fitChecks.ts';
 import { groupPlacement } from '../groupPlacement.ts';
@@ -15,7 +16,11 @@ interface Entry {
   readonly possible: readonly AllocatorAgent[];
 }
 
-/** Returns a cache key made of every field that `fitsWhenEmpty` reads. */
+const withholding = memoize((agents: readonly AllocatorAgent[]) =>
+  agents.filter(({ withheld }) => withheld),
+);
+
+/** Returns a key of the fields that `fitsWhenEmpty` reads. For `withheld` room it also reads the role. */
 export const fitKeyOf = (group: TaskGroup): string =>
   JSON.stringify(group.resources) + nodeRulesKey(group);
 
@@ -44,7 +49,7 @@ export class PossibleAgents {
 
   /** Returns the possible agents among `all`. The field `visits` is the number of cache misses. */
   of(all: readonly AllocatorAgent[], context: FitContext) {
-    const key = fitKeyOf(context.group);
+    const key = fitKeyOf(context.group) + (withholding(all).length > 0 ? context.group.role : '');
     let entry = this.#entries.get(key);
     let visits = 0;
     if (entry?.all !== all) {

@@ -74,7 +74,8 @@ export function screenAgents(
       else if (beyondLower <= amountOf(inTier(stock), name)) count = Number.POSITIVE_INFINITY;
       else scarce ??= name;
     }
-    if (forecast.isChanged(agent.id) || agent.reservations.length > 0) first.push(agent);
+    if (forecast.isChanged(agent.id) || agent.reservations.length > 0 || agent.withheld)
+      first.push(agent);
     else if (scarce !== undefined) {
       lacking.set(scarce, (lacking.get(scarce) ?? 0) + 1);
       if (!isEmpty(inTier(stock))) short.push(agent);

@@ -4,7 +4,7 @@ import { QUOTAS, type QuotaObject } from '../../../../common/schema/mezzoKinds.t
 import type { QuotaLedger } from '../../capacity/quotaLedger.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { taskTableOf } from '../../capacity/taskTable.ts';
-import { reservedShares } from '../../reservations/reservedShares.ts';
+import { reservedShares, type ShareSources } from '../../reservations/reservedShares.ts';
 import { type Controller, isSpecChange, watch } from '../../runtime/controller.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
 import { agentsInMaintenance } from '../maintenance/windows.ts';
@@ -14,7 +14,7 @@ import { quotaStatus } from './quotaStatus.ts';
 import { editsFirst, nextRefresh, REFRESH_MS, type RefreshOptions } from './refreshes.ts';
 import { clusterUse, type QuotaTotals } from './scopeUse.ts';
 
-interface QuotaControllerOptions extends RefreshOptions {
+interface QuotaControllerOptions extends RefreshOptions, Pick<ShareSources, 'suspensions'> {
   /** Returns the current totals. Held room counts as consumed unless `withoutHolds` is true. */
   readonly totals: (withoutHolds: boolean) => QuotaTotals;
   readonly ledger: () => QuotaLedger;
@@ -57,7 +57,7 @@ async function writeQuota(
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
       reservedShares(
-        { world, inMaintenance: () => agentsInMaintenance(world, options.clock.nowMs()) },
+        { ...options, inMaintenance: () => agentsInMaintenance(world, options.clock.nowMs()) },
         quota.spec.role,
         limits,
         pool,

@@ -2,6 +2,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { add, fits, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
+import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
 import { kindsByBranch } from '../../placement/preemption/rights.ts';
 import { type Rank, ruleFor } from '../../placement/preemption/rules.ts';
@@ -66,7 +67,7 @@ export class FixedTasks {
     return !search.finds({
       log: changes.tasks,
       passes: (here) =>
-        fits(group.resources, here.agent.total) &&
+        fits(group.resources, totalFor(here.agent, group.role)) &&
         fits(group.resources, roomOn(here)) &&
         !brokenConstraint(group.constraints, here.agent.attributes, countOf) &&
         fitsWhenEmpty(here.agent, context),
@@ -80,7 +81,10 @@ export class FixedTasks {
   }
 
   #roomBeside(isFixed: (kind: TaskKind) => boolean): (here: WithStock) => Resources {
-    return memoize(({ agent, stock }) => subtract(agent.total, this.#sumOn(stock, isFixed)));
+    return memoize(({ agent, stock }) => {
+      const withheld = agent.withheld?.map(({ resources }) => resources) ?? [];
+      return subtract(withheld.reduce(add, agent.total), this.#sumOn(stock, isFixed));
+    });
   }
 
   #sumOn({ entries }: Stock, counts: (kind: TaskKind) => boolean): Resources {

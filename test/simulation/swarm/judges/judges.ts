@@ -2,8 +2,16 @@ import type { JudgeOf } from './judge.ts';
 import { judgeProgress } from './judgeProgress.ts';
 import { judgeRest } from './judgeRest.ts';
 import { judgeStops } from './judgeStops.ts';
+import { judgeSuspensions } from './judgeSuspensions.ts';
 import { judgeLeftovers } from './leftovers.ts';
 import { WRITE_JUDGES } from './writes.ts';
 
 /** The judges that need no model of the scheduler. They run in every story. */
-export const JUDGES: readonly JudgeOf[] = [judgeRest, judgeProgress, judgeStops, judgeLeftovers, ...WRITE_JUDGES];
+export const JUDGES: readonly JudgeOf[] = [
+  judgeRest,
+  judgeProgress,
+  judgeStops,
+  judgeSuspensions,
+  judgeLeftovers,
+  ...WRITE_JUDGES,
+];

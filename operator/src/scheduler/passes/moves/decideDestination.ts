@@ -81,6 +81,7 @@ export function decideDestination(
     -(forecast.contextOf(group).rules?.nodePoints(agent.id) ?? 0),
     forecast.unusedDevicesOn(agent.id, group),
     Number(getsAll(agent)),
+    -forecast.reservedPartOn(agent, group),
     ...forecast.deviceFitOn(agent, group),
     leftOver(forecast.hostFor(agent, group), group),
   ];
