@@ -46,8 +46,8 @@ interface Outcome {
   /** The time at which the result may change even if the cluster stays the same. */
   readonly changesAtMs?: number;
   readonly stopsNothing?: boolean | undefined;
-  /** The number of waiting members, if the group is a gang. */
-  readonly tasks?: number | undefined;
+  /** The result of `membersOf` at the time of the search. */
+  readonly members?: string | undefined;
   /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
   readonly hopeless?: Obstacle | undefined;
   /** `Obstacles.countedAtMs` at the time of the search. */
@@ -361,13 +361,12 @@ export class PreemptionPasses {
 
   /** Returns the group's last outcome, unless time or a change of the group has outdated it. */
   #outcomeOf(contender: Contender): Outcome | undefined {
-    const { tasks, stopsNothing } = contender;
     const outcome = this.#outcomes.get(keyOf(contender));
     const isOutdated =
       outcome?.version === undefined ||
       (outcome.changesAtMs ?? Number.POSITIVE_INFINITY) <= this.#tools.clock.nowMs() ||
-      outcome.stopsNothing !== stopsNothing ||
-      outcome.tasks !== (tasks[0].group.gang && tasks.length);
+      outcome.stopsNothing !== contender.stopsNothing ||
+      outcome.members !== membersOf(contender);
     return isOutdated ? undefined : outcome;
   }
 
@@ -422,7 +421,7 @@ export class PreemptionPasses {
       awaitsOffers,
       changesAtMs,
       stopsNothing,
-      tasks: group.gang && tasks.length,
+      members: membersOf(contender),
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
     });
@@ -471,6 +470,14 @@ const isBetter = (second: RoomPlan, first: RoomPlan): boolean =>
     : second.hasPlans;
 
 const keyOf = ({ queues }: Contender): string => queues.at(-1) ?? '';
+
+/** Sums up the waiting members of a gang. Its key describes only one part, and any part may change. */
+const membersOf = ({ tasks }: Contender): string | undefined =>
+  tasks[0].group.gang &&
+  Array.from(
+    Map.groupBy(tasks, ({ group }) => group),
+    ([group, { length }]) => `${length} ${queuesOf(group).at(-1)}`,
+  ).join();
 
 const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
   jobKey,
