@@ -9,7 +9,6 @@ import { PretendFramework } from '../../support/pretendFramework.ts';
 import { isTerminal } from '../podFacts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import type { FrameworkPlan } from '../swarm/story.ts';
-import type { Finding } from '../untidy/finding.ts';
 
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN|UNREACHABLE)$/;
 

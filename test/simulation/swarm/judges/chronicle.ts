@@ -4,7 +4,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { STEPS } from '../../pipelines/drawStory.ts';
 import { hasFinished } from '../../sharing/scene.ts';
-import { Run } from '../run.ts';
+import type { Run } from '../run.ts';
 import { pronounce } from './judge.ts';
 import { objectOf } from './restScene.ts';
 

@@ -1,7 +1,7 @@
 import { isGated } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
-import { Facts } from '../../safety/facts/facts.ts';
+import type { Facts } from '../../safety/facts/facts.ts';
 import { isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
 import { mayBorrow, placing } from '../../sharing/room.ts';
@@ -146,7 +146,7 @@ function kindOf({ run }: Rest, { name, job, gang }: Demand): string {
 }
 
 /** Kubernetes allows no change of the nodes that a released Pod may use. */
-export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
+const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
   facts.pods.some(
     ({ pod, endedMs }) =>
       endedMs === undefined &&

@@ -2,8 +2,8 @@ import { copiesIn, perResource, readAmounts, sum } from '../../safety/facts/amou
 import { waitersSince } from '../../safety/facts/demand.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
-import { GangController } from '../../training/story/gangController.ts';
-import { Run } from '../run.ts';
+import type { GangController } from '../../training/story/gangController.ts';
+import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 
 /** The first part of a gang starts, and the late part is created and released, within this time. */

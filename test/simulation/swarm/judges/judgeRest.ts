@@ -9,7 +9,7 @@ import { demandsOf, isFor } from './demands.ts';
 import { judgePlenty } from './endings.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
-import { hasRolledOut, judgeDrains, judgeServices } from './judgeServices.ts';
+import { hasRolledOut, judgeDrains, judgeRollout, judgeServices } from './judgeServices.ts';
 import { neverStarts, openWindows, type Rest, readRest, workloads } from './restScene.ts';
 
 /** A fault counts if it lasts this long. A new leader waits 60 s for the writes of the former one. */
@@ -83,7 +83,7 @@ const hasLongWait = (rest: Rest): boolean =>
   rest.scene.jobs.some(
     (job) =>
       job.status.conditions?.some(({ reason }) => reason === 'GangBackOff') ||
-      (holdsForSuccessors(job) && hasRolledOut(rest, job)),
+      (holdsForSuccessors(job) && hasRolledOut(rest, job) && !judgeRollout(rest, job).fault),
   );
 
 /** `waitedMs` is the last time at which one of those long waits was seen. */

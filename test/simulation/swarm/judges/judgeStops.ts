@@ -6,7 +6,7 @@ import { readGang } from '../../safety/facts/gang.ts';
 import { isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
-import { Run } from '../run.ts';
+import type { Run } from '../run.ts';
 import { type Judge, pronounce } from './judge.ts';
 import { neverStarts } from './restScene.ts';
 

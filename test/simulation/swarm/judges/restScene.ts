@@ -16,7 +16,7 @@ import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { FAILS_TO_START } from '../../kubelet.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
-import { Facts } from '../../safety/facts/facts.ts';
+import type { Facts } from '../../safety/facts/facts.ts';
 import {
   borrowedBy,
   hasFinished,
@@ -34,8 +34,8 @@ import {
   type SharedJob,
 } from '../../sharing/scene.ts';
 import type { Job, LivePod } from '../../untidy/cluster.ts';
-import { Run } from '../run.ts';
-import { Chronicle } from './chronicle.ts';
+import type { Run } from '../run.ts';
+import type { Chronicle } from './chronicle.ts';
 
 /** A cluster in which no Pod starts, stops or runs to an end. */
 export interface Rest {
