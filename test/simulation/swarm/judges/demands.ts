@@ -2,7 +2,7 @@ import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
-import { seenBy, withGatheredRoom } from '../../sharing/room.ts';
+import { seenBy } from '../../sharing/room.ts';
 import {
   activeTasks,
   dropping,
@@ -24,7 +24,8 @@ import {
   poolOf,
   waitingCount,
 } from '../../untidy/cluster.ts';
-import { fits, withTask } from '../../untidy/reference.ts';
+import { withHoldsOfOthers } from '../../untidy/gathered.ts';
+import { fits, outranks, withTask } from '../../untidy/reference.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
 
 /** The tasks that a job or gang must start together. */
@@ -87,17 +88,22 @@ export const isFor = (workload: KubeObject, { name }: Demand): boolean =>
 /** Adds the room and quota that are gathered for other work. A gang holds at most the size of its largest part. */
 function withHolds(rest: Rest, scene: Scene, { name, job }: Demand): Scene {
   const gatherers = workloads(rest.facts).flatMap((workload) => {
-    const places = (workload.status?.gathering?.places ?? []).flatMap(({ agent, instances }) =>
-      Array.from(decodeIndexRanges(instances), () => agent),
+    const { gathering } = workload.status ?? {};
+    if (gathering === undefined) return [];
+    // A service that lacks no instance may gather for an extra one.
+    const owner = [...demandsOf(rest), ...scene.jobs.map((other) => demandOf(scene, other))].find(
+      (other) => isFor(workload, other),
     );
-    const owner = places.length > 0 && demandsOf(rest).find((other) => isFor(workload, other));
-    if (!owner || owner.name === name) return [];
+    if (!owner || owner.name === name || outranks(job, owner.job)) return [];
     const amounts = perResource((unit) =>
       Math.max(...owner.tasks.map((task) => task.amounts[unit] ?? 0)),
     );
-    return { ...owner.job, instances: Infinity, amounts, places };
+    const places = (gathering.places ?? []).flatMap((place) =>
+      Array.from(decodeIndexRanges(place.instances), () => place),
+    );
+    return { ...owner.job, amounts, status: { gathering: { ...gathering, places } } };
   });
-  return { ...withGatheredRoom({ ...scene, jobs: gatherers }, job), jobs: scene.jobs };
+  return { ...scene, pods: withHoldsOfOthers({ ...scene, jobs: gatherers }, job).pods };
 }
 
 /** Tries every assignment of the tasks to the agents. Equal tasks take the first agent that fits. */

@@ -1,4 +1,5 @@
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { recordedJobOf } from '../../guests/guestJobs.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import type { PodRecord } from '../../safety/facts/podRecord.ts';
 import { ownerOf } from '../../sharing/scene.ts';
@@ -9,7 +10,13 @@ import { demandsOf, isFor } from './demands.ts';
 import { judgePlenty } from './endings.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
-import { hasRolledOut, judgeDrains, judgeRollout, judgeServices } from './judgeServices.ts';
+import {
+  hasRolledOut,
+  judgeDrains,
+  judgeRollout,
+  judgeServices,
+  needsReplacement,
+} from './judgeServices.ts';
 import { neverStarts, openWindows, type Rest, readRest, workloads } from './restScene.ts';
 
 /** A fault counts if it lasts this long. A new leader waits 60 s for the writes of the former one. */
@@ -40,7 +47,9 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
   const demands = demandsOf(rest);
   return workloads(facts).map((workload) => {
     const { preemptions = [], gathering } = workload.status ?? {};
-    const waits = demands.some((demand) => isFor(workload, demand));
+    const job = scene.jobs.find(({ name }) => name === recordedJobOf(workload));
+    const waits =
+      demands.some((demand) => isFor(workload, demand)) || (job && needsReplacement(rest, job));
     const faults = [
       ...preemptions.filter(isOpen).map(({ phase }) => `a preemption stays ${phase}`),
       Boolean(gathering?.places?.length) && !(waits && mayEnd) && 'room stays gathered',

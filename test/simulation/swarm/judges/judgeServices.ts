@@ -157,3 +157,11 @@ export function judgeDrains(rest: Rest): readonly Verdict[] {
 
 export const hasRolledOut = ({ facts }: Rest, job: Job): boolean =>
   new Set(historyOf(facts, job).map(revisionOf)).size > 1;
+
+/** Whether a Pod of the job is outdated, stuck or on a closed node, so that room may be held for another. */
+export const needsReplacement = (rest: Rest, job: SharedJob): boolean =>
+  outdatedTasks(rest, job).length > 0 ||
+  rest.scene.pods.some(
+    ({ task, node, state }) =>
+      task?.job === job.name && (state === 'stuck' || !rest.facts.isOpen(node)),
+  );
