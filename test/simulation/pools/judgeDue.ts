@@ -13,6 +13,7 @@ import {
   activeTasks,
   branch,
   dropping,
+  heldPlaces,
   isBackingOff,
   lineage,
   nextCount,
@@ -150,7 +151,13 @@ const RIGHTS: { readonly [kind: string]: Right } = {
 function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   const { scene, job, pool } = waiting;
   const agents = agentsIn(unheldAgents(scene, job), pool);
-  const fitsIn = (after: Scene): boolean => hasRoom(withGatheredRoom(after, job), job, agents);
+  // The rollout of a guest keeps the room of an old Pod, as a gatherer does.
+  const jobs = scene.jobs.map((other) => ({
+    ...other,
+    places: other.isGuest ? heldPlaces(other) : other.places,
+  }));
+  const fitsIn = (after: Scene): boolean =>
+    hasRoom(withGatheredRoom({ ...after, jobs }, job), job, agents);
   if (fitsIn(scene)) {
     yield {
       kind: 'a job does not get free room',
