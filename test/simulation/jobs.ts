@@ -40,20 +40,3 @@ export const TOLERANT_UPDATE = {
   maxFailedInstances: 10_000,
   rollbackOnFailure: false,
 } as const;
-
-export function serviceJob(
-  name: string,
-  role: string,
-  instances: number,
-  cpuMillis: number,
-): ServiceJobObject {
-  return {
-    metadata: { name, namespace: NAMESPACE },
-    spec: {
-      role,
-      instances,
-      template: task('service:1', cpuMillis),
-      update: { watchSeconds: 2, ...TOLERANT_UPDATE },
-    },
-  };
-}

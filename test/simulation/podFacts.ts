@@ -77,8 +77,6 @@ export function slotOf({ metadata }: Pod): string | undefined {
   return uid === undefined ? undefined : `${uid}/${metadata.labels?.[LABEL.instance] ?? '?'}`;
 }
 
-export const jobUidOf = ({ metadata }: Pod): string | undefined => metadata.labels?.[LABEL.jobUid];
-
 /** The role path of a Pod, from its label: `eng.web` → `eng/web`. */
 export const roleOf = ({ metadata }: Pod): string =>
   (metadata.labels?.[LABEL.role] ?? '').replaceAll('.', '/');

@@ -91,6 +91,24 @@ const fault = (how: Of<'fault'>['how'], seconds: number, hits: Of<'fault'>['hits
 const anyone = (author: Author) => author.pick(['leader', 'leader', 'writer', 'writer', 'standby']);
 const image = (name: string): Event => ({ kind: 'image', name: 'wiki', image: name });
 
+/** A CronJob with a starting deadline passes a scheduled time. */
+function schedule(author: Author): Action[] {
+  const target = { of: 'cron', name: author.name('cron') } as const;
+  const template = task('app:1', 25, { seconds: 5, exitCode: 0 });
+  const jobTemplate = { spec: { role: 'ops', maxRetries: 5, template } };
+  const spec = {
+    schedule: '* * * * *',
+    collisionPolicy: 'Allow',
+    startingDeadlineSeconds: 120,
+    jobTemplate,
+  };
+  return [
+    { kind: 'create', ...target, spec },
+    wait(90),
+    { kind: 'edit', ...target, spec: { suspend: true } },
+  ];
+}
+
 /** Pods end and are collected before any operator has seen their end. */
 function outage(author: Author): Action[] {
   const seconds = author.pick([5, 30, 45]);
@@ -119,6 +137,8 @@ export const FAULT_TABLE: readonly Row[] = [
   [['chores'],    2, (a) => [image('broken'), wait(a.pick([3, 60, 60])), image(a.name('app:'))]],
   [['chores'],    2, () => [{ kind: 'recreate', name: 'wiki' }]],
   [['chores'],    3, (a) => [{ kind: 'unreadable', seconds: 3 + a.rng.int(30), ...a.pick([{ of: 'service', name: 'wiki' }, { of: 'quota', name: 'ops' }]) }]],
+  [['chores', 'outages'], 1, () => [{ kind: 'unreadable', seconds: 30, of: 'service', name: 'wiki' }, fault('kill', 1, 'all')]],
+  [['chores', 'cron'],    4, schedule],
   [['tenants'],   4, (a) => [does(a.pick(['db', 'pi', 'counted', 'low']), a.pick(['scaleUp', 'scaleDown', 'rollOut', 'deletePod']))]],
   [['databases'], 12, (a) => [does('store', a.pick(['grow', 'grow', 'grow', 'scaleUp', 'scaleDown', 'rollOut', 'deletePod', 'evictPod']))]],
 ];
