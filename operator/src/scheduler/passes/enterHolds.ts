@@ -1,6 +1,7 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import {
+  fits,
   isEmpty,
   min,
   NO_RESOURCES,
@@ -214,7 +215,9 @@ function placeWhole(
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
     obstacle && keepsRoomForGuarantee({ ...obstacle.veto, limitOf: obstacle.limitOf });
-  if (obstacle !== undefined && !(isForGuarantee && request.purpose.yieldsTo === 'nothing'))
+  // A guarantee yields only the room that is held. An instance may have grown since.
+  const isFirm = request.purpose.yieldsTo === 'nothing' && fits(group.resources, request.resources);
+  if (obstacle !== undefined && !(isForGuarantee && isFirm))
     return broken(
       `cannot start on ${request.agent}, which ${sentenceAbout(obstacle.veto, obstacle.sentence)}`,
     );
