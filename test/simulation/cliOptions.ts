@@ -96,7 +96,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
   const from = whole('from', values.from ?? '0', 0);
   const story =
     values.story === undefined ? undefined : parseStory(readFileSync(values.story, 'utf8'));
-  const seed = values.seed ?? story?.seed;
+  const seed = values.seed ?? (story && (story.seed ?? '0'));
   const singleSeed = seed === undefined ? undefined : whole('seed', seed, 0);
   const count = whole('seeds', values.seeds ?? (values.planted ? '200' : '1000'), 1);
   const seeds =

@@ -146,8 +146,6 @@ export function spareBeside(cluster: Cluster, agent: Agent, name: Resource, lack
   const tainted = live.filter(({ taints }) => taints.length > 0);
   const freeIn = (agents: readonly Agent[]): number =>
     sum(agents, (other) => freeOn(cluster, other, name).unreserved);
-  // The guarantee of a pool is kept on all its agents.
-  if (cluster.isPool) return freeIn(live) - lacking;
   if (agent.taints.length === 0) return freeIn(untainted) - lacking;
   const idle = { ...cluster, pods: [], pools: [] };
   const guaranteed = sum(childrenOf(cluster.quotas, undefined), (role) => unmet(idle, role, name));

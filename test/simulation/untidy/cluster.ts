@@ -146,8 +146,6 @@ export interface Cluster {
   readonly reservations: readonly Reservation[];
   readonly pools: readonly Pool[];
   readonly budgets: readonly Budget[];
-  /** True for the result of `onlyPool`. */
-  readonly isPool?: boolean;
   /** If a Reservation waits for quota: the cluster before any supposed change, with the Quotas in effect. */
   readonly origin?: Cluster | undefined;
 }
@@ -173,7 +171,7 @@ export const poolOf = (agent: Agent | undefined): NodePool => agent?.pool ?? DEF
 export function onlyPool<Whole extends Cluster>(cluster: Whole, pool: string): Whole {
   const agents = cluster.agents.filter((agent) => poolOf(agent).name === pool);
   const pods = cluster.pods.filter(({ node }) => agents.some(({ name }) => name === node));
-  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool), isPool: true };
+  return { ...cluster, agents, pods, quotas: quotasIn(cluster.quotas, pool) };
 }
 
 /** Counts the instances without a Pod. A terminating task occupies its instance; a guest does not. */
