@@ -98,6 +98,8 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const found = facts.replaceable(wish);
       isStuck = !goesOn(found) && isSettled(facts, job);
       endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
+      // No task is evicted for a successor that an extra instance can stand for.
+      isStuck ||= found.tasks.length === 0 && found.preempting !== undefined;
       successors = withFound(successors, found);
       held = whyNoRoom(facts, job, found);
       return found.tasks.map((task) => task.instance);
