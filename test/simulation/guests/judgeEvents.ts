@@ -231,7 +231,10 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
       ),
   GangTooLarge: (subject) => {
     const { facts, guest, sinceMs } = subject;
-    const nodes = facts.nodes.filter((node) => !facts.hasEdit(node, sinceMs));
+    const tolerated = guest.pod.spec.tolerations?.map(({ key }) => key) ?? [];
+    const nodes = facts.nodes
+      .filter((node) => !facts.hasEdit(node, sinceMs))
+      .filter(({ spec }) => (spec?.taints ?? []).every(({ key }) => tolerated.includes(key)));
     const hasRules = RULES.test(JSON.stringify([guest.pod, neededMembers(facts, guest)]));
     const pools = Map.groupBy(nodes, ({ metadata }) => facts.certainPoolOf(metadata.name, sinceMs));
     const limited = poolsNamedBy(quotasAbove(subject));

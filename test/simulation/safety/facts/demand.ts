@@ -64,10 +64,10 @@ export const sizeOf = ({ spec }: JobObject): Amounts =>
     : readRequests(spec.podTemplate.spec as unknown as Pod['spec']);
 
 /** Returns the parts of a spec whose change begins an update. */
-function revisionOf({ spec }: JobObject): string {
+export function revisionOf({ spec }: JobObject): string {
   const { restart, revision } = ('update' in spec && spec.update) || {};
-  const { template, podTemplate, tier, constraints } = spec;
-  return JSON.stringify([template, podTemplate, tier, constraints, restart, revision]);
+  const { template, podTemplate, tier, constraints, pools } = spec;
+  return JSON.stringify([template, podTemplate, tier, constraints, pools, restart, revision]);
 }
 
 /** Counts the instances that have run to their end. */

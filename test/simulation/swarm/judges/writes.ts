@@ -12,9 +12,16 @@ import { timestamp } from '../../../support/fakeApi/objectRules.ts';
 import { isRunning } from '../../guests/guestFacts.ts';
 import { cronTargetOf, type Oracle } from '../../oracles.ts';
 import { slotOf } from '../../podFacts.ts';
-import { isOpen } from '../../safety/facts/facts.ts';
+import { revisionOf } from '../../safety/facts/demand.ts';
+import { Facts, isOpen, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
-import { isOperator, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import {
+  isActive,
+  isOperator,
+  isServing,
+  type PodRecord,
+  stopIntent,
+} from '../../safety/facts/podRecord.ts';
 import type { Run } from '../run.ts';
 import { type JudgeOf, pronounce } from './judge.ts';
 import { leavesRoom } from './leftovers.ts';
@@ -52,21 +59,38 @@ const judgeFinished: JudgeOf = (run) => {
   return {};
 };
 
-/** Returns what may justify a stop that no preemption names. */
-function excuseOf({ stage: { facts } }: Run, record: PodRecord): string | undefined {
+/** Whether a task is outdated, surplus, or what is left of a gang. */
+function hasCause(facts: Facts, record: PodRecord): boolean {
+  const { owner = '', createdMs } = record;
+  const versions = facts.jobs.get(owner)?.since(createdMs - facts.lagMs - REACTION_MS) ?? [];
+  const wanted = Math.min(...versions.map(({ spec }) => spec.instances ?? 1));
+  const gang = readGang(facts, record, [record]);
+  return (
+    new Set(versions.map(revisionOf)).size > 1 ||
+    facts.podsOf(owner).filter(isActive).length >= wanted ||
+    (gang !== undefined && gang.members.length < gang.quorum)
+  );
+}
+
+/** Returns what may justify any other stop that no preemption names. */
+function excuseOf(facts: Facts, record: PodRecord): string | undefined {
   const { owner = '', node, createdMs } = record;
-  const specs = facts.jobs
-    .get(owner)
-    ?.since(-Infinity)
-    .map(({ spec }) => JSON.stringify(spec));
-  const moved = facts.moves.since(-Infinity).flatMap(({ tasks }) => tasks.map(({ uid }) => uid));
-  if (new Set(specs).size > 1) return 'its job was edited';
-  if (readGang(facts, record)) return 'member of a gang';
-  if (facts.podsOf(owner).some((other) => moved.includes(other.pod.metadata.uid ?? '')))
-    return 'its job moves';
-  if (![facts.node(node), ...facts.nodeVersions(node, createdMs - facts.lagMs)].every(isOpen))
-    return 'its node was closed';
-  return undefined;
+  const versions = facts.jobs.get(owner)?.since(-Infinity) ?? [];
+  const counts = versions.map(({ spec }) => spec.instances ?? 1);
+  const moved = facts.moves.since(createdMs).flatMap(({ tasks }) => tasks.map(({ uid }) => uid));
+  const excuses = {
+    'it may have a former template': new Set(versions.map(revisionOf)).size > 1,
+    'its job was scaled down': counts.some((count, at) => count < (counts[at - 1] ?? 0)),
+    'its gang has lost a member':
+      readGang(facts, record) &&
+      facts.podsOf(owner).some((other) => other !== record && !isServing(other)),
+    'its job moves': facts.podsOf(owner).some(({ pod }) => moved.includes(pod.metadata.uid ?? '')),
+    'its node was closed': ![
+      facts.node(node),
+      ...facts.nodeVersions(node, createdMs - facts.lagMs),
+    ].every(isOpen),
+  };
+  return Object.entries(excuses).find(([, applies]) => applies)?.[0];
 }
 
 /** The operator writes to no foreign Pod, and stops no running Pod without a cause. */
@@ -85,9 +109,11 @@ const judgeOtherStops: JudgeOf = (run) => {
     if (record.kind === 'foreign') return fail('foreign', 'a foreign Pod is changed', object);
     const isStop = previous && isRunning(previous as Pod) && object.metadata.deletionTimestamp;
     if (!isStop || !isWanted(record)) return;
-    const excuse = excuseOf(run, record);
-    facts.cases.note('other stops', excuse);
-    if (!excuse) fail('needless', 'a running and wanted Pod is stopped', object);
+    pronounce(run, 'other stops', 'needless', {
+      subject: object.metadata.name,
+      fault: !hasCause(facts, record) && 'a running and wanted Pod is stopped',
+      excuse: excuseOf(facts, record),
+    });
   });
   return {};
 };
