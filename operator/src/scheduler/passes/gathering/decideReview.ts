@@ -33,7 +33,7 @@ export interface ReviewFacts {
 
 export type Review =
   | { readonly kind: 'keep'; readonly record: Gathering }
-  | { readonly kind: 'end' | 'move' };
+  | { readonly kind: 'end' | 'move' | 'scattered' };
 
 /** Decides whether gathered room is kept, and brings its record up to date. */
 export function decideReview(record: Gathering, facts: ReviewFacts): Review {

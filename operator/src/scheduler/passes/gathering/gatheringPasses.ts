@@ -10,6 +10,7 @@ import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
+import { abandon } from '../../records/preemptionRecords.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -87,11 +88,16 @@ export class GatheringPasses {
         const note = `the gathered room has not grown for ${PROGRESS_MS / 60_000} minutes and is released; other agents are tried`;
         recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
       }
-      return equalJson(gathering, record) ? [] : { workload, gathering };
+      const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];
+      return equalJson(gathering, record) ? [] : { workload, gathering, scattered };
     });
-    await tryEach(changes, ({ workload, gathering }) =>
-      holds.gathered.save(workload, { gathering }),
-    );
+    await tryEach(changes, async ({ workload, gathering, scattered }) => {
+      const why = 'cannot start, because the places of its gang have left their pool or domain';
+      const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
+      if (causes.size > 0) await abandon(this.#tools, workload.key, causes);
+      const latest = causes.size > 0 ? workloads.get(workload.key) : undefined;
+      await holds.gathered.save(latest ?? workload, { gathering });
+    });
     // A gang's instances beyond `minCount` may start now.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     return changes.length === 0;

@@ -47,8 +47,9 @@ export function reviewGatherer(
   const places = valid.map(({ hold }) => hold);
   const members = membersOf(state, group);
   const isForming = forecast.stayingOf(group.jobUid).length === 0;
-  if (isScattered(state, valid)) return { kind: 'end' };
   const superseded = record.phase === 'Starting' ? gatherer.superseded : [];
+  if (isScattered(state, [...valid, ...withGroups(gatherer, superseded)]))
+    return { kind: 'scattered' };
   const kept = new Set([...places, ...superseded].map(({ instance }) => instance));
   const elsewhere = members.length - superseded.length;
   return decideReview(record, {
@@ -63,9 +64,23 @@ export function reviewGatherer(
   });
 }
 
+type Place = Pick<JudgedPlace, 'hold' | 'group'>;
+
+/** Returns the places of those holds whose instance is pending. */
+function withGroups(
+  { workload }: JudgedGatherer,
+  holds: readonly Place['hold'][],
+): readonly Place[] {
+  if (holds.length === 0) return [];
+  const groups = new Map(workload.pending.map(({ task }) => [task.instance, task.group]));
+  return holds
+    .map((hold) => ({ hold, group: groups.get(hold.instance) }))
+    .filter(({ group }) => group);
+}
+
 /** True if the places have left their one topology domain, or those of a group their one pool. */
-function isScattered({ forecast }: GatheredState, places: readonly JudgedPlace[]): boolean {
-  const spans = (some: readonly JudgedPlace[], bounds: Parameters<typeof gangDomainOf>[0]) =>
+function isScattered({ forecast }: GatheredState, places: readonly Place[]): boolean {
+  const spans = (some: readonly Place[], bounds: Parameters<typeof gangDomainOf>[0]) =>
     new Set(
       some.map(({ hold }) => gangDomainOf(bounds, forecast.agents.get(hold.agent)?.attributes)),
     ).size > 1;
