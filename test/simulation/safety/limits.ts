@@ -175,8 +175,8 @@ function preemptorsBeside(facts: Facts, own: PodRecord, sinceMs: number): readon
 }
 
 /**
- * Whether a guest has avoided the gate or has grown, and its role or tier is above a limit, with the
- * quota that is promised to preemptors. Mezzo stops such a Pod whatever its rank.
+ * Whether a guest has avoided the gate, has grown or was bound outside its reserved room, and its role or
+ * tier is above a limit, with the quota that is promised to preemptors. Mezzo stops it whatever its rank.
  * Source: docs/concepts/pods.md, "Pods that avoid the gate, or grow";
  * docs/reference/guest-rules.md, "Above a limit".
  */
@@ -195,6 +195,7 @@ export function isOverLimit(
     (name) =>
       !isReleased(pod) ||
       hasOtherScheduler(pod) ||
+      (record.node !== record.firstNode && (record.reserved[name] ?? 0) > 0) ||
       (amounts[name] ?? 0) > (firstAmounts[name] ?? 0),
   );
   const sinceMs = facts.nowMs - facts.lagMs - REACTION_MS;

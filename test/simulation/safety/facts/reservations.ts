@@ -105,7 +105,7 @@ export class Reservations {
 
   /**
    * Whether the spec leaves no choice of nodes, and these have room for all their Reservations. If a
-   * pool's limit may refuse it, or waiting work may hold the room, only its stored binding is certain.
+   * pool's quota may refuse it, or waiting work may hold the room, only its stored binding is certain.
    */
   #mustBind(id: string, spec: Spec): boolean {
     const facts = this.#facts;
@@ -114,7 +114,7 @@ export class Reservations {
       {}) as Partial<ReservationObject>;
     const isLimited = ([...facts.api.all(QUOTAS)] as QuotaObject[]).some(
       ({ spec: { role, pools } }) =>
-        isWithin(spec.role, role) && pools?.some(({ limits }) => limits),
+        pools?.some(({ limits, guarantees }) => (isWithin(spec.role, role) ? limits : guarantees)),
     );
     const hasRoom = (node: Node): boolean => {
       const isStored = status?.agents?.includes(node.metadata.name) === true;
