@@ -10,7 +10,9 @@ const without = <T extends object>(object: T, key: string): T =>
 function simpler(action: Action | undefined): readonly Action[] {
   if (action?.kind !== 'job' && action?.kind !== 'node') return [];
   const optional = Object.keys(action).filter((key) => !REQUIRED.has(key));
-  return [optional.reduce(without, action), ...optional.map((key) => without(action, key))];
+  // A service that exits would never come to rest.
+  const single = optional.filter((key) => key !== 'isAdhoc' || !('runSeconds' in action));
+  return [optional.reduce(without, action), ...single.map((key) => without(action, key))];
 }
 
 /** Removes a range of actions. Work without its Role waits for another cause, so a named Role stays. */
