@@ -1,0 +1,39 @@
+name: 'gangs: a gang starts only in part'
+seed: '5'
+actions:
+  - {kind: node, name: node-1, cpus: 4, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: node, name: node-2, cpus: 2, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: node, name: node-3, cpus: 2, zone: b, labels: {example.com/model: r, example.com/rack: r1}}
+  - {kind: node, name: node-4, cpus: 2, zone: b, labels: {example.com/model: q, example.com/rack: r2}}
+  - {kind: node, name: node-5, cpus: 4, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: node, name: node-6, cpus: 3, zone: b, labels: {example.com/model: q, example.com/rack: r1}}
+  - {kind: node, name: node-7, cpus: 4, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: node, name: node-8, cpus: 4, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: node, name: node-9, cpus: 2, zone: a, labels: {example.com/model: q, example.com/rack: r1}}
+  - {kind: node, name: node-10, cpus: 4, zone: b, labels: {example.com/model: q, example.com/rack: r1}}
+  - {kind: node, name: node-11, cpus: 4, zone: a, labels: {example.com/model: q, example.com/rack: r1}}
+  - {kind: node, name: node-12, cpus: 2, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
+  - {kind: create, of: role, name: a, spec: {path: a, weight: 2}}
+  - {kind: create, of: role, name: b, spec: {path: b, weight: 3}}
+  - {kind: create, of: quota, name: b, spec: {role: b, guarantees: {cpus: 6}}}
+  - {kind: wait, seconds: 3}
+  - {kind: framework, role: b, tier: preemptible, cpus: 1, tasks: 3}
+  - {kind: create, of: quota, name: a, spec: {role: a, limits: {cpus: 6}}}
+  - {kind: job, name: shop11, role: a, instances: 2, cpus: 2, tier: production, spec: {}}
+  - {kind: job, name: legacy12, role: a, instances: 1, cpus: 1, stopSeconds: 40, tier: production, spec: {}}
+  - {kind: wait, seconds: 2}
+  - {kind: job, name: fill13, role: a, instances: 1, cpus: 2, tier: production, spec: {}}
+  - {kind: job, name: fill14, role: a, instances: 1, cpus: 2, spec: {}}
+  - {kind: job, name: fill15, role: a, instances: 1, cpus: 1, isGuest: true, spec: {}}
+  - {kind: job, name: fill16, role: b, instances: 1, cpus: 1, stopSeconds: 12, spec: {}}
+  - {kind: job, name: fill17, role: a, instances: 1, cpus: 2, isGuest: true, spec: {}}
+  - {kind: job, name: fill18, role: a, instances: 4, cpus: 2, priority: 5, stopSeconds: 25, spec: {}}
+  - {kind: job, name: fill19, role: a, instances: 1, cpus: 1, spec: {}}
+  - {kind: job, name: fill20, role: a, instances: 4, cpus: 0.5, priority: 1, isGuest: true, spec: {}}
+  - {kind: job, name: fill21, role: a, instances: 4, cpus: 1, isGuest: true, spec: {gang: {minCount: 3, timeoutSeconds: 10}}}
+  - {kind: job, name: fill22, role: a, instances: 4, cpus: 1.5, spec: {}}
+  - {kind: job, name: fill23, role: a, instances: 2, cpus: 2, spec: {gang: {minCount: 2, timeoutSeconds: 10}}}
+  - {kind: wait, seconds: 4}
+  - {kind: edit, of: quota, name: a, spec: {guarantees: {cpus: 8}, limits: null, tierLimits: null, pools: null, role: a}}
+  - {kind: rest}
+  - {kind: edit, of: quota, name: b, spec: {guarantees: {cpus: 10}, limits: null, tierLimits: null, pools: null, role: b}}
