@@ -86,6 +86,14 @@ function rival(author: Author): Event[] {
   return [...quota, drawJob(author, 'rival', author.pick([0.5, 1, 1, 1, 2]), { role })];
 }
 
+/** A sub-role uses up the guarantee of its parent, so a new node is free for the other roles. */
+function usedGuarantee(author: Author): Action[] {
+  const units = Math.min(2, Math.floor(author.demand('a/')));
+  if (units === 0 || !author.tree.includes('b')) return [];
+  const quota = quotaOf(author, 'a', { guarantees: { [author.unit]: units } });
+  return [...quota, wait(2), ...drawNode(author, 2), drawJob(author, 'late', 1, { role: 'b' })];
+}
+
 function hopeless(author: Author): Event[] {
   const instances = author.capacity + 1;
   const gang = author.has('gangs', 0.6) && { instances, spec: gangOf(author, instances) };
@@ -158,6 +166,7 @@ export const EVENT_TABLE: readonly Row[] = [
   [[],               1, ofService(({ name, isGuest }, a) => (isGuest ? [] : [editService(name, { priority: a.pick([0, 7]) })]))],
   [[],               1, (a) => (a.nodes.length < 4 ? drawNode(a) : [])],
   [[],               2, drawQuota],
+  [['guarantees'],   2, usedGuarantee],
   [['reservations'], 2, drawReservation],
   [['budgets'],      1, drawBudget],
   [['foreignPods'],  2, drawForeignPod],
@@ -172,6 +181,8 @@ export const EVENT_TABLE: readonly Row[] = [
   [['resizes', 'forcedQuotas'], 2, restartAboveLimit],
   [['dependencies'], 5, drawDependents],
   [['framework'],    3, drawFramework],
+  // A framework that has all its tasks suppresses its offers, and must revive them.
+  [['framework'],    3, (a) => [...drawNode(a, 4), wait(4), ...drawFramework(a)]],
   [['revocable'],    2, drawBorrower],
   [['revocable'],    3, (a) => [{ kind: 'lend', millis: a.pick([0, 0, 500, 2000]) }]],
   [['revocable'],    1, (a) => [{ kind: 'lend' }, wait(130), ...drawBorrower(a)]],

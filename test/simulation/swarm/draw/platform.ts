@@ -35,7 +35,7 @@ export function drawPolicy(author: Author): Policy {
   return {
     reclaim: isOff ? 'Never' : author.pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']),
     afterSeconds: author.pick([2, 2, 3]),
-    minRunSeconds: author.pick([0, 0, 3, 6]),
+    minRunSeconds: author.pick([0, 0, 6, 10]),
   };
 }
 
@@ -58,7 +58,7 @@ export function togglePool(author: Author, name: string): Change {
   const spec = {
     ...(name === 'model' ? { byLabel: MODEL } : { selector }),
     ...(author.chance(0.75) && { order: author.pick([-1, 1, 2]) }),
-    ...(author.chance(0.2) && { fallbackSeconds: FALLBACK_SECONDS }),
+    ...(author.chance(0.35) && { fallbackSeconds: FALLBACK_SECONDS }),
   };
   return { kind: 'create', of: 'pool', name, spec };
 }
