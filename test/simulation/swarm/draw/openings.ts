@@ -98,6 +98,8 @@ function fragments(author: Author): Action[] {
     actions.push(
       drawJob(author, 'small', 1, {
         instances: Math.min(gaps - author.demand(), author.pick([2, 3, 4])),
+        // Batch work that has not agreed to move.
+        ...(author.chance(0.12) && { isAdhoc: true, spec: {} }),
       }),
     );
   const ends = blockers.map(({ name }): Action => ({ kind: 'delete', of: 'pod', name }));
@@ -108,7 +110,7 @@ function fragments(author: Author): Action[] {
 function largeAmongSmall(author: Author): Action[] {
   const actions = platform(author, [1, 1, 2], 2);
   const common = { role: author.early, tier: 'preemptible', priority: 0 } as const;
-  const [isTimed, { length }] = [author.chance(0.5), author.nodes];
+  const [isTimed, { length }] = [author.chance(0.7), author.nodes];
   const small = (instances: number, runSeconds: number, maxRunSeconds: number) =>
     drawJob(author, 'small', 1, {
       ...common,
