@@ -1,4 +1,6 @@
+import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { ORACLES } from '../simulation/oracles.ts';
 import { FAULTS } from '../simulation/planted/faults.ts';
 import { whyNotPlantable } from '../simulation/planted/plantFault.ts';
 
@@ -29,4 +31,16 @@ test('every room that decides has a planted fault, and no name is used twice', (
     new Set(DECIDING_ROOMS),
   );
   expect(new Set(FAULTS.map(({ name }) => name)).size).toBe(FAULTS.length);
+});
+
+test('each oracle that judges the operator from outside must catch some fault', () => {
+  const named = new Set(FAULTS.map(({ caughtBy }) => caughtBy?.split(':')[0]));
+  const others = Object.keys(ORACLES).filter((oracle) => !named.has(oracle));
+  // The operator logs an illegal transition, which ends the run as a `crash`.
+  expect(others).toEqual(['lifecycle', 'harness', 'determinism']);
+});
+
+test('each stored story belongs to a fault', () => {
+  const files = readdirSync(new URL('../simulation/planted/stories/', import.meta.url));
+  expect(files.filter((file) => !FAULTS.some(({ name }) => file === `${name}.yaml`))).toEqual([]);
 });

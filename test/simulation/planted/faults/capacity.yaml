@@ -4,6 +4,7 @@
   text: quota === undefined
   replacement: 'true'
   scenario: sharing
+  caughtBy: quota
 
 - name: terminatingIsFree
   bug: the room of a terminating Pod counts as free
@@ -11,6 +12,7 @@
   text: if (!agent || hasEnded(pod)) return UNCOUNTED;
   replacement: if (!agent || hasEnded(pod) || pod.metadata.deletionTimestamp) return UNCOUNTED;
   scenario: untidy
+  caughtBy: capacity
 
 - name: launchesAreNotCounted
   bug: a Pod takes no room until the cache has it

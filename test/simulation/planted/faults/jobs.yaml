@@ -18,6 +18,7 @@
   text: if (pods.some((pod) => !isTerminal(pod.state))) occupied++;
   replacement: if (pods.some((pod) => !isTerminal(pod.state) && !pod.deleting)) occupied++;
   scenario: faults
+  caughtBy: instance
 
 - name: startingSlotIsClosed
   bug: a steady job counts an instance as running as soon as it has a Pod
@@ -74,6 +75,7 @@
   text: 'input.replaceable({ inTurn, count: room, stopped })'
   replacement: inTurn.slice(0, room)
   scenario: everything
+  caughtBy: successor
 
 - name: cronSkipsEveryRun
   bug: a CronJob takes a run that is on time for one that is too late
@@ -81,6 +83,7 @@
   text: input.nowMs - target <= input.startingDeadlineMs
   replacement: input.nowMs - target >= input.startingDeadlineMs
   scenario: faults
+  caughtBy: convergence
 
 - name: childStartsWithItsParent
   bug: a job starts as soon as its parent runs
@@ -88,6 +91,7 @@
   text: until === 'Ready' && (counts?.running ?? 0) > 0
   replacement: (counts?.running ?? 0) > 0
   scenario: everything
+  caughtBy: parents
 
 - name: joinIgnoresOtherParent
   bug: a manual run starts a join whatever became of its other parent
@@ -130,6 +134,7 @@
   text: spec.movable ??
   replacement: true ??
   scenario: training
+  caughtBy: moves
 
 - name: doubleCron
   bug: each run of a CronJob is started a second time under another name
@@ -185,7 +190,7 @@
   text: (spec.update?.watchSeconds ?? 10) * 1000
   replacement: '0'
   scenario: owner
-  caughtBy: 'status: Ready when asked for'
+  caughtBy: 'availability: a stop does not wait for watchSeconds'
 
 - name: noRollback
   bug: a failed update is never rolled back
@@ -212,12 +217,12 @@
   caughtBy: 'outcome: RolledBack, but not to the last good'
 
 - name: allHaveWorked
-  bug: scaling down does not prefer the revision that has worked
+  bug: every revision counts as one that has worked
   file: jobs/service/revisionsStatus.ts
   text: isGood || hasWorked(facts, entry.hash)
   replacement: 'true'
   scenario: owner
-  caughtBy: 'availability: scaling down stops a good'
+  caughtBy: 'availability'
 
 - name: oneTooMany
   bug: status.replicas counts an instance that does not exist
@@ -242,3 +247,11 @@
   replacement: if (only === undefined) return ports.slice(0, 1);
   scenario: owner
   caughtBy: ports
+
+- name: noSla
+  bug: an update ignores sla.minAvailable
+  file: jobs/service/updateProgress.ts
+  text: const least = sla?.minAvailable ?? 0;
+  replacement: const least = 0;
+  scenario: owner
+  caughtBy: 'availability: a stop breaks sla.minAvailable'

@@ -4,6 +4,7 @@
   text: total - (handled.preempted ?? 0)
   replacement: total
   scenario: untidy
+  caughtBy: notices
 
 - name: refusedNoticeIsDelivered
   bug: a notice that its receiver has refused is not sent again

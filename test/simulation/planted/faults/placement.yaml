@@ -53,6 +53,7 @@
   text: goneByMs() <= startsByMs
   replacement: goneByMs() >= startsByMs
   scenario: sharing
+  caughtBy: holds
 
 - name: gangStartsOneShort
   bug: a gang starts with room for one member less than minCount
@@ -60,6 +61,7 @@
   text: ready >= (group.gang?.minCount ?? 0)
   replacement: ready >= (group.gang?.minCount ?? 0) - 1
   scenario: sharing
+  caughtBy: gangs
 
 - name: oneSidedAntiAffinity
   bug: the anti-affinity of running Pods does not keep a new task away
@@ -74,6 +76,7 @@
   text: addToDomains(counts, counted, -1);
   replacement: ''
   scenario: untidy
+  caughtBy: recount
 
 - name: skewIsOneTooLarge
   bug: a task does not count itself for its spread constraint
@@ -123,6 +126,7 @@
   text: first.protocol === other.protocol
   replacement: first.protocol !== other.protocol
   scenario: untidy
+  caughtBy: placement
 
 - name: poolOrderIgnored
   bug: a task likes all its pools equally
@@ -130,6 +134,7 @@
   text: constraints.find(({ isPoolList }) => isPoolList)?.values?.indexOf(pool.name) ?? pool.order
   replacement: '0'
   scenario: pools
+  caughtBy: pools
 
 - name: reversedPriorities
   bug: a lower priority counts as the higher one

@@ -11,3 +11,4 @@
   text: this.#options.clock.monotonicMs() < this.#state.untilMonotonicMs
   replacement: 'true'
   scenario: faults
+  caughtBy: lease

@@ -67,6 +67,7 @@
   text: "if (fromMs === undefined)\n"
   replacement: "if (fromMs !== undefined)\n"
   scenario: untidy
+  caughtBy: reason
 
 - name: linesIgnoreRoom
   bug: a task that found no place is not tried on an agent that has changed

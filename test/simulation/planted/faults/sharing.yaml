@@ -25,3 +25,4 @@
   text: Math.max(0, count - elsewhere)
   replacement: count
   scenario: pools
+  caughtBy: shares

@@ -4,6 +4,7 @@
   text: 'preempt: true,'
   replacement: 'preempt: false,'
   scenario: untidy
+  caughtBy: victim
 
 - name: releaseWithoutVersion
   bug: the release of a guest does not name the Pod's version, so a late request counts
@@ -106,10 +107,10 @@
   scenario: everything
   caughtBy: due
 
-- name: noSla
-  bug: sla.minAvailable is ignored
-  file: tasks/rules/jobBudget.ts
-  text: 'job.spec.sla?.minAvailable ?? 0, '
-  replacement: '0, '
-  scenario: owner
-  caughtBy: 'availability: a stop breaks sla.minAvailable'
+- name: forgetsKills
+  bug: once the kubelet has taken its last step, nobody knows that a task was stopped
+  file: tasks/endCause.ts
+  text: const isStopped = wasPodStopped(pod, state, why);
+  replacement: const isStopped = wasPodStopped(pod, state, why) && pod.metadata.deletionGracePeriodSeconds !== 0;
+  scenario: faults
+  caughtBy: 'crash: the operator logged: error "illegal task transition"'

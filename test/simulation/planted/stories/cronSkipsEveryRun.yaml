@@ -1,7 +1,6 @@
 name: 'convergence: a scheduled time has no run'
-seed: '1'
+seed: '0'
 actions:
-  - {kind: node, name: node-1, cpus: 2}
   - {kind: create, of: role, name: ops, spec: {path: ops}}
-  - {kind: create, of: cron, name: cron11, spec: {schedule: '* * * * *', collisionPolicy: Allow, startingDeadlineSeconds: 120, jobTemplate: {spec: {role: ops, template: {image: 'app:1', resources: {cpus: 1, mem: 64Mi}}}}}}
-  - {kind: wait, seconds: 100}
+  - {kind: create, of: cron, name: cron14, spec: {schedule: '* * * * *', collisionPolicy: Allow, startingDeadlineSeconds: 120, jobTemplate: {spec: {role: ops, maxRetries: 5, template: {image: app:1, resources: {cpus: 25m, mem: 128Mi}, killGraceSeconds: 5, env: [{name: SIM_DURATION_SECONDS, value: '5'}, {name: SIM_EXIT_CODE, value: '0'}]}}}}}
+  - {kind: wait, seconds: 90}

@@ -207,14 +207,13 @@ export function drawCron(author: Author): Change[] {
     maxRetries: 20,
     podTemplate,
   };
-  const deadline = author.chance(0.5) && { startingDeadlineSeconds: 600 };
   const collisionPolicy = author.pick(['CancelNew', 'KillExisting']);
   return [
     {
       kind: 'create',
       of: 'cron',
       name,
-      spec: { schedule: '* * * * *', collisionPolicy, ...deadline, jobTemplate: { spec: job } },
+      spec: { schedule: '* * * * *', collisionPolicy, jobTemplate: { spec: job } },
     },
   ];
 }
