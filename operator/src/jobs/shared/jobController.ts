@@ -130,7 +130,7 @@ async function reconcileKey<T extends JobObject>(
     // The job still exists: its Pods keep running, and nothing is started or stopped until it can
     // be read or is gone.
     setPending(options, jobKey, []);
-    if (object !== undefined) await options.orphan?.(object);
+    if (object !== undefined && isOrphaning(object)) await options.orphan?.(object);
     return;
   }
   // Stopping the tasks of a deleted job may take long or fail. Meanwhile the job must not start
