@@ -24,6 +24,7 @@ import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GatheredHolds } from '../holds/gatheredHolds.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Verdict } from '../holds/holds.ts';
+import { withoutRevocable } from '../holds/moveHolds.ts';
 import { VICTIM_STUCK } from '../records/decidePause.ts';
 import { pendingGroupOf, type Workloads } from '../workload.ts';
 import { GatheredPlaces } from './gathering/gatheredPlaces.ts';
@@ -144,7 +145,8 @@ function enterWhole(
     const pending = request.group ?? pendingGroupOf(workloads, request);
     const { replaces } = request;
     const needs = pending ?? substituteFor(workloads, request, request.victims);
-    const group = replaces === undefined ? needs : { ...needs, replaces };
+    const checked = isEmpty(needs.revocable) ? needs : withoutRevocable(needs);
+    const group = replaces === undefined ? checked : { ...checked, replaces };
     groups.add(group);
     // Skip the topology spread check for a gang that is starting. The spread depends on all
     // members, and the members that need no victims are not in the forecast yet.
