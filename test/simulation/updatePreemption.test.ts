@@ -137,13 +137,19 @@ test.each([0, 1])(
   },
 );
 
-test('an update preempts nothing once its extra instance completes the job', async () => {
-  const shop = await productionShop(1, 2);
-  await addJob(shop, 'train', { instances: 2, template: template(1) });
-  shop.change({ template: template(4, 'good:2'), update: { maxSurge: 1 } });
-  expect(await secondsShort(shop, 30)).toBe(0);
-  expect([readyImages(shop), phases(shop)]).toEqual([['good:2'], undefined]);
-});
+test.each([1, 2])(
+  'an update in batches of %i preempts nothing once its extra instance completes the job',
+  async (batchSize) => {
+    const shop = await productionShop(1, 2);
+    await addJob(shop, 'train', { instances: 2, template: template(1) });
+    shop.change({
+      template: template(4, 'good:2'),
+      update: { maxSurge: 1, batchSize, watchSeconds: 5 },
+    });
+    expect(await secondsShort(shop, 30)).toBe(0);
+    expect([readyImages(shop), phases(shop)]).toEqual([['good:2'], undefined]);
+  },
+);
 
 describe('an extra instance whose quota the larger instances need', () => {
   async function growUnder(limit: number, spec: object = {}): Promise<Shop> {

@@ -98,8 +98,9 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const found = facts.replaceable(wish);
       isStuck = !goesOn(found) && isSettled(facts, job);
       endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
-      // No task is evicted for a successor that an extra instance can stand for.
-      isStuck ||= found.tasks.length === 0 && found.preempting !== undefined;
+      const isInVain = wouldPreemptInVain(facts, job, working, found);
+      isStuck ||= isInVain;
+      if (isInVain) return [];
       successors = withFound(successors, found);
       held = whyNoRoom(facts, job, found);
       return found.tasks.map((task) => task.instance);
@@ -164,6 +165,21 @@ function needsRoomOfExtras(
   if (surge === 0 || dropped.length === 0 || !mayStopFirst(facts)) return false;
   return goesOn(facts.replaceable({ ...wish, dropped }));
 }
+
+/**
+ * No task is evicted for a successor that an extra instance can stand for, even if that is still
+ * being watched. A preemption that has begun goes on, because its victims may be lost already.
+ */
+const wouldPreemptInVain = (
+  { status, templateHash }: ServiceJobFacts,
+  { own }: JobInstances,
+  working: readonly TaskView[],
+  { tasks, preempting }: Replaceable<TaskView>,
+): boolean =>
+  tasks.length === 0 &&
+  preempting !== undefined &&
+  !status.preemptions?.some(isOpen) &&
+  working.filter((task) => task.templateHash === templateHash).length >= own.size;
 
 const isSettled = ({ nowMs }: ServiceJobFacts, { live }: JobInstances): boolean =>
   live.every((task) => !task.deleting && nowMs - task.createdAtMs >= LONG_WAIT_MS);
