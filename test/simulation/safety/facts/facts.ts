@@ -348,9 +348,10 @@ export class Facts {
       type: isGone ? 'deleted' : type,
       object: written,
     };
+    const isReadable = () => typeof ((written as JobObject).spec.instances ?? 1) === 'number';
     if (isNode) this.#addVersion(this.#nodes, name, isGone ? undefined : (object as Node));
     // The former spec of a job stays in force while the stored one is unreadable.
-    else if (JOBS.has(plural) && typeof ((written as JobObject).spec.instances ?? 1) === 'number')
+    else if (JOBS.has(plural) && (isGone || isReadable()))
       this.#addVersion(this.jobs, uid, isGone ? undefined : (written as JobObject));
     this.#noteSetting(edit);
     if (!isOperator(by)) this.edits.push(edit);

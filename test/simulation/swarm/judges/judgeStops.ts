@@ -3,7 +3,7 @@ import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/m
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { Facts, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
-import { isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { isOperator, isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
@@ -77,13 +77,15 @@ function judgeLoop(run: Run, { pod, owner }: PodRecord): void {
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
-  { preemptor, phase, victims, moves = [], message }: PreemptionRecord,
+  { preemptor, agent, phase, victims, moves = [], message }: PreemptionRecord,
 ): void {
   const { facts } = run.stage;
   const named = [...victims, ...moves].flatMap(
     ({ uid }) => facts.recordOf({ metadata: { name: '', uid } }) ?? [],
   );
-  const firstMs = Math.min(...named.filter(stopIntent).map(({ stopped }) => stopped?.atMs ?? 0));
+  // A MaintenanceWindow may drain a victim before the preemption evicts it.
+  const own = named.filter((record) => stopIntent(record) !== 'drain' || moves.length > 0);
+  const firstMs = Math.min(...own.filter(stopIntent).map(({ stopped }) => stopped?.atMs ?? 0));
   if (firstMs === Infinity) return;
   const sinceMs = unseenSinceMs(facts, firstMs);
   const excuses = {
@@ -99,6 +101,14 @@ function judgeOutcome(
     ),
     'more important work takes the room': message?.includes('leaves its room to'),
     'a budget protects another victim': message?.includes('cannot be evicted'),
+    // Only a Pod that kube-scheduler has refused brings a stand-in.
+    'a new Pod without a gate takes the room at once': facts.live.some(
+      ({ firstNode, createdMs, placed }) =>
+        placed &&
+        !isOperator(placed.by) &&
+        firstNode === agent &&
+        createdMs >= Math.max(sinceMs, placed.atMs - 100),
+    ),
     'a CronJob began a run': [...facts.jobs.values()].some(
       (job) =>
         job.latest?.metadata.ownerReferences &&
