@@ -95,6 +95,12 @@ export class GatheredHolds implements HoldSource {
       );
   }
 
+  /** Returns the `holdKey` of each waiting member of the gangs that have found room. */
+  startingKeys(): ReadonlySet<string> {
+    const places = this.gatherers(() => false).flatMap((gatherer) => gatherer.places);
+    return new Set(places.filter(({ purpose }) => purpose === PURPOSES.startingGang).map(holdKey));
+  }
+
   addTo(book: HoldBook): void {
     const { world, workloads, allocation } = this.#options;
     const assumed = () =>

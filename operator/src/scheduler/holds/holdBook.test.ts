@@ -22,6 +22,7 @@ const bookWith = (state: HoldState) =>
     verdictOn: () => ({ state }),
     reservedForOthers: () => ({}),
     maybeEnd: () => false,
+    isStarting: () => false,
   });
 
 interface Row {

@@ -53,6 +53,8 @@ interface HoldRules {
   readonly reservedForOthers: ReservedForOthers;
   /** Ends the hold if it is over, and then returns true. */
   readonly maybeEnd: (request: HoldRequest) => boolean;
+  /** True if the instance has a place in a gang that is starting. */
+  readonly isStarting: (request: HoldRequest) => boolean;
 }
 
 /** Collects the requests of all sources in order, and turns each request into a hold. */
@@ -82,10 +84,12 @@ export class HoldBook {
 
   /**
    * Turns the request into a hold, and returns the hold. An instance has at most one hold, so a
-   * second request for the same instance is ignored and returns undefined.
+   * second request for the same instance is ignored and returns undefined. So is a partial request
+   * for a member of a starting gang, whose place there covers all that it needs.
    */
   add(request: HoldRequest | undefined): Hold | undefined {
     if (request === undefined || this.#rules.maybeEnd(request)) return undefined;
+    if (request.purpose.covers === 'part' && this.#rules.isStarting(request)) return undefined;
     const verdict = this.#rules.verdictOn(request);
     const { key, hold } = this.table.row(request, [verdict.state, verdict.deferred], (on) => {
       on.topics.push(request.agent, holdKey(request));

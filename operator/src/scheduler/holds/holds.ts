@@ -26,7 +26,7 @@
 import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
@@ -202,7 +202,9 @@ export class Holds {
     const blocked = new Map<string, readonly unknown[]>();
     const isBlocked = (key: string) =>
       entryOf(blocked, key, () => table.poll(() => [workloads.get(key)?.isBlocked]))[0] === true;
+    const starting = lazy(() => this.gathered.startingKeys());
     const book = new HoldBook(table, {
+      isStarting: (request) => starting().has(holdKey(request)),
       verdictOn: (request) => this.#verdictOn(request),
       reservedForOthers: (victims, hold) =>
         reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),

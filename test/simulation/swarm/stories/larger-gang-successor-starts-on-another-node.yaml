@@ -1,6 +1,5 @@
 name: the larger successor of a guest in a gang starts on another node
 seed: '1'
-failsWith: 'gangs: a gang stays below minCount beyond its timeout'
 actions:
   - {kind: node, name: node-1, cpus: 2, zone: a}
   - {kind: create, of: role, name: c, spec: {path: c}}
