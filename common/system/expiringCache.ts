@@ -24,6 +24,13 @@ export class ExpiringCache<Value> {
     return undefined;
   }
 
+  /** Returns the values that have not expired. */
+  values(): Value[] {
+    return [...this.#entries.keys()]
+      .map((key) => this.get(key))
+      .filter((value) => value !== undefined);
+  }
+
   delete(key: string): void {
     this.#entries.delete(key);
   }

@@ -14,7 +14,7 @@ import type { Recorder } from '../runtime/recorder.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
 import type { World } from '../runtime/world.ts';
-import { hasNode } from '../tasks/agentOfPod.ts';
+import { hasNode, ignoredAgentOf } from '../tasks/agentOfPod.ts';
 import { untrack } from '../tasks/jobTracking.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -30,7 +30,6 @@ import {
   avoidsGate,
   hasGrown,
   hasStarted,
-  ignoredAgentOf,
   isBoundWhileWaiting,
   isHeldToLimits,
   isRelabelled,

@@ -1,4 +1,5 @@
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
+import { type AgentId, agentId } from '../../../common/model/ids.ts';
 import { AGENT_GATE, ANNOTATION } from '../../../common/model/labels.ts';
 import { isStandIn } from '../../../common/model/standIn.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -25,6 +26,13 @@ function chosenAgentOf(pod: Pod): string | undefined {
   const chosen = pod.metadata.annotations?.[ANNOTATION.agent];
   if (pod.guest !== undefined) return chosen && (pod.status?.nominatedNodeName || chosen);
   return chosen === undefined || ownerOf(pod) === undefined ? undefined : chosen;
+}
+
+/** Returns the agent that Mezzo chose for a Pod, or `NO_AGENT`, if it has just been bound to another. */
+export function ignoredAgentOf(before: Pod, { spec }: Pod): AgentId | undefined {
+  const chosen = before.metadata.annotations?.[ANNOTATION.agent];
+  const isBinding = !before.spec.nodeName && Boolean(spec.nodeName);
+  return isBinding && chosen && chosen !== spec.nodeName ? agentId(chosen) : undefined;
 }
 
 export const hasNode = ({ spec }: Pod): boolean => Boolean(spec.nodeName);

@@ -1,6 +1,5 @@
 import { ABOVE_LIMIT, isInfrastructure, isSystemPod } from '../../../../common/model/guest.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
-import { type AgentId, agentId } from '../../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
@@ -33,13 +32,6 @@ export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
   !hasAdmissionGate(before) &&
   (after.guest?.isEvictable === true || after.guest?.isProtected === true) &&
   after.guest.isUngated !== true;
-
-/** Returns the agent that Mezzo chose for a Pod, or `NO_AGENT`, if it has just been bound to another. */
-export function ignoredAgentOf(before: Pod, { spec }: Pod): AgentId | undefined {
-  const chosen = before.metadata.annotations?.[ANNOTATION.agent];
-  const isBinding = !before.spec.nodeName && Boolean(spec.nodeName);
-  return isBinding && chosen && chosen !== spec.nodeName ? agentId(chosen) : undefined;
-}
 
 export const hasStarted = ({ status }: Pod): boolean =>
   (status?.phase ?? 'Pending') !== 'Pending' ||

@@ -22,8 +22,8 @@ export interface StandInFacts {
   /** The hold requests whose instance has no task yet. */
   readonly requests: readonly HoldRequest[];
   /**
-   * The Pods that wait for kube-scheduler and could take held room. Lists only one Pod of each
-   * controller.
+   * The Pods that wait for kube-scheduler, or that it has lately bound against their nomination. Such
+   * Pods could take held room. Lists only one Pod of each controller.
    */
   readonly rivals: readonly Pod[];
   readonly nodeOf: (agent: string) => (SeenNode & { readonly capacity: Resources }) | undefined;

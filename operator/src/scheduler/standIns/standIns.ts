@@ -9,7 +9,9 @@
  * 2. The victims end. Their room stays free, because kube-scheduler counts the stand-in there.
  * 3. The task's Pod is bound, or the guest is nominated. Then the stand-in is deleted.
  */
+
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
+import { NO_AGENT } from '../../../../common/model/guest.ts';
 import type { PriorityClasses } from '../../../../common/model/job.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { amountOf, sumOf } from '../../../../common/model/resources.ts';
@@ -31,7 +33,7 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { World } from '../../runtime/world.ts';
-import { hasNode, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
+import { hasNode, ignoredAgentOf, isGated, isUnbound } from '../../tasks/agentOfPod.ts';
 import { nominate } from '../../tasks/handOver.ts';
 import { type HandOver, isAsPlaced } from '../../tasks/releaseGuest.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
@@ -89,6 +91,9 @@ const RETRIES_MS = 1_000;
 const MAX_TURN_MS = 12_000;
 /** The stop of a task waits at most this long for the stand-in of its successor. */
 const MAX_PROTECT_MS = 4_000;
+/** How long the further Pods of a controller are expected to miss their nominated nodes too. */
+const STRAY_MS = 600_000;
+const MAX_STRAYS = 100;
 const MAX_NODES = 10_000;
 const CONCURRENT_WRITES = 8;
 
@@ -98,6 +103,8 @@ export class StandIns implements Controller, HandOver {
   readonly #options: Options;
   /** For each node, the Pod that was last allowed to take over from its stand-in (`awaitTurn`). */
   readonly #turns: ExpiringCache<Pod>;
+  /** For each controller, the last *stray*: a Pod that was bound to another node than Mezzo chose. */
+  readonly #strays: ExpiringCache<Pod>;
   /** From the last run of `#pass` that has ended. */
   #awaited: StandInPlan['awaited'] = new Map();
   #running: Promise<unknown> = Promise.resolve();
@@ -109,14 +116,22 @@ export class StandIns implements Controller, HandOver {
   constructor(options: Options) {
     this.#options = options;
     this.#turns = new ExpiringCache(options.clock, MAX_NODES);
+    this.#strays = new ExpiringCache(options.clock, MAX_STRAYS);
     const matters = (pod: Pod): boolean =>
       isUnschedulable(pod) ||
       this.#existing().length > 0 ||
       (pod.metadata.deletionTimestamp !== undefined && !this.isIdle);
-    this.watches = [watch(options.world.pods, ({ object }) => (matters(object) ? [ALL] : []))];
+    this.watches = [
+      watch(options.world.pods, (event) => {
+        const { object: pod } = event;
+        const isStray = event.kind === 'modified' && hasStrayed(event.previous, pod);
+        if (isStray) this.#strays.set(kindOf(pod), pod, STRAY_MS);
+        return isStray || matters(pod) ? [ALL] : [];
+      }),
+    ];
   }
 
-  /** True if no Pod waits for kube-scheduler, and no stand-in exists. */
+  /** True if no Pod waits for kube-scheduler or has strayed lately, and no stand-in exists. */
   get isIdle(): boolean {
     return this.#rivals().length + this.#existing().length === 0;
   }
@@ -303,7 +318,6 @@ export class StandIns implements Controller, HandOver {
   #gather(): StandInFacts {
     const { world, holds, allocation, coming } = this.#options;
     const requests = allocation.unspent(holds.allRequests());
-    const kindOf = (pod: Pod) => controllerOf(pod)?.uid ?? pod.metadata.uid;
     const rivals = requests.length === 0 ? [] : this.#rivals();
     return {
       requests,
@@ -352,7 +366,8 @@ export class StandIns implements Controller, HandOver {
   }
 
   #rivals(): readonly Pod[] {
-    return this.#options.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
+    const refused = this.#options.world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE);
+    return this.#strays.size === 0 ? refused : [...this.#strays.values(), ...refused];
   }
 
   #existing(): readonly Pod[] {
@@ -362,6 +377,11 @@ export class StandIns implements Controller, HandOver {
       .filter(({ metadata }) => metadata.namespace === settings.namespace);
   }
 }
+
+const kindOf = (pod: Pod): string => controllerOf(pod)?.uid ?? pod.metadata.uid ?? '';
+
+const hasStrayed = (before: Pod, after: Pod): boolean =>
+  (ignoredAgentOf(before, after) ?? NO_AGENT) !== NO_AGENT;
 
 const holdKeyOf = ({ jobKey = '', instance }: TaskView): string => holdKey({ jobKey, instance });
 

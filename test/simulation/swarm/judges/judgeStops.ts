@@ -74,6 +74,19 @@ function judgeLoop(run: Run, { pod, owner }: PodRecord): void {
   });
 }
 
+/** Returns the Pods that were bound against their nomination before the operator could expect it. */
+function firstStrays(facts: Facts): readonly PodRecord[] {
+  const strays = facts.pods.filter(
+    ({ pod, node, firstNode }) => pod.spec.nodeName && node !== firstNode,
+  );
+  return strays.filter(({ owner, placed }) =>
+    strays.every(
+      (other) =>
+        other.owner !== owner || (other.placed?.atMs ?? 0) >= unseenSinceMs(facts, placed?.atMs),
+    ),
+  );
+}
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
@@ -98,6 +111,9 @@ function judgeOutcome(
         preemptor.endsWith(`/${jobNameOf(member.pod)}`) &&
         readGang(facts, member) &&
         message?.includes('no longer needed'),
+    ),
+    'the first stray of an owner takes the room': firstStrays(facts).some(
+      ({ node, placed }) => node === agent && (placed?.atMs ?? 0) >= sinceMs,
     ),
     'more important work takes the room': message?.includes('leaves its room to'),
     'a budget protects another victim': message?.includes('cannot be evicted'),

@@ -1,5 +1,4 @@
 name: a guest that is bound against its nomination does not take a preemptor's room again and again
-failsWith: 'preemption: a task is stopped in vain'
 seed: '2094'
 strays: [rival13, rival14]
 reference: pools
