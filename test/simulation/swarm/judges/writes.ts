@@ -12,6 +12,7 @@ import { timestamp } from '../../../support/fakeApi/objectRules.ts';
 import { isRunning } from '../../guests/guestFacts.ts';
 import { cronTargetOf, type Oracle } from '../../oracles.ts';
 import { slotOf } from '../../podFacts.ts';
+import { type Amounts, isWithin, namesIn, readRequests } from '../../safety/facts/amounts.ts';
 import { revisionOf } from '../../safety/facts/demand.ts';
 import { Facts, isOpen, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
@@ -118,6 +119,16 @@ const judgeOtherStops: JudgeOf = (run) => {
   return {};
 };
 
+/** A CronJob starts no run whose task alone exceeds a limit. */
+function exceedsLimit({ observer }: Run, { spec }: CronJobObject): boolean {
+  const { role, tier = 'preemptible', podTemplate } = spec.jobTemplate.spec;
+  const size = podTemplate ? readRequests(podTemplate.spec as never) : {};
+  return observer.cluster.quotas
+    .filter((quota) => isWithin(role, quota.role))
+    .flatMap(({ limits, tierLimits }): Amounts[] => [limits, tierLimits[tier] ?? {}])
+    .some((limits) => namesIn(size).some((name) => (size[name] ?? 0) > (limits[name] ?? Infinity)));
+}
+
 /** Each scheduled time has at most one run. It has one unless an earlier run is in the way. */
 const judgeCron: JudgeOf = (run) => {
   const [{ api, facts, clock }, fail] = [run.stage, failureOf(run)];
@@ -145,8 +156,9 @@ const judgeCron: JudgeOf = (run) => {
         const wasIdle = (busyMs.get(uid) ?? 0) < targetMs - facts.lagMs - 3000;
         const isDue =
           names.has(name) && wasIdle && clock.nowMs() > targetMs + CRON_MS + facts.lagMs;
-        if (isDue && !targets.has(`${uid}@${timestamp(targetMs)}`))
-          fail('convergence', 'a scheduled time has no run', cron);
+        if (!isDue || targets.has(`${uid}@${timestamp(targetMs)}`)) continue;
+        if (exceedsLimit(run, cron)) busyMs.set(uid, clock.nowMs());
+        else fail('convergence', 'a scheduled time has no run', cron);
       }
     },
   };
