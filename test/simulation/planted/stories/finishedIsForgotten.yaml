@@ -39,6 +39,3 @@ actions:
   - {kind: wait, seconds: 8, until: a preemption is intended}
   - {kind: tenantDoes, name: pi, what: scaleUp}
   - {kind: wait, seconds: 4}
-  - {kind: recreate, name: wiki}
-  - {kind: rest}
-  - {kind: plenty}

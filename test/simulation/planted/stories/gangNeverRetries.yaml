@@ -31,6 +31,3 @@ actions:
   - {kind: openNodes}
   - {kind: rest}
   - {kind: when, moment: a task is created, afterMs: 0, event: {kind: killOperator}}
-  - {kind: job, name: rival16, role: a, instances: 2, cpus: 1, priority: 5, memGi: 1, spec: {gang: {minCount: 2, timeoutSeconds: 10, topologyKey: topology.kubernetes.io/zone}}}
-  - {kind: wait, seconds: 4}
-  - {kind: rest}

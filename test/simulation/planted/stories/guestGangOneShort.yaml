@@ -15,8 +15,6 @@ actions:
   - {kind: node, name: node-12, cpus: 2, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
   - {kind: create, of: role, name: a, spec: {path: a, weight: 2}}
   - {kind: create, of: role, name: b, spec: {path: b, weight: 3}}
-  - {kind: create, of: quota, name: b, spec: {role: b, guarantees: {cpus: 6}}}
-  - {kind: wait, seconds: 3}
   - {kind: framework, role: b, tier: preemptible, cpus: 1, tasks: 3}
   - {kind: create, of: quota, name: a, spec: {role: a, limits: {cpus: 6}}}
   - {kind: job, name: shop11, role: a, instances: 2, cpus: 2, tier: production, spec: {}}
@@ -32,8 +30,5 @@ actions:
   - {kind: job, name: fill20, role: a, instances: 4, cpus: 0.5, priority: 1, isGuest: true, spec: {}}
   - {kind: job, name: fill21, role: a, instances: 4, cpus: 1, isGuest: true, spec: {gang: {minCount: 3, timeoutSeconds: 10}}}
   - {kind: job, name: fill22, role: a, instances: 4, cpus: 1.5, spec: {}}
-  - {kind: job, name: fill23, role: a, instances: 2, cpus: 2, spec: {gang: {minCount: 2, timeoutSeconds: 10}}}
-  - {kind: wait, seconds: 4}
   - {kind: edit, of: quota, name: a, spec: {guarantees: {cpus: 8}, limits: null, tierLimits: null, pools: null, role: a}}
   - {kind: rest}
-  - {kind: edit, of: quota, name: b, spec: {guarantees: {cpus: 10}, limits: null, tierLimits: null, pools: null, role: b}}

@@ -1,35 +1,9 @@
 name: 'gangs: a part of a gang does not follow'
 seed: '9'
 actions:
-  - {kind: node, name: node-1, cpus: 2, zone: b, labels: {example.com/model: p, example.com/rack: r1}, gpus: 2}
-  - {kind: node, name: node-2, cpus: 3, zone: a, labels: {example.com/model: p, example.com/rack: r2}, gpus: 3}
-  - {kind: node, name: node-3, cpus: 4, zone: b, labels: {example.com/model: q, example.com/rack: r1}}
-  - {kind: node, name: node-4, cpus: 4, zone: a, labels: {example.com/model: q, example.com/rack: r1}}
-  - {kind: create, of: pool, name: model, spec: {byLabel: example.com/model, order: 2}}
+  - {kind: node, name: node-3, cpus: 4, labels: {example.com/model: q, example.com/rack: r1}}
+  - {kind: node, name: node-4, cpus: 4, labels: {example.com/model: q, example.com/rack: r1}}
   - {kind: create, of: role, name: a, spec: {path: a, weight: 3}}
   - {kind: create, of: role, name: a-x, spec: {path: a/x, weight: 2}}
-  - {kind: create, of: role, name: a-y, spec: {path: a/y, weight: 1}}
-  - {kind: create, of: quota, name: a-x, spec: {role: a/x, pools: [{name: model/q, guarantees: {gpus: 2}}, {name: model/p, guarantees: {gpus: 2}}]}}
-  - {kind: wait, seconds: 3}
-  - {kind: job, name: fill11, role: a/y, instances: 4, cpus: 0.5, pools: [model/q, model/p], isGuest: true, surges: true, spec: {}}
-  - {kind: job, name: fill12, role: a/x, instances: 3, cpus: 0.5, gpus: 2, spec: {update: {watchSeconds: 0, maxSurge: 1, maxPerInstanceFailures: 100, maxFailedInstances: 10000, rollbackOnFailure: false}}}
-  - {kind: wait, seconds: 4}
-  - {kind: gang, plan: {kind: JobSet, name: jobset13, role: a/y, head: {name: head, count: 1, minCount: 1, cpus: 3}, worker: {name: worker, count: 2, minCount: 2, cpus: 1, gpus: 4}}}
-  - {kind: gang, plan: {kind: MPIJob, name: mpijob14, role: a/x, head: {name: head, count: 1, minCount: 1, cpus: 0.5}, worker: {name: worker, count: 2, minCount: 2, cpus: 1, gpus: 4}, needsOneRack: true}}
-  - {kind: wait, seconds: 1}
-  - {kind: job, name: urgent15, role: a/y, instances: 1, cpus: 0.25, gpus: 1, isGuest: true, surges: true, tier: production, spec: {}}
-  - {kind: wait, seconds: 8, until: room is held}
-  - {kind: break, app: urgent15}
-  - {kind: gang, plan: {kind: kueue, name: kueue16, role: a/x, head: {name: head, count: 1, minCount: 1, cpus: 0.25, gpus: 1}, worker: {name: worker, count: 2, minCount: 2, cpus: 1, gpus: 4}, isMovable: true}}
-  - {kind: wait, seconds: 1}
-  - {kind: delete, of: service, name: kueue16}
-  - {kind: rest}
-  - {kind: edit, of: quota, name: a-x, spec: {guarantees: {gpus: 2}, limits: null, tierLimits: null, pools: [{name: model/p, guarantees: {gpus: 2}}, {name: model/q, guarantees: {gpus: 2}}], role: a/x}}
-  - {kind: rest}
-  - {kind: when, moment: a move begins, afterMs: 0, event: {kind: killOperator}}
-  - {kind: job, name: urgent17, role: a/y, instances: 2, cpus: 0.25, gpus: 1, isAdhoc: true, tier: production, spec: {movable: true}}
-  - {kind: wait, seconds: 4}
   - {kind: gang, plan: {kind: JobSet, name: jobset18, role: a/x, head: {name: head, count: 1, minCount: 1, cpus: 3, nodeSelector: {example.com/model: q}}, worker: {name: worker, count: 1, minCount: 1, cpus: 0.75, gpus: 3, nodeSelector: {example.com/model: p}, isLate: true}, isMovable: true}}
-  - {kind: wait, seconds: 1}
-  - {kind: create, of: pool, name: r, spec: {selector: {example.com/model: r}, order: -1}}
   - {kind: rest}

@@ -1,8 +1,6 @@
 name: 'lease: a process writes without a lease'
 seed: '13'
-hasSkew: true
 roughness: 0.1
-keepsNominations: true
 actions:
   - {kind: node, name: node-1, cpus: 3, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
   - {kind: node, name: node-2, cpus: 2, zone: a, labels: {example.com/model: p, example.com/rack: r1}}
@@ -13,15 +11,6 @@ actions:
   - {kind: create, of: quota, name: a-y, spec: {role: a/y, limits: {cpus: 3}}}
   - {kind: wait, seconds: 3}
   - {kind: job, name: fill11, role: a/y, instances: 2, cpus: 1, isAdhoc: true, runSeconds: 40, isGuest: true, spec: {}}
-  - {kind: job, name: fill12, role: a/y, instances: 2, cpus: 1, spec: {update: {watchSeconds: 0, maxSurge: 1, maxPerInstanceFailures: 100, maxFailedInstances: 10000, rollbackOnFailure: false}}}
-  - {kind: job, name: fill13, role: a/x, instances: 4, cpus: 0.5, isGuest: true, surges: true, spec: {}}
-  - {kind: wait, seconds: 4}
-  - {kind: node, name: node-ops, cpus: 0.375}
-  - {kind: create, of: role, name: ops, spec: {path: ops}}
-  - {kind: create, of: quota, name: ops, spec: {role: ops, limits: {cpus: 500m}}}
-  - {kind: claim, name: data}
-  - {kind: job, name: wiki, role: ops, tier: production, cpus: 0.025, instances: 3, spec: {}}
-  - {kind: job, name: errand14, role: ops, tier: production, cpus: 0.025, instances: 3, isAdhoc: true, runSeconds: 20, spec: {template: {image: app:1, resources: {cpus: 25m, mem: 128Mi}, killGraceSeconds: 5, env: [{name: SIM_DURATION_SECONDS, value: '20'}, {name: SIM_EXIT_CODE, value: '0'}]}, maxRetries: 50}}
   - {kind: node, name: node-guests, cpus: 0.375}
   - {kind: create, of: role, name: guests, spec: {path: guests}}
   - {kind: tenant, name: db, controller: StatefulSet, namespace: admitted, replicas: 3}

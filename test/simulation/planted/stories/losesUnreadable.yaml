@@ -1,35 +1,10 @@
 name: 'needless: a running and wanted Pod is stopped'
 seed: '2'
 actions:
-  - {kind: node, name: node-1, cpus: 4, zone: b, labels: {example.com/model: p, example.com/rack: r2}}
-  - {kind: node, name: node-2, cpus: 3, zone: b, labels: {example.com/model: q, example.com/rack: r1}}
-  - {kind: create, of: role, name: a, spec: {path: a, weight: 2}}
-  - {kind: create, of: role, name: a-x, spec: {path: a/x, weight: 1}}
-  - {kind: create, of: role, name: a-y, spec: {path: a/y, weight: 1}}
-  - {kind: create, of: role, name: b, spec: {path: b, weight: 1}}
-  - {kind: foreignPod, name: foreign11, node: node-1, cpus: 0.5}
-  - {kind: wait, seconds: 3}
-  - {kind: job, name: fill12, role: b, instances: 1, cpus: 0.5, tier: production, spec: {}}
-  - {kind: job, name: fill13, role: a/y, instances: 1, cpus: 0.5, spec: {}}
-  - {kind: job, name: fill14, role: b, instances: 4, cpus: 2, isAdhoc: true, runSeconds: 40, spec: {}}
-  - {kind: wait, seconds: 4}
   - {kind: node, name: node-ops, cpus: 0.375}
   - {kind: create, of: role, name: ops, spec: {path: ops}}
-  - {kind: create, of: quota, name: ops, spec: {role: ops, limits: {cpus: 500m}}}
-  - {kind: claim, name: data}
-  - {kind: job, name: wiki, role: ops, tier: production, cpus: 0.025, instances: 2, spec: {template: {image: app:1, resources: {cpus: 25m, mem: 128Mi}, killGraceSeconds: 5, env: [], volumes: [{name: data, mountPath: /data, persistentVolumeClaim: {claimName: data}}]}}}
-  - {kind: job, name: errand15, role: ops, tier: production, cpus: 0.025, instances: 1, isAdhoc: true, runSeconds: 9, spec: {template: {image: app:1, resources: {cpus: 25m, mem: 128Mi}, killGraceSeconds: 5, env: [{name: SIM_DURATION_SECONDS, value: '9'}, {name: SIM_EXIT_CODE, value: '1'}]}, maxRetries: 1}}
+  - {kind: job, name: wiki, role: ops, cpus: 0.025, instances: 2}
   - {kind: wait, seconds: 6}
-  - {kind: compact}
-  - {kind: wait, seconds: 2}
-  - {kind: fault, how: kill, hits: leader, seconds: 2}
-  - {kind: deleteYoungest}
-  - {kind: deleteYoungest}
-  - {kind: wait, seconds: 8}
-  - {kind: job, name: urgent18, role: a/y, instances: 1, cpus: 2, priority: 5, tier: production, spec: {}}
-  - {kind: wait, seconds: 8, until: room is held}
-  - {kind: job, name: urgent19, role: a/y, instances: 3, cpus: 3, priority: 5, isAdhoc: true, runSeconds: 15, tier: production, spec: {}}
-  - {kind: wait, seconds: 1}
   - {kind: unreadable, seconds: 30, of: service, name: wiki}
   - {kind: fault, how: kill, hits: all, seconds: 1}
   - {kind: rest}

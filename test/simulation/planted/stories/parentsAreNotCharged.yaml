@@ -1,34 +1,12 @@
 name: 'recount: _ _ has had room for _ passes, but is not placed'
 seed: '33'
 actions:
-  - {kind: node, name: node-1, cpus: 4, zone: a, labels: {example.com/model: p, example.com/rack: r1}}
-  - {kind: node, name: node-2, cpus: 2, zone: b, labels: {example.com/model: q, example.com/rack: r2}}
-  - {kind: node, name: node-3, cpus: 2, zone: b, labels: {example.com/model: r, example.com/rack: r1}}
+  - {kind: node, name: node-1, cpus: 4}
+  - {kind: node, name: node-2, cpus: 2}
   - {kind: create, of: role, name: a, spec: {path: a, weight: 1}}
-  - {kind: create, of: role, name: a-x, spec: {path: a/x, weight: 1}}
-  - {kind: create, of: role, name: a-x-p, spec: {path: a/x/p, weight: 2}}
-  - {kind: create, of: role, name: a-x-q, spec: {path: a/x/q, weight: 2}}
   - {kind: create, of: role, name: a-y, spec: {path: a/y, weight: 3}}
   - {kind: create, of: role, name: b, spec: {path: b, weight: 1}}
-  - {kind: create, of: quota, name: a-x-q, spec: {role: a/x/q, guarantees: {cpus: 2}}}
   - {kind: create, of: quota, name: a, spec: {role: a, guarantees: {cpus: 1}}}
+  - {kind: job, name: fill12, role: a/y, instances: 2, cpus: 2}
+  - {kind: job, name: late18, role: b, instances: 3, cpus: 1}
   - {kind: rest}
-  - {kind: job, name: fill11, role: a/x/p, instances: 3, cpus: 0.5, minAvailable: 2, spec: {}}
-  - {kind: job, name: fill12, role: a/y, instances: 2, cpus: 2, team: blue, spec: {}}
-  - {kind: job, name: fill13, role: b, instances: 3, cpus: 2, priority: 5, spec: {}}
-  - {kind: create, of: budget, name: budget14, spec: {selector: {matchLabels: {app: fill11}}, minAvailable: 3}}
-  - {kind: create, of: budget, name: budget15, spec: {selector: {matchLabels: {app: fill11}}, minAvailable: 2}}
-  - {kind: rest}
-  - {kind: edit, of: service, name: fill11, spec: {instances: 4}}
-  - {kind: rest}
-  - {kind: job, name: urgent16, role: a/x/q, instances: 1, cpus: 1.5, minAvailable: 0, tier: production, spec: {}}
-  - {kind: job, name: urgent17, role: a/x/p, instances: 3, cpus: 1, tier: production, minAvailable: 2, spec: {}}
-  - {kind: rest}
-  - {kind: killOperator}
-  - {kind: rest}
-  - {kind: edit, of: quota, name: a, spec: {guarantees: {cpus: 2}, limits: null, tierLimits: null, pools: null, role: a}}
-  - {kind: wait, seconds: 2}
-  - {kind: node, name: node-4, cpus: 2, zone: a, labels: {example.com/model: r, example.com/rack: r1}}
-  - {kind: job, name: late18, role: b, instances: 3, cpus: 1, isAdhoc: true, spec: {}}
-  - {kind: rest}
-  - {kind: when, moment: a task is stopped, afterMs: 0, event: {kind: killOperator}}

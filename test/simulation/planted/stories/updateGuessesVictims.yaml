@@ -22,9 +22,6 @@ actions:
   - {kind: job, name: urgent15, role: a/x, instances: 3, cpus: 2, team: blue, isGuest: true, surges: true, tier: production, spec: {gang: {minCount: 3, timeoutSeconds: 10}}}
   - {kind: wait, seconds: 8, until: a victim is evicted}
   - {kind: restart, name: fill13}
-  - {kind: rest}
-  - {kind: when, moment: an update stops an instance, afterMs: 74, event: {kind: killOperator}}
-  - {kind: resize, name: urgent15, cpus: 3}
   - {kind: wait, seconds: 8, until: a victim is evicted}
   - {kind: edit, of: service, name: urgent15, spec: {instances: 5}}
   - {kind: wait, seconds: 8, until: a replaced instance ends}
