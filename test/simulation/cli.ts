@@ -74,10 +74,9 @@ function report(result: RunResult, { scenario }: Run, options: CliOptions, tally
 }
 
 function replayCommand(scenario: ScenarioName, seed: string, options: CliOptions): string {
-  const plant = options.fault;
-  const which =
-    scenario === 'faults' && options.fault === undefined ? '' : ` --scenario ${scenario}`;
-  return `npm run sim --${which} --seed ${seed}${plant === undefined ? '' : ` --plant ${plant}`} --verbose`;
+  const { fault, storyFile } = options;
+  const source = storyFile === undefined ? `--scenario ${scenario}` : `--story ${storyFile}`;
+  return `npm run sim -- ${source} --seed ${seed}${fault === undefined ? '' : ` --plant ${fault}`} --verbose`;
 }
 
 /** Prints each kind of violation with the seeds whose histories are shortest. */
@@ -130,7 +129,8 @@ async function shrinkRun(request: RunRequest & Run, runSeed: RunSeed): Promise<S
   const kindsIn = async (story: Story) =>
     (await runSeed({ ...request, story })).violations.map(kindOf);
   const [name] = await kindsIn(whole);
-  if (name === undefined) throw new Error(`--shrink: seed ${request.seed} does not fail`);
+  if (name === undefined)
+    throw new Error('--shrink: this story passes, and only a failing one can shrink');
   const story = await shrink(whole, async (smaller) => (await kindsIn(smaller)).includes(name));
   return { ...story, name, seed: String(request.seed) };
 }
@@ -180,7 +180,7 @@ function readOptions(): CliOptions | undefined {
     if (options !== 'help') return options;
     print(USAGE);
   } catch (error) {
-    process.stderr.write(`sim: ${errorMessage(error)}\n${USAGE}\n`);
+    process.stderr.write(`sim: ${errorMessage(error)}\nnpm run sim -- --help lists the options\n`);
     process.exitCode = 2;
   }
   return undefined;

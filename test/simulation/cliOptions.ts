@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { FAULTS, type Fault, faultNamed } from './planted/faults.ts';
 import { SCENARIOS, type ScenarioName } from './scenarios.ts';
-import { parseStory, type StoredStory } from './swarm/story.ts';
+import { readStory } from './swarm/readStory.ts';
+import { type StoredStory } from './swarm/story.ts';
 
 export interface CliOptions {
   /** Each seed runs in each of these. */
@@ -12,6 +12,7 @@ export interface CliOptions {
   readonly isReplay: boolean;
   /** The story of a file, which is played in place of a seed's. */
   readonly story: StoredStory | undefined;
+  readonly storyFile: string | undefined;
   readonly shrinks: boolean;
   readonly verbose: boolean;
   readonly checkDeterminism: boolean;
@@ -94,10 +95,11 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     values.scenario === undefined ? row : scenarios.map((scenario) => ({ ...row, scenario })),
   );
   const from = whole('from', values.from ?? '0', 0);
-  const story =
-    values.story === undefined ? undefined : parseStory(readFileSync(values.story, 'utf8'));
+  const story = values.story === undefined ? undefined : readStory(values.story);
   const seed = values.seed ?? (story && (story.seed ?? '0'));
   const singleSeed = seed === undefined ? undefined : whole('seed', seed, 0);
+  if (values.shrink && !values.planted && seed === undefined)
+    throw new Error('--shrink needs --seed, --story or --planted');
   const count = whole('seeds', values.seeds ?? (values.planted ? '200' : '1000'), 1);
   const seeds =
     singleSeed === undefined
@@ -108,6 +110,7 @@ export function parseCliOptions(args: readonly string[]): CliOptions | 'help' {
     seeds,
     isReplay: singleSeed !== undefined,
     story,
+    storyFile: values.story,
     shrinks: values.shrink,
     // The history of a story is short enough to be printed always.
     verbose:

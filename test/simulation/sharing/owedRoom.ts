@@ -4,6 +4,7 @@ import { COVERS } from './entitlements.ts';
 import { type Moment, SLACK_SECONDS, type Suspicion } from './oracle.ts';
 import { backedByBorrowers, hasRoom, placing, withGatheredRoom } from './room.ts';
 import {
+  ageSeconds,
   dropping,
   isBackingOff,
   nextCount,
@@ -98,9 +99,11 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       hasRoom: fitsIn,
     });
     if (victims === undefined) continue;
-    const waits = victims
-      .map((pod) => policyBetween(scene, job.role, roleOf(pod)))
-      .map(({ afterSeconds, minRunSeconds }) => afterSeconds + minRunSeconds);
+    const waits = victims.map((pod) => {
+      const { afterSeconds, minRunSeconds } = policyBetween(scene, job.role, roleOf(pod));
+      const hasRun = ageSeconds(scene, pod) > minRunSeconds + SLACK_SECONDS;
+      return afterSeconds + (hasRun ? 0 : minRunSeconds);
+    });
     return suspect(`does not get its ${right} back`, victims, Math.max(...waits));
   }
   return undefined;

@@ -24,23 +24,24 @@ type Table = {
 };
 
 /** What each event does. The stage applies the changes of single objects. */
-const EVENTS: Table = {
+export const EVENTS: Table = {
   ...FAULT_EVENTS,
   gang: ({ gangs, stage }, { plan }) => gangs.set(plan.name, new GangController(stage.api, plan)),
   framework: (run, { tasks, ...plan }) => {
     (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks);
     run.stage.facts.frameworks.set(run.framework.plan.role, run.framework);
   },
-  crash: ({ stage }, { app }) => crash(stage.facts, app),
+  crash: ({ stage }, { app }) => endPod(stage.facts, app, 'Failed'),
+  finish: ({ stage }, { app }) => endPod(stage.facts, app, 'Succeeded'),
   break: ({ stage }, { app }) => breakNextPod(stage.api, app),
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
-  window: (run, { name, mode, nodes: agents, seconds: durationSeconds }) => {
+  window: (run, { name, mode, nodes: agents, seconds: durationSeconds, deadlineSeconds }) => {
     const start = new Date(run.stage.clock.nowMs()).toISOString();
     act(run, {
       kind: 'create',
       of: 'window',
       name,
-      spec: { agents, mode, start, durationSeconds },
+      spec: { agents, mode, start, durationSeconds, ...(deadlineSeconds && { deadlineSeconds }) },
     });
   },
   drain: (run, { name }) => {
@@ -92,9 +93,9 @@ function change({ stage, story, plans, gangs }: Run, event: Change): void {
   stage.apply([story.hasReceivers ? withReceiver(event) : event]);
 }
 
-function crash({ api, live }: Facts, app: string): void {
+function endPod({ api, live }: Facts, app: string, phase: string): void {
   const victim = live.filter(isServing).find(({ pod }) => pod.metadata.labels?.['app'] === app);
-  const status = { phase: 'Failed', conditions: [{ type: 'Ready', status: 'False' }] };
+  const status = { phase, conditions: [{ type: 'Ready', status: 'False' }] };
   const options = { subresource: 'status', by: 'kubelet' } as const;
   if (victim !== undefined) api.patch(PODS, keyOf(victim.pod), 'merge', { status }, options);
 }

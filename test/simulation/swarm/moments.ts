@@ -33,7 +33,7 @@ const isReplaced = ({ metadata }: Pod): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
 /** The writes after which the leader has unfinished work that the next leader must take over. */
-const MOMENTS = {
+export const MOMENTS = {
   'a preemption is intended': recordBecomes('Intended'),
   'a victim is evicted': podBecomes(isEvicted),
   'room is held': recordBecomes('Held'),

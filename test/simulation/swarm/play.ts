@@ -18,7 +18,7 @@ type Table = {
   ) => Promise<unknown>;
 };
 
-const PERIODS: Table = {
+export const PERIODS: Table = {
   wait: (run, { seconds, until }) => run.wait(seconds, until),
   rest: (run) => run.rest(),
   freshLeader: playFreshLeader,

@@ -23,8 +23,8 @@ export type Event =
   | { readonly kind: 'gang'; readonly plan: GangPlan }
   /** The framework wants this many further tasks. The first of these events describes it. */
   | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
-  /** `crash` fails a running Pod of the app. After `break` its next Pod never becomes ready. */
-  | { readonly kind: 'crash' | 'break'; readonly app: string }
+  /** A running Pod of the app fails, or finishes early. After `break` its next Pod never becomes ready. */
+  | { readonly kind: 'crash' | 'finish' | 'break'; readonly app: string }
   /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
   | { readonly kind: 'lend'; readonly millis?: number }
   | {
@@ -33,6 +33,7 @@ export type Event =
       readonly mode: 'Drain' | 'Freeze';
       readonly nodes: readonly string[];
       readonly seconds: number;
+      readonly deadlineSeconds?: number;
     }
   /** `kubectl drain`, which repeats the evictions that a budget refuses. */
   | { readonly kind: 'drain'; readonly name: string }

@@ -77,7 +77,7 @@ export interface NodePlan {
   readonly labels?: Labels;
 }
 
-const KINDS = {
+export const KINDS = {
   role: ROLES,
   quota: QUOTAS,
   pool: POOLS,

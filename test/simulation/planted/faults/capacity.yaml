@@ -108,3 +108,9 @@
   replacement: '{ sharing: { reclaim: ''FairShare'', '
   scenario: sharing
   caughtBy: reclaim
+- name: poolLimitOfZeroIgnored
+  bug: a quota's limit of zero in a pool is dropped, so the role uses that pool without limit
+  file: capacity/roleTable.ts
+  text: 'limits: parseLimits(pool.limits),'
+  replacement: 'limits: parseResources(pool.limits),'
+  scenario: pools

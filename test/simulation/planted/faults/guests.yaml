@@ -56,3 +56,9 @@
   replacement: '''Warning'', reason, message.replace(''little cpus'', ''little mem''))'
   scenario: sharing-guests
   caughtBy: explained
+- name: rolloutEvictsLastServingPod
+  bug: a stuck rollout evicts the last serving pod of a deployment
+  file: guests/decideRolloutStep.ts
+  text: 'if (serving < 2)'
+  replacement: 'if (serving < 1)'
+  scenario: training

@@ -255,3 +255,27 @@
   replacement: const least = 0;
   scenario: owner
   caughtBy: 'availability: a stop breaks sla.minAvailable'
+- name: gangForgetsFinishedMembers
+  bug: finished members do not count towards a gang's minimum, so the others are stopped at the time-out
+  file: jobs/gang/decideGang.ts
+  text: '...finishedIn(facts), ...updatingIn(facts)'
+  replacement: '...updatingIn(facts)'
+  scenario: sharing
+- name: unmovableServiceMoves
+  bug: a service with movable set to false is moved anyway
+  file: jobs/shared/decideMobility.ts
+  text: 'spec.movable ?? (order'
+  replacement: 'spec.movable || (order'
+  scenario: training
+- name: updateToleratesOneMoreFailure
+  bug: an update tolerates one more failure per instance than its spec allows
+  file: jobs/service/rules/updateVerdict.ts
+  text: 'failures + 1 > input.maxPerInstanceFailures'
+  replacement: 'failures > input.maxPerInstanceFailures'
+  scenario: faults
+- name: cronOverlapsEndingRun
+  bug: a cron job starts its next run while the run that it stopped still has running tasks
+  file: jobs/cron/rules/cron.ts
+  text: 'idsOf(''active'', ''stuck'', ''ending'')'
+  replacement: 'idsOf(''active'', ''stuck'')'
+  scenario: swarm

@@ -143,3 +143,9 @@
   replacement: running.priority > waiting.priority
   scenario: sharing
   caughtBy: loops
+- name: minRunCountsFromWait
+  bug: the minimum run time is counted from when the waiting task began to wait, not from the victim's start
+  file: placement/preemption/rights.ts
+  text: 'this.#hasCome(sinceMs + minRunMs)'
+  replacement: 'this.#hasCome(times.sinceMs + minRunMs)'
+  scenario: sharing

@@ -18,3 +18,9 @@
   text: guarantee <= limit
   replacement: guarantee >= limit
   scenario: untidy
+- name: drainIgnoresDeadline
+  bug: a drain still waits for a job's minimum after the window's deadline has passed
+  file: platform/maintenance/gatherDrain.ts
+  text: 'slaPolicy !== ''Ignore'' && nowMs < deadlineMs'
+  replacement: 'slaPolicy !== ''Ignore'''
+  scenario: swarm

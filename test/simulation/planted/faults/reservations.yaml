@@ -11,3 +11,9 @@
   text: consider(agent, true)
   replacement: consider(agent, false)
   scenario: untidy
+- name: reservationBindsClosedNode
+  bug: a new reservation is bound to a cordoned or frozen node
+  file: reservations/bindReservations.ts
+  text: 'agent.closed !== undefined && !wasHere && !isPromised(reservation)'
+  replacement: 'isDown(agent) && !wasHere && !isPromised(reservation)'
+  scenario: swarm

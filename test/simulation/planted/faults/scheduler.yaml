@@ -166,3 +166,9 @@
   text: 'helps ? moves : undefined'
   replacement: 'moves.length > 0 ? moves.slice(0, 1) : undefined'
   scenario: training
+- name: protectedVacancyYields
+  bug: the room held for the successor of a protected pod yields to work that could never have evicted that pod
+  file: scheduler/passes/yieldingHolds.ts
+  text: 'rights.mayDisplace(held) && !holds.successors.isProtected(hold)'
+  replacement: 'rights.mayDisplace(held)'
+  scenario: untidy-guests

@@ -22,6 +22,14 @@ export class Windows {
     if (!isGone) this.#periods.push({ window, fromMs: Math.max(nowMs, startMs), untilMs });
   }
 
+  /** Whether a window on the node has passed its deadline in this time, so that minimums do not count. */
+  isOverdue(node: Node | undefined, nowMs: number, sinceMs = nowMs): boolean {
+    return this.on(node).some(
+      ({ window: { spec }, fromMs, untilMs }) =>
+        fromMs + 1000 * (spec.deadlineSeconds ?? Infinity) <= nowMs && sinceMs < untilMs,
+    );
+  }
+
   on(node: Node | undefined): readonly Readonly<Period>[] {
     const { name = '', labels = {} } = node?.metadata ?? {};
     return this.#periods.filter(

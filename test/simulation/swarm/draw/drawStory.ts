@@ -7,7 +7,7 @@ import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventT
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
 import { type Preset, referenceFor } from './features.ts';
 import { drawOpening } from './openings.ts';
-import { drawPolicy } from './platform.ts';
+import { drawPolicy, LONG_RUN_SECONDS } from './platform.ts';
 import { drawCron } from './work.ts';
 
 /**
@@ -24,6 +24,7 @@ export function drawStory(preset: Preset, seed: string): Story {
     ...(author.has('gathering') ? drawInterruptions(author) : []),
     ...drawOpening(author),
     ...drawSmallWork(author),
+    ...(author.has('oldTasks') ? [wait(LONG_RUN_SECONDS)] : []),
     ...author.some([1, 1, 2], contest),
     ...endings(author),
   ];

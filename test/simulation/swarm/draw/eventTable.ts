@@ -41,8 +41,8 @@ function undoable(author: Author, event: Event, undo: Event): Event[] {
 }
 
 const ofService =
-  (draw: (job: JobPlan, author: Author) => Event[]) =>
-  (author: Author): Event[] => {
+  <T extends Action = Event>(draw: (job: JobPlan, author: Author) => T[]) =>
+  (author: Author): T[] => {
     const services = author.jobs.filter(({ isAdhoc }) => !isAdhoc);
     return services.length === 0
       ? []
@@ -79,6 +79,37 @@ const restartAboveLimit = (author: Author): Action[] =>
     ...quotaOf(author, role, { limits: { cpus: Math.ceil(cpus) } }),
     { kind: 'restart', name },
   ])(author).flatMap((event) => [event, wait(4)]);
+
+/** A service is restarted while it lacks the room or the quota for all its instances. */
+const restartBelowSize = ofService(({ name, role, instances }, author): Action[] => [
+  ...(author.has('limits')
+    ? quotaOf(author, role, { limits: { [author.unit]: Math.ceil(author.demand(role)) } })
+    : []),
+  editService(name, { instances: instances + 1 }),
+  wait(4),
+  { kind: 'restart', name },
+  // Nothing may be due, so a rest would end before a wrong eviction.
+  wait(12),
+]);
+
+/** A service is restarted while only its budget keeps production from its room. */
+const restartProtected = ofService(({ name, cpus, gpus }, author): Action[] => [
+  author.create('budget', author.name('budget'), {
+    selector: { matchLabels: { app: name } },
+    maxUnavailable: 0,
+  }),
+  wait(2),
+  drawJob(author, 'urgent', gpus ?? cpus, { tier: 'production', instances: 3 }),
+  REST,
+  { kind: 'restart', name },
+  REST,
+]);
+
+/** One member of a gang finishes long before the others. */
+function finishEarly({ jobs }: Author): Action[] {
+  const job = jobs.findLast((plan) => plan.isAdhoc && isGang(plan));
+  return job ? [{ kind: 'finish', app: job.name }, wait(25)] : [];
+}
 
 function rival(author: Author): Event[] {
   const role = author.pick(author.tree.filter((other) => other !== author.early));
@@ -122,9 +153,10 @@ function window(author: Author): Event[] {
     author.pick(['Drain', 'Drain', 'Freeze']),
     author.pick([30, 36_000, 36_000]),
   ];
+  const deadline = mode === 'Drain' && author.chance(0.3) && { deadlineSeconds: 20 };
   return undoable(
     author,
-    { kind: 'window', name, mode, nodes, seconds },
+    { kind: 'window', name, mode, nodes, seconds, ...deadline },
     { kind: 'delete', of: 'window', name },
   );
 }
@@ -177,6 +209,9 @@ export const EVENT_TABLE: readonly Row[] = [
   [['pools'],        2, (a) => [{ kind: 'label', of: 'node', name: anyNode(a), labels: { [MODEL]: a.pick([...MODELS, null]) } }]],
   [['pools'],        1, ofService(({ name, isGuest }, a) => (isGuest ? [] : [editService(name, { pools: somePools(a) })]))],
   [['restarts'],     5, ofService(({ name }) => [{ kind: 'restart', name }])],
+  [['restarts', 'surges'],  2, restartBelowSize],
+  [['restarts', 'budgets'], 2, restartProtected],
+  [['gangs'],        4, finishEarly],
   [['resizes'],      5, grow],
   [['resizes', 'slowStops'],    3, replace],
   [['resizes', 'forcedQuotas'], 2, restartAboveLimit],
@@ -190,6 +225,7 @@ export const EVENT_TABLE: readonly Row[] = [
   [['cordons'],      3, closeNode(cordon)],
   [['cordons', 'taints'], 2, taint],
   [['cordons', 'gangs'],  12, (a) => (a.jobs.some(isGang) ? BROKEN_GANG : [])],
+  [['cordons', 'reservations'], 2, (a) => [...closeNode(cordon)(a), wait(3), ...drawReservation(a)]],
   [['drains'],       8, closeNode((name) => ({ kind: 'drain', name }))],
   [['maintenance'],  12, window],
   [['nodeFailure'],  8, closeNode((name) => ({ kind: 'nodeDies', name }))],

@@ -5,8 +5,8 @@ import type { Story } from '../story.ts';
 const SWARM = {
   // Nodes
   pools: 0.4, gpus: 0.25, taints: 0.1, foreignPods: 0.1, manyNodes: 0.05,
-  // Sharing. Without `defaultDelays`, reclaim waits only for seconds.
-  reclaim: 0.8, defaultDelays: 0.2, moves: 0.4, reservations: 0.35, budgets: 0.35,
+  // Sharing. Without `defaultDelays`, reclaim waits only for seconds. `oldTasks` have had a long minimum run time.
+  reclaim: 0.8, defaultDelays: 0.2, oldTasks: 0.05, moves: 0.4, reservations: 0.35, budgets: 0.35,
   limits: 0.45, guarantees: 0.35, tierLimits: 0.15, forcedQuotas: 0.4, rolesWithoutPreemption: 0.02,
   // Work. `surges` gives updates an extra Pod, as the default strategy of a Deployment does.
   guests: 0.5, batch: 0.4, gangs: 0.3, parts: 0.3, framework: 0.3, revocable: 0.3, cron: 0.2,
@@ -38,7 +38,7 @@ const UNTIDY: Preset = {
 // biome-ignore format: a table
 const SHARING: Preset = {
   reclaim: 1, haste: 1, limits: 0.4, guarantees: 0.6, batch: 0.8, gangs: 0.35, memory: 0.15,
-  budgets: 0.15, cordons: 0.5, leaderChange: 0.4, gathering: 0.12, splitGuarantee: 0.06,
+  budgets: 0.15, cordons: 0.5, leaderChange: 0.4, gathering: 0.12, splitGuarantee: 0.06, oldTasks: 0.15,
 };
 
 // biome-ignore format: a table

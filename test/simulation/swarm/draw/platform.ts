@@ -10,6 +10,7 @@ export const MODEL = 'example.com/model';
 /** The kinds of node. Most work wants the first. */
 export const MODELS = ['p', 'q', 'r'] as const;
 export const TAINT = 'dedicated';
+export const LONG_RUN_SECONDS = 30;
 const FALLBACK_SECONDS = 4;
 /** No task waits longer for the fallback times of its pools and for the short delays of a policy. */
 export const MAX_WAIT_SECONDS = (MODELS.length + 1) * FALLBACK_SECONDS;
@@ -35,7 +36,7 @@ export function drawPolicy(author: Author): Policy {
   return {
     reclaim: isOff ? 'Never' : author.pick(['Guarantee', 'FairShare', 'FairShare', 'FairShare']),
     afterSeconds: author.pick([2, 2, 3]),
-    minRunSeconds: author.pick([0, 0, 6, 10]),
+    minRunSeconds: author.has('oldTasks') ? LONG_RUN_SECONDS : author.pick([0, 0, 6, 10]),
   };
 }
 
@@ -101,7 +102,7 @@ function drawAmounts(author: Author, max: number): object {
   return {
     ...(isGuaranteed && { guarantees: { [author.unit]: low } }),
     ...(author.has('limits', isGuaranteed ? 0.5 : 1) && {
-      limits: { [author.unit]: low + author.rng.int(3) },
+      limits: { [author.unit]: !isGuaranteed && author.chance(0.15) ? 0 : low + author.rng.int(3) },
     }),
   };
 }
@@ -120,7 +121,7 @@ export function drawQuota(author: Author, role = author.pick(author.roles)): Cha
       pools: somePools(author).map((name) => ({ name, ...drawAmounts(author, 2) })),
     }),
     ...(author.has('tierLimits', 0.8) && {
-      tierLimits: [{ tier, limits: { cpus: author.pick([1, 2, 3]) } }],
+      tierLimits: [{ tier, limits: { cpus: author.pick([0, 1, 1, 2, 2, 3]) } }],
     }),
   };
   return Object.keys(amounts).length === 0 ? [] : quotaOf(author, role, amounts);
@@ -130,7 +131,9 @@ export function drawReservation(author: Author): Change[] {
   if (!author.has('reservations')) return [];
   const [name, role] = [author.name('kept'), author.pick(author.roles)];
   const { name: agent, zone, gpus } = author.pick(author.nodes);
-  const where = author.chance(0.8) ? { agent } : { selector: { [TOPOLOGY.zone]: zone }, count: 2 };
+  const where = author.chance(0.8)
+    ? { agent }
+    : { selector: { [TOPOLOGY.zone]: zone }, count: author.pick([1, 2]) };
   const resources = {
     cpus: author.pick([1, 2, 2]),
     ...(gpus && author.chance(0.5) && { gpus: author.pick([1, 2]) }),

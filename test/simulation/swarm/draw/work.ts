@@ -64,7 +64,7 @@ function drawSpec(
   const movable = Boolean(isAdhoc ?? gang);
   const forAll = {
     ...(gang && { gang }),
-    ...(author.has('moves', movable ? 0.6 : 0.1) && { movable }),
+    ...(author.has('moves', movable ? 0.6 : 0.2) && { movable }),
   };
   if (isGuest) return forAll;
   return {

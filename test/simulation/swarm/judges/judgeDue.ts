@@ -193,7 +193,8 @@ export function delayedUntilMs(rest: Rest): number {
         mayReclaim
           ? Math.max(afterMs(policy), (record.placed?.atMs ?? 0) + 1000 * policy.minRunSeconds)
           : 0,
-        mayMoveFor(rest, demand) && isMovable(facts, record) ? afterMs(run.story.policy) : 0,
+        // A task that may not move counts too, so that a wrong move has time to happen.
+        mayMoveFor(rest, demand) ? afterMs(run.story.policy) : 0,
       );
     };
     return canStart(

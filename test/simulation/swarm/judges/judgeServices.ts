@@ -129,24 +129,25 @@ export const judgeServices = (rest: Rest): readonly Verdict[] =>
       excuse: hangs(rest, job) && 'a Pod never starts or never ends',
     }));
 
-/** A window drains one node at a time, in any order. So it must go on if each node has a task that may go. */
+/**
+ * A window drains one node at a time, in any order. So it must go on if each node has a task that may go.
+ * A deadline, which passes before a fault at rest counts, overrides the minimums.
+ */
 export function judgeDrains(rest: Rest): readonly Verdict[] {
   const { run, facts, scene } = rest;
-  const mayGo = (pod: LivePod): boolean => {
+  const mayGo = (pod: LivePod, hasDeadline: boolean): boolean => {
     const job = ownerOf(scene, pod);
     if (!job || pod.state !== 'running' || refusingBudgets(scene, [pod]).length > 0) return false;
     const { spare, canSurge } = marginOf(rest, job);
-    return spare > 0 || (canSurge && spare === 0 && !hangs(rest, job));
+    return hasDeadline || spare > 0 || (canSurge && spare === 0 && !hangs(rest, job));
   };
-  const windows = openWindows(facts).flatMap(({ mode, agents = [] }) =>
-    mode === 'Freeze' ? [] : [agents],
-  );
-  return [...windows, ...Array.from(run.drained, (node) => [node])].map((nodes) => {
+  const windows = openWindows(facts).filter(({ mode }) => mode !== 'Freeze');
+  return [...windows, ...Array.from(run.drained, (node) => ({ agents: [node] }))].map((drain) => {
     const left = scene.pods.filter(
-      (pod) => nodes.includes(pod.node) && recordOf(facts, pod).kind === 'task',
+      (pod) => drain.agents?.includes(pod.node) && recordOf(facts, pod).kind === 'task',
     );
     const isDue = [...Map.groupBy(left, ({ node }) => node).values()].every((pods) =>
-      pods.some(mayGo),
+      pods.some((pod) => mayGo(pod, 'deadlineSeconds' in drain)),
     );
     return {
       subject: left.map(({ name }) => name).join(', '),

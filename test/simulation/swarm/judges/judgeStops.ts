@@ -25,6 +25,9 @@ function promiseFor(facts: Facts, old: PodRecord): readonly [string, number] | u
   const instances = Math.min(...versions.map(({ spec }) => spec.instances ?? 1));
   const minimum = Math.min(instances, ...versions.map(({ spec }) => spec.sla?.minAvailable ?? 0));
   const intent = stopIntent(old);
+  const [node, soonMs] = [facts.node(old.node), facts.nowMs + REACTION_MS];
+  const isOverdue = facts.windows.isOverdue(node, soonMs, unseenSinceMs(facts));
+  if (intent === 'drain' && isOverdue) return undefined;
   if (intent === 'drain') return [facts.moveOf(old) ? 'a move' : 'a drain', minimum];
   if (intent === 'restart') return ['an update', minimum];
   // In a job that was never edited, only the extra instance of a move or a drain is surplus.

@@ -4,6 +4,7 @@ import { judgeRest } from './judgeRest.ts';
 import { judgeStops } from './judgeStops.ts';
 import { judgeSuspensions } from './judgeSuspensions.ts';
 import { judgeLeftovers } from './leftovers.ts';
+import { PROMISE_JUDGES } from './promises.ts';
 import { WRITE_JUDGES } from './writes.ts';
 
 /** The judges that need no model of the scheduler. They run in every story. */
@@ -13,5 +14,6 @@ export const JUDGES: readonly JudgeOf[] = [
   judgeStops,
   judgeSuspensions,
   judgeLeftovers,
+  ...PROMISE_JUDGES,
   ...WRITE_JUDGES,
 ];

@@ -17,6 +17,7 @@ import { revisionOf } from '../../safety/facts/demand.ts';
 import { Facts, isOpen, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import {
+  hasFinished,
   isActive,
   isOperator,
   isServing,
@@ -84,7 +85,9 @@ function excuseOf(facts: Facts, record: PodRecord): string | undefined {
     'its job was scaled down': counts.some((count, at) => count < (counts[at - 1] ?? 0)),
     'its gang has lost a member':
       readGang(facts, record) &&
-      facts.podsOf(owner).some((other) => other !== record && !isServing(other)),
+      facts
+        .podsOf(owner)
+        .some((other) => other !== record && !isServing(other) && !hasFinished(other)),
     'its job moves': facts.podsOf(owner).some(({ pod }) => moved.includes(pod.metadata.uid ?? '')),
     'its node was closed': ![
       facts.node(node),
