@@ -92,7 +92,12 @@ const hasLongWait = (rest: Rest): boolean =>
   rest.scene.jobs.some(
     (job) =>
       job.status.conditions?.some(({ reason }) => reason === 'GangBackOff') ||
-      (holdsForSuccessors(job) && hasRolledOut(rest, job) && !judgeRollout(rest, job).fault),
+      // A Deployment has one PodSet for each size.
+      (workloads(rest.facts).some(
+        (set) => recordedJobOf(set) === job.name && holdsForSuccessors(set),
+      ) &&
+        hasRolledOut(rest, job) &&
+        !judgeRollout(rest, job).fault),
   );
 
 /** `waitedMs` is the last time at which one of those long waits was seen. */
