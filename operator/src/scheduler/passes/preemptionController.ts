@@ -218,8 +218,9 @@ async function drive(
         ...instanceFacts(tools, workload, record, placedOn),
         // The victims in the set `first` must end before other victims are evicted. A Pending Pod
         // is evicted without this wait: once it runs, its disruption budget could forbid the
-        // eviction.
+        // eviction. If the node is gone, the next pass abandons the preemption.
         isDue: (task) =>
+          world.nodes.get({ name: record.agent }) !== undefined &&
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
