@@ -1,29 +1,18 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { type KubeApi, KubeApiError, type KubeObject } from '../../common/ports/kubeApi.ts';
-import { NODES, PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  API_VERSION,
-  QUOTAS,
-  ROLES,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../common/schema/mezzoKinds.ts';
+import { KubeApiError } from '../../common/ports/kubeApi.ts';
+import { PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
-import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
-import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../support/fakeApiServer.ts';
-import { FakeClock } from '../support/fakeClock.ts';
 import { ALICE, callOf, launchOf, RecordingSink, taskInfo } from '../support/frameworkHarness.ts';
-import { nodeOf } from '../support/operatorWorld.ts';
-import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { type ConfigChanges, startOperatorIn } from '../support/testOperator.ts';
+import { pretendScheduler } from '../support/pretendScheduler.ts';
+import type { ConfigChanges } from '../support/testOperator.ts';
 import { waitFor } from '../support/waitFor.ts';
+import { ExampleWorld, plainWorld } from './exampleWorld.ts';
 
-/** Short templates and frameworks' tasks, in a cluster whose admission changes or refuses their Pods. */
+/** Jobs and frameworks' tasks, in a cluster whose admission changes or refuses their Pods. */
 
-let clock: FakeClock;
-let api: FakeApiServer;
+let world: ExampleWorld;
 /** What admission does to each new Pod, in dry runs too. */
 let admit: (pod: Pod) => Pod;
 /** Called before each dry run. */
@@ -32,39 +21,30 @@ let dryRuns: number;
 let config: ConfigChanges;
 
 beforeEach(() => {
-  clock = new FakeClock();
-  api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
+  world = plainWorld();
   admit = (pod) => pod;
   onDryRun = () => Promise.resolve();
   dryRuns = 0;
   config = {};
-  const ofPods = BUILT_IN_KINDS.find(({ ref }) => ref === PODS);
-  if (ofPods === undefined) throw new Error('the API server in memory has no Pods');
-  api.register({ ...ofPods, onCreate: (object) => admit(ofPods.onCreate?.(object) as Pod) });
-  pretendKubelet({ api, startMs: 500 });
-  for (const path of ['batch', 'web']) {
-    const role = { apiVersion: API_VERSION, kind: 'Role', metadata: { name: path } };
-    api.create(ROLES, { ...role, spec: { path } } as KubeObject);
-  }
+  world.admitPods((pod) => admit(pod));
+  for (const path of ['batch', 'web']) world.role(path);
 });
 
-const addNode = (name: string, amounts: object, change = (node: Node): Node => node) =>
-  api.create(NODES, change(nodeOf(name, { cpu: '2', memory: '8Gi', pods: '110', ...amounts })));
+const addNode = (name: string, amounts: object, fields?: object) =>
+  world.addNode(name, { cpu: '2', ...amounts }, fields);
 
 function start() {
-  const plain = directClient(api, 'operator');
-  const create: KubeApi['create'] = async (ref, object, options) => {
+  const kube = directClient(world.api, 'operator');
+  const create = kube.create.bind(kube);
+  kube.create = async (ref, object, options) => {
     if (options?.dryRun === true) {
       dryRuns += 1;
       await onDryRun();
     }
-    return await plain.create(ref, object, options);
+    return await create(ref, object, options);
   };
-  const kube = new Proxy(plain, {
-    get: (target, name: keyof KubeApi) => (name === 'create' ? create : target[name].bind(target)),
-  });
   const frameworks = { ...config.frameworks, recoveryGraceMs: 0 };
-  return startOperatorIn(api, clock, { kube, config: { ...config, frameworks } });
+  return world.startLeader({ kube, config: { ...config, frameworks } });
 }
 
 const SIDECAR = { name: 'mesh', image: 'mesh:1', resources: { requests: { cpu: '300m' } } };
@@ -76,18 +56,7 @@ const withSelector = (pod: Pod): Pod => ({
   ...pod,
   spec: { ...pod.spec, nodeSelector: { pool: 'blue' } },
 });
-const inBluePool = (node: Node): Node => ({
-  ...node,
-  metadata: { ...node.metadata, labels: { pool: 'blue' } },
-});
-const taintedWith =
-  (key: string) =>
-  (node: Node): Node => ({ ...node, spec: { taints: [{ key, effect: 'NoSchedule' }] } });
-
-const onWindows = (node: Node): Node => ({
-  ...node,
-  metadata: { ...node.metadata, labels: { 'kubernetes.io/os': 'windows' } },
-});
+const taintedWith = (key: string) => ({ spec: { taints: [{ key, effect: 'NoSchedule' }] } });
 
 const FIRST_USER = 1_000_710_000;
 
@@ -104,37 +73,30 @@ function playOpenShift(): void {
 
 function limitCpus(cpus: string, pool?: string): void {
   const amounts = pool ? { pools: [{ name: pool, limits: { cpus } }] } : { limits: { cpus } };
-  const quota = { apiVersion: API_VERSION, kind: 'Quota', metadata: { name: 'web' } };
-  api.create(QUOTAS, { ...quota, spec: { role: 'web', ...amounts } } as KubeObject);
+  world.quota('web', amounts);
 }
 
 const livePods = (): readonly Pod[] =>
-  ([...api.all(PODS)] as Pod[]).filter((pod) => pod.metadata.deletionTimestamp === undefined);
+  world.pods.filter((pod) => pod.metadata.deletionTimestamp === undefined);
 const nodesOfPods = () => livePods().map(({ spec }) => spec.nodeName);
 
 /** Creates a job whose name is also its role and its namespace. */
 function addJob(name: string, spec: object, resources: object = { cpus: '1' }): void {
   const template = { image: 'shop:1', resources: { mem: '64Mi', ...resources } };
-  api.create(SERVICE_JOBS, {
-    apiVersion: API_VERSION,
-    kind: 'ServiceJob',
-    metadata: { name, namespace: name },
-    spec: { role: name, template, ...spec },
-  } as ServiceJobObject);
+  world.make(SERVICE_JOBS, `${name}/${name}`, { role: name, template, ...spec });
 }
 
-const statusOf = (name: string) =>
-  (api.get(SERVICE_JOBS, { name, namespace: name }) as ServiceJobObject).status;
+const statusOf = (name: string) => world.serviceStatus(`${name}/${name}`);
 
 describe('preemption', () => {
   /** Gives the namespace `web` a ResourceQuota of Pods. */
   function limitPods(hard: number): void {
     const metadata = { name: 'few', namespace: 'web' };
-    api.create(RESOURCE_QUOTAS, { apiVersion: 'v1', kind: 'ResourceQuota', metadata });
+    world.api.create(RESOURCE_QUOTAS, { apiVersion: 'v1', kind: 'ResourceQuota', metadata });
     const report = (): number => {
-      const used = [...api.all(PODS)].filter((pod) => pod.metadata.namespace === 'web').length;
+      const used = world.pods.filter((pod) => pod.metadata.namespace === 'web').length;
       const status = { hard: { pods: String(hard) }, used: { pods: String(used) } };
-      api.patch(RESOURCE_QUOTAS, metadata, 'merge', { status });
+      world.api.patch(RESOURCE_QUOTAS, metadata, 'merge', { status });
       return used;
     };
     report();
@@ -148,26 +110,26 @@ describe('preemption', () => {
     addNode('node-1', { cpu: '3' });
     await start();
     addJob('batch', { instances: 3 });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
   });
 
   test('no task is stopped for a refused Pod until the refusal ends', async () => {
     limitPods(0);
     addJob('web', { tier: 'production' });
-    await clock.advance(20_000);
-    expect(statusOf('batch')?.preempted ?? []).toEqual([]);
-    expect(statusOf('web')?.conditions?.[0]).toMatchObject({ reason: 'PodQuotaExceeded' });
+    await world.clock.advance(20_000);
+    expect(statusOf('batch').preempted ?? []).toEqual([]);
+    expect(statusOf('web').conditions?.[0]).toMatchObject({ reason: 'PodQuotaExceeded' });
     admit = (pod) => pod;
-    const isReady = (): boolean => statusOf('web')?.conditions?.[0]?.status === 'True';
-    await waitFor(clock, isReady, 60_000);
+    const isReady = (): boolean => statusOf('web').conditions?.[0]?.status === 'True';
+    await waitFor(world.clock, isReady, 60_000);
   });
 
   test('tasks are stopped for only as many instances as the ResourceQuota admits', async () => {
     limitPods(2);
     addJob('web', { tier: 'production', instances: 3 });
-    await clock.advance(45_000);
-    expect(statusOf('web')?.counts?.running).toBe(2);
-    expect(statusOf('batch')?.preempted).toHaveLength(2);
+    await world.clock.advance(45_000);
+    expect(statusOf('web').counts?.running).toBe(2);
+    expect(statusOf('batch').preempted).toHaveLength(2);
   });
 });
 
@@ -188,7 +150,7 @@ describe('a short template', () => {
     });
     expect(starts).toHaveLength(1);
     addJob('web', { template });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect(livePods()).toMatchObject([
       { spec: { securityContext: { runAsUser, runAsNonRoot: true } } },
     ]);
@@ -196,14 +158,15 @@ describe('a short template', () => {
 
   test('avoids a Windows node, which a podTemplate can use', async () => {
     addNode('node-1', {});
-    addNode('windows', {}, onWindows);
+    addNode('windows', {});
+    world.labelNode('windows', { 'kubernetes.io/os': 'windows' });
     await start();
     addJob('web', { instances: 3 });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect(nodesOfPods()).toEqual(['node-1', 'node-1']);
     expect(JSON.stringify(statusOf('web'))).toContain('does not run linux');
     addJob('batch', { template: undefined, podTemplate: { spec: { containers: [SIDECAR] } } });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect(nodesOfPods()).toContain('windows');
   });
 
@@ -216,14 +179,15 @@ describe('a short template', () => {
     limitCpus(limit);
     await start();
     addJob('web', { instances: 8 }, { cpus: '250m' });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect([livePods().length, dryRuns]).toEqual([3, 1]);
   });
 
   test("follows its namespace's node selector, in what-if too", async () => {
     admit = withSelector;
     addNode('node-1', {});
-    addNode('node-2', {}, inBluePool);
+    addNode('node-2', {});
+    world.labelNode('node-2', { pool: 'blue' });
     const operator = await start();
     const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
     const metadata = { name: 'web', namespace: 'web' };
@@ -231,7 +195,7 @@ describe('a short template', () => {
     const { starts } = await operator.whatIf({ kind: 'ServiceJob', job, mayReadClaims: true });
     expect(starts).toEqual([{ agent: 'node-2', instances: 2 }]);
     addJob('web', { instances: 3 });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect(nodesOfPods()).toEqual(['node-2', 'node-2']);
   });
 
@@ -243,10 +207,10 @@ describe('a short template', () => {
     addNode('node-1', {});
     await start();
     addJob('web', { instances: 1 }, { cpus: '250m' });
-    await clock.advance(11 * 60_000);
+    await world.clock.advance(11 * 60_000);
     onDryRun = dryRun;
-    api.patch(SERVICE_JOBS, { name: 'web', namespace: 'web' }, 'merge', { spec: { instances: 8 } });
-    await clock.advance(5_000);
+    world.editService('web/web', { instances: 8 });
+    await world.clock.advance(5_000);
     expect([livePods().length, dryRuns]).toEqual([3, 2]);
   });
 
@@ -256,9 +220,9 @@ describe('a short template', () => {
     addNode('node-1', {}, taintedWith('team'));
     await start();
     addJob('web', {});
-    await clock.advance(2_000);
+    await world.clock.advance(2_000);
     onDryRun = () => Promise.resolve();
-    await waitFor(clock, () => livePods().length === 1, 60_000);
+    await waitFor(world.clock, () => livePods().length === 1, 60_000);
   });
 
   test.each([
@@ -269,7 +233,7 @@ describe('a short template', () => {
     await start();
     addJob('batch', {});
     addJob('web', {}, { cpus: '100m', [resource]: '1' });
-    await clock.advance(3_000);
+    await world.clock.advance(3_000);
     expect(livePods()).toMatchObject([
       { metadata: { namespace: 'web' }, spec: { tolerations: [{ key: device }] } },
     ]);
@@ -287,7 +251,7 @@ describe("a framework's task", () => {
     if (outcome?.kind !== 'accepted') throw new Error('the framework was not accepted');
     const sink = new RecordingSink();
     outcome.attach(sink);
-    await clock.advance(1_000);
+    await world.clock.advance(1_000);
     const [offer] = sink.events.flatMap((event) =>
       event.type === 'OFFERS' ? (event.offers.offers ?? []) : [],
     );
@@ -303,7 +267,7 @@ describe("a framework's task", () => {
     const accept = launchOf([offer.id.value], infos);
     const call = callOf({ type: 'ACCEPT', framework_id: offer.framework_id, accept });
     hub?.handleCall(call as never, { principal: ALICE.name, streamId: outcome.streamId });
-    await clock.advance(1_000);
+    await world.clock.advance(1_000);
     return sink
       .updates()
       .filter(({ state }) => !['TASK_STARTING', 'TASK_RUNNING'].includes(state))
@@ -355,12 +319,59 @@ describe("a framework's task", () => {
   });
 
   test('is offered no Windows node', async () => {
-    addNode('node-1', {}, onWindows);
+    addNode('node-1', {});
+    world.labelNode('node-1', { 'kubernetes.io/os': 'windows' });
     expect(await launch([])).toBeUndefined();
   });
 
   test('is offered no node whose taint names no device of that node', async () => {
     addNode('node-1', { 'nvidia.com/gpu': '4' }, taintedWith('example.com/team'));
     expect(await launch([], ['GPU_RESOURCES'])).toBeUndefined();
+  });
+});
+
+describe('a podTemplate', () => {
+  async function startWith(change: typeof admit): Promise<void> {
+    admit = change;
+    addNode('node-1', {});
+    pretendScheduler({ api: world.api });
+    await start();
+    const podTemplate = { spec: { containers: [{ name: 'web', image: 'shop:1' }] } };
+    addJob('web', { template: undefined, podTemplate });
+  }
+  const runs = (): boolean => world.pods.some(({ status }) => status?.phase === 'Running');
+
+  test('is bound by kube-scheduler, which counts its sidecar, if the webhook supports no dry runs', async () => {
+    const message = 'admission webhook "mesh" does not support dry run';
+    onDryRun = () => Promise.reject(new KubeApiError('undecided', message));
+    await startWith(withSidecar);
+    await waitFor(world.clock, runs, 60_000);
+    expect(world.pods).toMatchObject([
+      { spec: { nodeName: 'node-1' }, status: { nominatedNodeName: 'node-1' } },
+    ]);
+  });
+
+  test('keeps a Pod to which a webhook has added a sidecar', async () => {
+    await startWith(withSidecar);
+    await waitFor(world.clock, runs, 60_000);
+    const metadata = { uid: world.pods[0]?.metadata.uid };
+    await world.clock.advance(600_000);
+    const containers = [{ name: 'web' }, { name: 'mesh' }];
+    expect(world.pods).toMatchObject([{ metadata, spec: { containers } }]);
+    expect(statusOf('web').revisions).toHaveLength(1);
+  });
+
+  test("waits for another controller's scheduling gate, and its job reports the gate", async () => {
+    const gate = { name: 'queue.example.com/admission' };
+    await startWith((pod) => ({
+      ...pod,
+      spec: { ...pod.spec, schedulingGates: [...(pod.spec.schedulingGates ?? []), gate] },
+    }));
+    const isReported = () => world.reportOf('web/web').includes(`its scheduling gate ${gate.name}`);
+    await waitFor(world.clock, isReported, 60_000);
+    await world.clock.advance(60_000);
+    expect(world.pods.map(({ spec }) => spec.nodeName)).toEqual([undefined]);
+    world.edit(PODS, `web/${world.pods[0]?.metadata.name}`, { schedulingGates: null });
+    await waitFor(world.clock, runs, 60_000);
   });
 });

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { quota, role } from '../../bench/fairness/trial.ts';
 import { Stage } from './stage.ts';
 
 /**
@@ -10,8 +11,8 @@ async function runReaders(readers: number, cacheSpec: object = {}) {
   const stage = new Stage({ seed: 'anchor', keepsHistory: true });
   stage.apply([
     ...['n1', 'n2', 'n3'].map((name) => ({ kind: 'node', name, cpus: 2 }) as const),
-    { kind: 'create', of: 'role', name: 'shop', spec: { path: 'shop' } },
-    { kind: 'create', of: 'quota', name: 'shop', spec: { role: 'shop', limits: { cpus: 3 } } },
+    role('shop'),
+    quota('shop', { limits: { cpus: 3 } }),
   ]);
   await stage.clock.advance(2_000);
   const job = { kind: 'job', role: 'shop', cpus: 1 } as const;

@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { keyOf } from '../../common/model/keys.ts';
 import { isKubeError, type KubeObject } from '../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, NODES } from '../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS } from '../../common/schema/kubeKinds.ts';
 import type { DisruptionBudget, Pod } from '../../common/schema/kubeObjects.ts';
-import { MAINTENANCE_WINDOWS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { evictPod } from '../support/fakeApi/podSubresources.ts';
 import { Shop } from './shop.ts';
 
@@ -14,8 +13,8 @@ const MY_BUDGET = {
   spec: { selector: { matchLabels: { 'mezzo.dev/job': 'shop' } }, minAvailable: 2 },
 } as KubeObject;
 
-const budgetsOf = ({ all }: Shop): readonly string[] =>
-  ([...all.api.all(DISRUPTION_BUDGETS)] as DisruptionBudget[]).map(
+const budgetsOf = (shop: Shop): readonly string[] =>
+  ([...shop.api.all(DISRUPTION_BUDGETS)] as DisruptionBudget[]).map(
     ({ metadata, spec }) => `${metadata.name} ${spec?.minAvailable}`,
   );
 const hasBudgets = (shop: Shop, budgets: string): Promise<void> =>
@@ -39,11 +38,11 @@ async function shopOfTwo(minAvailable: number, spec: object = {}) {
 
 /** Cordons the node and evicts its Pods every five seconds, as `kubectl drain` does. */
 async function drain(shop: Shop, node: string, tries = 12): Promise<void> {
-  shop.all.api.patch(NODES, { name: node }, 'merge', { spec: { unschedulable: true } });
+  shop.cordon(node);
   for (let left = tries; left > 0 && podsOn(shop, node).length > 0; left--) {
     for (const pod of podsOn(shop, node))
       try {
-        evictPod(shop.all.api, keyOf(pod), {});
+        evictPod(shop.api, keyOf(pod), {});
       } catch (error) {
         if (!isKubeError(error, 'disruptionForbidden')) throw error;
       }
@@ -67,9 +66,7 @@ test('a job reports why it blocks kubectl drain, and a window moves it at its de
   await drain(shop, node, 2);
   expect(shop.fewestReady).toBe(2);
   expect(slaOf(shop)).toMatch(`a drain of ${node} must wait: spec.update.maxSurge 0 allows no`);
-  const start = new Date(shop.clock.nowMs()).toISOString();
-  const window = { agents: [node], start, durationSeconds: 600, mode: 'Drain' };
-  shop.all.make(MAINTENANCE_WINDOWS, 'repair', { ...window, deadlineSeconds: 5 });
+  shop.drain([node], { deadlineSeconds: 5 });
   await shop.until('the node is empty', () => podsOn(shop, node).length === 0, 20_000);
   expect(budgetsOf(shop)).toEqual(['shop-mezzo-sla 2']);
 });
@@ -77,19 +74,19 @@ test('a job reports why it blocks kubectl drain, and a window moves it at its de
 test("a job's own budget does not prevent its preemption, and a user's budget does", async () => {
   const template = { image: 'good:1', resources: { cpus: '6', mem: '64Mi' } };
   const { shop } = await shopOfTwo(2, { template });
-  shop.all.api.create(DISRUPTION_BUDGETS, MY_BUDGET);
-  shop.all.make(SERVICE_JOBS, 'urgent', { role: 'eng', tier: 'production', template });
+  shop.api.create(DISRUPTION_BUDGETS, MY_BUDGET);
+  shop.addService('urgent', { tier: 'production', template });
   const runs = (): boolean => shop.live.some(({ metadata }) => metadata.name.startsWith('urgent'));
   await shop.clock.advance(30_000);
   expect(runs()).toBe(false);
-  shop.all.api.delete(DISRUPTION_BUDGETS, MINE);
+  shop.api.delete(DISRUPTION_BUDGETS, MINE);
   await shop.until('the production job runs', runs, 30_000);
   expect(budgetsOf(shop)).toEqual(['shop-mezzo-sla 2']);
 });
 
 test("the budget is restored after an edit or deletion, and gives way to a user's", async () => {
   const { shop } = await shopOfTwo(1);
-  const { api } = shop.all;
+  const { api } = shop;
   api.patch(DISRUPTION_BUDGETS, OWN, 'merge', { spec: { minAvailable: 0 } });
   await hasBudgets(shop, 'shop-mezzo-sla 1');
   api.delete(DISRUPTION_BUDGETS, OWN);
@@ -110,13 +107,13 @@ test("a job runs without the permission for budgets, and adds none beside a user
     asked += 1;
     return 'User "mezzo" cannot list resource "poddisruptionbudgets" in API group "policy"';
   };
-  await shop.until('the job is ready', () => shop.report.startsWith('AllInstancesRunning'));
+  await shop.untilReason('AllInstancesRunning');
   expect(slaOf(shop)).toMatch(/^False BudgetRefused: .* Mezzo may not list poddisruptionbudgets/);
   expect(asked).toBeLessThan(5);
-  shop.all.api.create(DISRUPTION_BUDGETS, MY_BUDGET);
+  shop.api.create(DISRUPTION_BUDGETS, MY_BUDGET);
   shop.refusal = () => undefined;
   await reports(shop, /^False OtherBudget/);
   expect(budgetsOf(shop)).toEqual(['mine 2']);
-  shop.all.api.delete(DISRUPTION_BUDGETS, MINE);
+  shop.api.delete(DISRUPTION_BUDGETS, MINE);
   await hasBudgets(shop, 'shop-mezzo-sla 1');
 });

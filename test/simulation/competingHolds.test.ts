@@ -1,10 +1,11 @@
 import { expect, test } from '@jest/globals';
+import { nodes, quota, role } from '../../bench/fairness/trial.ts';
 import { LABEL } from '../../common/model/labels.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { isTerminal } from './podFacts.ts';
+import { onNode } from './jobs.ts';
+import { isTerminal, podsIn } from './podFacts.ts';
 import { Stage } from './stage.ts';
-import type { Change, JobPlan } from './untidy/changes.ts';
+import { type Change, editService, type JobPlan } from './untidy/changes.ts';
+import { readCluster } from './untidy/cluster.ts';
 
 /** Tests holds that compete for the room of one agent, or for the quota of one role. */
 
@@ -17,18 +18,8 @@ const job = (name: string, more: Partial<JobPlan> = {}): Change => ({
   cpus: 2,
   ...more,
 });
-const on = (node: string) => ({
-  spec: { constraints: [{ attribute: 'hostname', operator: 'In', values: [node] }] },
-});
-const scaleToZero = (name: string): Change => ({
-  kind: 'edit',
-  of: 'service',
-  name,
-  spec: { instances: 0 },
-});
-const ROLES = ['eng', 'ops'].map(
-  (name): Change => ({ kind: 'create', of: 'role', name, spec: { path: name } }),
-);
+const scaleToZero = (name: string) => editService(name, { instances: 0 });
+const ROLES = [role('eng'), role('ops')];
 const BATCH = { role: 'ops', tier: 'preemptible' } as const;
 
 /** Applies the changes, waits, and returns the jobs that have a live Pod. */
@@ -36,7 +27,7 @@ async function jobsAfter(stage: Stage, seconds: number, ...changes: readonly Cha
   stage.apply(changes);
   await stage.clock.advance(seconds * 1000);
   expect(stage.findings).toEqual([]);
-  const live = ([...stage.api.all(PODS)] as Pod[]).filter((pod) => !isTerminal(pod));
+  const live = podsIn(stage.api).filter((pod) => !isTerminal(pod));
   return live.map(({ metadata }) => metadata.labels?.[LABEL.job] ?? '').toSorted();
 }
 
@@ -60,17 +51,31 @@ test.each([
     15,
     ...['n1', 'n2', 'n3'].map((name): Change => ({ kind: 'node', name, cpus: 2 })),
     ...ROLES,
-    { kind: 'create', of: 'quota', name: 'eng', spec: { role: 'eng', limits: { cpus: '4' } } },
-    job('batch', { ...BATCH, ...on('n1') }),
-    job('slow', { stopSeconds: 100, ...on('n2') }),
-    job('shop', { cpus: 1, stopSeconds: 25, ...on('n3') }),
+    quota('eng', { limits: { cpus: '4' } }),
+    job('batch', { ...BATCH, spec: onNode('n1') }),
+    job('slow', { stopSeconds: 100, spec: onNode('n2') }),
+    job('shop', { cpus: 1, stopSeconds: 25, spec: onNode('n3') }),
   );
   const spec = { template: { resources: { cpus: '2' } } };
   await jobsAfter(stage, 2, { kind: 'edit', of: 'service', name: 'shop', spec });
   // While `shop` stops, the job `later` preempts `batch` and waits for the quota of `slow`.
-  const later = job('later', on('n1'));
+  const later = job('later', { spec: onNode('n1') });
   expect(await jobsAfter(stage, 10, scaleToZero('slow'), later)).toEqual(['shop', 'slow']);
   if (isKilled) stage.killOperator();
   expect(await jobsAfter(stage, 30)).toEqual(['shop', 'slow']);
   expect(await jobsAfter(stage, 70)).toEqual(['later', 'shop']);
+});
+
+test('a new leader does not start a task in held room while its role is at its limit', async () => {
+  const stage = new Stage({ seed: 'inherited' });
+  stage.apply([...nodes(2, { cpus: 2 }), ...ROLES, quota('eng', { limits: { cpus: '2' } })]);
+  const old = job('old', { stopSeconds: 90, spec: onNode('node-2') });
+  await jobsAfter(stage, 20, job('batch', { ...BATCH, spec: onNode('node-1') }), old);
+  // The job `new` preempts `batch`, and then waits for the quota of `old`, which stops slowly.
+  await jobsAfter(stage, 20, scaleToZero('old'), job('new', { spec: onNode('node-1') }));
+  const preemptor = readCluster(stage.api).jobs.find(({ name }) => name === 'new');
+  expect(preemptor?.status.preemptions).toMatchObject([{ phase: 'Held' }]);
+  stage.killOperator();
+  expect(await jobsAfter(stage, 60)).toEqual(['old']);
+  expect(await jobsAfter(stage, 20)).toEqual(['new']);
 });

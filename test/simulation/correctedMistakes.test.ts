@@ -1,21 +1,9 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
-import { NODES } from '../../common/schema/kubeKinds.ts';
-import {
-  API_VERSION,
-  QUOTAS,
-  ROLES,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../common/schema/mezzoKinds.ts';
-import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../support/fakeApiServer.ts';
-import { FakeClock } from '../support/fakeClock.ts';
-import { nodeOf } from '../support/operatorWorld.ts';
-import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { startOperatorIn } from '../support/testOperator.ts';
+import type { ResourceRef } from '../../common/ports/kubeApi.ts';
+import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { directClient } from '../support/fakeApi/directTransport.ts';
+import { plainWorld } from './exampleWorld.ts';
 
-const KEY = { namespace: 'shop', name: 'web' };
 const WEB: ObjectSpec = [ROLES, 'web', { path: 'web' }];
 
 /** An object as a user writes it: kind, name and spec. */
@@ -69,43 +57,55 @@ const MISTAKES: readonly Mistake[] = [
 test.each(MISTAKES)(
   'a job reports $what, and starts within seconds after the mistake is corrected',
   async ({ written, told, corrected }) => {
-    const clock = new FakeClock();
-    const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
-    pretendKubelet({ api, startMs: 500 });
-    api.create(NODES, nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '110' }));
-    const write = ([ref, name, spec]: ObjectSpec): void => {
-      const isThere = [...api.all(ref)].some(({ metadata }) => metadata.name === name);
-      if (isThere) api.patch(ref, { name }, 'merge', { spec });
-      else
-        api.create(ref, {
-          apiVersion: API_VERSION,
-          kind: ref.kind,
-          metadata: { name },
-          spec,
-        } as KubeObject);
-    };
-    const operator = await startOperatorIn(api, clock);
-    for (const object of written) write(object);
-    await clock.advance(10_000);
-    api.create(SERVICE_JOBS, {
-      apiVersion: API_VERSION,
-      kind: 'ServiceJob',
-      metadata: KEY,
-      spec: {
-        role: 'web',
-        tier: 'production',
-        instances: 1,
-        template: { image: 'a', resources: { cpus: 1 } },
-      },
-    } as ServiceJobObject);
+    const world = plainWorld([4]);
+    await world.startLeader();
+    for (const object of written) world.put(...object);
+    await world.clock.advance(10_000);
+    const template = { image: 'a', resources: { cpus: 1 } };
+    world.make(SERVICE_JOBS, 'shop/web', { role: 'web', tier: 'production', template });
     // Long enough for every back-off to reach its longest pause.
-    await clock.advance(10 * 60_000);
-    const status = () => (api.get(SERVICE_JOBS, KEY) as ServiceJobObject).status;
-    expect(status()?.conditions?.find(({ type }) => type === 'Ready')?.message).toContain(told);
+    await world.clock.advance(10 * 60_000);
+    expect(world.reportOf('shop/web')).toContain(told);
 
-    write(corrected);
-    await clock.advance(10_000);
-    expect(status()?.counts?.running).toBe(1);
-    await Promise.all([operator.stop(), clock.advance(1_000)]);
+    world.put(...corrected);
+    await world.clock.advance(10_000);
+    expect(world.serviceStatus('shop/web').counts?.running).toBe(1);
+  },
+);
+
+test.each([
+  ['create', 2],
+  ['delete', 0],
+])(
+  'a job reports a missing permission to %s Pods, and continues within seconds after the permission is granted',
+  async (verb, instances) => {
+    const world = plainWorld([4]);
+    let isMissing = false;
+    const kube = directClient(world.api, 'operator', (what) =>
+      isMissing && what.startsWith(`${verb} pods`)
+        ? `pods "x" is forbidden: User "mezzo" cannot ${verb} resource "pods" in API group "" in the namespace "web"`
+        : undefined,
+    );
+    await world.startLeader({ kube });
+    const ready = () => world.conditionOf(SERVICE_JOBS, 'web/shop');
+    const template = { image: 'a', resources: { cpus: 1 } };
+    world.make(SERVICE_JOBS, 'web/shop', { role: '*', instances: 1, template });
+    await world.clock.advance(10_000);
+    expect(ready()).toMatchObject({ status: 'True' });
+
+    isMissing = true;
+    world.editService('web/shop', { instances });
+    await world.clock.advance(10 * 60_000);
+    expect(ready()).toMatchObject({
+      status: 'False',
+      message: expect.stringContaining(`Mezzo may not ${verb} pods in namespace web: `),
+    });
+
+    isMissing = false;
+    await world.clock.advance(15_000);
+    expect(ready()).toMatchObject({
+      status: 'True',
+      message: `${instances} of ${instances} instances run`,
+    });
   },
 );

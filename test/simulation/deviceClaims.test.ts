@@ -1,85 +1,126 @@
 import { expect, test } from '@jest/globals';
-import type { KubeObject } from '../../common/ports/kubeApi.ts';
-import {
-  DEVICE_CLASSES,
-  PODS,
-  RESOURCE_CLAIM_TEMPLATES,
-  RESOURCE_SLICES,
-} from '../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { DEVICE_CLASSES, RESOURCE_CLAIMS } from '../../common/schema/kubeKinds.ts';
 import { PretendDevices } from '../support/pretendDevices.ts';
 import { pretendScheduler } from '../support/pretendScheduler.ts';
+import { driver, makeClaimTemplate, publishDevices, selectors } from './deviceFixtures.ts';
+import { podTemplateOf } from './jobs.ts';
+import { QueueWorld, taskOf } from './queueWorld.ts';
 import { Shop } from './shop.ts';
 
-/** Tests jobs whose Pods each claim a device, which kube-scheduler allocates. */
-
-const DRIVER = 'gpu.example.com';
-const CLASS = 'gpu';
-
-const podTemplate = (image: string) => ({
-  spec: {
-    containers: [{ name: 'main', image }],
-    resourceClaims: [{ name: 'gpu', resourceClaimTemplateName: 'one-gpu' }],
+const claiming = (resourceClaimTemplateName = 'one-gpu', image = 'runs:0') => ({
+  podTemplate: {
+    spec: {
+      containers: [{ name: 'main', image, resources: { requests: { cpu: '100m' } } }],
+      resourceClaims: [{ name: 'gpu', resourceClaimTemplateName }],
+    },
   },
 });
 
-const make = (shop: Shop, ref: Parameters<Shop['all']['api']['create']>[0], object: object): void =>
-  void shop.all.api.create(ref, object as KubeObject);
-
-/** Publishes a node's devices in their own pool. */
-function publish(shop: Shop, nodeName: string, ...devices: readonly string[]): void {
-  const pool = { name: nodeName, generation: 1 };
-  const spec = { driver: DRIVER, pool, nodeName, devices: devices.map((name) => ({ name })) };
-  make(shop, RESOURCE_SLICES, { metadata: { name: `${nodeName}-${devices.join('-')}` }, spec });
+/** Starts a cluster whose node `gpu-1` gets two devices after the operator has started. */
+async function withDevices(mappedClass = 'gpu'): Promise<QueueWorld> {
+  const world = new QueueWorld({ a: {}, b: {} }).nodes('cpu', 1).nodes('gpu', 1);
+  const { api } = world;
+  pretendScheduler({ api, devices: new PretendDevices(api) });
+  await world.start({ deviceResources: { [mappedClass]: 'gpus' } });
+  world.make(DEVICE_CLASSES, 'gpu', { selectors });
+  publishDevices(world, 'gpu-1', 'x', 'y');
+  makeClaimTemplate(world, 'one-gpu');
+  makeClaimTemplate(world, 'selective', { selectors });
+  await world.clock.advance(100);
+  return world;
 }
+
+test.each(['one-gpu', 'selective'])('a limit of gpus counts the claim %s', async (claim) => {
+  const world = await withDevices();
+  world.quota('a', { limits: { gpus: '1' } });
+  world.batch('training', 'a', 4, claiming(claim));
+  await world.clock.advance(5_000);
+  expect(world.agentsOf('training')).toEqual(['gpu-1']);
+  expect(world.pendingOf('training')?.summary).toMatch(/limit.*gpus|gpus.*limit/);
+});
+
+test.each([
+  { holder: 'is charged from its start', mapped: 'gpu', claim: 'one-gpu', taken: 1 },
+  { holder: 'started before the mapping', mapped: 'late', claim: 'late', taken: 1 },
+  { holder: 'may have the wrong device', mapped: 'gpu', claim: 'selective', taken: 0 },
+])('production takes $taken device from a job that $holder', async ({ mapped, claim, taken }) => {
+  const world = await withDevices(mapped);
+  world.batch('training', 'a', 2, claiming());
+  await world.untilStarts(2, 2_000);
+  world.make(DEVICE_CLASSES, 'late', { selectors });
+  makeClaimTemplate(world, 'late', { deviceClassName: 'late' });
+  world.service('serving', 'b', 1, { ...claiming(claim), tier: 'production' });
+  await world.clock.advance(8_000);
+  expect(world.agentsOf('serving', 'gpu')).toHaveLength(taken);
+  expect(world.agentsOf('training')).toHaveLength(2 - taken);
+});
+
+test('a device of a foreign claim is not offered until the claim is gone', async () => {
+  const world = await withDevices();
+  const results = [{ driver, pool: 'gpu-1', device: 'x' }];
+  world.make(RESOURCE_CLAIMS, 'foreign', {}, { status: { allocation: { devices: { results } } } });
+  world.batch('training', 'a', 2, claiming());
+  await world.clock.advance(2_000);
+  expect(world.agentsOf('training')).toEqual(['gpu-1']);
+  world.api.delete(RESOURCE_CLAIMS, { name: 'foreign', namespace: 'apps' });
+  await world.untilStarts(2, 1_000);
+});
+
+test('tasks without a claim keep off the node, even if they request gpus', async () => {
+  const world = await withDevices();
+  world.batch('direct', 'b', 1, taskOf(0, { gpus: '1' }));
+  world.service('web', 'a', 2);
+  await world.clock.advance(3_000);
+  expect(world.agentsOf('web')).toEqual(['cpu-1', 'cpu-1']);
+  expect(world.pendingOf('direct')?.summary).toContain('gpus requested without a ResourceClaim');
+});
+
+test('a service that holds all devices can be updated', async () => {
+  const world = await withDevices();
+  world.service('serving', 'a', 2, claiming());
+  await world.clock.advance(2_000);
+  const spec = claiming('one-gpu', 'newer:0');
+  world.editService('serving', spec);
+  await world.untilStarts(4, 60_000);
+  expect(world.agentsOf('serving')).toEqual(['gpu-1', 'gpu-1']);
+});
+
+// In the remaining tests no class is mapped to a resource, so no quota counts the devices.
+
+const resourceClaims = [{ name: 'gpu', resourceClaimTemplateName: 'one-gpu' }];
+const podTemplate = (image: string) => podTemplateOf(image, {}, { resourceClaims });
 
 function shopWithDevices(): Shop {
   const shop = new Shop({ instances: 0, podTemplate: podTemplate('good:1') });
-  const { api } = shop.all;
-  const selectors = [{ cel: { expression: `device.driver == '${DRIVER}'` } }];
-  make(shop, DEVICE_CLASSES, { metadata: { name: CLASS }, spec: { selectors } });
+  const { api } = shop;
+  shop.make(DEVICE_CLASSES, 'gpu', { selectors });
   pretendScheduler({ api, devices: new PretendDevices(api) });
-  publish(shop, 'node-2', 'a', 'b');
+  publishDevices(shop, 'node-2', 'a', 'b');
   return shop;
 }
-
-const makeTemplate = (shop: Shop): void => {
-  const requests = [{ name: 'gpu', exactly: { deviceClassName: CLASS } }];
-  const metadata = { name: 'one-gpu', namespace: 'apps' };
-  make(shop, RESOURCE_CLAIM_TEMPLATES, { metadata, spec: { spec: { devices: { requests } } } });
-};
-
-const agentsOf = (shop: Shop): readonly string[] =>
-  shop.live
-    .map(({ spec }) => spec.nodeName ?? 'none')
-    .toSorted((left, other) => left.localeCompare(other));
 
 test("one task starts per free device, on the device's node, and the job reports why the others wait", async () => {
   const shop = shopWithDevices();
   shop.change({ instances: 3 });
-  await shop.until('reported', () =>
-    shop.report.includes('ResourceClaimTemplate one-gpu does not exist; create it'),
-  );
+  await shop.untilReport('ResourceClaimTemplate one-gpu does not exist; create it');
   expect(shop.live).toEqual([]);
-  makeTemplate(shop);
+  makeClaimTemplate(shop, 'one-gpu');
   await shop.until('running', () => shop.ready().length === 2);
-  await shop.until('reported', () =>
-    shop.report.includes('no devices are free for ResourceClaimTemplate one-gpu'),
-  );
+  await shop.untilReport('no devices are free for ResourceClaimTemplate one-gpu');
   await shop.clock.advance(60_000);
-  expect(agentsOf(shop)).toEqual(['node-2', 'node-2']);
-  expect([...shop.all.api.all(PODS)] as Pod[]).toHaveLength(2);
-  publish(shop, 'node-1', 'c');
+  expect(shop.agents).toEqual(['node-2', 'node-2']);
+  expect(shop.pods).toHaveLength(2);
+  publishDevices(shop, 'node-1', 'c');
   await shop.until('running', () => shop.ready().length === 3);
-  expect(agentsOf(shop)).toEqual(['node-1', 'node-2', 'node-2']);
+  expect(shop.agents).toEqual(['node-1', 'node-2', 'node-2']);
 });
 
 test('when all devices are in use, an update stops each task before starting its replacement', async () => {
   const shop = shopWithDevices();
-  makeTemplate(shop);
+  makeClaimTemplate(shop, 'one-gpu');
   shop.change({ instances: 2 });
   await shop.untilRolledOut('good:1');
   shop.change({ podTemplate: podTemplate('good:2') });
   await shop.untilRolledOut('good:2');
-  expect(agentsOf(shop)).toEqual(['node-2', 'node-2']);
+  expect(shop.agents).toEqual(['node-2', 'node-2']);
 });

@@ -1,23 +1,22 @@
 import { expect, test } from '@jest/globals';
-import { PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
+import { SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod, Service } from '../../common/schema/kubeObjects.ts';
-import { ADHOC_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
+import { podTemplateOf } from './jobs.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const servicesOf = (shop: Shop): readonly Service[] =>
-  ([...shop.all.api.all(SERVICES)] as Service[]).toSorted((left, right) =>
+  ([...shop.api.all(SERVICES)] as Service[]).toSorted((left, right) =>
     left.metadata.name < right.metadata.name ? -1 : 1,
   );
-const conditionText = (shop: Shop): string | undefined =>
-  shop.job.status?.conditions?.find(({ type }) => type === 'Discoverable')?.message;
+const conditionText = (shop: Shop): string | undefined => shop.condition('Discoverable')?.message;
 const ports = [
   { name: 'http', containerPort: 8080 },
   { name: 'admin', containerPort: 9090 },
 ];
-const open = (shop: Shop, discovery: object): void => {
-  shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: { ports }, discovery } });
-};
+const open = (shop: Shop, discovery: object) =>
+  shop.editService('shop', { template: { ports }, discovery });
 
 test('a job gets two Services: one named after the job, and one for addressing individual instances', async () => {
   const shop = new Shop();
@@ -38,7 +37,7 @@ test('a job gets two Services: one named after the job, and one for addressing i
     { metadata: { name: 'shop-instances' }, spec: { clusterIP: 'None' } },
   ]);
   await shop.untilRolledOut('good:1');
-  const [pod] = [...shop.all.api.all(PODS)] as Pod[];
+  const [pod] = shop.pods;
   expect(pod?.spec).toMatchObject({
     hostname: expect.stringMatching(/^shop-[0-3]$/),
     subdomain: 'shop-instances',
@@ -51,9 +50,9 @@ test('a Service is restored when changed or deleted, and removed when no longer 
   const shop = new Shop();
   open(shop, { enabled: true });
   await shop.until('Services', () => servicesOf(shop).length === 2);
-  shop.all.api.delete(SERVICES, KEY);
+  shop.api.delete(SERVICES, KEY);
   await shop.until('made again', () => servicesOf(shop).length === 2, 2_000);
-  shop.all.api.patch(SERVICES, KEY, 'merge', { spec: { selector: { app: 'other' } } });
+  shop.edit(SERVICES, 'shop', { selector: { app: 'other' } });
   await shop.until('mended', () => servicesOf(shop)[0]?.spec.selector?.['app'] !== 'other', 2_000);
   open(shop, { enabled: true, port: 'admin' });
   await shop.until('one port', () => servicesOf(shop)[0]?.spec.ports?.[0]?.name === 'admin');
@@ -65,7 +64,7 @@ test('a Service is restored when changed or deleted, and removed when no longer 
 test("an unrelated Service that has the job's name is left unchanged and reported, and replaced as soon as it is deleted", async () => {
   const shop = new Shop();
   const service = { metadata: KEY, spec: { selector: { app: 'web' }, ports: [{ port: 80 }] } };
-  shop.all.api.create(SERVICES, service);
+  shop.api.create(SERVICES, service);
   open(shop, { enabled: true });
   await shop.until('reported', () => conditionText(shop) !== undefined);
   expect(conditionText(shop)).toBe(
@@ -73,7 +72,7 @@ test("an unrelated Service that has the job's name is left unchanged and reporte
   );
   await shop.clock.advance(120_000);
   expect(servicesOf(shop)[0]?.spec.selector).toEqual({ app: 'web' });
-  shop.all.api.delete(SERVICES, KEY);
+  shop.api.delete(SERVICES, KEY);
   await shop.until('replaced', () => servicesOf(shop).length === 2, 2_000);
 });
 
@@ -81,7 +80,7 @@ test('the instances of an AdhocJob have DNS names before they are ready, until t
   const shop = new Shop({ instances: 0 });
   const template = { image: 'hangs:1', resources: { cpus: '1', mem: '64Mi' } };
   const spec = { role: 'eng', instances: 2, maxRunSeconds: 20, template };
-  shop.all.make(ADHOC_JOBS, 'train', { ...spec, discovery: { enabled: true } });
+  shop.make(ADHOC_JOBS, 'train', { ...spec, discovery: { enabled: true } });
   await shop.until('started', () => shop.live.length === 2);
   expect(servicesOf(shop)).toMatchObject([
     {
@@ -103,11 +102,10 @@ test('a mapped port reaches ready instances while its target is renamed, renumbe
     podTemplate: release(image, [port]),
     discovery: { enabled: true, ports: [{ name: 'www', port: 80, targetPort: port.name }] },
   });
-  const shop = new Shop(specOf('good:1', HTTP));
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running(specOf('good:1', HTTP));
   const web = { name: 'web', containerPort: 9000 };
   shop.change(specOf('loops:2', web));
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.untilState('ROLLED_BACK');
   expect(portsText(shop)).toEqual(['www 80/TCP to http']);
   shop.change(specOf('good:3', web));
   await shop.until('switched', () => portsText(shop)[0] === 'www 80/TCP to web');
@@ -116,8 +114,7 @@ test('a mapped port reaches ready instances while its target is renamed, renumbe
 
 test('enabling discovery adds running instances to the Service without a restart, and each is removed from it before it stops', async () => {
   const resources = { cpus: '1', mem: '64Mi' };
-  const shop = new Shop({ template: { image: 'good:1', ports, resources } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ template: { image: 'good:1', ports, resources } });
   const before = shop.live.map(({ metadata }) => metadata.uid);
   shop.change({ discovery: { enabled: true } });
   await shop.until('Services', () => servicesOf(shop).length === 2);
@@ -128,19 +125,8 @@ test('enabling discovery adds running instances to the Service without a restart
     Object.entries(selector).every(([name, value]) => metadata.labels?.[name] === value);
   expect(shop.live.every(isFound)).toBe(true);
 
-  const leftMs = new Map<string | undefined, number>();
-  const stopped = new Map<string | undefined, number>();
-  shop.all.api.onCommit(() => {
-    const nowMs = shop.clock.nowMs();
-    for (const pod of shop.live) {
-      const { uid, deletionTimestamp } = pod.metadata;
-      if (!isFound(pod) && !leftMs.has(uid)) leftMs.set(uid, nowMs);
-      if (deletionTimestamp !== undefined && !stopped.has(uid))
-        stopped.set(uid, nowMs - (leftMs.get(uid) ?? nowMs));
-    }
-  });
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  const stopped = shop.watchServiceExits(isFound);
+  await shop.rollOut('good:2');
   expect(new Set(stopped.keys())).toEqual(new Set(before));
   expect(Math.min(...stopped.values())).toBeGreaterThanOrEqual(4_000);
 });
@@ -149,9 +135,8 @@ type Port = { readonly name: string; readonly containerPort: number; readonly pr
 
 const HTTP: Port = { name: 'http', containerPort: 8080 };
 const ADMIN: Port = { name: 'admin', containerPort: 9090 };
-const release = (image: string, declared: readonly Port[]) => ({
-  spec: { containers: [{ name: 'web', image, ports: [...declared] }] },
-});
+const release = (image: string, declared: readonly Port[]) =>
+  podTemplateOf(image, { ports: declared });
 const portsText = (shop: Shop): readonly string[] =>
   (servicesOf(shop)[0]?.spec.ports ?? []).map(
     ({ name, port, protocol, targetPort }) => `${name} ${port}/${protocol} to ${targetPort}`,
@@ -198,8 +183,7 @@ test.each<{ what: string; after: readonly Port[]; isSelected?: boolean }>([
       podTemplate: release(image, declared),
       discovery: { enabled: true, ...(isSelected ? { port: declared[0]?.name ?? '' } : {}) },
     });
-    const shop = new Shop(specOf('good:1', [HTTP, ADMIN]));
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running(specOf('good:1', [HTTP, ADMIN]));
     const unreached = new Set<string>();
     /** Advances time until the condition holds, and checks the Service at every step. */
     const watchUntil = (what: string, holds: () => boolean): Promise<void> =>
@@ -244,10 +228,8 @@ test.each([
     await shop.untilRolledOut('good:1');
     await shop.lose(2);
     await shop.until('replaced', () => shop.ready().length === 4);
-    shop.change({ image: 'crashes:2' });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
-    shop.change({ image: 'good:3' });
-    await shop.untilRolledOut('good:3');
+    await shop.rollBackFrom('crashes:2');
+    await shop.rollOut('good:3');
     expect(shop.job.status?.revisions).toHaveLength(3);
     expect(shop.job.status?.conditions).toMatchObject([
       { type: 'Discoverable', reason, message: expect.stringContaining(message) },

@@ -1,52 +1,36 @@
 import { expect, test } from '@jest/globals';
+import { LABEL } from '../../common/model/labels.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  MAINTENANCE_WINDOWS,
-  type MaintenanceWindowObject,
-} from '../../common/schema/mezzoKinds.ts';
+import { MAINTENANCE_WINDOWS } from '../../common/schema/mezzoKinds.ts';
 import { Shop } from './shop.ts';
 
 const WINDOW = { name: 'repair' };
 
-type BusyShop = Shop & { readonly agent: string; readonly most: () => number };
+type BusyShop = Shop & { readonly agent: string };
 
-/** Creates a maintenance window that drains the agent for an hour. */
-function drain({ all, clock, agent }: BusyShop, more: object = {}): void {
-  const start = new Date(clock.nowMs()).toISOString();
-  const spec = { agents: [agent], start, durationSeconds: 3_600, mode: 'Drain', ...more };
-  all.make(MAINTENANCE_WINDOWS, WINDOW.name, spec);
-}
-const windowText = ({ all }: Shop): string => {
-  const { status } = all.api.get(MAINTENANCE_WINDOWS, WINDOW) as MaintenanceWindowObject;
-  return status?.conditions?.[0]?.message ?? '';
-};
+const windowText = (shop: Shop) => shop.conditionOf(MAINTENANCE_WINDOWS, 'repair')?.message ?? '';
 const podsOnAgent = (shop: BusyShop): readonly Pod[] =>
   shop.live.filter(({ spec }) => spec.nodeName === shop.agent);
 const isEmpty = (shop: BusyShop) => (): boolean => podsOnAgent(shop).length === 0;
 
 /**
  * Sets up a job with four instances that must all stay available. The result also names an agent
- * that runs some of the instances, and tracks the peak instance count.
+ * that runs some of the instances.
  */
 async function busyShop(spec: object = {}): Promise<BusyShop> {
-  const shop = new Shop({ sla: { minAvailable: 4 }, ...spec });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ sla: { minAvailable: 4 }, ...spec });
   const agent = shop.live[0]?.spec.nodeName ?? '';
-  let most = 0;
-  shop.all.api.onCommit(() => {
-    most = Math.max(most, shop.live.length);
-  });
-  return Object.assign(shop, { agent, most: () => most });
+  return Object.assign(shop, { agent });
 }
 
 test('a job at minAvailable is drained one instance at a time, and each instance stops only after its replacement is ready', async () => {
   const shop = await busyShop();
-  drain(shop);
+  shop.drain([shop.agent]);
   await shop.until('the agent is empty', isEmpty(shop));
   await shop.until('the extra one is gone', () => shop.live.length === 4);
   await shop.clock.advance(60_000);
   expect(shop.ready()).toHaveLength(4);
-  expect([shop.fewestReady, shop.most()]).toEqual([4, 5]);
+  expect([shop.fewestReady, shop.mostLive]).toEqual([4, 5]);
   expect(windowText(shop)).toMatch(/^no task is left on 1 agent/);
   expect(shop.report).toBe('AllInstancesRunning: 4 of 4 instances run');
 });
@@ -54,7 +38,7 @@ test('a job at minAvailable is drained one instance at a time, and each instance
 test('a drain completes even if the operator is killed at every step', async () => {
   const shop = await busyShop();
   const before = podsOnAgent(shop).length;
-  drain(shop);
+  shop.drain([shop.agent]);
   const steps: readonly [string, () => boolean][] = [
     ['the job knows', () => shop.job.status?.numbers === '0-4'],
     ['the extra one is there', () => shop.live.length === 5],
@@ -67,7 +51,7 @@ test('a drain completes even if the operator is killed at every step', async () 
   }
   await shop.until('the agent is empty', isEmpty(shop), 300_000);
   await shop.until('as many as before', () => shop.live.length === 4);
-  expect([shop.fewestReady, shop.most()]).toEqual([4, 5]);
+  expect([shop.fewestReady, shop.mostLive]).toEqual([4, 5]);
 });
 
 const isDrained = ({ metadata }: Pod): boolean =>
@@ -75,9 +59,9 @@ const isDrained = ({ metadata }: Pod): boolean =>
 
 test('a maintenance window that ends early leaves no extra instance behind', async () => {
   const shop = await busyShop();
-  drain(shop);
+  shop.drain([shop.agent]);
   await shop.until('the extra one is there', () => shop.live.length === 5);
-  shop.all.api.delete(MAINTENANCE_WINDOWS, WINDOW);
+  shop.api.delete(MAINTENANCE_WINDOWS, WINDOW);
   await shop.until('it is gone', () => shop.live.length === 4);
   await shop.clock.advance(60_000);
   expect(shop.ready()).toHaveLength(4);
@@ -87,22 +71,22 @@ test('a maintenance window that ends early leaves no extra instance behind', asy
 
 test('a drain waits and reports why when a surge instance does not fit, and continues once there is capacity', async () => {
   const shop = await busyShop({ instances: 16, sla: { minAvailable: 16 } });
-  drain(shop);
+  shop.drain([shop.agent]);
   const waits = 'an extra instance of ServiceJob/apps/shop must start first and is pending: ';
   await shop.until('the window says so', () => windowText(shop).includes(waits));
   await shop.clock.advance(120_000);
   expect(shop.ready()).toHaveLength(16);
-  shop.all.node('node-3', { cpu: '8', memory: '8Gi', pods: '110' });
+  shop.addNode('node-3');
   await shop.until('the agent is empty', isEmpty(shop), 600_000);
-  expect([shop.fewestReady, shop.most()]).toEqual([16, 17]);
+  expect([shop.fewestReady, shop.mostLive]).toEqual([16, 17]);
 });
 
 test('with maxSurge 0, the maintenance window reports which settings block the drain, and moves all instances at its deadline', async () => {
   const shop = await busyShop({ update: { maxSurge: 0 } });
-  drain(shop, { deadlineSeconds: 300 });
+  shop.drain([shop.agent], { deadlineSeconds: 300 });
   await shop.until('the window says so', () => windowText(shop).includes('spec.update.maxSurge'));
   await shop.clock.advance(120_000);
-  expect([shop.fewestReady, shop.most()]).toEqual([4, 4]);
+  expect([shop.fewestReady, shop.mostLive]).toEqual([4, 4]);
   await shop.until('the agent is empty', isEmpty(shop), 300_000);
 });
 
@@ -112,30 +96,20 @@ test('instances that started before discovery was enabled are removed from the S
   const shop = await busyShop({ template });
   shop.change({ discovery: { enabled: true } });
   await shop.clock.advance(10_000);
-  const leftMs = new Map<string | undefined, number>();
-  const pausesMs: number[] = [];
-  shop.all.api.onCommit(({ ref, change }) => {
-    if (ref.plural !== 'pods' || change.type !== 'modified') return;
-    const { uid, labels, deletionTimestamp } = change.object.metadata;
-    const nowMs = shop.clock.nowMs();
-    if (labels?.['mezzo.dev/job-uid'] === undefined && !leftMs.has(uid)) leftMs.set(uid, nowMs);
-    const wasDeleted = change.previous?.metadata.deletionTimestamp !== undefined;
-    if (deletionTimestamp !== undefined && !wasDeleted)
-      pausesMs.push(nowMs - (leftMs.get(uid) ?? nowMs));
-  });
+  const pausesMs = shop.watchServiceExits(({ metadata }) => !!metadata.labels?.[LABEL.jobUid]);
   const before = podsOnAgent(shop).length;
-  drain(shop);
+  shop.drain([shop.agent]);
   await shop.until('the agent is empty', isEmpty(shop));
-  expect(pausesMs).toHaveLength(before);
-  expect(Math.min(...pausesMs)).toBeGreaterThanOrEqual(4_000);
+  expect(pausesMs.size).toBe(before);
+  expect(Math.min(...pausesMs.values())).toBeGreaterThanOrEqual(4_000);
   expect(shop.fewestReady).toBe(4);
 });
 
 test('a rolling update continues during a drain, and moves the instances off the agent', async () => {
   const shop = await busyShop();
   shop.change({ image: 'good:2' });
-  drain(shop);
-  await shop.until('done', shop.state('ROLLED_FORWARD'), 600_000);
+  shop.drain([shop.agent]);
+  await shop.untilState('ROLLED_FORWARD', 600_000);
   await shop.until('the agent is empty', isEmpty(shop));
   await shop.until('as many as before', () => shop.live.length === 4);
   expect(shop.fewestReady).toBe(4);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { GANG_OWNER_KINDS } from '../../common/schema/gangOwner.ts';
-import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
+import { NAMESPACES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   QUOTAS,
@@ -11,6 +11,7 @@ import {
 import { StoryFramework } from './everything/framework.ts';
 import { StatefulSet } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
+import { onNode } from './jobs.ts';
 import { installOwnerCrds, JobSet, LeaderWorkerSet } from './training/gangOwners.ts';
 import { heldRoom, recordsOf, startWithMoves, untilRuns } from './training/moveFixtures.ts';
 
@@ -69,9 +70,7 @@ test.each([
 test('the hold of a missing worker yields to the guarantee of a framework', async () => {
   const { world } = await startLoading();
   const matchLabels = { 'leaderworkerset.sigs.k8s.io/worker-index': '0' };
-  const spec = { minAvailable: 1, selector: { matchLabels } };
-  const budget = { metadata: { namespace: 'batch', name: 'leader' }, spec };
-  world.api.create(DISRUPTION_BUDGETS, budget);
+  world.budget('batch/leader', { minAvailable: 1 }, matchLabels);
   world.quota('web', { guarantees: { cpus: 1 } });
   const framework = new StoryFramework(world.api, { role: 'web', tier: 'preemptible', cpus: 1 });
   framework.addTasks(1);
@@ -79,7 +78,7 @@ test('the hold of a missing worker yields to the guarantee of a framework', asyn
     framework.poll(world.leader.operator);
     await world.pass(1);
   }
-  const placed = ([...world.api.all(PODS)] as Pod[]).filter((pod) => pod.spec.nodeName);
+  const placed = world.pods.filter((pod) => pod.spec.nodeName);
   expect(placed.filter(({ metadata }) => metadata.namespace !== 'batch')).toHaveLength(1);
   expect(heldRoom(world)).toHaveLength(2);
 });
@@ -95,11 +94,9 @@ test.each([
     const world = await GuestWorld.start({ nodes: [1], roles });
     const labels = { 'mezzo.dev/protect-stateful': String(protection === 'label') };
     world.api.patch(NAMESPACES, { name: 'apps' }, 'merge', { metadata: { labels } });
-    const spec = { minAvailable: 1, selector: { matchLabels: { app: 'db' } } };
-    if (protection === 'budget') world.apply({ kind: 'create', of: 'budget', name: 'db', spec });
-    const db = world.run(StatefulSet, 'apps/db', 1, { stopSeconds: 20 });
-    await world.until(() => db.running.length === 1);
-    world.api.delete(PODS, (db.running[0] as Pod).metadata, { by: 'user' });
+    if (protection === 'budget') world.budget('db', { minAvailable: 1 });
+    const db = await world.launch(StatefulSet, 'apps/db', 1, { stopSeconds: 20 });
+    world.deletePod(db.running[0]);
     world.service('urgent', 'web', 1, { tier: 'production' });
     await world.pass(10);
     expect(heldRoom(world).map(({ jobKey }) => jobKey.split('/')[0])).toEqual([holder]);
@@ -115,8 +112,7 @@ test('holds stay the same objects until they change', async () => {
   await world.deploy('web/bystander', 1);
   await world.pass(5);
   expect(lists().map((list, at) => list === before[at])).toEqual([true, true, true]);
-  world.service('rival', 'web', 1, { tier: 'production', spec });
-  await untilRuns(world, 'rival');
+  await world.serve('rival', 'web', 1, { tier: 'production', spec });
   const former = new Set<object>(before[0]);
   expect(holds.list().map((hold) => former.has(hold))).toEqual([true, true]);
 });
@@ -128,7 +124,7 @@ test('the holds of a move do not return after their tasks have ended', async () 
   const moved = () => web.running.find(({ metadata }) => !old.has(metadata.uid));
   world.service('big', 'batch', 1, { cpus: 4, tier: 'preemptible' });
   await world.until(() => moved() !== undefined, 60);
-  world.api.delete(PODS, (moved() as Pod).metadata, { gracePeriodSeconds: 2, by: 'user' });
+  world.deletePod(moved(), { gracePeriodSeconds: 2 });
   await untilRuns(world, 'big', 1, 30);
   world.service('urgent', 'web', 1, { cpus: 4, tier: 'production' });
   await untilRuns(world, 'urgent', 1, 10);
@@ -139,27 +135,20 @@ test('the holds of a move do not return after their tasks have ended', async () 
 
 test('the tasks of a Reservation leave its closed node, and stay when it opens again', async () => {
   const world = await GuestWorld.start({ nodes: [4] });
-  const reservation = { role: 'web', count: 1, resources: { cpus: 4 } };
-  world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec: reservation });
+  world.reserve('kept', { role: 'web', count: 1, resources: { cpus: 4 } });
   world.quota('web', { limits: { cpus: 4 } });
   await world.pass(3);
-  world.service('shop', 'web', 2, { cpus: 2, tier: 'production' });
-  await untilRuns(world, 'shop', 2);
+  await world.serve('shop', 'web', 2, { cpus: 2, tier: 'production' });
   const nodes = () => world.runningTasks('shop').map(({ spec }) => spec.nodeName);
   const [name = ''] = nodes();
   world.apply({ kind: 'node', name: 'spare', cpus: 8 });
-  world.apply({ kind: 'edit', of: 'node', name, spec: { unschedulable: true } });
-  for (const { metadata } of world.runningTasks('shop'))
-    world.api.delete(PODS, metadata, { by: 'user' });
+  world.cordon(name);
+  for (const pod of world.runningTasks('shop')) world.deletePod(pod);
   await world.pass(20);
   expect(nodes()).toEqual(['spare', 'spare']);
-  world.apply({ kind: 'edit', of: 'node', name, spec: { unschedulable: false } });
+  world.cordon(name, false);
   await world.pass(20);
   expect(nodes()).toEqual(['spare', 'spare']);
-});
-
-const on = (...values: string[]) => ({
-  constraints: [{ attribute: 'hostname', operator: 'In', values }],
 });
 
 async function replaceLeader(world: GuestWorld): Promise<void> {
@@ -194,7 +183,7 @@ test('a new leader knows that a Pod has used its hold, even if it never started'
   await world.killAfter(({ object }) => isCreated(object));
   const { metadata } = world.pods.find(isCreated) as Pod;
   world.api.delete(PODS, metadata, { by: 'user' });
-  world.apply({ kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable: true } });
+  world.cordon('node-1');
   world.startOperator();
   await world.pass(15);
   expect(recordsOf(world, 'urgent')).toEqual(['TierAboveVictims Completed']);
@@ -209,9 +198,7 @@ test.each([
   async ({ protection, runs }) => {
     const { world, spec } = await startLoading();
     const matchLabels = { app: protection === 'budget' ? 'a' : 'other' };
-    const metadata = { namespace: 'batch', name: 'all' };
-    const budget = { metadata, spec: { minAvailable: 4, selector: { matchLabels } } };
-    if (protection !== 'none') world.api.create(DISRUPTION_BUDGETS, budget);
+    if (protection !== 'none') world.budget('batch/all', { minAvailable: 4 }, matchLabels);
     await world.pass(10);
     await replaceLeader(world);
     world.service('rival', 'web', 1, { tier: 'production', spec });
@@ -224,10 +211,12 @@ test.each([
 test('a hold yields before a task is evicted that outranks it', async () => {
   const { world, spec } = await startLoading();
   world.apply({ kind: 'node', name: 'spare', cpus: 1 });
-  world.service('high', 'batch', 1, { tier: 'preemptible', spec: { priority: 5, ...on('spare') } });
-  await untilRuns(world, 'high');
+  await world.serve('high', 'batch', 1, {
+    tier: 'preemptible',
+    spec: { priority: 5, ...onNode('spare') },
+  });
   const held = spec.constraints[0]?.values[0] ?? '';
-  world.service('rival', 'web', 1, { tier: 'production', spec: on('spare', held) });
+  world.service('rival', 'web', 1, { tier: 'production', spec: onNode('spare', held) });
   await untilRuns(world, 'rival', 1, 20);
   expect(world.runningTasks('rival').map((pod) => pod.spec.nodeName)).toEqual([held]);
   expect(recordsOf(world, 'rival')).toEqual([]);
@@ -245,7 +234,7 @@ test.each([
     spec: { priority: 5, gang: { minCount: 2 } },
   });
   await world.until(() => heldRoom(world).length === 2);
-  world.service('rival', 'web', 1, { tier, spec: on('free') });
+  world.service('rival', 'web', 1, { tier, spec: onNode('free') });
   await world.pass(8);
   expect(world.runningTasks('rival')).toHaveLength(rivals);
   await world.pass(30);
@@ -259,17 +248,16 @@ test.each([
 ])(
   'a Quota does not count a victim beside the room of $instances preemptors on another node',
   async ({ limit, cpus, instances, consumed }) => {
-    const world = await GuestWorld.start({ nodes: [2] });
-    world.quota('web', { limits: { cpus: limit } });
+    const world = await GuestWorld.start({ nodes: [2], limits: { web: limit } });
     await world.deploy('web/low', 1, { cpus: 2, tier: 'preemptible', stopSeconds: 25 });
     world.apply({ kind: 'node', name: 'free', cpus: 2 });
-    world.service('urgent', 'web', instances, { cpus, tier: 'production', spec: on('free') });
+    world.service('urgent', 'web', instances, { cpus, tier: 'production', spec: onNode('free') });
     await world.pass(15);
     expect(heldRoom(world)).toHaveLength(instances);
-    const { status } = world.api.get(QUOTAS, { name: 'web' }) as QuotaObject;
+    const { status } = world.get(QUOTAS, 'web') as QuotaObject;
     expect(status?.consumed?.['cpus']).toBe(consumed);
     expect(status?.conditions?.find(({ type }) => type === 'OverCommitted')?.status).toBe('False');
-    const role = world.api.get(ROLES, { name: 'web' }) as RoleObject;
+    const role = world.get(ROLES, 'web') as RoleObject;
     expect(role.status?.consumed?.['cpus']).toBe(consumed);
   },
 );

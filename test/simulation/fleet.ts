@@ -1,8 +1,9 @@
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Node, Pod } from '../../common/schema/kubeObjects.ts';
+import type { Node } from '../../common/schema/kubeObjects.ts';
 import { timestamp } from '../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { tolerant } from '../support/fakeApiServer.ts';
+import { podsIn } from './podFacts.ts';
 
 /** Time that kube-controller-manager waits before removing the Pods of a deleted node. */
 const POD_GC_MS = 40_000;
@@ -15,9 +16,7 @@ export function collectOrphans(api: FakeApiServer, nodeName: string, afterMs = P
   if (nodeName === '' || api.peek(NODES, { name: nodeName }) !== undefined) return;
   api.clock.setTimer(afterMs, () => {
     if (api.peek(NODES, { name: nodeName }) !== undefined) return;
-    const orphans = [...(api.all(PODS) as Iterable<Pod>)].filter(
-      ({ spec }) => spec.nodeName === nodeName,
-    );
+    const orphans = podsIn(api).filter(({ spec }) => spec.nodeName === nodeName);
     for (const { metadata, status } of orphans) {
       const key = { name: metadata.name, namespace: metadata.namespace ?? '' };
       const by = 'pod-gc';

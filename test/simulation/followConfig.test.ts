@@ -6,14 +6,8 @@ import { Shop } from './shop.ts';
 
 /** Tests jobs that read a ConfigMap or Secret, and replace their instances when it changes. */
 
-type Data = { readonly [key: string]: string };
-
-const make = (shop: Shop, ref: ResourceRef, name: string, data: Data): void => {
-  const object = { metadata: { name, namespace: 'apps' }, data };
-  shop.all.api.create(ref, object);
-};
 const edit = (shop: Shop, ref: ResourceRef, name: string, change: object): void => {
-  shop.all.api.patch(ref, { name, namespace: 'apps' }, 'merge', change);
+  shop.api.patch(ref, { name, namespace: 'apps' }, 'merge', change);
 };
 const setLevel = (shop: Shop, level: string): void =>
   edit(shop, CONFIG_MAPS, 'web', { data: { level } });
@@ -27,17 +21,13 @@ function shopWithConfig(spec: Partial<ServiceJobObject['spec']> = {}): Shop {
     envFrom: [{ secretRef: { name: 'db' } }],
   };
   const shop = new Shop({ template, ...spec, update: { followConfig: true, ...spec.update } });
-  make(shop, CONFIG_MAPS, 'web', { level: 'info' });
-  make(shop, SECRETS, 'db', { password: 'b2xk' });
+  shop.make(CONFIG_MAPS, 'web', {}, { data: { level: 'info' } });
+  shop.make(SECRETS, 'db', {}, { data: { password: 'b2xk' } });
   return shop;
 }
 
-const uidsOf = (shop: Shop): readonly (string | undefined)[] =>
-  shop.ready().map(({ metadata }) => metadata.uid);
-const followed = (shop: Shop) =>
-  shop.job.status?.conditions?.find(({ type }) => type === 'ConfigFollowed');
 const isDone = (shop: Shop, before: readonly (string | undefined)[]) => (): boolean =>
-  shop.state('ROLLED_FORWARD')() && !uidsOf(shop).some((uid) => before.includes(uid));
+  shop.state('ROLLED_FORWARD')() && !shop.readyUids.some((uid) => before.includes(uid));
 
 test.each([
   ['config map', CONFIG_MAPS, 'web', 'ConfigMap web', { data: { level: 'debug' } }],
@@ -47,16 +37,16 @@ test.each([
   async (_what, ref, name, source, change) => {
     const shop = shopWithConfig();
     await shop.untilRolledOut('good:1');
-    const before = uidsOf(shop);
+    const before = shop.readyUids;
     edit(shop, ref, name, { metadata: { labels: { seen: 'yes' } } });
     await shop.clock.advance(60_000);
-    expect(uidsOf(shop)).toEqual(before);
+    expect(shop.readyUids).toEqual(before);
 
     edit(shop, ref, name, change);
-    await shop.until('it begins', shop.state('ROLLING_FORWARD'), 10_000);
+    await shop.untilState('ROLLING_FORWARD', 10_000);
     const why = new RegExp(`^${source} changed at [-0-9T:]+Z`);
     expect(shop.job.status?.update?.cause).toMatch(why);
-    expect(followed(shop)).toMatchObject({
+    expect(shop.condition('ConfigFollowed')).toMatchObject({
       status: 'True',
       reason: 'ConfigChanged',
       message: expect.stringMatching(why),
@@ -64,10 +54,10 @@ test.each([
     await shop.until('done', isDone(shop, before));
     expect(shop.fewestReady).toBe(3);
 
-    const after = uidsOf(shop);
+    const after = shop.readyUids;
     shop.replaceOperator('next');
     await shop.clock.advance(60_000);
-    expect(uidsOf(shop)).toEqual(after);
+    expect(shop.readyUids).toEqual(after);
   },
 );
 
@@ -75,11 +65,11 @@ test('a config change respects spec.sla.minAvailable and the update steps', asyn
   const update = { steps: [{ instances: 1, approval: true }] };
   const shop = shopWithConfig({ sla: { minAvailable: 4 }, update });
   await shop.untilRolledOut('good:1');
-  const before = uidsOf(shop);
+  const before = shop.readyUids;
   setLevel(shop, 'debug');
-  await shop.until('it stops', shop.state('ROLL_FORWARD_PAUSED'));
+  await shop.untilState('ROLL_FORWARD_PAUSED');
   await shop.clock.advance(60_000);
-  expect(uidsOf(shop).filter((uid) => before.includes(uid)).length).toBeGreaterThanOrEqual(3);
+  expect(shop.readyUids.filter((uid) => before.includes(uid)).length).toBeGreaterThanOrEqual(3);
   shop.change({ update: { approved: '2/all' } });
   await shop.until('done', isDone(shop, before));
   expect(shop.fewestReady).toBe(4);
@@ -91,10 +81,10 @@ test('a broken config reaches only one instance and is reported, and reverting i
   let isBad = true;
   shop.breaks = () => isBad;
   setLevel(shop, 'nonsense');
-  await shop.until('failed', shop.state('FAILED'));
-  const kept = uidsOf(shop);
+  await shop.untilState('FAILED');
+  const kept = shop.readyUids;
   await shop.clock.advance(300_000);
-  expect(uidsOf(shop)).toEqual(kept);
+  expect(shop.readyUids).toEqual(kept);
   expect(kept).toHaveLength(3);
   expect(shop.report).toMatch(
     /^UpdateFailed: 3 of 4 instances run; revision 2 failed \(ConfigMap web changed at \S+Z; fix the config, .*exited with 3/,
@@ -104,7 +94,7 @@ test('a broken config reaches only one instance and is reported, and reverting i
   setLevel(shop, 'info');
   await shop.until('all work', () => shop.ready().length === 4, 15_000);
   await shop.clock.advance(60_000);
-  expect(uidsOf(shop)).toEqual(expect.arrayContaining([...kept]));
+  expect(shop.readyUids).toEqual(expect.arrayContaining([...kept]));
 });
 
 test('a config change does not resume an aborted update', async () => {
@@ -114,11 +104,11 @@ test('a config change does not resume an aborted update', async () => {
   await shop.until('one is new', () => shop.images.includes('good:2'));
   shop.change({ update: { abort: 2 } });
   await shop.clock.advance(60_000);
-  const before = uidsOf(shop);
+  const before = shop.readyUids;
   expect(before).toHaveLength(4);
   setLevel(shop, 'debug');
   await shop.clock.advance(600_000);
-  expect(uidsOf(shop)).toEqual(before);
+  expect(shop.readyUids).toEqual(before);
   edit(shop, SERVICE_JOBS, 'shop', { spec: { update: { abort: null } } });
   await shop.until('done', isDone(shop, before));
 });
@@ -127,12 +117,12 @@ test('a rollback to an earlier template reports that the config is not rolled ba
   const shop = shopWithConfig();
   await shop.untilRolledOut('good:1');
   setLevel(shop, 'debug');
-  await shop.until('it begins', shop.state('ROLLING_FORWARD'));
+  await shop.untilState('ROLLING_FORWARD');
   shop.change({ image: 'crashes:2' });
   await shop.until('reported', () =>
     /^RollingBack: .*ConfigMap web changed at \S+Z, and is not rolled back/.test(shop.report),
   );
-  await shop.until('back', shop.state('ROLLED_BACK'));
+  await shop.untilState('ROLLED_BACK');
   expect(shop.ready()).toHaveLength(4);
 });
 
@@ -143,7 +133,7 @@ test('a job whose config the operator may not read keeps running, and reports th
       ? 'secrets "db" is forbidden: User "system:serviceaccount:mezzo-system:mezzo-operator" cannot get resource "secrets" in API group "" in the namespace "apps"'
       : undefined;
   await shop.untilRolledOut('good:1');
-  expect(followed(shop)).toMatchObject({
+  expect(shop.condition('ConfigFollowed')).toMatchObject({
     status: 'False',
     reason: 'Forbidden',
     message:
@@ -151,11 +141,11 @@ test('a job whose config the operator may not read keeps running, and reports th
       'kubectl create role mezzo-reads-db -n apps --verb=get --resource=secrets --resource-name=db && ' +
       'kubectl create rolebinding mezzo-reads-db -n apps --role=mezzo-reads-db --serviceaccount=mezzo-system:mezzo-operator',
   });
-  const before = uidsOf(shop);
+  const before = shop.readyUids;
   shop.refusal = () => undefined;
-  await shop.until('it follows', () => followed(shop)?.status === 'True', 10_000);
+  await shop.until('it follows', () => shop.condition('ConfigFollowed')?.status === 'True', 10_000);
   await shop.clock.advance(60_000);
-  expect(uidsOf(shop)).toEqual(before);
+  expect(shop.readyUids).toEqual(before);
 });
 
 test('with followConfig off, the operator never reads the config and a change restarts nothing', async () => {
@@ -166,26 +156,25 @@ test('with followConfig off, the operator never reads the config and a change re
     return undefined;
   };
   await shop.untilRolledOut('good:1');
-  const before = uidsOf(shop);
+  const before = shop.readyUids;
   setLevel(shop, 'debug');
   await shop.clock.advance(60_000);
-  expect(uidsOf(shop)).toEqual(before);
+  expect(shop.readyUids).toEqual(before);
   expect(read).toEqual([]);
-  expect(followed(shop)).toBeUndefined();
+  expect(shop.condition('ConfigFollowed')).toBeUndefined();
 
   shop.change({ update: { followConfig: true } });
-  await shop.until('it follows', () => followed(shop)?.reason === 'Following');
+  await shop.until('it follows', () => shop.condition('ConfigFollowed')?.reason === 'Following');
   await shop.clock.advance(60_000);
-  expect(uidsOf(shop)).toEqual(before);
+  expect(shop.readyUids).toEqual(before);
 });
 
 test('repeated config changes do not push earlier templates out of the revision history', async () => {
   const shop = shopWithConfig({ instances: 1 });
   await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  await shop.rollOut('good:2');
   for (let round = 0; round < 12; round++) {
-    const before = uidsOf(shop);
+    const before = shop.readyUids;
     setLevel(shop, `level ${round}`);
     await shop.until(`round ${round}`, isDone(shop, before));
   }

@@ -1,109 +1,80 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import type { Sharing } from '../../common/model/sharing.ts';
-import {
-  type KubeApi,
-  KubeApiError,
-  type KubeObject,
-  type ResourceRef,
-} from '../../common/ports/kubeApi.ts';
-import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import {
   ADHOC_JOBS,
-  API_VERSION,
   FRAMEWORKS,
   type FrameworkObject,
-  QUOTAS,
-  ROLES,
   SERVICE_JOBS,
-  type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
-import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
-import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../support/fakeApiServer.ts';
-import { FakeClock } from '../support/fakeClock.ts';
-import { nodeOf } from '../support/operatorWorld.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
-import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { startOperatorIn } from '../support/testOperator.ts';
 import { waitFor } from '../support/waitFor.ts';
+import { ExampleWorld, plainWorld } from './exampleWorld.ts';
+import { offersOnly } from './jobs.ts';
 
 /** A framework in role `spark` and jobs in role `batch` share three nodes of two CPUs. */
 
-let clock: FakeClock;
-let api: FakeApiServer;
+let world: ExampleWorld;
 let framework: PretendFramework;
 let operator: Operator;
 /** The operator's requests get no further once this is true. */
 let killsAfter: (call?: keyof KubeApi) => boolean;
 let restart: () => Promise<void>;
 
-function make(ref: ResourceRef, name: string, spec: object): void {
-  const metadata = { name, ...(ref.namespaced && { namespace: 'apps' }) };
-  api.create(ref, { apiVersion: API_VERSION, kind: ref.kind, metadata, spec } as KubeObject);
-}
-
 beforeEach(() => {
-  clock = new FakeClock();
-  api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
-  framework = new PretendFramework(clock, 'spark');
   // Victims end one by one, so that their room comes in pieces.
   let stops = 0;
-  pretendKubelet({ api, startMs: 200, stopMsOf: () => 500 + (stops++ % 2) * 2_000 });
-  for (const path of ['batch', 'spark', 'idle']) make(ROLES, path, { path });
-  for (const name of ['node-1', 'node-2', 'node-3'])
-    api.create(NODES, nodeOf(name, { cpu: '2', memory: '8Gi', pods: '110' }));
+  world = plainWorld([2, 2, 2], { startMs: 200, stopMsOf: () => 500 + (stops++ % 2) * 2_000 });
+  framework = new PretendFramework(world.clock, 'spark');
+  for (const path of ['batch', 'spark', 'idle']) world.role(path);
 });
 
 async function start(reclaim: Sharing['reclaim'], identity = 'first'): Promise<void> {
   let isDead = false;
   killsAfter = () => false;
-  const kube = new Proxy(directClient(api, identity), {
+  const kube = new Proxy(directClient(world.api, identity), {
     get: (target, name: keyof KubeApi) => {
       isDead ||= killsAfter(name);
       return isDead ? () => new Promise(() => undefined) : target[name].bind(target);
     },
   });
   const sharing = { reclaim, afterMs: 5_000, minRunMs: 0 };
-  operator = await startOperatorIn(api, clock, { kube, config: { identity, sharing } });
+  operator = await world.startLeader({ kube, config: { identity, sharing } });
   restart = async () => {
     isDead = true;
     void operator.stop();
     await start(reclaim, 'second');
-    await clock.advance(2_000);
+    await world.clock.advance(2_000);
     await framework.subscribe(operator);
   };
 }
 
-const guarantee = (role: string, cpus: string) =>
-  make(QUOTAS, role, { role, guarantees: { cpus } });
+const guarantee = (role: string, cpus: string) => world.quota(role, { guarantees: { cpus } });
 
 async function addJob(instances: number, { name = 'batch', cpus = '1', kind = SERVICE_JOBS } = {}) {
   const template = { image: 'shop:1', resources: { cpus, mem: '64Mi' } };
-  make(kind, name, { role: 'batch', instances, template });
-  await clock.advance(2_000);
+  world.make(kind, name, { role: 'batch', instances, template });
+  await world.clock.advance(2_000);
 }
 
 const podsOf = (role: string) =>
-  ([...api.all(PODS)] as Pod[]).filter(
+  world.pods.filter(
     ({ metadata }) => metadata.labels?.[LABEL.role] === role && !metadata.deletionTimestamp,
   );
 const counts = () => ({ spark: podsOf('spark').length, batch: podsOf('batch').length });
-const object = () => [...api.all(FRAMEWORKS)][0] as FrameworkObject;
+const object = () => [...world.api.all(FRAMEWORKS)][0] as FrameworkObject;
 const records = () => object().status?.reclaim?.preemptions ?? [];
 const outcomes = () => records().map((it) => `${it.phase} ${it.rule} ${it.victims.length}`);
-const jobStatus = (name = 'batch') =>
-  (api.get(SERVICE_JOBS, { name, namespace: 'apps' }) as ServiceJobObject).status;
 const setTier = (tier: string) =>
-  api.patch(FRAMEWORKS, object().metadata, 'merge', { spec: { tier } });
+  world.api.patch(FRAMEWORKS, object().metadata, 'merge', { spec: { tier } });
 
 describe('a framework on a full cluster', () => {
-  async function arrive(reclaim: Sharing['reclaim'], wanted: number, more = {}): Promise<void> {
+  async function arrive(reclaim: Sharing['reclaim'], wanted: number, more = {}, tasks = 6) {
     await start(reclaim);
-    await addJob(6);
+    await addJob(tasks);
     framework.wanted = wanted;
     await framework.subscribe(operator, more);
   }
@@ -111,9 +82,9 @@ describe('a framework on a full cluster', () => {
   test('gets its guarantee after the wait, one agent at a time, though it declines scraps', async () => {
     guarantee('spark', '3');
     await arrive('Guarantee', 9);
-    await clock.advance(4_000);
+    await world.clock.advance(4_000);
     expect(counts()).toEqual({ spark: 0, batch: 6 });
-    await clock.advance(40_000);
+    await world.clock.advance(40_000);
     expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2', 'Completed ReclaimGuarantee 1']);
     expect(counts()).toEqual({ spark: 3, batch: 3 });
   });
@@ -123,39 +94,33 @@ describe('a framework on a full cluster', () => {
     await arrive('Guarantee', 1);
     const spec = { guarantees: { cpus: '0' }, limits: { cpus: '0' } };
     killsAfter = (call) => {
-      if (call === 'evict') api.patch(QUOTAS, { name: 'spark' }, 'merge', { spec });
+      if (call === 'evict') world.quota('spark', spec);
       return false;
     };
-    await clock.advance(15_000);
+    await world.clock.advance(15_000);
     expect([records().length, counts().spark]).toEqual([1, 0]);
   });
 
   test('gets no room for a rest of its share that is smaller than its tasks', async () => {
-    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 3 } });
-    await start('FairShare');
-    await addJob(5);
-    framework.wanted = 9;
-    await framework.subscribe(operator, {});
-    await clock.advance(50_000);
+    world.role('batch', { weight: 3 });
+    await arrive('FairShare', 9, {}, 5);
+    await world.clock.advance(50_000);
     expect(counts()).toEqual({ spark: 1, batch: 5 });
   });
 
   test('gets no room for a share below one task, also after its last task has gone', async () => {
-    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 3 } });
-    await start('FairShare');
-    await addJob(5);
-    framework.wanted = 9;
-    await framework.subscribe(operator, {});
-    await clock.advance(20_000);
+    world.role('batch', { weight: 3 });
+    await arrive('FairShare', 9, {}, 5);
+    await world.clock.advance(20_000);
     framework.wanted = 0;
-    api.patch(ROLES, { name: 'batch' }, 'merge', { spec: { weight: 11 } });
+    world.role('batch', { weight: 11 });
     await addJob(1, { name: 'more' });
-    for (const { metadata } of podsOf('spark')) api.delete(PODS, metadata);
-    await clock.advance(10_000);
+    for (const pod of podsOf('spark')) world.deletePod(pod);
+    await world.clock.advance(10_000);
     expect(counts()).toEqual({ spark: 0, batch: 6 });
     framework.wanted = 9;
     framework.call({ type: 'REVIVE' });
-    await clock.advance(50_000);
+    await world.clock.advance(50_000);
     expect(outcomes()).toEqual([]);
   });
 
@@ -166,20 +131,15 @@ describe('a framework on a full cluster', () => {
   ] as const)('gets $what', async (row) => {
     if ('lent' in row) guarantee('idle', row.lent);
     await arrive(row.reclaim, 9);
-    await clock.advance(50_000);
+    await world.clock.advance(50_000);
     expect(counts()).toEqual({ spark: row.spark, batch: 6 - row.spark });
     expect(records().flatMap(({ victims }) => victims)).toHaveLength(row.spark);
   });
 
   test('gets room only on an agent that its constraints allow', async () => {
     guarantee('spark', '4');
-    const rule = {
-      selector: { pseudoattribute_type: 'HOSTNAME' },
-      predicate: { text_equals: { value: 'node-2' } },
-    };
-    const role_constraints = { spark: { groups: [{ attribute_constraints: [rule] }] } };
-    await arrive('Guarantee', 9, { offer_constraints: { role_constraints } });
-    await clock.advance(30_000);
+    await arrive('Guarantee', 9, offersOnly('spark', 'HOSTNAME', 'node-2'));
+    await world.clock.advance(30_000);
     expect(records().map(({ agent, phase }) => `${phase} ${agent}`)).toEqual(['Completed node-2']);
   });
 
@@ -189,9 +149,9 @@ describe('a framework on a full cluster', () => {
       guarantee('spark', '2');
       await arrive('Guarantee', 9);
       killsAfter = () => records()[0]?.phase === phase;
-      await waitFor(clock, killsAfter, 20_000);
+      await waitFor(world.clock, killsAfter, 20_000);
       await restart();
-      await clock.advance(15_000);
+      await world.clock.advance(15_000);
       expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2']);
       expect(counts()).toEqual({ spark: 2, batch: 4 });
     },
@@ -203,14 +163,14 @@ describe('a framework on a full cluster', () => {
       guarantee('spark', '4');
       framework.isSilent = how === 'ignores';
       await arrive('Guarantee', 0);
-      await waitFor(clock, () => records()[0]?.phase === 'Abandoned', 90_000);
+      await waitFor(world.clock, () => records()[0]?.phase === 'Abandoned', 90_000);
       framework.isSilent = false;
       await restart();
-      await clock.advance(20_000);
+      await world.clock.advance(20_000);
       expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 2'], 6]);
       framework.wanted = 2;
       framework.call({ type: 'REVIVE' });
-      await clock.advance(14_000);
+      await world.clock.advance(14_000);
       expect([counts().spark, object().status?.reclaim?.backOffs]).toEqual([2, []]);
     },
   );
@@ -222,27 +182,20 @@ describe('a framework on a full cluster', () => {
     guarantee('spark', '4');
     await start('FairShare');
     await framework.subscribe(operator, more);
-    await clock.advance(1_000);
+    await world.clock.advance(1_000);
     await addJob(6);
-    await clock.advance(30_000);
+    await world.clock.advance(30_000);
     expect([outcomes(), counts().batch]).toEqual([[], 6]);
   });
 
   test('backs off if the API server refuses its Pods', async () => {
     guarantee('spark', '4');
-    const ofPods = BUILT_IN_KINDS.find(
-      ({ ref }) => ref === PODS,
-    ) as (typeof BUILT_IN_KINDS)[number];
-    api.register({
-      ...ofPods,
-      onCreate(pod) {
-        if (pod.metadata.namespace !== 'apps')
-          throw new KubeApiError('quotaExceeded', 'exceeded quota');
-        return ofPods.onCreate?.(pod) ?? pod;
-      },
+    world.admitPods((pod) => {
+      if (pod.metadata.namespace === 'apps') return pod;
+      throw new KubeApiError('quotaExceeded', 'exceeded quota');
     });
     await arrive('Guarantee', 2);
-    await clock.advance(30_000);
+    await world.clock.advance(30_000);
     expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 2'], 6]);
   });
 
@@ -251,11 +204,11 @@ describe('a framework on a full cluster', () => {
     await addJob(3, { name: 'long', cpus: '1200m', kind: ADHOC_JOBS });
     await addJob(1, { name: 'large', cpus: '2' });
     await addJob(2, { name: 'small', cpus: '800m', kind: ADHOC_JOBS });
-    await waitFor(clock, () => jobStatus('large')?.gathering !== undefined, 60_000);
+    await waitFor(world.clock, () => world.serviceStatus('large').gathering !== undefined, 60_000);
     guarantee('spark', '800m');
     Object.assign(framework, { wanted: 1, cpus: 0.8 });
     await framework.subscribe(operator);
-    await clock.advance(40_000);
+    await world.clock.advance(40_000);
     expect([outcomes(), counts()]).toEqual([['Completed NoVictims 0'], { spark: 1, batch: 5 }]);
   });
 });
@@ -266,10 +219,10 @@ describe('a framework beside an unused guarantee', () => {
     await start('Guarantee');
     await framework.subscribe(operator, { suppressed_roles: ['spark'] });
     setTier(tier);
-    await clock.advance(500);
+    await world.clock.advance(500);
     framework.wanted = 6;
     framework.call({ type: 'REVIVE' });
-    await clock.advance(2_000);
+    await world.clock.advance(2_000);
   }
   const isAsked = () => framework.types().includes('INVERSE_OFFERS');
 
@@ -278,14 +231,15 @@ describe('a framework beside an unused guarantee', () => {
     async (isKilled) => {
       await borrow('preemptible');
       await addJob(1);
-      await waitFor(clock, isAsked, 10_000);
-      const { startedAt = '', graceDeadline = '' } = jobStatus()?.preemptions?.[0] ?? {};
+      await waitFor(world.clock, isAsked, 10_000);
+      const { startedAt = '', graceDeadline = '' } =
+        world.serviceStatus('batch').preemptions?.[0] ?? {};
       const grace = podsOf('spark')[0]?.spec.terminationGracePeriodSeconds ?? 30;
       expect(Date.parse(graceDeadline) - Date.parse(startedAt)).toBe((30 + grace) * 1000);
       if (isKilled) await restart();
-      await clock.advance(26_000);
+      await world.clock.advance(26_000);
       expect([isAsked(), counts()]).toEqual([true, { spark: 6, batch: 0 }]);
-      await clock.advance(10_000);
+      await world.clock.advance(10_000);
       expect(counts()).toEqual({ spark: 5, batch: 1 });
       expect(framework.updates().at(-1)).toMatchObject({ reason: 'REASON_CONTAINER_PREEMPTED' });
       expect(framework.types()).toContain('RESCIND_INVERSE_OFFER');
@@ -295,19 +249,19 @@ describe('a framework beside an unused guarantee', () => {
   test.each([0, 1])('loses no other task if it stops task %d of the agent itself', async (at) => {
     await borrow('preemptible');
     await addJob(1);
-    await waitFor(clock, isAsked, 10_000);
-    const agent = jobStatus()?.preemptions?.[0]?.agent;
+    await waitFor(world.clock, isAsked, 10_000);
+    const agent = world.serviceStatus('batch').preemptions?.[0]?.agent;
     const here = framework
       .updates()
       .filter((it) => it.agent_id?.value === agent && it.state === 'TASK_RUNNING');
     framework.call({ type: 'KILL', kill: { task_id: here[at]?.task_id } });
-    await clock.advance(6_000);
+    await world.clock.advance(6_000);
     expect(counts()).toEqual({ spark: 5, batch: 1 });
-    expect(jobStatus()?.preemptions).toMatchObject([{ phase: 'Completed' }]);
+    expect(world.serviceStatus('batch').preemptions).toMatchObject([{ phase: 'Completed' }]);
   });
 
   test('gets no offers in a role that does not allow its tier', async () => {
-    api.patch(ROLES, { name: 'spark' }, 'merge', { spec: { tiers: ['production'] } });
+    world.role('spark', { tiers: ['production'] });
     await borrow('preemptible');
     expect(framework.types()).not.toContain('OFFERS');
   });
@@ -316,10 +270,10 @@ describe('a framework beside an unused guarantee', () => {
     await start('Guarantee');
     framework.wanted = 6;
     await framework.subscribe(operator);
-    await clock.advance(1_000);
+    await world.clock.advance(1_000);
     guarantee('batch', '1');
     await addJob(1);
-    await clock.advance(45_000);
+    await world.clock.advance(45_000);
     const asked = framework.events.flatMap((event) =>
       event.type === 'INVERSE_OFFERS' ? event.inverse_offers.inverse_offers : [],
     );
@@ -334,7 +288,7 @@ describe('a framework beside an unused guarantee', () => {
     await borrow('preemptible');
     framework.isSilent = false;
     setTier('production');
-    await clock.advance(2_000);
+    await world.clock.advance(2_000);
     expect(framework.types().filter((type) => type === 'RESCIND')).toHaveLength(3);
     expect(podsOf('spark').map(({ metadata }) => metadata.labels?.[LABEL.tier])).toEqual(
       Array(5).fill('production'),

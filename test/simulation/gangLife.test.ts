@@ -1,47 +1,55 @@
 import { expect, test } from '@jest/globals';
+import { role } from '../../bench/fairness/trial.ts';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { isoTime } from '../../common/model/timestamps.ts';
-import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { setNodeReady } from './fleet.ts';
+import { podTemplateOf } from './jobs.ts';
+import { QueueWorld, taskOf } from './queueWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
 import type { JobPlan } from './untidy/changes.ts';
 
-const reports = (shop: Shop, reason: string): Promise<void> =>
-  shop.until(reason, () => shop.report.startsWith(reason));
+function foreignPod(shop: Shop, nodeName: string, cpu: string) {
+  const { spec } = podTemplateOf('good:other', { resources: { requests: { cpu } } }, { nodeName });
+  return shop.make(PODS, nodeName, spec);
+}
+
+function preempt(shop: Shop, pod: Pod): void {
+  const annotations = { [ANNOTATION.intent]: 'preempt' };
+  shop.api.patch(PODS, pod.metadata, 'merge', { metadata: { annotations } });
+  shop.deletePod(pod);
+}
 
 test('an incomplete gang is stopped, backs off and starts again, also under a new operator', async () => {
   const shop = new Shop({ gang: { minCount: 4, timeoutSeconds: 10 } });
   shop.stopMs.set('good:1', 3_000);
   shop.breaks = ({ metadata }) => metadata.labels?.['mezzo.dev/instance'] === '3';
-  await reports(shop, 'GangStopping');
+  await shop.untilReason('GangStopping');
   shop.replaceOperator('two');
   shop.breaks = () => false;
-  await reports(shop, 'GangBackOff');
+  await shop.untilReason('GangBackOff');
   await shop.clock.advance(25_000);
   expect(shop.live).toEqual([]);
-  await reports(shop, 'AllInstancesRunning');
+  await shop.untilReason('AllInstancesRunning');
   expect(shop.job.status?.gang).toBeUndefined();
 });
 
 test('a gang that loses a member to preemption starts anew without back-off', async () => {
   const shop = new Shop({ gang: { minCount: 4 } });
   shop.stopMs.set('good:1', 3_000);
-  await reports(shop, 'AllInstancesRunning');
+  await shop.untilReason('AllInstancesRunning');
   const old = new Set(shop.live.map(({ metadata }) => metadata.uid));
-  const victim = { ...KEY, name: shop.live[0]?.metadata.name ?? '' };
-  shop.all.api.patch(PODS, victim, 'merge', {
-    metadata: { annotations: { [ANNOTATION.intent]: 'preempt' } },
-  });
-  shop.all.api.delete(PODS, victim);
+  preempt(shop, shop.live[0] as Pod);
   await shop.until(
     'a new task',
     () => shop.live.some(({ metadata }) => !old.has(metadata.uid)),
     20_000,
   );
   expect(shop.live.filter(({ metadata }) => old.has(metadata.uid))).toEqual([]);
-  await reports(shop, 'AllInstancesRunning');
+  await shop.untilReason('AllInstancesRunning');
 });
 
 test('a slow rolling update does not time a gang out', async () => {
@@ -49,22 +57,20 @@ test('a slow rolling update does not time a gang out', async () => {
   shop.stopMs.set('good:1', 6_000);
   await shop.untilRolledOut('good:1');
   shop.change({ image: 'good:2' });
-  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  await shop.untilState('ROLLED_FORWARD');
   expect(shop.fewestReady).toBe(3);
 });
 
 test('a gang starts once a domain is large enough, and stays in it', async () => {
   const shop = new Shop({ instances: 9, gang: { minCount: 9, topologyKey: 'rack' } });
-  const label = (name: string, rack: string) =>
-    shop.all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { rack } } });
-  await reports(shop, 'TopologyKeyNotFound');
-  label('node-1', 'a');
-  await reports(shop, 'GangTooLarge');
+  await shop.untilReason('TopologyKeyNotFound');
+  shop.labelNode('node-1', { rack: 'a' });
+  await shop.untilReason('GangTooLarge');
   expect(shop.live).toEqual([]);
-  label('node-2', 'a');
-  await reports(shop, 'AllInstancesRunning');
-  shop.all.node('node-3', { cpu: '8', memory: '8Gi', pods: '110' });
-  label('node-3', 'b');
+  shop.labelNode('node-2', { rack: 'a' });
+  await shop.untilReason('AllInstancesRunning');
+  shop.addNode('node-3');
+  shop.labelNode('node-3', { rack: 'b' });
   shop.change({ instances: 11 });
   await shop.until('scaled', () => shop.ready().length === 11);
   expect(shop.live.map(({ spec }) => spec.nodeName)).not.toContain('node-3');
@@ -72,11 +78,7 @@ test('a gang starts once a domain is large enough, and stays in it', async () =>
 
 test('a gang whose preemptions pause still starts in free room', async () => {
   const shop = new Shop({ instances: 9, gang: { minCount: 9 } });
-  const { api } = shop.all;
-  const outsider = { ...KEY, name: 'outsider' };
-  const containers = [{ name: 'main', image: 'good:1', resources: { requests: { cpu: '8' } } }];
-  const spec = { nodeName: 'node-2', containers };
-  api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata: outsider, spec } as Pod);
+  const outsider = foreignPod(shop, 'node-2', '8');
   await shop.until('pending', () => shop.job.status?.pending !== undefined);
   const now = isoTime(shop.clock.nowMs());
   const ninthAttempt = {
@@ -93,11 +95,10 @@ test('a gang whose preemptions pause still starts in free room', async () => {
     finishedAt: now,
     message: 'its room was taken',
   };
-  const status = { preemptions: [ninthAttempt] };
-  api.patch(SERVICE_JOBS, KEY, 'merge', { status }, { subresource: 'status' });
+  shop.setStatus(SERVICE_JOBS, KEY, { preemptions: [ninthAttempt] });
   shop.replaceOperator('two');
-  await shop.until('paused', () => shop.report.includes('preemption pauses'));
-  api.delete(PODS, outsider);
+  await shop.untilReport('preemption pauses');
+  shop.deletePod(outsider);
   await shop.until('started', () => shop.ready().length === 9, 15_000);
 });
 
@@ -118,15 +119,12 @@ function templateWith(spec: object, container: object = {}) {
 }
 
 /** A gang with a podTemplate, on two nodes of 8 CPUs each. */
-function gangWith(minCount: number, spec: object, container?: object): Shop {
+function gangWith(minCount: number, spec: object, container?: object, more?: object): Shop {
   const podTemplate = templateWith(spec, container);
-  const shop = new Shop({ instances: minCount, gang: { minCount }, podTemplate });
-  for (const name of ['node-1', 'node-2']) labelHost(shop, name);
+  const shop = new Shop({ instances: minCount, gang: { minCount }, podTemplate, ...more });
+  for (const name of ['node-1', 'node-2']) shop.labelNode(name, { [HOST]: name });
   return shop;
 }
-
-const labelHost = ({ all }: Shop, name: string) =>
-  all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { [HOST]: name } } });
 
 test.each<[string, number, object, object?]>([
   ['a host port', 2, {}, PORT],
@@ -136,10 +134,10 @@ test.each<[string, number, object, object?]>([
 ])('a gang with %s is too large with %i + 1 members, and runs with one less', async (...row) => {
   const [, room, spec, container] = row;
   const shop = gangWith(room + 1, spec, container);
-  await reports(shop, 'GangTooLarge');
+  await shop.untilReason('GangTooLarge');
   expect(shop.report).toContain(`could hold at most ${room} even when empty, given its `);
   shop.change({ instances: room, gang: { minCount: room } });
-  await reports(shop, 'AllInstancesRunning');
+  await shop.untilReason('AllInstancesRunning');
 });
 
 const LARGE = { resources: { requests: { cpu: '5', memory: '64Mi' } } };
@@ -164,26 +162,24 @@ test.each<[string, string, object, object, object?]>([
   ['port, in steps,', 'host ports', {}, PORT, { update: { steps: [{ instances: 1 }] } }],
 ])('a gang that is too large starts once its %s is corrected', async (...row) => {
   const [, advice, spec, container, more] = row;
-  const podTemplate = templateWith(spec, container);
-  const shop = new Shop({ instances: 5, gang: { minCount: 5 }, podTemplate, ...more });
-  for (const name of ['node-1', 'node-2']) labelHost(shop, name);
-  await reports(shop, 'GangTooLarge');
+  const shop = gangWith(5, spec, container, more);
+  await shop.untilReason('GangTooLarge');
   expect(shop.report).toContain(advice);
   // After 10 s without room, an update may fall back to the former template.
   await shop.clock.advance(15_000);
-  shop.all.api.patch(SERVICE_JOBS, KEY, 'json', [
+  shop.api.patch(SERVICE_JOBS, KEY, 'json', [
     { op: 'add', path: '/spec/podTemplate', value: templateWith({}) },
     { op: 'add', path: '/spec/constraints', value: [] },
   ]);
   await shop.until('five run', () => shop.ready().length === 5, 5_000);
-  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  await shop.untilState('ROLLED_FORWARD');
   expect(shop.job.status?.numbers).toBe('0-4');
 });
 
 test('a gang that has run and lost its room starts once its template asks for less', async () => {
   const shop = gangWith(2, {}, LARGE);
   await shop.untilRolledOut('good:1');
-  shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: true } });
+  shop.cordon('node-2');
   await shop.lose(2);
   await shop.clock.advance(15_000);
   expect(shop.live).toEqual([]);
@@ -196,26 +192,16 @@ test.each([
   { when: 'while a member is being replaced', filled: '4', updated: 0 },
   { when: 'after a member was updated', filled: '4', updated: 1 },
 ])('a gang that loses all tasks $when restarts whole with its former template', async (row) => {
-  const shop = new Shop({ gang: { minCount: 4 }, update: { watchSeconds: 60 } });
-  await shop.untilRolledOut('good:1');
-  const resources = { requests: { cpu: row.filled } };
-  for (const nodeName of ['node-1', 'node-2']) {
-    const spec = { nodeName, containers: [{ name: 'c', image: 'good:other', resources }] };
-    const metadata = { name: nodeName, namespace: 'apps' };
-    shop.all.api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod);
-  }
+  const shop = await Shop.running({ gang: { minCount: 4 }, update: { watchSeconds: 60 } });
+  for (const node of ['node-1', 'node-2']) foreignPod(shop, node, row.filled);
   const members = () => shop.live.filter((pod) => imageOf(pod) !== 'good:other');
   await shop.clock.advance(2_000);
   shop.change({ template: { image: 'good:2', resources: { cpus: '3', mem: '64Mi' } } });
-  await shop.until('updating', shop.state('ROLLING_FORWARD'));
+  await shop.untilState('ROLLING_FORWARD');
   if (row.updated > 0) await shop.until('one is updated', () => shop.images.includes('good:2'));
-  for (const { metadata } of members()) shop.all.api.delete(PODS, { ...KEY, name: metadata.name });
+  for (const pod of members()) shop.deletePod(pod);
   await shop.until('all are lost', () => members().length === 0);
-  const started: string[] = [];
-  shop.all.api.onCommit(({ ref, change }) => {
-    if (ref.plural === PODS.plural && change.type === 'added')
-      started.push(imageOf(change.object as Pod));
-  });
+  const started = shop.watchStarts();
   await shop.until('it starts again', () => started.length >= 4, 15_000);
   expect(started).toEqual(Array(4).fill('good:1'));
   await shop.until('four run', () => shop.ready().length === 6, 5_000);
@@ -223,35 +209,28 @@ test.each([
 
 test('a small domain caps a spread gang, until a Pod of another job fills that domain', async () => {
   const shop = gangWith(4, spread());
-  shop.all.node('node-3', { cpu: '500m', memory: '8Gi', pods: '110' });
-  labelHost(shop, 'node-3');
-  await reports(shop, 'GangTooLarge');
+  shop.addNode('node-3', { cpu: '500m' });
+  shop.labelNode('node-3', { [HOST]: 'node-3' });
+  await shop.untilReason('GangTooLarge');
   const metadata = { name: 'canary', namespace: 'apps', labels: { app: 'shop' } };
   const spec = { nodeName: 'node-3', containers: [{ name: 'c', image: 'good:1' }] };
-  shop.all.api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod);
-  await reports(shop, 'AllInstancesRunning');
+  shop.api.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec } as Pod);
+  await shop.untilReason('AllInstancesRunning');
 });
 
 /** Starts a gang with `minCount` 4, and preempts it. One member takes 15 minutes to end. */
 async function withStuckMember(instances: number, finalizers: readonly string[] = []) {
   const shop = new Shop({ instances, gang: { minCount: 4 } });
-  await reports(shop, 'AllInstancesRunning');
+  await shop.untilReason('AllInstancesRunning');
   const [stuck, ...others] = shop.live as [Pod, ...Pod[]];
   const key = { ...KEY, name: stuck.metadata.name };
-  const preempt = ({ metadata }: Pod): void => {
-    const annotations = { [ANNOTATION.intent]: 'preempt' };
-    shop.all.api.patch(PODS, { ...KEY, name: metadata.name }, 'merge', {
-      metadata: { annotations },
-    });
-    shop.all.api.delete(PODS, { ...KEY, name: metadata.name });
-  };
   for (const value of finalizers)
-    shop.all.api.patch(PODS, key, 'json', [{ op: 'add', path: '/metadata/finalizers/-', value }]);
+    shop.api.patch(PODS, key, 'json', [{ op: 'add', path: '/metadata/finalizers/-', value }]);
   shop.stopMs.set('good:1', 900_000);
-  preempt(stuck);
+  preempt(shop, stuck);
   shop.stopMs.clear();
-  for (const pod of others.slice(0, instances - 4)) preempt(pod);
-  await reports(shop, 'GangStopping');
+  for (const pod of others.slice(0, instances - 4)) preempt(shop, pod);
+  await shop.untilReason('GangStopping');
   return { shop, stuck, key };
 }
 
@@ -263,7 +242,7 @@ test.each([[[]], [['x.io/y']]])(
     expect(shop.live.map(({ metadata }) => metadata.name)).toEqual([key.name]);
     expect(shop.report).toContain(`Pod ${key.name} on ${stuck.spec.nodeName} is stuck`);
     await shop.clock.advance(300_000);
-    await reports(shop, 'AllInstancesRunning');
+    await shop.untilReason('AllInstancesRunning');
   },
 );
 
@@ -279,10 +258,7 @@ test('a gang starts again without a stuck member if enough other instances exist
 
 test('a gang starts again once its member on a dead node is declared lost', async () => {
   const { shop, stuck } = await withStuckMember(4);
-  const lastTransitionTime = new Date(shop.clock.nowMs()).toISOString();
-  const status = { conditions: [{ type: 'Ready', status: 'Unknown', lastTransitionTime }] };
-  const node = { name: stuck.spec.nodeName ?? '' };
-  shop.all.api.patch(NODES, node, 'merge', { status }, { subresource: 'status' });
+  setNodeReady(shop.api, stuck.spec.nodeName ?? '', 'Unknown', shop.clock.nowMs());
   await shop.clock.advance(200_000);
   expect(shop.ready()).toEqual([]);
   await shop.until('four run', () => shop.ready().length === 4, 200_000);
@@ -301,7 +277,7 @@ test.each<[string, Partial<JobPlan>, number]>([
   const job = { kind: 'job', role: 'shop', cpus: 1 } as const;
   stage.apply([
     { kind: 'node', name: 'n1', cpus: 2 },
-    { kind: 'create', of: 'role', name: 'shop', spec: { path: 'shop' } },
+    role('shop'),
     { ...job, name: 'filler', instances: 2, ...filler },
   ]);
   await stage.clock.advance(5_000);
@@ -320,3 +296,28 @@ test.each<[string, Partial<JobPlan>, number]>([
     'isAdhoc' in filler,
   );
 });
+
+test.each([
+  { guaranteed: 2, started: 2 },
+  { guaranteed: 3, started: 0 },
+])(
+  'while the victim of another job stops, a gang gets $started of 4 free CPUs beside a guarantee of $guaranteed',
+  async ({ guaranteed, started }) => {
+    const world = await new QueueWorld({ web: {}, batch: {}, db: {} }).nodes('large', 1).start();
+    const large = taskOf(0, { cpus: '2' });
+    world.stopMs.set('victim', 100_000);
+    const template = { ...large.template, killGraceSeconds: 120 };
+    world.service('victim', 'batch', 1, { tier: 'preemptible', template });
+    await world.clock.advance(5_000);
+    world.service('shop', 'web', 1, { tier: 'production', ...large });
+    await world.clock.advance(30_000);
+    world.nodes('small', 4, { cpu: '1' });
+    world.quota('db', { guarantees: { cpus: String(guaranteed) }, force: true });
+    await world.clock.advance(3_000);
+    world.service('gang', 'batch', 2, { tier: 'preemptible', gang: { minCount: 2 }, ...taskOf() });
+    await world.clock.advance(10_000);
+    expect(['victim', 'gang'].map((job) => world.agentsOf(job).length)).toEqual([1, started]);
+    await world.clock.advance(100_000);
+    expect(world.agentsOf('shop')).toEqual(['large-1']);
+  },
+);

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { role } from '../../bench/fairness/trial.ts';
 import { QUOTAS, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { KEY, Shop } from './shop.ts';
 import { Stage } from './stage.ts';
@@ -8,13 +9,13 @@ test.each([
   ['still makes room if none has', '4', 3, ['Abandoned', 'Completed']],
 ])('a leader that inherits an intended preemption %s', async (_, cpus, survivors, expected) => {
   const shop = new Shop();
-  const { api } = shop.all;
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  const { api } = shop;
+  shop.quota('eng', { limits: { cpus: '4' } });
   await shop.untilRolledOut('good:1');
   const uids = new Set(shop.live.map(({ metadata }) => metadata.uid));
   const template = { image: 'good:2', resources: { cpus: '1', mem: '64Mi' } };
   shop.callMs = 10;
-  shop.all.make(SERVICE_JOBS, 'vip', { role: 'eng', tier: 'production', instances: 1, template });
+  shop.addService('vip', { tier: 'production', instances: 1, template });
   const vip = () => api.get(SERVICE_JOBS, { ...KEY, name: 'vip' }) as ServiceJobObject;
   const phases = () => vip().status?.preemptions?.map(({ phase }) => phase) ?? [];
   shop.refusal = (_what, identity) =>
@@ -36,9 +37,7 @@ test.each([
   const stage = new Stage({ seed: 'gang', hasGuests: true, keepsHistory: true });
   stage.apply([
     ...['n1', 'n2', 'n3'].map((name) => ({ kind: 'node', name, cpus: 2 }) as const),
-    ...['batch', 'shop'].map(
-      (path) => ({ kind: 'create', of: 'role', name: path, spec: { path } }) as const,
-    ),
+    ...['batch', 'shop'].map((path) => role(path)),
     { kind: 'job', name: 'filler', role: 'batch', instances: 3, cpus: 2 },
   ]);
   await stage.clock.advance(5_000);

@@ -9,8 +9,11 @@ import {
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   MAINTENANCE_WINDOWS,
-  type MaintenanceWindowObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
+import { setNodeReady } from './fleet.ts';
+import { onNode, podTemplateOf } from './jobs.ts';
 import { claimTemplates, StatefulShop } from './stateWorld.ts';
 
 const keyOf = (name = '') => ({ name, namespace: 'apps' });
@@ -22,7 +25,7 @@ test('each instance keeps its claim and its node through an update, a deleted Po
   const { data } = shop;
   expect(namesOf(shop)).toEqual(['data-shop-0', 'data-shop-1']);
   shop.change({ image: 'good:2' });
-  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  await shop.untilState('ROLLED_FORWARD');
   expect(shop.fewestReady).toBe(1);
   await shop.lose(2);
   await shop.untilReady();
@@ -36,9 +39,9 @@ test('each instance keeps its claim and its node through an update, a deleted Po
 
 test('an existing claim is used once the Pod of its StatefulSet has ended', async () => {
   const shop = new StatefulShop({ instances: 1 });
-  const { api } = shop.all;
+  const { api } = shop;
   shop.statefulSetPod(0, 'node-2');
-  await shop.until('reported', () => shop.report.includes('still mounted by Pod shop-0'));
+  await shop.untilReport('still mounted by Pod shop-0');
   api.delete(PODS, keyOf('shop-0'));
   await shop.untilReady(1);
   expect(shop.pod(0)?.spec.nodeName).toBe('node-2');
@@ -49,21 +52,13 @@ test('an instance on a lost node is replaced only after its Pod is deleted by fo
   const shop = new StatefulShop();
   await shop.untilReady();
   const { metadata, spec } = shop.pod(0) as Pod;
-  const lastTransitionTime = new Date(shop.clock.nowMs() - 3_600_000).toISOString();
-  const status = { conditions: [{ type: 'Ready', status: 'Unknown', lastTransitionTime }] };
-  shop.all.api.patch(
-    NODES,
-    { name: spec.nodeName ?? '' },
-    'merge',
-    { status },
-    { subresource: 'status' },
-  );
+  setNodeReady(shop.api, spec.nodeName ?? '', 'Unknown', shop.clock.nowMs() - 3_600_000);
   await shop.until('reported', () => shop.volumeReport.startsWith('NodeUnreachable: instance 0'));
   expect(shop.report).toContain(`kubectl delete node ${spec.nodeName}`);
   expect(shop.pod(0)?.metadata).toEqual(metadata);
-  shop.all.api.delete(PODS, keyOf(metadata.name), { gracePeriodSeconds: 0 });
+  shop.api.delete(PODS, keyOf(metadata.name), { gracePeriodSeconds: 0 });
   const where = `instance 0 can run only on agent ${spec.nodeName}, which has the volume of PersistentVolumeClaim data-shop-0`;
-  await shop.until('pending', () => shop.report.includes(where));
+  await shop.untilReport(where);
 });
 
 test('a refused claim is reported, and created when the refusal ends', async () => {
@@ -101,7 +96,7 @@ test('whenScaled Delete deletes only the claims of the instances that were remov
 test('a deleted claim is reported and holds the update, and its instance then starts with a new one', async () => {
   const shop = new StatefulShop({ instances: 1 });
   await shop.untilRolledOut('good:1');
-  const { api } = shop.all;
+  const { api } = shop;
   const claim = keyOf('data-shop-0');
   const protect = (finalizers: string[]) =>
     api.patch(PERSISTENT_VOLUME_CLAIMS, claim, 'merge', { metadata: { finalizers } });
@@ -119,24 +114,17 @@ test('a deleted claim is reported and holds the update, and its instance then st
 });
 
 test('an update does not stop an instance whose successor would not fit on the node of its volume', async () => {
-  const main = (cpu: string) => ({
-    name: 'main',
-    image: 'good:1',
-    resources: { requests: { cpu } },
-    volumeMounts: [{ name: 'data', mountPath: '/data' }],
-  });
+  const volumeMounts = [{ name: 'data', mountPath: '/data' }];
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'placeholder' } }];
-  const podTemplate = (cpu: string) => ({ spec: { containers: [main(cpu)], volumes } });
+  const podTemplate = (cpu: string) =>
+    podTemplateOf('good:1', { resources: { requests: { cpu } }, volumeMounts }, { volumes });
   const shop = new StatefulShop({
     instances: 1,
     template: undefined,
     podTemplate: podTemplate('2'),
   });
   await shop.untilRolledOut('good:1');
-  const values = [shop.pod(0)?.spec.nodeName ?? ''];
-  shop.rival('neighbour', '6', {
-    constraints: [{ attribute: 'hostname', operator: 'In', values }],
-  });
+  shop.rival('neighbour', '6', onNode(shop.pod(0)?.spec.nodeName ?? ''));
   await shop.clock.advance(2_000);
   shop.change({ podTemplate: podTemplate('4') });
   await shop.clock.advance(5_000);
@@ -146,7 +134,7 @@ test('an update does not stop an instance whose successor would not fit on the n
 
 test('a volume is created in a zone that its storage class allows', async () => {
   const shop = new StatefulShop();
-  const { api } = shop.all;
+  const { api } = shop;
   api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { zone: 'b' } } });
   const allowedTopologies = [{ matchLabelExpressions: [{ key: 'zone', values: ['b'] }] }];
   api.patch(STORAGE_CLASSES, { name: 'local' }, 'merge', { allowedTopologies });
@@ -158,21 +146,18 @@ test('neither a drain nor an update stops an instance while another is down', as
   const shop = new StatefulShop({}, '8');
   await shop.untilRolledOut('good:1');
   const agents = ['node-1', 'node-2'];
-  const start = new Date(shop.clock.nowMs()).toISOString();
-  shop.all.make(MAINTENANCE_WINDOWS, 'all', { agents, start, durationSeconds: 600, mode: 'Drain' });
+  shop.drain(agents);
   await shop.clock.advance(35_000);
-  const { status } = shop.all.api.get(MAINTENANCE_WINDOWS, {
-    name: 'all',
-  }) as MaintenanceWindowObject;
-  expect(status?.conditions?.[0]?.message).toContain('only when all others are ready');
+  const window = shop.conditionOf(MAINTENANCE_WINDOWS, 'repair');
+  expect(window?.message).toContain('only when all others are ready');
   const drained = agents.filter((agent) => agent !== shop.live[0]?.spec.nodeName);
-  shop.all.api.patch(MAINTENANCE_WINDOWS, { name: 'all' }, 'merge', { spec: { agents: drained } });
+  shop.edit(MAINTENANCE_WINDOWS, 'repair', { agents: drained });
   await shop.clock.advance(2_000);
   shop.change({ image: 'good:2' });
   await shop.clock.advance(5_000);
   expect(shop.fewestReady).toBe(1);
   expect(shop.job.status?.update?.message).toContain('raise spec.update.batchSize');
-  shop.all.api.delete(MAINTENANCE_WINDOWS, { name: 'all' });
+  shop.api.delete(MAINTENANCE_WINDOWS, { name: 'repair' });
   await shop.untilRolledOut('good:2');
 });
 
@@ -181,8 +166,8 @@ test('a claim that is being deleted is reported before the Pods that still mount
   shop.statefulSetPod(0, 'node-1');
   shop.statefulSetPod(1, 'node-2');
   const metadata = { finalizers: ['kubernetes.io/pvc-protection'] };
-  shop.all.api.patch(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-1'), 'merge', { metadata });
-  shop.all.api.delete(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-1'));
+  shop.api.patch(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-1'), 'merge', { metadata });
+  shop.api.delete(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-1'));
   await shop.clock.advance(2_000);
   expect(shop.volumeReport).toMatch(/^ClaimUnusable: \S+ data-shop-1 is being deleted/);
   expect(shop.report).toContain('data-shop-1 is being deleted');
@@ -192,7 +177,7 @@ test('OrderedReady is named as the reason to wait while a lower instance backs o
   const shop = new StatefulShop({ podManagementPolicy: 'OrderedReady' });
   await shop.untilRolledOut('good:1');
   shop.gone.add('good:1');
-  shop.all.api.delete(PODS, keyOf(shop.pod(0)?.metadata.name));
+  shop.api.delete(PODS, keyOf(shop.pod(0)?.metadata.name));
   await shop.until('backing off', () => shop.job.status?.counts?.throttled === 1);
   await shop.lose(1);
   await shop.until('both wait', () => shop.job.status?.pending?.instances === 2);
@@ -201,7 +186,7 @@ test('OrderedReady is named as the reason to wait while a lower instance backs o
 });
 
 const setProvisioner = (shop: StatefulShop, provisioner: string): unknown =>
-  shop.all.api.patch(STORAGE_CLASSES, { name: 'local' }, 'merge', { provisioner });
+  shop.api.patch(STORAGE_CLASSES, { name: 'local' }, 'merge', { provisioner });
 
 /** Starts an update in which the new Pod of instance 0 finds that the volumes are used up. */
 async function updateWithoutVolume(instances: number): Promise<StatefulShop> {
@@ -209,8 +194,8 @@ async function updateWithoutVolume(instances: number): Promise<StatefulShop> {
   const shop = new StatefulShop({ instances, update });
   await shop.untilRolledOut('good:1');
   shop.barren.add('node-1').add('node-2');
-  shop.all.api.delete(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-0'));
-  shop.all.api.delete(PERSISTENT_VOLUMES, { name: 'pv-data-shop-0' });
+  shop.api.delete(PERSISTENT_VOLUME_CLAIMS, keyOf('data-shop-0'));
+  shop.api.delete(PERSISTENT_VOLUMES, { name: 'pv-data-shop-0' });
   shop.change({ image: 'good:2' });
   await shop.until('created', () => shop.images[0] === 'good:2');
   setProvisioner(shop, 'kubernetes.io/no-provisioner');
@@ -233,4 +218,89 @@ test('an update whose only instance finds no volume is stalled until there is on
   shop.barren.clear();
   setProvisioner(shop, 'disks.example');
   await shop.untilRolledOut('good:2');
+});
+
+type Spec = Partial<ServiceJobObject['spec']>;
+
+/** Each instance of the job fills one of the two nodes, and another job waits for a whole node. */
+async function contestedShop(spec: Spec = {}, rival: Spec = {}): Promise<StatefulShop> {
+  const shop = new StatefulShop(spec, '8');
+  shop.role('lab');
+  await shop.untilRolledOut('good:1');
+  shop.rival('rival', '8', { role: 'lab', ...rival });
+  await shop.clock.advance(2_000);
+  return shop;
+}
+
+const remove = (shop: StatefulShop, name: string): unknown =>
+  shop.api.delete(SERVICE_JOBS, { name, namespace: 'apps' });
+
+test('a production instance gets its room back before waiting production work, also from a new operator', async () => {
+  const shop = await contestedShop({ tier: 'production' }, { tier: 'production' });
+  const { data } = shop;
+  shop.stopMs.set('good:1', 3_000);
+  await shop.lose(1);
+  await shop.untilReady();
+  shop.deletePod(shop.pod(0));
+  shop.replaceOperator('two');
+  await shop.clock.advance(5_000);
+  await shop.untilReady();
+  expect(shop.data).toEqual(data);
+});
+
+test('a preempted instance gets its room and its data back when the preemptor has ended', async () => {
+  const shop = await contestedShop();
+  const { data } = shop;
+  shop.rival('urgent', '8', { tier: 'production' });
+  await shop.until('preempted', () => shop.podsOf('urgent').length === 1);
+  await shop.clock.advance(3_000);
+  remove(shop, 'urgent');
+  await shop.untilReady();
+  expect(shop.data).toEqual(data);
+});
+
+test('the room of a crashing instance is kept from equal work, but not from work that could preempt it', async () => {
+  const shop = await contestedShop();
+  const node = shop.pod(1)?.spec.nodeName;
+  shop.breaks = ({ spec }) => spec.nodeName === node && spec.volumes !== undefined;
+  await shop.lose(1);
+  await shop.until('backing off', () => shop.job.status?.counts?.throttled === 1);
+  await shop.clock.advance(3_000);
+  expect(shop.podsOf('rival')).toEqual([]);
+  const constraints = [{ attribute: 'hostname', operator: 'In' as const, values: [node ?? ''] }];
+  shop.rival('urgent', '8', { tier: 'production', constraints });
+  await shop.until('started', () => shop.podsOf('urgent').length === 1, 4_000);
+});
+
+test('no room is held for an instance whose role is at its limit', async () => {
+  const shop = await contestedShop();
+  shop.quota('eng', { limits: { cpus: '8' }, force: true });
+  await shop.clock.advance(1_000);
+  await shop.lose(1);
+  await shop.until('the room is used', () => shop.podsOf('rival').length === 1, 20_000);
+});
+
+test('a production instance preempts on the node of its volume', async () => {
+  const shop = await contestedShop({ tier: 'production' }, { instances: 2 });
+  const [first] = shop.data;
+  shop.change({ instances: 0 });
+  await shop.until('taken', () => shop.podsOf('rival').length === 2);
+  shop.change({ instances: 1 });
+  await shop.untilReady(1);
+  expect(shop.data).toEqual([first]);
+});
+
+test('an instance gets the room of the StatefulSet Pod that it replaces', async () => {
+  const shop = new StatefulShop({}, '8');
+  shop.statefulSetPod(0, 'node-1', '8');
+  shop.statefulSetPod(1, 'node-2', '8');
+  shop.role('lab');
+  shop.rival('rival', '8', { role: 'lab' });
+  await shop.clock.advance(2_000);
+  shop.api.delete(PODS, { name: 'shop-0', namespace: 'apps' });
+  await shop.until(
+    'the room is used',
+    () => shop.pod(0) !== undefined || shop.podsOf('rival').length > 0,
+  );
+  expect(shop.podsOf('rival')).toEqual([]);
 });

@@ -80,9 +80,9 @@ test('when a queue advances, only the first ten jobs get a new status', async ()
   for (const name of names) world.batch(name, 'team', 1);
   world.batch('unrelated', 'other', 1);
   await world.clock.advance(5_000);
-  world.all.api.delete(ADHOC_JOBS, { name: 'job-10', namespace: 'apps' });
+  world.api.delete(ADHOC_JOBS, { name: 'job-10', namespace: 'apps' });
   const written: string[] = [];
-  world.all.api.onCommit(({ change }) => void written.push(change.object.metadata.name));
+  world.api.onCommit(({ change }) => void written.push(change.object.metadata.name));
   await world.clock.advance(11_000);
   const waiting = names.slice(1);
   expect(waiting.map((name) => world.pendingOf(name)?.position)).toEqual(

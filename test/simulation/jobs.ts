@@ -40,3 +40,25 @@ export const TOLERANT_UPDATE = {
   maxFailedInstances: 10_000,
   rollbackOnFailure: false,
 } as const;
+
+/** Returns the fields of a job's spec that keep it on these nodes. */
+export const onNode = (...values: string[]) => ({
+  constraints: [{ attribute: 'hostname', operator: 'In' as const, values }],
+});
+
+/** Returns a Pod template with the one container `web`. */
+export const podTemplateOf = (image: string, container: object = {}, spec: object = {}) => ({
+  spec: { containers: [{ name: 'web', image, ...container }], ...spec },
+});
+
+export const ONE_CPU = { resources: { requests: { cpu: '1' } } };
+
+/** Returns the fields of a SUBSCRIBE that ask only for agents whose attribute has this value. */
+export function offersOnly(role: string, attribute: string, value: string) {
+  const selector =
+    attribute === 'HOSTNAME' ? { pseudoattribute_type: attribute } : { attribute_name: attribute };
+  const attribute_constraints = [{ selector, predicate: { text_equals: { value } } }];
+  return {
+    offer_constraints: { role_constraints: { [role]: { groups: [{ attribute_constraints }] } } },
+  };
+}

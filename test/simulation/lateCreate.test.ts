@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeApi, KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
+import type { KubeApi, KubeObject } from '../../common/ports/kubeApi.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
@@ -18,13 +18,9 @@ class LateCreate extends OneJobWorld {
 
   /** Returns a client whose first Pod create stays in flight and never gets a response. */
   clientThatLosesOne(): KubeApi {
-    const client = directClient(this.all.api);
+    const client = directClient(this.api);
     const create = client.create.bind(client);
-    client.create = <T extends KubeObject>(
-      ref: ResourceRef,
-      object: T,
-      options?: Parameters<KubeApi['create']>[2],
-    ): Promise<T> => {
+    client.create = (ref, object, options) => {
       if (this.late !== undefined || ref.plural !== PODS.plural || options?.dryRun === true)
         return create(ref, object, options);
       this.late = object as KubeObject as Pod;
@@ -37,18 +33,14 @@ class LateCreate extends OneJobWorld {
 
   /** Evicts the Pod, waits for its replacement, and deletes the old Pod as a user would. */
   async replaceAndTidy(name: string): Promise<void> {
-    const { api } = this.all;
+    const { api } = this;
     const key = { name, namespace: SHOP.namespace };
     await this.until(
       `${name} runs`,
       () => (api.peek(PODS, key) as Pod | undefined)?.status?.phase === 'Running',
     );
-    const evicted = {
-      phase: 'Failed',
-      reason: 'Evicted',
-      message: 'The node was low on resource: memory.',
-    };
-    api.patch(PODS, key, 'merge', { status: evicted }, { subresource: 'status' });
+    const message = 'The node was low on resource: memory.';
+    this.setStatus(PODS, key, { phase: 'Failed', reason: 'Evicted', message });
     await this.until(`${name} has a successor`, () => this.live.length === 1);
     api.delete(PODS, key);
     await this.clock.advance(2_000);
@@ -57,7 +49,7 @@ class LateCreate extends OneJobWorld {
   /** Delivers the delayed request. */
   land(): void {
     try {
-      this.all.api.create(PODS, this.late as KubeObject);
+      this.api.create(PODS, this.late as KubeObject);
     } catch {
       // The name is still taken, which is why dead Pods are retained.
     }
@@ -65,25 +57,21 @@ class LateCreate extends OneJobWorld {
 }
 
 describe('a delayed Pod create request that arrives after a retry created the Pod, and that Pod ended and was deleted', () => {
-  test('creates no duplicate instance if the current leader sent it', async () => {
-    const world = new LateCreate();
-    world.operator('a', world.clientThatLosesOne());
-    await world.until('a Pod is asked for', () => world.late !== undefined);
-    await world.replaceAndTidy(world.late?.metadata.name ?? '');
-    world.land();
-    expect(world.live).toHaveLength(1);
-  });
-
-  test('creates no duplicate instance if a previous leader sent it', async () => {
-    const world = new LateCreate();
-    const former = world.operator('a', world.clientThatLosesOne());
-    await world.until('a Pod is asked for', () => world.late !== undefined);
-    former.kill();
-    world.operator('b');
-    await world.replaceAndTidy(world.late?.metadata.name ?? '');
-    world.land();
-    expect(world.live).toHaveLength(1);
-  });
+  test.each(['current', 'previous'])(
+    'creates no duplicate if the %s leader sent it',
+    async (who) => {
+      const world = new LateCreate();
+      const former = world.operator('a', world.clientThatLosesOne());
+      await world.until('a Pod is asked for', () => world.late !== undefined);
+      if (who === 'previous') {
+        former.kill();
+        world.operator('b');
+      }
+      await world.replaceAndTidy(world.late?.metadata.name ?? '');
+      world.land();
+      expect(world.live).toHaveLength(1);
+    },
+  );
 
   test('is the only reason to delay deleting a dead Pod: without such a request, the deletion is not delayed', async () => {
     const world = new LateCreate();

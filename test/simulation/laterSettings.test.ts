@@ -1,16 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { isoTime } from '../../common/model/timestamps.ts';
 import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
-import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
+import { EVENTS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import {
-  MAINTENANCE_WINDOWS,
-  POD_SETS,
-  QUOTAS,
-  ROLES,
-  SERVICE_JOBS,
-} from '../../common/schema/mezzoKinds.ts';
+import { MAINTENANCE_WINDOWS, POD_SETS, QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { send } from '../compat/asking.ts';
 import { RELEASES, storedObjects } from '../compat/release.ts';
 import { resubscription } from '../compat/requests.ts';
@@ -18,18 +11,14 @@ import { LONGER_THAN_ANY_TIMEOUT_MS } from '../compat/storedChanges.ts';
 import { openStoredCluster } from '../compat/storedCluster.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { serveOperator } from '../support/wholeOperator.ts';
-import { KEY, Shop } from './shop.ts';
+import type { StoredEvent } from './guests/guestFacts.ts';
+import { podsIn } from './podFacts.ts';
+import { Shop } from './shop.ts';
 
 // What the operator finds after a rollback: objects with settings that it does not know.
 
-interface Event extends KubeObject {
-  readonly reason: string;
-  readonly note: string;
-  readonly regarding: { readonly uid: string };
-}
-
-const unreadableEvents = (api: FakeApiServer): readonly Event[] =>
-  ([...api.all(EVENTS)] as Event[]).filter(({ reason }) => reason === 'Unreadable');
+const unreadableEvents = (api: FakeApiServer): readonly StoredEvent[] =>
+  ([...api.all(EVENTS)] as StoredEvent[]).filter(({ reason }) => reason === 'Unreadable');
 const uidOf = ({ metadata }: KubeObject) => metadata.uid;
 const LATER = { spec: { later: true } };
 
@@ -63,7 +52,7 @@ describe('a cluster in which every object has a field of a later release', () =>
     const isStaying = ({ metadata, status }: Pod) =>
       metadata.deletionTimestamp === undefined && status?.phase === 'Running';
     const before = objects.filter(({ kind }) => kind === 'Pod') as Pod[];
-    const after = ([...api.all(PODS)] as Pod[]).filter((pod) => !pod.metadata.deletionTimestamp);
+    const after = podsIn(api).filter((pod) => !pod.metadata.deletionTimestamp);
     expect(after.map(uidOf)).toEqual(expect.arrayContaining(before.filter(isStaying).map(uidOf)));
     expect(before.map(uidOf)).toEqual(expect.arrayContaining(after.map(uidOf)));
 
@@ -88,10 +77,9 @@ describe('a cluster in which every object has a field of a later release', () =>
 
 describe('a service with a setting of a later release', () => {
   async function shopWithLaterField(): Promise<Shop> {
-    const shop = new Shop();
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running();
     const template = { image: 'good:2', later: true };
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { instances: 2, template } });
+    shop.editService('shop', { instances: 2, template });
     return shop;
   }
 
@@ -102,27 +90,19 @@ describe('a service with a setting of a later release', () => {
     shop.replaceOperator('next');
     await shop.clock.advance(60_000);
     expect([shop.job, shop.live.map(uidOf)]).toEqual([job, pods]);
-    expect(unreadableEvents(shop.all.api)[0]?.note).toContain('spec.template.later: unknown');
+    expect(unreadableEvents(shop.api)[0]?.note).toContain('spec.template.later: unknown');
 
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: { later: null } } });
+    shop.editService('shop', { template: { later: null } });
     await shop.untilRolledOut('good:2');
   });
 
   test('holds up a drain until its deadline, because nothing would replace its tasks', async () => {
     const shop = await shopWithLaterField();
     const pods = shop.live.map(uidOf);
-    const start = isoTime(shop.clock.nowMs());
-    const window = {
-      agents: ['node-1', 'node-2'],
-      start,
-      durationSeconds: 3_600,
-      mode: 'Drain',
-      deadlineSeconds: 300,
-    };
-    shop.all.make(MAINTENANCE_WINDOWS, 'kernel', window);
+    shop.drain(['node-1', 'node-2'], { deadlineSeconds: 300 });
     await shop.clock.advance(120_000);
     expect(shop.live.map(uidOf)).toEqual(pods);
-    expect(JSON.stringify(shop.all.api.get(MAINTENANCE_WINDOWS, { name: 'kernel' }))).toContain(
+    expect(JSON.stringify(shop.get(MAINTENANCE_WINDOWS, 'repair'))).toContain(
       'cannot read its job',
     );
     await shop.until('it is drained', () => shop.live.length === 0, 600_000);
@@ -131,15 +111,15 @@ describe('a service with a setting of a later release', () => {
 
 test('the known settings of a Role and a Quota with later ones stay in force', async () => {
   const shop = new Shop();
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '5' } });
+  shop.quota('eng', { limits: { cpus: '5' } });
   await shop.untilRolledOut('good:1');
   const eng = { name: 'eng' };
-  const role = shop.all.api.patch(ROLES, eng, 'merge', LATER);
-  const quota = shop.all.api.patch(QUOTAS, eng, 'merge', LATER);
+  const role = shop.api.patch(ROLES, eng, 'merge', LATER);
+  const quota = shop.api.patch(QUOTAS, eng, 'merge', LATER);
   shop.replaceOperator('next');
   await shop.clock.advance(60_000);
   shop.change({ instances: 7 });
   await shop.clock.advance(120_000);
   expect(shop.live).toHaveLength(5);
-  expect([shop.all.api.get(ROLES, eng), shop.all.api.get(QUOTAS, eng)]).toEqual([role, quota]);
+  expect([shop.api.get(ROLES, eng), shop.api.get(QUOTAS, eng)]).toEqual([role, quota]);
 });

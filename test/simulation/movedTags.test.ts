@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { PODS } from '../../common/schema/kubeKinds.ts';
 import { Shop } from './shop.ts';
 
 /** Tests images whose tag has moved, or that were removed from the registry. */
@@ -15,14 +14,14 @@ test.each([
     await shop.untilRolledOut('app:latest');
     shop.tags.set('app:latest', 'crashes:2');
     shop.change({ update });
-    await shop.until('failed', shop.state(state));
+    await shop.untilState(state);
     if (state === 'FAILED') shop.change({ update: { revision: 1 } });
     await shop.until('all work again', () => shop.ready().length === 4);
     const [ran = ''] = shop.job.status?.revisions?.find((revision) => revision.good)?.ran ?? [];
     expect(ran).toMatch(/^app:latest@sha256:[0-9a-f]{64}$/);
     expect(shop.images).toEqual([ran, 'app:latest', 'app:latest', 'app:latest']);
     const [, first] = shop.live;
-    shop.all.api.delete(PODS, { name: first?.metadata.name ?? '', namespace: 'apps' });
+    shop.deletePod(first);
     await shop.clock.advance(60_000);
     expect(shop.ready()).toHaveLength(4);
   },
@@ -31,10 +30,9 @@ test.each([
 test('a rollback to an image whose digest is unknown warns before it stops any instance', async () => {
   const shop = new Shop({ image: 'good' });
   await shop.untilRolledOut('good');
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  await shop.rollOut('good:2');
   const messages: (string | undefined)[] = [];
-  shop.all.api.onCommit(() => {
+  shop.api.onCommit(() => {
     if (shop.live.some(({ metadata }) => metadata.deletionTimestamp !== undefined))
       messages.push(shop.job.status?.update?.message);
   });
@@ -63,7 +61,7 @@ describe('a rollback to an image that was removed from the registry', () => {
       /the image of revision 1, the last good one, cannot be pulled any more; push app:1@sha256:\w+ to its registry again, or change the template/;
     await shop.until('reported', () => remedy.test(shop.report));
     expect(shop.report).toMatch(/^RollingBack: 3 of 4 instances run; revision 2 failed/);
-    await shop.until('failed', shop.state('FAILED'), 700_000);
+    await shop.untilState('FAILED', 700_000);
     expect(shop.report).toMatch(
       /^UpdateFailed: .*; the rollback failed too: not ready within 600 s/,
     );
@@ -76,7 +74,7 @@ describe('a rollback to an image that was removed from the registry', () => {
     await shop.untilRolledOut('app:2');
     shop.removed.add('good:1');
     shop.change({ update: { revision: 1 } });
-    await shop.until('reported', () => shop.report.includes('cannot be pulled any more'));
+    await shop.untilReport('cannot be pulled any more');
     expect(shop.report).toMatch(
       /^ErrImagePull: 3 of 4 instances run; instance \d on node-\d: the image of revision 1 cannot be .* or name another revision in spec.update.revision/,
     );

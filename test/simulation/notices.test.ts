@@ -1,11 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { ADHOC_JOBS, CRON_JOBS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, CRON_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import type { Notice } from '../../operator/src/notices/types.ts';
-import { Shop } from './shop.ts';
+import { Shop, shortTemplate } from './shop.ts';
 
 const notify = [{ name: 'team', url: 'https://gate.test/team', longWaitSeconds: 20 }];
-const template = (image: string, cpus = '1') => ({ image, resources: { cpus, mem: '64Mi' } });
-const FAILING = { role: 'eng', template: template('crashes') };
+const FAILING = { role: 'eng', template: shortTemplate('crashes') };
 
 function listen(shop: Shop, { refusals = 0 } = {}): Notice[] {
   const heard: Notice[] = [];
@@ -17,7 +16,7 @@ function listen(shop: Shop, { refusals = 0 } = {}): Notice[] {
   return heard;
 }
 
-const runs = (shop: Shop) => [...shop.all.api.all(ADHOC_JOBS)];
+const runs = (shop: Shop) => [...shop.api.all(ADHOC_JOBS)];
 
 describe('a failed run', () => {
   test('with a TTL of 0 is notified under one id, whichever write the operator is killed at', async () => {
@@ -31,7 +30,7 @@ describe('a failed run', () => {
           shop.replaceOperator('two');
         return identity === 'one' && writes >= killAt ? 'killed' : undefined;
       };
-      shop.all.make(ADHOC_JOBS, 'run', { ...FAILING, notify, ttlSecondsAfterFinished: 0 });
+      shop.make(ADHOC_JOBS, 'run', { ...FAILING, notify, ttlSecondsAfterFinished: 0 });
       await shop.until('deleted', () => runs(shop).length === 0);
       expect(new Set(heard.map((notice) => JSON.stringify(notice))).size).toBe(1);
       expect(heard[0]).toMatchObject({ event: 'RunFailed', name: 'run', role: 'eng' });
@@ -43,7 +42,7 @@ describe('a failed run', () => {
   test('outlives a history limit of 0 while the receiver of its CronJob is down', async () => {
     const shop = new Shop({ instances: 0 });
     const cron = { schedule: '* * * * *', historyLimits: { failed: 0 }, notify };
-    shop.all.make(CRON_JOBS, 'nightly', { ...cron, jobTemplate: { spec: FAILING } });
+    shop.make(CRON_JOBS, 'nightly', { ...cron, jobTemplate: { spec: FAILING } });
     await shop.until('tried twice', () => shop.asked.length === 2);
     shop.replaceOperator('two');
     const heard = listen(shop);
@@ -59,8 +58,8 @@ test('a new receiver restarts nothing, and gets later rollbacks and failed updat
   const heard = listen(shop);
   const rollBack = async (image: string) => {
     shop.change({ image });
-    await shop.until('updating', shop.state('ROLLING_FORWARD'));
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLING_FORWARD');
+    await shop.untilState('ROLLED_BACK');
   };
   await shop.untilRolledOut('good:1');
   await rollBack('crashes:1');
@@ -78,10 +77,15 @@ test('a new receiver restarts nothing, and gets later rollbacks and failed updat
 test('a role is notified of every preempted task, and then of the wait', async () => {
   const shop = new Shop({ instances: 16 });
   const heard = listen(shop);
-  shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { notify } });
+  shop.role('eng', { notify });
   await shop.untilRolledOut('good:1');
-  const urgent = { role: 'eng', tier: 'production', instances: 2, template: template('good', '7') };
-  shop.all.make(SERVICE_JOBS, 'urgent', urgent);
+  const urgent = {
+    role: 'eng',
+    tier: 'production',
+    instances: 2,
+    template: shortTemplate('good', '7'),
+  };
+  shop.make(SERVICE_JOBS, 'urgent', urgent);
   await shop.clock.advance(60_000);
   const total = (event: string) =>
     heard.filter((it) => it.event === event).reduce((sum, { count = 0 }) => sum + count, 0);
@@ -92,7 +96,7 @@ test('instances that take turns under spec.parallelism are no long wait', async 
   const shop = new Shop({ instances: 0 });
   const heard = listen(shop);
   const turns = { instances: 3, parallelism: 1, ttlSecondsAfterFinished: 0 };
-  shop.all.make(ADHOC_JOBS, 'run', { role: 'eng', template: template('tires'), notify, ...turns });
+  shop.make(ADHOC_JOBS, 'run', { role: 'eng', template: shortTemplate('tires'), notify, ...turns });
   await shop.until('deleted', () => runs(shop).length === 0);
   expect(heard.map(({ event }) => event)).toEqual(['RunFailed']);
 });
@@ -101,13 +105,13 @@ describe('a CronJob that does not run', () => {
   const EVERY_MINUTE = { schedule: '* * * * *' };
   const after = (job: string) => ({ after: [{ job }] });
   const runOf = (image: string, role = 'eng') => ({
-    jobTemplate: { spec: { role, template: template(image) } },
+    jobTemplate: { spec: { role, template: shortTemplate(image) } },
   });
 
   function shopWith(crons: Record<string, object>) {
     const shop = new Shop({ instances: 0 });
     for (const [name, spec] of Object.entries(crons))
-      shop.all.make(CRON_JOBS, name, { notify, ...runOf('completes'), ...spec });
+      shop.make(CRON_JOBS, name, { notify, ...runOf('completes'), ...spec });
     return { shop, heard: listen(shop) };
   }
 
@@ -159,7 +163,7 @@ describe('a CronJob that does not run', () => {
 test('a new leader repeats the alerts that still fire', async () => {
   const shop = new Shop({ instances: 0 });
   shop.gate = () => Promise.resolve({ status: 200, body: '' });
-  shop.all.make(ADHOC_JOBS, 'run', {
+  shop.make(ADHOC_JOBS, 'run', {
     ...FAILING,
     notify: [{ ...notify[0], format: 'Alertmanager' }],
   });

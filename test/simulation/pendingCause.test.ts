@@ -1,11 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { PODS } from '../../common/schema/kubeKinds.ts';
-import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
-import { Stage } from './stage.ts';
-import type { Change } from './untidy/changes.ts';
-import { readCluster } from './untidy/cluster.ts';
 
 test('a job stops blaming a hold within 10 s of the start of the task that it was for', async () => {
   const world = await new QueueWorld({ team: {}, rival: {} }).nodes('node', 1).start();
@@ -38,38 +33,32 @@ test.each([
     cause: 'limits tier preemptible of role eng',
   },
 ])('a job whose quota is gathered for another job is told: $cause', async ({ limit, cause }) => {
-  const stage = new Stage({ seed: 'gathered' });
+  const world = await new QueueWorld({ eng: {} }).nodes('node', 2, { cpu: '4' }).start();
+  world.quota('eng', limit);
   const submit = async (name: string, cpus: number, waitMs: number): Promise<void> => {
-    stage.apply([{ kind: 'job', name, role: 'eng', cpus, instances: 1, isAdhoc: true }]);
-    await stage.clock.advance(waitMs);
+    world.batch(name, 'eng', 1, taskOf(0, { cpus: `${cpus * 1000}m` }));
+    await world.clock.advance(waitMs);
   };
-  stage.apply([
-    ...['node-1', 'node-2'].map((name): Change => ({ kind: 'node', name, cpus: 4 })),
-    { kind: 'create', of: 'role', name: 'eng', spec: { path: 'eng' } },
-    { kind: 'create', of: 'quota', name: 'eng', spec: { role: 'eng', ...limit } },
-  ]);
   await submit('old', 2, 5000);
   await submit('large', 2, 5000);
   await submit('overtaker', 0.5, 40_000);
   await submit('late', 0.5, 15_000);
-  const summaryOf = (name: string) =>
-    readCluster(stage.api).jobs.find((job) => job.name === name)?.status.pending?.summary;
-  expect(summaryOf('large')).toContain('room is being gathered');
-  expect(summaryOf('large')).not.toContain('held for other');
-  expect(summaryOf('late')).toContain(cause);
-  expect(summaryOf('late')).toContain('role eng has 2 cpus held for other waiting tasks');
-  stage.close([]);
+  expect(world.pendingOf('large')?.summary).toContain('room is being gathered');
+  expect(world.pendingOf('large')?.summary).not.toContain('held for other');
+  expect(world.pendingOf('late')?.summary).toContain(cause);
+  expect(world.pendingOf('late')?.summary).toContain(
+    'role eng has 2 cpus held for other waiting tasks',
+  );
 });
 
 test('a job that waits for stopping tasks is not told that its own hold fills its limit', async () => {
   const world = await new QueueWorld({ team: {}, rival: {} }).nodes('node', 1).start();
-  world.all.make(QUOTAS, 'team', { role: 'team', limits: { cpus: '2' } });
+  world.quota('team', { limits: { cpus: '2' } });
   for (const leaving of ['quick', 'slow']) world.service(leaving, 'rival', 1);
   await world.untilStarts(2, 5_000);
   world.stopMs.set('quick', 3_000).set('slow', 25_000);
   world.batch('vip', 'team', 1, { ...taskOf(0, { cpus: '2' }), tier: 'production' });
-  for (const { metadata } of world.all.api.list(PODS, {}).items)
-    world.all.api.delete(PODS, { name: metadata.name, namespace: 'apps' });
+  for (const pod of world.pods) world.deletePod(pod);
   await world.clock.advance(20_000);
   expect(world.pendingOf('vip')?.summary).toMatch(/^the only agent does not fit/);
 });

@@ -1,26 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
-import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { NODES } from '../../common/schema/kubeKinds.ts';
 import { MAINTENANCE_WINDOWS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { imageOf, KEY, Shop } from './shop.ts';
+import { onNode } from './jobs.ts';
+import { placeOf } from './podFacts.ts';
+import { imageOf, KEY, Shop, shortTemplate } from './shop.ts';
 
-const SIZE = { cpu: '8', memory: '8Gi', pods: '110' };
 const NOT_RETIRED = [{ attribute: 'retired', operator: 'DoesNotExist' as const }];
-const only = (agent: string) => [
-  { attribute: 'hostname', operator: 'In' as const, values: [agent] },
-];
+const only = (agent: string) => onNode(agent).constraints;
 
-const podsOf = (shop: Shop): readonly Pod[] =>
-  shop.live.filter(({ metadata }) => metadata.labels?.['mezzo.dev/job'] === KEY.name);
 const agentsOf = (shop: Shop): string =>
-  podsOf(shop)
-    .map(({ spec }) => spec.nodeName?.replace('node-', ''))
-    .toSorted((left = '', right = '') => left.localeCompare(right))
-    .join(' ');
-const uidsOf = (shop: Shop) => podsOf(shop).map(({ metadata }) => metadata.uid);
-const patchNode = (shop: Shop, name: string, patch: object): void => {
-  shop.all.api.patch(NODES, { name }, 'merge', patch);
-};
+  shop.podsOf('shop').map(placeOf).toSorted().join(' ').replaceAll('node-', '');
+const uidsOf = (shop: Shop) => shop.podsOf('shop').map(({ metadata }) => metadata.uid);
 const runsOn = (shop: Shop, agents: string): Promise<void> =>
   shop.until(
     `instances on ${agents}`,
@@ -30,7 +20,7 @@ const runsOn = (shop: Shop, agents: string): Promise<void> =>
 /** Returns a list that collects every placement with two instances on one agent. */
 function watchDoubles(shop: Shop): readonly string[] {
   const doubles: string[] = [];
-  shop.all.api.onCommit(() => {
+  shop.api.onCommit(() => {
     if (/(\d) \1/.test(agentsOf(shop))) doubles.push(agentsOf(shop));
   });
   return doubles;
@@ -38,12 +28,7 @@ function watchDoubles(shop: Shop): readonly string[] {
 
 /** Creates a job whose only task takes all CPUs of an agent. */
 function fill(shop: Shop, agent: string, tier: string): void {
-  shop.all.make(SERVICE_JOBS, 'filler', {
-    role: 'eng',
-    tier,
-    template: { image: 'good:1', resources: { cpus: '8', mem: '64Mi' } },
-    constraints: only(agent),
-  });
+  shop.addService('filler', { tier, template: shortTemplate('good:1', '8'), ...onNode(agent) });
 }
 
 test('instances follow the agents that join, stop matching and leave', async () => {
@@ -53,32 +38,31 @@ test('instances follow the agents that join, stop matching and leave', async () 
   expect(shop.report).toBe(
     'AllInstancesRunning: 2 of 2 instances run (one per matching agent; spec.instances has no effect)',
   );
-  shop.all.node('node-3', SIZE);
+  shop.addNode('node-3');
   await runsOn(shop, '1 2 3');
   const before = uidsOf(shop);
-  patchNode(shop, 'node-1', { metadata: { labels: { retired: 'yes' } } });
+  shop.labelNode('node-1', { retired: 'yes' });
   await runsOn(shop, '2 3');
-  shop.all.api.delete(NODES, { name: 'node-2' });
+  shop.api.delete(NODES, { name: 'node-2' });
   await runsOn(shop, '3');
   expect(before).toContain(uidsOf(shop)[0]);
-  patchNode(shop, 'node-3', { metadata: { labels: { retired: 'yes' } } });
-  await shop.until('reported', () => shop.report.startsWith('NoAgentMatches: 0 of 0'));
+  shop.labelNode('node-3', { retired: 'yes' });
+  await shop.untilReason('NoAgentMatches: 0 of 0');
   expect(doubles).toEqual([]);
 });
 
 test('a cordoned agent keeps its instance, and a drained one gets it back afterwards', async () => {
   const shop = new Shop({ perAgent: true });
   await runsOn(shop, '1 2');
-  patchNode(shop, 'node-1', { spec: { unschedulable: true } });
+  shop.cordon('node-1', true);
   await shop.clock.advance(5_000);
   expect(agentsOf(shop)).toBe('1 2');
-  const name = podsOf(shop).find(({ spec }) => spec.nodeName === 'node-1')?.metadata.name ?? '';
-  shop.all.api.delete(PODS, { ...KEY, name });
+  shop.deletePod(shop.podsOf('shop').find(({ spec }) => spec.nodeName === 'node-1'));
   await runsOn(shop, '2');
-  patchNode(shop, 'node-1', { spec: { unschedulable: false } });
+  shop.cordon('node-1', false);
   await runsOn(shop, '1 2');
   const start = new Date(shop.clock.nowMs()).toISOString();
-  shop.all.make(MAINTENANCE_WINDOWS, 'kernel', { agents: ['node-2'], start, durationSeconds: 30 });
+  shop.make(MAINTENANCE_WINDOWS, 'kernel', { agents: ['node-2'], start, durationSeconds: 30 });
   await runsOn(shop, '1');
   await runsOn(shop, '1 2');
 });
@@ -105,42 +89,39 @@ test('an update starts no extra instance, and stops none for a selector that mat
   await shop.untilRolledOut('good:2');
   const before = uidsOf(shop);
   shop.change(specOf('good:3', { pool: 'edge' }));
-  await shop.until('held', () => shop.report.includes('not selected by nodeSelector'));
+  await shop.untilReport('not selected by nodeSelector');
   expect(uidsOf(shop)).toEqual(before);
   expect(shop.job.status?.numbers).toBe('0-1');
-  patchNode(shop, 'node-2', { metadata: { labels: { pool: 'edge' } } });
+  shop.labelNode('node-2', { pool: 'edge' });
   await shop.untilRolledOut('good:3');
   await runsOn(shop, '2');
   expect(doubles).toEqual([]);
 });
 
 test('an update moves to other agents, and a failed one returns to the former agents', async () => {
-  const shop = new Shop({ perAgent: true, constraints: only('node-1') });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ perAgent: true, constraints: only('node-1') });
   shop.change({ image: 'crashes:2', constraints: only('node-2') });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.untilState('ROLLED_BACK');
   await shop.until('back', () => agentsOf(shop) === '1' && shop.job.status?.counts?.desired === 1);
-  shop.change({ image: 'good:3' });
-  await shop.untilRolledOut('good:3');
+  await shop.rollOut('good:3');
   await runsOn(shop, '2');
 });
 
 test('the instance of a full agent waits, says why, and lets the other instances update', async () => {
-  const shop = new Shop({ perAgent: true });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ perAgent: true });
   // The waiting instance has the lower number, so it is first in the queue for a freed agent.
-  const first = podsOf(shop).find(
-    ({ metadata }) => metadata.labels?.['mezzo.dev/instance'] === '0',
-  );
+  const first = shop
+    .podsOf('shop')
+    .find(({ metadata }) => metadata.labels?.['mezzo.dev/instance'] === '0');
   const agent = first?.spec.nodeName ?? '';
   fill(shop, agent, 'production');
-  await shop.until('explained', () => shop.report.includes(`nearest: ${agent}`));
+  await shop.untilReport(`nearest: ${agent}`);
   expect(shop.report).toMatch(/1 of 2 instances run.*1 agent already has an instance of the job/);
   shop.change({ image: 'good:2' });
-  await shop.until('updated', () => podsOf(shop).map(imageOf).join() === 'good:2');
-  expect(podsOf(shop)[0]?.metadata.labels?.['mezzo.dev/instance']).toBe('1');
-  shop.all.api.delete(SERVICE_JOBS, { ...KEY, name: 'filler' });
-  await shop.until('finished', shop.state('ROLLED_FORWARD'));
+  await shop.until('updated', () => shop.podsOf('shop').map(imageOf).join() === 'good:2');
+  expect(shop.podsOf('shop')[0]?.metadata.labels?.['mezzo.dev/instance']).toBe('1');
+  shop.api.delete(SERVICE_JOBS, { ...KEY, name: 'filler' });
+  await shop.untilState('ROLLED_FORWARD');
 });
 
 test('the instance of a full agent preempts there by its tier', async () => {
@@ -155,7 +136,7 @@ test('perAgent together with strictNumbers is refused and stops nothing', async 
   const shop = new Shop({ strictNumbers: true });
   await shop.until('running', () => shop.ready().length === 4);
   shop.change({ perAgent: true });
-  await shop.until('refused', () => shop.report.startsWith('PerAgentConflict'));
+  await shop.untilReason('PerAgentConflict');
   expect(shop.ready()).toHaveLength(4);
 });
 
@@ -166,9 +147,9 @@ describe('an update that gives up agents', () => {
   /** Runs the job on two racks, with the agents 1 and 2, and 3 and 4. */
   async function inRacks(spec: object = {}): Promise<Shop> {
     const shop = new Shop({ perAgent: true, ...spec });
-    for (const name of ['node-3', 'node-4']) shop.all.node(name, SIZE);
+    for (const name of ['node-3', 'node-4']) shop.addNode(name);
     for (const [at, rack] of ['a', 'a', 'b', 'b'].entries())
-      patchNode(shop, `node-${at + 1}`, { metadata: { labels: { rack } } });
+      shop.labelNode(`node-${at + 1}`, { rack });
     await shop.untilRolledOut('good:1');
     return shop;
   }
@@ -192,7 +173,7 @@ describe('an update that gives up agents', () => {
     expect(shop.ready()).toHaveLength(before);
     expect(shop.fewestReady).toBeGreaterThanOrEqual(before - 1);
     shop.change({ update: { approved: '2/1' } });
-    await shop.until('finished', shop.state('ROLLED_FORWARD'));
+    await shop.untilState('ROLLED_FORWARD');
     await shop.clock.advance(20_000);
     expect(shop.images).toEqual(Array.from({ length: after }, () => image));
   });

@@ -1,11 +1,5 @@
 import { expect, test } from '@jest/globals';
-import {
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PERSISTENT_VOLUMES,
-  PRIORITY_CLASSES,
-  RESOURCE_QUOTAS,
-} from '../../common/schema/kubeKinds.ts';
+import { NODES, PRIORITY_CLASSES, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import { AGENTS, FRAMEWORKS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { podRequests } from '../../common/schema/podRequests.ts';
 import { leaseOf } from '../../operator/src/manager/operatorConfig.ts';
@@ -38,13 +32,9 @@ async function expectAsking(world: GuestWorld, count: number, afterSeconds = 4):
   expect(asking(world)).toHaveLength(count);
 }
 
-const affinityOf = (world: GuestWorld) => asking(world)[0]?.spec.affinity;
-const nodeTermsOf = (world: GuestWorld) =>
-  affinityOf(
-    world,
-  )?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms.map(
-    (term) => term.matchExpressions,
-  );
+const nodeTermOf = (world: GuestWorld) =>
+  asking(world)[0]?.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution
+    ?.nodeSelectorTerms[0]?.matchExpressions;
 
 test('asks only for gated Pods within the limit, and withdraws within 2 s of a lower limit', async () => {
   const world = await start([]);
@@ -62,8 +52,7 @@ test('jobs share the limit of their role, and stay within a ResourceQuota', asyn
   world.quota('web', { limits: { cpus: '3' } });
   for (const name of ['shop', 'cart']) world.service(name, 'web', 2);
   await expectAsking(world, 3);
-  const quota = { metadata: { name: 'few', namespace: 'apps' }, status: { hard: { pods: '4' } } };
-  world.api.create(RESOURCE_QUOTAS, quota);
+  world.make(RESOURCE_QUOTAS, 'few', {}, { status: { hard: { pods: '4' } } });
   world.service('crunch', 'batch', 9);
   await expectAsking(world, 3 + 4);
 });
@@ -98,8 +87,8 @@ test('fills the room that is held for a guarantee, and leaves it to its owner', 
 
 test('fills the room of a frozen agent, but not of a cordoned node, which autoscalers see', async () => {
   const world = await start([2, 3]);
-  world.api.patch(AGENTS, { name: 'node-1' }, 'merge', { spec: { freeze: true } });
-  world.apply({ kind: 'edit', of: 'node', name: 'node-2', spec: { unschedulable: true } });
+  world.edit(AGENTS, 'node-1', { freeze: true });
+  world.cordon('node-2');
   await world.pass(1);
   world.service('shop', 'web', 1);
   await expectAsking(world, 1 + 2);
@@ -143,8 +132,11 @@ const askedCpus = (world: GuestWorld) => asking(world).map((pod) => podRequests(
 
 async function startWithPerAgentJob(): Promise<GuestWorld> {
   const world = await start([2]);
-  world.service('logs', 'batch', 1, { cpus: 0.2, tier: 'production', spec: { perAgent: true } });
-  await world.until(() => world.runningTasks('logs').length === 1);
+  await world.serve('logs', 'batch', 1, {
+    cpus: 0.2,
+    tier: 'production',
+    spec: { perAgent: true },
+  });
   return world;
 }
 
@@ -216,33 +208,19 @@ test('copies GPUs and tolerations, and excludes a zone that has its instance', a
   const spec = asking(world)[0]?.spec;
   expect(spec?.containers[0]?.resources?.limits).toMatchObject({ 'nvidia.com/gpu': '1' });
   expect(spec?.tolerations?.map(({ key }) => key)).toContain('ml');
-  expect(nodeTermsOf(world)?.[0]).toContainEqual({ key: ZONE, operator: 'NotIn', values: ['a'] });
+  expect(nodeTermOf(world)).toContainEqual({ key: ZONE, operator: 'NotIn', values: ['a'] });
 });
 
 test("asks for a node in the zone of an instance's volume, and starts there", async () => {
   const world = await start([]);
   const matchExpressions = [{ key: ZONE, operator: 'In', values: ['b'] }];
-  const accessModes = ['ReadWriteOnce'];
-  const volume = {
-    metadata: { name: 'disk' },
-    spec: {
-      accessModes,
-      nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
-    },
-  };
-  world.api.create(PERSISTENT_VOLUMES, volume);
-  const spec = { accessModes, resources: { requests: { storage: '1Gi' } } };
-  const claim = {
-    metadata: { name: 'data-db-0', namespace: 'apps' },
-    spec: { ...spec, volumeName: 'disk' },
-    status: { phase: 'Bound' },
-  };
-  world.api.create(PERSISTENT_VOLUME_CLAIMS, claim);
+  world.boundClaim('data-db-0', 'ReadWriteOnce', { matchExpressions });
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   world.service('db', 'web', 1, {
     spec: { volumeClaimTemplates: [{ metadata: { name: 'data' }, spec }] },
   });
   await expectAsking(world, 1);
-  expect(nodeTermsOf(world)?.[0]).toMatchObject([{ values: ['linux'] }, ...matchExpressions]);
+  expect(nodeTermOf(world)).toMatchObject([{ values: ['linux'] }, ...matchExpressions]);
   world.apply({ kind: 'node', name: 'new', cpus: 2, zone: 'b' });
   await world.until(() => world.runningTasks('db').length === 1, 15);
 });
@@ -255,8 +233,7 @@ test.each([
   async ({ delaySeconds, survivors }) => {
     const world = await start([1]);
     world.role('web', { preemption: { delaySeconds } });
-    world.service('crunch', 'batch', 1, { tier: 'preemptible' });
-    await world.until(() => world.runningTasks('crunch').length === 1);
+    await world.serve('crunch', 'batch', 1, { tier: 'preemptible' });
     world.service('shop', 'web', 1, { tier: 'production' });
     await world.pass(6);
     expect(world.runningTasks('crunch')).toHaveLength(survivors);
@@ -285,15 +262,16 @@ test('tells the job when its placeholders cannot be created, and tries again', a
   await expectAsking(world, 0);
   world.api.create(PRIORITY_CLASSES, { metadata: { name: 'low' } });
   await expectAsking(world, 2, 12);
-  expect(world.events([...world.api.all(SERVICE_JOBS)][0])).toMatch(
-    /PlaceholderFailed.*"low" not found.*NodesRequested/s,
-  );
+  const events = world.events(world.get(SERVICE_JOBS, 'shop'));
+  expect(events).toMatch(/PlaceholderFailed.*"low" not found.*NodesRequested/s);
+  // The event selects the placeholders by label, because single ones go.
+  const label = 'mezzo.dev/placeholder';
+  expect(events).toContain(`-l ${label}=${asking(world)[0]?.metadata.labels?.[label]}`);
 });
 
 test('jobs share a ResourceQuota, also while one of them starts', async () => {
   const world = await start([]);
-  const quota = { metadata: { name: 'few', namespace: 'apps' }, status: { hard: { pods: '2' } } };
-  world.api.create(RESOURCE_QUOTAS, quota);
+  world.make(RESOURCE_QUOTAS, 'few', {}, { status: { hard: { pods: '2' } } });
   for (const name of ['shop', 'cart', 'search']) world.service(name, 'web', 1);
   await expectAsking(world, 2);
   world.apply({ kind: 'node', name: 'new', cpus: 1 });
@@ -311,15 +289,6 @@ test.each([
   framework.call({ type: 'REQUEST', request: { requests: [{ resources }] } });
   await expectAsking(world, 0, 2);
   expect(world.events([...world.api.all(FRAMEWORKS)][0])).toContain(advice);
-});
-
-test('the event selects the placeholders by label, because single ones go', async () => {
-  const world = await start([]);
-  world.service('shop', 'web', 2);
-  await expectAsking(world, 2);
-  expect(world.events([...world.api.all(SERVICE_JOBS)][0])).toContain(
-    `-l mezzo.dev/placeholder=${asking(world)[0]?.metadata.labels?.['mezzo.dev/placeholder']}`,
-  );
 });
 
 /**
@@ -359,18 +328,14 @@ test('in 30 minutes no node comes and goes, and a job that gets no node passes i
   expect(await autoscale(world, 28)).toEqual(['add']);
   expect(world.runningTasks('train')).toHaveLength(6);
   expect(world.runningTasks('shop')).toHaveLength(2);
-  expect(
-    world.events(world.api.get(SERVICE_JOBS, { name: 'misfit', namespace: 'apps' })),
-  ).toContain('Warning NodesOverdue');
+  expect(world.events(world.get(SERVICE_JOBS, 'misfit'))).toContain('Warning NodesOverdue');
 });
 
 test('an update without room asks for one batch, if the limit allows the difference', async () => {
   const world = await start([1, 1]);
-  const change = (spec: object) =>
-    world.api.patch(SERVICE_JOBS, { name: 'shop', namespace: 'apps' }, 'merge', { spec });
+  const change = (spec: object) => world.editService('shop', spec);
   world.quota('web', { limits: { cpus: '2' } });
-  world.service('shop', 'web', 2);
-  await world.until(() => world.runningTasks('shop').length === 2);
+  await world.serve('shop', 'web', 2);
   change({ template: { resources: { cpus: '2' } } });
   await expectAsking(world, 0);
   world.quota('web', { limits: { cpus: '3' } });

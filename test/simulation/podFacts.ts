@@ -1,6 +1,8 @@
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { parseQuantity } from '../../common/schema/quantity.ts';
+import { FakeApiServer } from '../support/fakeApiServer.ts';
 
 /**
  * The simulation's own helpers for reading Pods. They are deliberately independent of the
@@ -82,3 +84,5 @@ export const roleOf = ({ metadata }: Pod): string =>
   (metadata.labels?.[LABEL.role] ?? '').replaceAll('.', '/');
 
 export const podKey = ({ metadata }: Pod): string => `${metadata.namespace}/${metadata.name}`;
+
+export const podsIn = (api: FakeApiServer): Pod[] => [...api.all(PODS)] as Pod[];

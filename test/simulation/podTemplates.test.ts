@@ -1,17 +1,14 @@
 import { expect, test } from '@jest/globals';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../common/schema/kubeKinds.ts';
-import { type PodTemplate, templateOfDeployment } from '../support/deployment.ts';
+import { templateOfDeployment } from '../support/deployment.ts';
+import { ONE_CPU, podTemplateOf } from './jobs.ts';
 import { Shop } from './shop.ts';
 
 /** Tests jobs that use a Deployment's Pod template. */
 
-const plain = (image: string, spec: object = {}): PodTemplate => ({
-  spec: { containers: [{ name: 'web', image, resources: { requests: { cpu: '1' } } }], ...spec },
-});
+const plain = (image: string, spec: object = {}) => podTemplateOf(image, ONE_CPU, spec);
 
 test("a Deployment's template runs unchanged, and an update starts new instances first", async () => {
-  const shop = new Shop({ podTemplate: templateOfDeployment('good:1') });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ podTemplate: templateOfDeployment('good:1') });
   const [pod] = shop.live;
   const { spec } = templateOfDeployment('good:1');
   expect(pod?.spec.initContainers).toHaveLength(2);
@@ -26,22 +23,19 @@ test("a Deployment's template runs unchanged, and an update starts new instances
 });
 
 test('a Pod with ports keeps running for five seconds after a stop request, so that Services can remove it first', async () => {
-  const shop = new Shop({ podTemplate: templateOfDeployment('good:1') });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ podTemplate: templateOfDeployment('good:1') });
   const preStop = { sleep: { seconds: 5 } };
   expect(shop.live[0]?.spec).toMatchObject({
     terminationGracePeriodSeconds: 6,
     containers: [{ lifecycle: { preStop } }, { lifecycle: { preStop } }],
   });
   expect(shop.live[0]?.spec).not.toHaveProperty('subdomain');
-  const other = new Shop({ podTemplate: plain('good:1') });
-  await other.untilRolledOut('good:1');
+  const other = await Shop.running({ podTemplate: plain('good:1') });
   expect(other.live[0]?.spec.terminationGracePeriodSeconds).toBe(30);
 });
 
 test('an equivalent template with explicit defaults restarts no Pod', async () => {
-  const shop = new Shop({ podTemplate: plain('good:1') });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ podTemplate: plain('good:1') });
   const uids = shop.live.map(({ metadata }) => metadata.uid);
   shop.change({
     podTemplate: {
@@ -75,10 +69,9 @@ test.each([
 ])(
   'a %s in a crash loop fails the update, even though no Pod terminates',
   async (_which, name, more) => {
-    const shop = new Shop({ podTemplate: plain('good:1') });
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running({ podTemplate: plain('good:1') });
     shop.change({ podTemplate: plain('loops:2', more) });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'), 60_000);
+    await shop.untilState('ROLLED_BACK', 60_000);
     expect(shop.images).toEqual(['good:1', 'good:1', 'good:1', 'good:1']);
     expect(shop.report).toContain(`${name} exited with 3, last output: \`no such table: users\``);
     expect(shop.job.status?.recentFailures?.[0]).toMatchObject({
@@ -90,23 +83,10 @@ test.each([
 test('a ReadWriteOnce volume is never claimed by two Pods, because the old Pod stops first', async () => {
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
   const shop = new Shop({ instances: 1, podTemplate: plain('good:1', { volumes }) });
-  const { api } = shop.all;
-  const spec = { accessModes: ['ReadWriteOnce'] };
-  const claim = { spec: { ...spec, volumeName: 'pv' }, status: { phase: 'Bound' } };
-  api.create(PERSISTENT_VOLUMES, { metadata: { name: 'pv' }, spec } as object as never);
-  api.create(PERSISTENT_VOLUME_CLAIMS, {
-    metadata: { name: 'data', namespace: 'apps' },
-    ...claim,
-  } as object as never);
+  shop.boundClaim('data', 'ReadWriteOnce');
   await shop.untilRolledOut('good:1');
-  let most = 0;
-  api.onCommit(() => {
-    most = Math.max(most, shop.live.length);
-  });
   shop.change({ podTemplate: plain('good:2', { volumes }) });
-  await shop.until('reported', () =>
-    shop.report.includes('PersistentVolumeClaim data can be mounted'),
-  );
+  await shop.untilReport('PersistentVolumeClaim data can be mounted');
   await shop.untilRolledOut('good:2');
-  expect(most).toBe(1);
+  expect(shop.mostLive).toBe(1);
 });

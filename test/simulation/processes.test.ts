@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ADHOC_JOBS, type AdhocJobObject, QUOTAS } from '../../common/schema/mezzoKinds.ts';
-import { KEY, Shop } from './shop.ts';
+import { ADHOC_JOBS, type AdhocJobObject } from '../../common/schema/mezzoKinds.ts';
+import { Shop } from './shop.ts';
 
 /** Tasks with processes under the whole operator. A command is `[seconds, exit code]`. */
 
@@ -9,8 +9,8 @@ const SERVE = { name: 'serve', command: ['Infinity'] };
 const TIDY = { name: 'tidy', command: ['880'], final: true };
 
 function batch(shop: Shop, spec: object): () => AdhocJobObject['status'] {
-  shop.all.make(ADHOC_JOBS, 'batch', { role: 'eng', ...spec });
-  return () => (shop.all.api.get(ADHOC_JOBS, { ...KEY, name: 'batch' }) as AdhocJobObject).status;
+  shop.make(ADHOC_JOBS, 'batch', { role: 'eng', ...spec });
+  return () => (shop.get(ADHOC_JOBS, 'batch') as AdhocJobObject).status;
 }
 
 test.each([
@@ -66,7 +66,7 @@ test('only tasks with processes pay for the runner, and a limit names its part',
   const shop = new Shop({ instances: 1 });
   const memory = () =>
     shop.live.map(({ spec }) => spec.containers[0]?.resources?.requests?.['memory']);
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { mem: '100Mi' } });
+  shop.quota('eng', { limits: { mem: '100Mi' } });
   await shop.clock.advance(20_000);
   expect([memory(), shop.live[0]?.spec.initContainers]).toEqual([['64Mi'], undefined]);
   shop.change({ template: { ...BASE, processes: [SERVE] } });

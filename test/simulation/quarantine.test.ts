@@ -1,11 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { type KubeApi, KubeApiError } from '../../common/ports/kubeApi.ts';
 import { LEASES, PODS } from '../../common/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { allowErrors } from '../support/failures/judgedLog.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
 import { waitFor } from '../support/waitFor.ts';
-import { OneJobWorld, SHOP } from './oneJobWorld.ts';
+import { OneJobWorld } from './oneJobWorld.ts';
 
 /**
  * A client whose server can be restored from a backup. After a restore, watches break and lists
@@ -16,13 +15,13 @@ class RestorableServer {
   readonly client: KubeApi;
   #isRestored = false;
 
-  constructor({ all, clock }: OneJobWorld) {
+  constructor({ api, clock }: OneJobWorld) {
     allowErrors(
       clock,
       'the history of the API server went backward',
       'HistoryWentBackwards: the API server was restored from a backup; no tasks are killed during the quarantine',
     );
-    const client = directClient(all.api);
+    const client = directClient(api);
     const [list, watch] = [client.list.bind(client), client.watch.bind(client)];
     client.list = async (ref, options, signal) => {
       const page = await list(ref, options, signal);
@@ -42,6 +41,13 @@ class RestorableServer {
   }
 }
 
+async function expectQuarantine(world: OneJobWorld): Promise<void> {
+  world.editService('shop', { instances: 0 });
+  await world.clock.advance(200_000);
+  expect(world.live).toHaveLength(1);
+  await waitFor(world.clock, () => world.live.length === 0, 600_000);
+}
+
 test('no task is killed for five minutes after a backup is restored, even if the operator that detected the restore has exited', async () => {
   const world = new OneJobWorld();
   const server = new RestorableServer(world);
@@ -52,10 +58,7 @@ test('no task is killed for five minutes after a backup is restored, even if the
   former.kill();
   world.operator('b');
   await world.clock.advance(30_000);
-  world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
-  await world.clock.advance(200_000);
-  expect(world.live).toHaveLength(1);
-  await waitFor(world.clock, () => world.live.length === 0, 600_000);
+  await expectQuarantine(world);
 });
 
 test('if a standby detects a restored backup, the next leader also observes the quarantine and kills no task', async () => {
@@ -71,23 +74,17 @@ test('if a standby detects a restored backup, the next leader also observes the 
   standby.kill();
   world.operator('c');
   await world.clock.advance(30_000);
-  world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
-  await world.clock.advance(200_000);
-  expect(world.live).toHaveLength(1);
-  await waitFor(world.clock, () => world.live.length === 0, 600_000);
+  await expectQuarantine(world);
 });
 
 test('an administrator can start the restore quarantine by annotating the lease, even while an operator is the leader', async () => {
   const world = new OneJobWorld();
   world.operator('a');
   await world.until('its Pod runs', () => world.pods[0]?.status?.phase === 'Running');
-  const { name, namespace = '' } = [...world.all.api.all(LEASES)][0]?.metadata ?? { name: '' };
+  const { name, namespace = '' } = [...world.api.all(LEASES)][0]?.metadata ?? { name: '' };
   const until = new Date(world.clock.nowMs() + 300_000).toISOString();
   const metadata = { annotations: { 'mezzo.dev/quarantined-until': until } };
-  world.all.api.patch(LEASES, { name, namespace }, 'merge', { metadata });
+  world.api.patch(LEASES, { name, namespace }, 'merge', { metadata });
   await world.clock.advance(10_000);
-  world.all.api.patch(SERVICE_JOBS, SHOP, 'merge', { spec: { instances: 0 } });
-  await world.clock.advance(200_000);
-  expect(world.live).toHaveLength(1);
-  await waitFor(world.clock, () => world.live.length === 0, 600_000);
+  await expectQuarantine(world);
 });

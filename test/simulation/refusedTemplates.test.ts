@@ -1,19 +1,17 @@
 import { expect, test } from '@jest/globals';
 import type { KubeErrorCode } from '../../common/ports/kubeApi.ts';
 import { CONTROLLER_REVISIONS, PODS } from '../../common/schema/kubeKinds.ts';
-import { QUOTAS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
-import { Shop } from './shop.ts';
+import { podTemplateOf } from './jobs.ts';
+import { Shop, type ShopChange } from './shop.ts';
 
 /**
  * Tests that a job still replaces its lost instances during an update whose new template cannot
  * start.
  */
 
-type Change = Parameters<Shop['change']>[0];
-
-const pod = (image: string, container: object = {}, spec: object = {}): Change => ({
-  podTemplate: { spec: { containers: [{ name: 'web', image, ...container }], ...spec } },
+const pod = (image: string, container: object = {}, spec: object = {}): ShopChange => ({
+  podTemplate: podTemplateOf(image, container, spec),
 });
 
 /** Makes the API server reject objects of one kind that contain the update's image. */
@@ -29,14 +27,14 @@ const OLD = Array.from({ length: 4 }, () => 'good:1');
 
 interface Mistake {
   readonly what: string;
-  readonly first?: Change;
+  readonly first?: ShopChange;
   readonly setUp?: (shop: Shop) => void;
-  readonly change: Change;
+  readonly change: ShopChange;
   readonly report: RegExp;
   /**
    * The corrected spec. If absent, the test makes the cluster admit the unchanged template instead.
    */
-  readonly corrected?: Change;
+  readonly corrected?: ShopChange;
 }
 
 const MISTAKES: readonly Mistake[] = [
@@ -100,8 +98,7 @@ const MISTAKES: readonly Mistake[] = [
   },
   {
     what: 'a tier that the role does not allow',
-    setUp: ({ all }) =>
-      all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { tiers: ['preemptible'] } }),
+    setUp: (shop) => shop.role('eng', { tiers: ['preemptible'] }),
     change: { image: 'good:2', tier: 'production' },
     report: /^TierNotAllowed: 4 of 4 /,
     corrected: { tier: 'preemptible' },
@@ -109,7 +106,7 @@ const MISTAKES: readonly Mistake[] = [
   {
     what: 'an instance above the limit of the role',
     first: pod('good:1'),
-    setUp: ({ all }) => all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } }),
+    setUp: (shop) => shop.quota('eng', { limits: { cpus: '6' } }),
     change: pod('good:2', { resources: { requests: { cpu: '7' } } }),
     report: /^QuotaExceeded: 4 of 4 /,
     corrected: pod('good:2'),
@@ -130,8 +127,7 @@ const MISTAKES: readonly Mistake[] = [
 test.each(MISTAKES)(
   'a job still replaces lost instances while its update is blocked by $what',
   async ({ first, setUp, change, report, corrected }) => {
-    const shop = new Shop(first);
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running(first);
     setUp?.(shop);
     await shop.clock.advance(1_000);
     shop.change(change);
@@ -177,8 +173,7 @@ test('a job replaces lost instances from the running revision, not from an older
 });
 
 test('a Pod rejection that a dry run cannot detect affects only one batch of instances, even if many instances are lost', async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running();
   refuse('quotaExceeded', 'exceeded quota: memory')(shop);
   shop.change({ image: 'good:2' });
   await shop.clock.advance(90_000);
@@ -195,9 +190,8 @@ test('a Pod rejection that a dry run cannot detect affects only one batch of ins
 });
 
 test("a job starts no instances of any revision if its role may not be used from the job's namespace", async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
-  shop.all.api.patch(ROLES, { name: 'eng' }, 'merge', { spec: { namespaces: ['other'] } });
+  const shop = await Shop.running();
+  shop.role('eng', { namespaces: ['other'] });
   await shop.clock.advance(1_000);
   shop.change({ image: 'good:2' });
   await shop.lose(2);

@@ -19,10 +19,9 @@ const parameters = [
 
 async function start(spec: object = { onDemand: true }, cpus = '1') {
   const shop = new Shop({ instances: 0 });
-  const { clock, all } = shop;
-  const { api } = all;
+  const { clock, api } = shop;
   const template = { image: 'completes:1', resources: { cpus, mem: '64Mi' } };
-  all.make(CRON_JOBS, KEY.name, {
+  shop.make(CRON_JOBS, KEY.name, {
     parameters,
     jobTemplate: { spec: { role: 'eng', template } },
     ...spec,
@@ -66,9 +65,7 @@ test('runs requested at one moment run side by side, and outlast the history lim
   );
   await clock.advance(60_000);
   expect(runs().map(({ status }) => status?.result)).toEqual(Array(5).fill('Succeeded'));
-  expect(JSON.stringify([...shop.all.api.all(EVENTS)]).match(/for a manual request/g)).toHaveLength(
-    5,
-  );
+  expect(JSON.stringify([...shop.api.all(EVENTS)]).match(/for a manual request/g)).toHaveLength(5);
   await clock.advance(30_000);
   expect(runs()).toHaveLength(3);
   expect(runs().map(({ spec }) => spec.parameters?.[0]?.value)).toContain('last');

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
-import { QueueWorld, taskOf } from './queueWorld.ts';
+import { podWith, QueueWorld, taskOf } from './queueWorld.ts';
 
 const GPUS = { 'nvidia.com/gpu': '2' };
 const mixed = (plain: number, withGpus: number) =>
@@ -28,7 +27,7 @@ describe('work without GPUs', () => {
 
 test('a large job keeps off GPU nodes under a limit', async () => {
   const world = mixed(2, 20);
-  world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '3' } });
+  world.quota('a', { limits: { cpus: '3' } });
   await world.start();
   world.batch('crunch', 'a', 50);
   await world.untilStarts(3, 1_500);
@@ -40,8 +39,7 @@ test('a preferred node affinity wins', async () => {
   const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['gpu-1'] }];
   const preferred = [{ weight: 1, preference: { matchFields } }];
   const affinity = { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
-  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
-  world.batch('near', 'a', 1, { podTemplate: { spec: { affinity, containers } } });
+  world.batch('near', 'a', 1, podWith({ affinity }));
   await world.untilStarts(1, 500);
   expect(world.agentsOf('near')).toEqual(['gpu-1']);
 });

@@ -61,94 +61,65 @@ function shownBy(
 }
 
 describe('long random allocator histories', () => {
+  const forHistories = (check: (moves: readonly Move[]) => void) =>
+    fc.assert(fc.property(histories, check), { numRuns: 15 });
+
   test.each<Partial<MasterOptions>>([{}, { sorter: 'random' }, { agentOrder: 'bestFit' }])(
     'never exceed capacity or limits, meet guarantees, and neither leak nor duplicate resources: %j',
     (options) => {
-      fc.assert(
-        fc.property(histories, (moves) => {
-          expect(replayed(moves, options).faults).toEqual([]);
-        }),
-        { numRuns: 15 },
-      );
+      forHistories((moves) => {
+        expect(replayed(moves, options).faults).toEqual([]);
+      });
     },
   );
 
   test('in mesos mode satisfy every property except sub-role limits, which Mesos does not enforce', () => {
-    fc.assert(
-      fc.property(histories, (moves) => {
-        const { faults } = replayed(moves, { mode: 'mesos' });
-        expect(faults.filter((fault) => !fault.startsWith('over limit'))).toEqual([]);
-      }),
-      { numRuns: 15 },
-    );
+    forHistories((moves) => {
+      const { faults } = replayed(moves, { mode: 'mesos' });
+      expect(faults.filter((fault) => !fault.startsWith('over limit'))).toEqual([]);
+    });
   });
 
   test('give the same allocation plans when replayed with the same seeds', () => {
-    fc.assert(
-      fc.property(histories, (moves) => {
-        expect(replayed(moves, { sorter: 'random' }).plans).toEqual(
-          replayed(moves, { sorter: 'random' }).plans,
-        );
-      }),
-      { numRuns: 15 },
-    );
+    forHistories((moves) => {
+      expect(replayed(moves, { sorter: 'random' }).plans).toEqual(
+        replayed(moves, { sorter: 'random' }).plans,
+      );
+    });
   });
 });
 
 describe('the properties detect injected bugs', () => {
-  test('the check of resource totals catches a master that overstates agent capacity', () => {
-    const plant = (master: PlayedMaster) =>
-      withAlteredEvents(master, (event) =>
-        event.kind === 'addAgent' && event.total !== undefined
-          ? { ...event, total: { ...event.total, cpus: (event.total['cpus'] ?? 0) + 1 } }
-          : event,
-      );
-    expect(shownBy('over total', plant)).toBeDefined();
-  });
-
   test('the limit check catches a master that enforces only top-level limits', () => {
     expect(shownBy('over limit', (master) => master, { mode: 'mesos' })).toBeDefined();
   });
 
-  test('the guarantee check catches a master that ignores guarantees', () => {
-    const plant = (master: PlayedMaster) =>
-      withAlteredEvents(master, (event) =>
-        event.kind === 'setQuota'
-          ? { ...event, guarantees: {}, limits: { cpus: 0, mem: 0 } }
-          : event,
-      );
-    expect(shownBy('guarantee:', plant)).toBeDefined();
-  });
+  type Alter = Parameters<typeof withAlteredEvents>[1];
+  const ignores =
+    (kind: ClusterEvent['kind']): Alter =>
+    (event) =>
+      event.kind === kind ? undefined : event;
+  const addsCpu: Alter = (event) =>
+    event.kind === 'addAgent' && event.total !== undefined
+      ? { ...event, total: { ...event.total, cpus: (event.total['cpus'] ?? 0) + 1 } }
+      : event;
+  const starves: Alter = (event) =>
+    event.kind === 'setQuota' ? { ...event, guarantees: {}, limits: { cpus: 0, mem: 0 } } : event;
 
-  test('the entitlement check catches a master that ignores suppression', () => {
-    const plant = (master: PlayedMaster) =>
-      withAlteredEvents(master, (event) => (event.kind === 'suppress' ? undefined : event));
-    expect(shownBy('not entitled', plant)).toBeDefined();
-  });
-
-  test('the leak check catches a master that ignores recovered resources', () => {
-    const plant = (master: PlayedMaster) =>
-      withAlteredEvents(master, (event) => (event.kind === 'recover' ? undefined : event));
-    expect(shownBy('ledger:', plant)).toBeDefined();
-  });
-
-  test("the final leak check catches a master that keeps a removed framework's resources", () => {
-    const plant = (master: PlayedMaster) =>
-      withAlteredEvents(master, (event) => (event.kind === 'removeFramework' ? undefined : event));
-    expect(shownBy('leaked on', plant)).toBeDefined();
+  test.each([
+    ['over total', 'overstates agent capacity', addsCpu],
+    ['guarantee:', 'ignores guarantees', starves],
+    ['not entitled', 'ignores suppression', ignores('suppress')],
+    ['ledger:', 'ignores recovered resources', ignores('recover')],
+    ['leaked on', "keeps a removed framework's resources", ignores('removeFramework')],
+  ])('the check "%s" catches a master that %s', (wanted, _bug, alter) => {
+    expect(shownBy(wanted, (master) => withAlteredEvents(master, alter))).toBeDefined();
   });
 
   test('the determinism check sees different plans for different seeds', () => {
-    const differs = fc.sample(histories, { numRuns: 60, seed: 7 }).some(
-      (moves) =>
-        replayed(moves, { sorter: 'random' }).plans.join('\n') !==
-        replayed(
-          moves,
-          { sorter: 'random' },
-          (master) => master,
-          (run) => run + 1000,
-        ).plans.join('\n'),
-    );
-    expect(differs).toBe(true);
+    const plansOf = (moves: readonly Move[], offset: number) =>
+      replayed(moves, { sorter: 'random' }, undefined, (run) => run + offset).plans.join('\n');
+    const all = fc.sample(histories, { numRuns: 60, seed: 7 });
+    expect(all.some((moves) => plansOf(moves, 0) !== plansOf(moves, 1000))).toBe(true);
   });
 });

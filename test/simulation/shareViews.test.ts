@@ -1,38 +1,31 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { isShareWarning } from '../../common/model/sharing.ts';
 import type { ResourceRef } from '../../common/ports/kubeApi.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS, ROLES, type RoleObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { createMetrics } from '../../operator/src/views/metrics.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
-import { FakeClock } from '../support/fakeClock.ts';
-import { OperatorWorld } from '../support/operatorWorld.ts';
-import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { createTestOperator, startOperatorIn } from '../support/testOperator.ts';
+import { createTestOperator } from '../support/testOperator.ts';
+import { ExampleWorld, plainWorld } from './exampleWorld.ts';
 
 // The roles org/first, org/late and other share 8 CPUs, and every task has one.
 
-let clock: FakeClock;
-let all: OperatorWorld;
+let world: ExampleWorld;
 let operator: Operator;
 
 beforeEach(async () => {
-  clock = new FakeClock();
-  all = new OperatorWorld(clock);
-  pretendKubelet({ api: all.api, startMs: 500 });
-  for (const name of ['node-1', 'node-2']) all.node(name, { cpu: '4', memory: '8Gi', pods: '110' });
+  world = plainWorld([4, 4]);
   for (const path of ['org', 'org/first', 'org/late', 'other'])
-    all.make(ROLES, nameOf(path), { path });
-  operator = await startOperatorIn(all.api, clock);
+    world.make(ROLES, nameOf(path), { path });
+  operator = await world.startLeader();
 });
 
 const nameOf = (path: string): string => path.replace('org/', '');
-const settle = () => clock.advance(11_000);
+const settle = () => world.clock.advance(11_000);
 
 async function addJob(role: string, spec: object = {}): Promise<void> {
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' }, killGraceSeconds: 1 };
-  all.make(SERVICE_JOBS, nameOf(role), {
+  world.make(SERVICE_JOBS, nameOf(role), {
     role,
     tier: 'preemptible',
     instances: 8,
@@ -43,14 +36,13 @@ async function addJob(role: string, spec: object = {}): Promise<void> {
 }
 
 const guarantee = (cpus: string) =>
-  all.make(QUOTAS, 'late', { role: 'org/late', guarantees: { cpus } });
-const setSharing = (sharing: object) =>
-  all.api.patch(ROLES, { name: 'org' }, 'merge', { spec: { sharing } });
-const objectOf = (ref: ResourceRef, name: string) => all.api.get(ref, { name }) as RoleObject;
+  world.make(QUOTAS, 'late', { role: 'org/late', guarantees: { cpus } });
+const setSharing = (sharing: object) => world.role('org', { sharing });
+const objectOf = (ref: ResourceRef, name: string) => world.get(ref, name) as RoleObject;
 const warningOf = (ref: ResourceRef, name: string) =>
   objectOf(ref, name).status?.conditions?.find(isShareWarning);
 const livePods = () =>
-  [...all.api.all(PODS)]
+  world.pods
     .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
     .map(({ metadata }) => metadata.name);
 
@@ -59,12 +51,12 @@ test('only the leader reports entitlements, and a change of the leader rewrites 
   await addJob('org/late');
   const before = objectOf(ROLES, 'first');
   expect(before.status).toMatchObject({ entitlement: { cpus: '4' }, borrowed: { cpus: '4' } });
-  const kube = directClient(all.api, 'standby');
-  const standby = createTestOperator({ kube, clock, config: { identity: 'standby' } });
+  const kube = directClient(world.api, 'standby');
+  const standby = createTestOperator({ kube, clock: world.clock, config: { identity: 'standby' } });
   await standby.start();
   await settle();
   expect(await createMetrics().render(standby.views)).not.toMatch(/role_(borrowed|entitlement)/);
-  await Promise.all([operator.stop(), clock.advance(30_000)]);
+  await Promise.all([operator.stop(), world.clock.advance(30_000)]);
   expect(await createMetrics().render(standby.views)).toContain(
     'mezzo_role_borrowed_cpu_cores{role="org/first"} 4',
   );
@@ -95,7 +87,7 @@ describe('a Quota whose guarantee is occupied', () => {
     await addJob('org/first');
     await addJob('org/late');
     expect(warningOf(QUOTAS, 'late')?.reason).toBe('Lent');
-    await clock.advance(20_000);
+    await world.clock.advance(20_000);
     expect(warningOf(QUOTAS, 'late')).toBeUndefined();
   });
 });
@@ -107,7 +99,7 @@ test('production above its share is reported while others wait and the tier has 
   expect(warningOf(ROLES, 'first')?.message).toContain('instances of role org/late wait');
   expect(warningOf(ROLES, 'org')).toBeUndefined();
   const tierLimits = [{ tier: 'production', limits: { cpus: '8' } }];
-  all.make(QUOTAS, 'first', { role: 'org/first', tierLimits });
+  world.make(QUOTAS, 'first', { role: 'org/first', tierLimits });
   await settle();
   expect(warningOf(ROLES, 'first')).toBeUndefined();
 });
@@ -129,7 +121,7 @@ describe('what-if for reclaim', () => {
     await settle();
     expect(livePods()).toEqual(before);
     setSharing({ reclaim, afterSeconds: 0, minRunSeconds: 0 });
-    await clock.advance(40_000);
+    await world.clock.advance(40_000);
     expect(before.filter((pod) => !livePods().includes(pod))).toHaveLength(stops);
   });
 

@@ -11,22 +11,15 @@ import {
 import { parseTime } from '../../common/model/timestamps.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { type Change, TOPOLOGY } from './untidy/changes.ts';
+import { onNode } from './jobs.ts';
+import { type Change, editService, TOPOLOGY } from './untidy/changes.ts';
 import { readCluster } from './untidy/cluster.ts';
 
 const AT_ONCE = { sharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } } as const;
 const ROLES = [role('a'), role('b')];
 const gang = (minCount: number, more: object = {}) => ({ spec: { gang: { minCount, ...more } } });
 
-const resize = (name: string, resources: object): Change => ({
-  kind: 'edit',
-  of: 'service',
-  name,
-  spec: { template: { resources } },
-});
-const on = (node: string) => ({
-  constraints: [{ attribute: 'hostname', operator: 'In', values: [node] }],
-});
+const resize = (name: string, resources: object) => editService(name, { template: { resources } });
 const A_DAY = { runSeconds: 80_000, spec: { maxRunSeconds: 86_400 } };
 
 function statusOf({ api }: Trial, name: string) {
@@ -94,8 +87,8 @@ describe('reclaim', () => {
 
   test('a held update does not mention a reclaim that cannot make room', async () => {
     const trial = new Trial({ sharing: { ...AT_ONCE.sharing, minRunMs: 600_000 } });
-    await trial.play([...nodes(2), ...ROLES, role('c'), job('b', 1, { spec: on('node-1') })]);
-    await trial.play([job('c', 6, { ...PRODUCTION, spec: on('node-1') })]);
+    await trial.play([...nodes(2), ...ROLES, role('c'), job('b', 1, { spec: onNode('node-1') })]);
+    await trial.play([job('c', 6, { ...PRODUCTION, spec: onNode('node-1') })]);
     await trial.play([job('a', 9)]);
     await trial.play([resize('b', { cpus: '3' })], 20);
     const conditions = JSON.stringify(statusOf(trial, 'b').conditions);
@@ -217,8 +210,9 @@ describe('a gang', () => {
 describe('where features meet', () => {
   interface Row {
     readonly name: string;
-    /** The changes of each step, and the seconds that pass after them. */
-    readonly steps: readonly (readonly [changes: readonly Change[], seconds?: number])[];
+    readonly first: readonly Change[];
+    /** The changes of each later step, and the seconds that pass after them. */
+    readonly steps?: readonly (readonly [changes: readonly Change[], seconds?: number])[];
     readonly minRunMs?: number;
     /** The running tasks of the jobs `a` and `b` at the end. */
     readonly split: string;
@@ -230,173 +224,138 @@ describe('where features meet', () => {
     name: 'r',
     spec: { role: 'a', agent: 'node-2', resources: { cpus: 4 } },
   };
-  const staggered: Row['steps'] = [
+  const staggered = [
     [[job('early', 1, { role: 'a', runSeconds: 20 })]],
     [[job('a', 30, { runSeconds: 20 })], 2],
-  ];
+  ] as const;
 
   test.each<Row>([
     {
       name: 'a guarantee of CPUs protects no GPUs',
       split: '0:2',
-      steps: [
-        [
-          [
-            ...nodes(1, { gpus: 2 }),
-            guarantee('a', { cpus: 2 }),
-            guarantee('b', { cpus: 2, gpus: 2 }),
-            job('a', 2, { gpus: 1 }),
-          ],
-        ],
-        [[job('b', 2, { gpus: 1 })]],
+      first: [
+        ...nodes(1, { gpus: 2 }),
+        guarantee('a', { cpus: 2 }),
+        guarantee('b', { cpus: 2, gpus: 2 }),
+        job('a', 2, { gpus: 1 }),
       ],
+      steps: [[[job('b', 2, { gpus: 1 })]]],
     },
     {
       name: 'GPUs come back while other work uses the guaranteed CPUs',
       split: '0:2',
-      steps: [
-        [
-          [
-            ...nodes(1, { gpus: 2, cpus: 4 }),
-            guarantee('b', { cpus: 2, gpus: 2 }),
-            job('c', 2, { role: 'b' }),
-            job('a', 2, { gpus: 1 }),
-          ],
-        ],
-        [[job('b', 2, { gpus: 1 })]],
+      first: [
+        ...nodes(1, { gpus: 2, cpus: 4 }),
+        guarantee('b', { cpus: 2, gpus: 2 }),
+        job('c', 2, { role: 'b' }),
+        job('a', 2, { gpus: 1 }),
       ],
+      steps: [[[job('b', 2, { gpus: 1 })]]],
     },
     {
       name: 'an idle reservation uses up a share',
       split: '0:4',
-      steps: [
-        [[...nodes(2, { cpus: 4 }), reservation, job('a', 4, { spec: on('node-1') })]],
-        [[job('b', 4)]],
-      ],
+      first: [...nodes(2, { cpus: 4 }), reservation, job('a', 4, { spec: onNode('node-1') })],
+      steps: [[[job('b', 4)]]],
     },
     {
       name: 'borrowers behind a taint let no production into a guarantee',
       split: '4:4',
-      steps: [
-        [
-          [
-            ...nodes(1, { cpus: 4 }),
-            ...nodes(1, { name: 'pool', cpus: 4, taint: 'x' }),
-            guarantee('b', { cpus: 4 }),
-            job('a', 4, { tolerates: ['x'], spec: on('pool-1') }),
-          ],
-        ],
-        [[job('c', 4, PRODUCTION)]],
-        [[job('b', 4)]],
+      first: [
+        ...nodes(1, { cpus: 4 }),
+        ...nodes(1, { name: 'pool', cpus: 4, taint: 'x' }),
+        guarantee('b', { cpus: 4 }),
+        job('a', 4, { tolerates: ['x'], spec: onNode('pool-1') }),
       ],
+      steps: [[[job('c', 4, PRODUCTION)]], [[job('b', 4)]]],
     },
     {
       name: 'instances that avoid each other want only one place per agent',
       split: '6:6',
-      steps: [
-        [[...nodes(1, { cpus: 13 }), job('c', 9, { avoids: { app: 'c', per: 'host' } })]],
-        [[job('a', 12)]],
-        [[job('b', 12)]],
-      ],
+      first: [...nodes(1, { cpus: 13 }), job('c', 9, { avoids: { app: 'c', per: 'host' } })],
+      steps: [[[job('a', 12)]], [[job('b', 12)]]],
     },
     {
       name: 'a service with one task per agent grows into its guarantee',
       split: '0:2',
-      steps: [
-        [[...nodes(2, { cpus: 2 }), guarantee('b', { cpus: 4 }), job('b', 2, { onePer: 'host' })]],
-        [[job('a', 2)]],
-        [[resize('b', { cpus: '2' })], 40],
+      first: [
+        ...nodes(2, { cpus: 2 }),
+        guarantee('b', { cpus: 4 }),
+        job('b', 2, { onePer: 'host' }),
       ],
+      steps: [[[job('a', 2)]], [[resize('b', { cpus: '2' })], 40]],
     },
     {
       name: 'a gang grows into its guarantee',
       split: '0:2',
-      steps: [
-        [[...nodes(1, { cpus: 4 }), guarantee('b', { cpus: 4 }), job('b', 2, gang(2))]],
-        [[job('a', 2)]],
-        [[resize('b', { cpus: '2' })], 40],
-      ],
+      first: [...nodes(1, { cpus: 4 }), guarantee('b', { cpus: 4 }), job('b', 2, gang(2))],
+      steps: [[[job('a', 2)]], [[resize('b', { cpus: '2' })], 40]],
     },
     {
       name: 'a large gang preempts',
       split: '60:20',
-      steps: [
-        [[...nodes(25, { cpus: 4 }), job('a', 100)]],
-        [[job('b', 20, { ...PRODUCTION, cpus: 2, ...gang(20) })], 12],
-      ],
+      first: [...nodes(25, { cpus: 4 }), job('a', 100)],
+      steps: [[[job('b', 20, { ...PRODUCTION, cpus: 2, ...gang(20) })], 12]],
     },
     {
       name: 'a gang with an affinity to itself finds the large zone',
       split: '0:4',
-      steps: [
-        [
-          [
-            ...nodes(1, { cpus: 2 }),
-            ...nodes(1, { name: 'large', zone: 'b' }),
-            job('b', 4, { near: { app: 'b', per: 'zone' }, ...gang(4) }),
-          ],
-        ],
+      first: [
+        ...nodes(1, { cpus: 2 }),
+        ...nodes(1, { name: 'large', zone: 'b' }),
+        job('b', 4, { near: { app: 'b', per: 'zone' }, ...gang(4) }),
       ],
     },
     {
       name: 'a gang prefers the zone that can run all its instances',
       split: '0:4',
-      steps: [
-        [
-          [
-            ...nodes(1, { cpus: 2 }),
-            ...nodes(1, { name: 'large', zone: 'b' }),
-            job('b', 4, gang(2, { topologyKey: TOPOLOGY.zone })),
-          ],
-          15,
-        ],
+      first: [
+        ...nodes(1, { cpus: 2 }),
+        ...nodes(1, { name: 'large', zone: 'b' }),
+        job('b', 4, gang(2, { topologyKey: TOPOLOGY.zone })),
       ],
+      steps: [[[], 5]],
     },
     {
       name: 'no agent idles for quota that is a day away',
       split: '1:4',
-      steps: [
-        [
-          [
-            ...nodes(2, { cpus: 4 }),
-            quota('a', { limits: { cpus: 4 } }),
-            job('a', 1, { cpus: 4, ...A_DAY }),
-          ],
-        ],
-        [[job('next', 1, { role: 'a', cpus: 4 })], 40],
-        [[job('b', 4)]],
+      first: [
+        ...nodes(2, { cpus: 4 }),
+        quota('a', { limits: { cpus: 4 } }),
+        job('a', 1, { cpus: 4, ...A_DAY }),
       ],
+      steps: [[[job('next', 1, { role: 'a', cpus: 4 })], 40], [[job('b', 4)]]],
     },
     {
       name: 'short tasks do not shield a borrowing service',
       minRunMs: 40_000,
       split: '0:1',
-      steps: [
-        [[...nodes(1, { cpus: 3 }), guarantee('b', { cpus: 3 }), job('service', 1, { role: 'a' })]],
-        ...staggered,
-        [[job('b', 1, { cpus: 3 })], 70],
+      first: [
+        ...nodes(1, { cpus: 3 }),
+        guarantee('b', { cpus: 3 }),
+        job('service', 1, { role: 'a' }),
       ],
+      steps: [...staggered, [[job('b', 1, { cpus: 3 })], 70]],
     },
     {
       name: 'a guarantee displaces the only gatherer',
       minRunMs: 300_000,
       split: '0:1',
+      first: [
+        ...nodes(2, { cpus: 2 }),
+        guarantee('b', { cpus: 2 }),
+        job('c', 1, { cpus: 2, ...A_DAY, spec: { ...A_DAY.spec, ...onNode('node-1') } }),
+      ],
       steps: [
-        [
-          [
-            ...nodes(2, { cpus: 2 }),
-            guarantee('b', { cpus: 2 }),
-            job('c', 1, { cpus: 2, ...A_DAY, spec: { ...A_DAY.spec, ...on('node-1') } }),
-          ],
-        ],
-        [[job('next', 1, { role: 'c', cpus: 2, spec: on('node-1') })], 35],
+        [[job('next', 1, { role: 'c', cpus: 2, spec: onNode('node-1') })], 35],
         ...staggered,
         [[job('b', 1, { cpus: 2 })], 70],
       ],
     },
-  ])('$name', async ({ steps, minRunMs = 0, split }) => {
+  ])('$name', async ({ first, steps = [], minRunMs = 0, split }) => {
     const trial = new Trial({ batchMs: 200, sharing: { ...AT_ONCE.sharing, minRunMs } });
     trial.apply([...ROLES, role('c')]);
+    await trial.play(first);
     for (const [changes, seconds] of steps) await trial.play(changes, seconds);
     expect(trial.split('a', 'b')).toBe(split);
   });

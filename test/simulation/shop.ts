@@ -2,16 +2,15 @@ import type { KubeObject, ResourceRef } from '../../common/ports/kubeApi.ts';
 import type { Webhook, WebhookAnswer } from '../../common/ports/webhook.ts';
 import { CONTROLLER_REVISIONS, PODS, SERVICES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { ROLES, SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
+import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { SlowTransport } from '../support/fakeApi/directTransport.ts';
+import { kubeError } from '../support/fakeApi/errors.ts';
 import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
-import { BUILT_IN_KINDS } from '../support/fakeApi/kinds.ts';
-import { FakeClock, type ProcessClock } from '../support/fakeClock.ts';
+import type { ProcessClock } from '../support/fakeClock.ts';
 import type { PodStep } from '../support/kubelets/kubelets.ts';
-import { nodeOf, OperatorWorld } from '../support/operatorWorld.ts';
 import { pretendKubelet } from '../support/pretendKubelet.ts';
 import { waitFor } from '../support/waitFor.ts';
-import { isTerminal } from './podFacts.ts';
+import { ExampleWorld } from './exampleWorld.ts';
 import { runnerSteps, runnerStopMs } from './pretendRunner.ts';
 import { startRealOperator } from './realOperator.ts';
 import { watchSafety } from './safety/safety.ts';
@@ -56,20 +55,20 @@ const ADMITTED: readonly ResourceRef[] = [PODS, SERVICES, CONTROLLER_REVISIONS];
 export const KEY = { name: 'shop', namespace: 'apps' };
 
 type Spec = ServiceJobObject['spec'];
-type Change = Partial<Spec> & { readonly image?: string };
+export type ShopChange = Partial<Spec> & { readonly image?: string };
 
 /**
  * Test fixture: a ServiceJob with four instances, the whole operator, and nodes on which a task's
  * image name determines its behaviour. An unsafe write of the operator fails the test.
  */
-export class Shop {
-  readonly clock = new FakeClock();
-  readonly all = new OperatorWorld(this.clock);
-  readonly books = watchSafety(this.all.api, ({ oracle, message }) => {
+export class Shop extends ExampleWorld {
+  readonly books = watchSafety(this.api, ({ oracle, message }) => {
     throw new Error(`the oracle "${oracle}" objects: ${message}`);
   }).books;
-  /** Lowest number of ready instances since `watchReady`. */
+  /** Lowest number of ready instances since `untilRolledOut`. */
   fewestReady = Number.POSITIVE_INFINITY;
+  /** Highest number of live Pods. */
+  mostLive = 0;
   /** Images whose new tasks no longer start. */
   readonly gone = new Set<string>();
   /** Images removed from the registry, which new tasks cannot pull. */
@@ -86,8 +85,6 @@ export class Shop {
   hangs: (what: string) => boolean = () => false;
   /** Admission hook for new objects of the kinds in `ADMITTED`. Throws to reject an object. */
   admit: (ref: ResourceRef, object: KubeObject) => void = () => undefined;
-  /** Changes a new Pod, as a mutating webhook does. */
-  mutate: (pod: Pod) => Pod = (pod) => pod;
   /** How long tasks of an image take to stop. */
   readonly stopMs = new Map<string, number>();
   /** Nodes that reject every new Pod. */
@@ -98,17 +95,13 @@ export class Shop {
   readonly asked: object[] = [];
   #process: ProcessClock;
 
-  constructor(spec: Change = {}) {
-    const { api } = this.all;
-    for (const kind of BUILT_IN_KINDS.filter(({ ref }) => ADMITTED.includes(ref)))
-      api.register({
-        ...kind,
-        onCreate: (object) => {
-          this.#admit(kind.ref, object);
-          const mutated = kind.ref === PODS ? this.mutate(object as Pod) : object;
-          return kind.onCreate?.(mutated) ?? mutated;
-        },
-      });
+  constructor(spec: ShopChange = {}) {
+    super();
+    const { api } = this;
+    api.admissions.add((object, { ref, old }) => {
+      if (old === undefined && ADMITTED.includes(ref)) this.#admit(ref, object);
+      return object;
+    });
     pretendKubelet({
       api,
       stepsOf: (pod) => {
@@ -127,20 +120,31 @@ export class Shop {
       },
     });
     startDisruptionController(api);
-    for (const name of ['node-1', 'node-2'])
-      this.all.node(
-        name,
-        nodeOf(name, { cpu: '8', memory: '8Gi', pods: '110' }).status?.allocatable ?? {},
-      );
-    this.all.make(ROLES, 'eng', { path: 'eng' });
+    for (const name of ['node-1', 'node-2']) this.addNode(name);
+    this.role('eng');
     const { image = 'good:1', ...rest } = spec;
     const short = { image, resources: { cpus: '1', mem: '64Mi' } };
     const template = rest.podTemplate === undefined ? { template: short } : {};
-    this.all.make(SERVICE_JOBS, KEY.name, { role: 'eng', instances: 4, ...template, ...rest });
+    this.make(SERVICE_JOBS, KEY.name, { role: 'eng', instances: 4, ...template, ...rest });
     this.#process = this.start('one');
     api.onCommit(() => {
       this.fewestReady = Math.min(this.fewestReady, this.ready().length);
+      this.mostLive = Math.max(this.mostLive, this.live.length);
     });
+  }
+
+  /** Starts the job, and waits until its first revision is marked good. */
+  static async running(spec: ShopChange = {}): Promise<Shop> {
+    const shop = new Shop(spec);
+    await shop.untilRolledOut('good:1');
+    return shop;
+  }
+
+  /** Starts the job like `running`, and then changes its image. */
+  static async updatingTo(image: string, spec: ShopChange = {}): Promise<Shop> {
+    const shop = await Shop.running(spec);
+    shop.change({ image });
+    return shop;
   }
 
   #admit(ref: ResourceRef, object: KubeObject): void {
@@ -157,7 +161,7 @@ export class Shop {
     const transport = new SlowTransport(this.clock, refusal, (what) =>
       this.hangs(what) ? Infinity : this.callMs,
     );
-    const kube = new FakeKubeClient(this.all.api, `operator-${identity}`, transport);
+    const kube = new FakeKubeClient(this.api, `operator-${identity}`, transport);
     const webhook: Webhook = {
       post: (url, question) => {
         this.asked.push(question);
@@ -185,22 +189,17 @@ export class Shop {
   }
 
   get job(): ServiceJobObject {
-    return this.all.api.get(SERVICE_JOBS, KEY) as ServiceJobObject;
+    return this.api.get(SERVICE_JOBS, KEY) as ServiceJobObject;
   }
 
-  get ready(): () => readonly Pod[] {
-    return () =>
-      this.live.filter(
-        ({ metadata, status }) =>
-          metadata.deletionTimestamp === undefined &&
-          status?.conditions?.some(
-            (condition) => condition.type === 'Ready' && condition.status === 'True',
-          ) === true,
-      );
-  }
-
-  get live(): readonly Pod[] {
-    return ([...this.all.api.all(PODS)] as Pod[]).filter((pod) => !isTerminal(pod));
+  ready(): readonly Pod[] {
+    return this.live.filter(
+      ({ metadata, status }) =>
+        metadata.deletionTimestamp === undefined &&
+        status?.conditions?.some(
+          (condition) => condition.type === 'Ready' && condition.status === 'True',
+        ) === true,
+    );
   }
 
   /** Images of the live tasks, by instance. */
@@ -208,16 +207,43 @@ export class Shop {
     return this.live.toSorted((left, right) => instanceOf(left) - instanceOf(right)).map(imageOf);
   }
 
-  /** Reason and message of the job's Ready condition. */
-  get report(): string {
-    const { reason, message } =
-      this.job.status?.conditions?.find(({ type }) => type === 'Ready') ?? {};
-    return `${reason}: ${message}`;
+  count(image: string): number {
+    return this.images.filter((liveImage) => liveImage === image).length;
   }
 
-  change({ image, ...spec }: Change): void {
+  /** The node of each live task, sorted. */
+  get agents(): readonly string[] {
+    return this.live.map(({ spec }) => spec.nodeName ?? 'none').toSorted();
+  }
+
+  get readyUids(): readonly (string | undefined)[] {
+    return this.ready().map(({ metadata }) => metadata.uid);
+  }
+
+  condition(type: string) {
+    return this.conditionOf(SERVICE_JOBS, KEY.name, type);
+  }
+
+  /** Creates another ServiceJob of the role `eng`. */
+  addService(name: string, spec: object): KubeObject {
+    return this.make(SERVICE_JOBS, name, { role: 'eng', ...spec });
+  }
+
+  /** Makes the API server find the Pods of an image invalid. */
+  refuseImage(image: string, message = 'no'): void {
+    this.admit = (ref, pod) => {
+      if (ref === PODS && imageOf(pod as Pod) === image) throw kubeError('invalid', message);
+    };
+  }
+
+  /** Reason and message of the job's Ready condition. */
+  get report(): string {
+    return this.reportOf(KEY.name);
+  }
+
+  change({ image, ...spec }: ShopChange): void {
     const changed = image === undefined ? spec : { ...spec, template: { image } };
-    this.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: changed });
+    this.editService('shop', changed);
   }
 
   /**
@@ -228,7 +254,7 @@ export class Shop {
     const lost = this.ready()
       .toSorted((left, right) => instanceOf(right) - instanceOf(left))
       .slice(0, count);
-    for (const { metadata } of lost) this.all.api.delete(PODS, { ...KEY, name: metadata.name });
+    for (const { metadata } of lost) this.api.delete(PODS, { ...KEY, name: metadata.name });
     const uids = new Set(lost.map(({ metadata }) => metadata.uid));
     await this.until('lost', () => !this.live.some(({ metadata }) => uids.has(metadata.uid)));
   }
@@ -239,6 +265,55 @@ export class Shop {
         '; ',
       );
     await waitFor(this.clock, holds, withinMs, explain);
+  }
+
+  untilState(state: string, withinMs?: number): Promise<void> {
+    return this.until(state, this.state(state), withinMs);
+  }
+
+  /** Waits until `report` contains the text. */
+  untilReport(text: string, withinMs?: number): Promise<void> {
+    return this.until(text, () => this.report.includes(text), withinMs);
+  }
+
+  untilReason(reason: string): Promise<void> {
+    return this.until(reason, () => this.report.startsWith(reason));
+  }
+
+  async rollOut(image: string): Promise<void> {
+    this.change({ image });
+    await this.untilRolledOut(image);
+  }
+
+  /** Changes the image, and waits until that update has been rolled back. */
+  async rollBackFrom(image: string): Promise<void> {
+    this.change({ image });
+    await this.untilState('ROLLED_BACK');
+  }
+
+  /** Returns a list to which the image of every further Pod is added. */
+  watchStarts(): readonly string[] {
+    const images: string[] = [];
+    this.api.onCommit(({ ref, change }) => {
+      if (ref.plural === PODS.plural && change.type === 'added')
+        images.push(imageOf(change.object as Pod));
+    });
+    return images;
+  }
+
+  /** Records, by uid, how many milliseconds before its stop each Pod has left its Service. */
+  watchServiceExits(isServing: (pod: Pod) => boolean): ReadonlyMap<string, number> {
+    const [leftMs, pausesMs] = [new Map<string, number>(), new Map<string, number>()];
+    this.api.onCommit(() => {
+      const nowMs = this.clock.nowMs();
+      for (const pod of this.live) {
+        const { uid = '', deletionTimestamp } = pod.metadata;
+        if (!isServing(pod) && !leftMs.has(uid)) leftMs.set(uid, nowMs);
+        if (deletionTimestamp && !pausesMs.has(uid))
+          pausesMs.set(uid, nowMs - (leftMs.get(uid) ?? nowMs));
+      }
+    });
+    return pausesMs;
   }
 
   state(state: string): () => boolean {
@@ -260,3 +335,8 @@ export class Shop {
 
 export const imageOf = (pod: Pod): string => pod.spec.containers[0]?.image ?? '';
 const instanceOf = (pod: Pod): number => Number(pod.metadata.labels?.['mezzo.dev/instance']);
+
+export const shortTemplate = (image: string, cpus = '1') => ({
+  image,
+  resources: { cpus, mem: '64Mi' },
+});

@@ -1,8 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { PlacementRules } from '../../operator/src/placement/podRules/placementRules.ts';
 import { Forecast } from '../../operator/src/placement/preemption/forecast.ts';
-import { startOperatorIn } from '../support/testOperator.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { QueueWorld, taskOf } from './queueWorld.ts';
 
@@ -18,8 +16,8 @@ const nowhere = (zone: string) => ({
 async function busyWorld(smallNodes: number): Promise<QueueWorld> {
   const world = new QueueWorld({ team: {}, limited: {}, other: {} });
   world.nodes('large', 2, { cpu: '8' }).nodes('small', smallNodes);
-  await startOperatorIn(world.all.api, world.clock, { recounts: false });
-  world.all.make(QUOTAS, 'limited', { role: 'limited', limits: { cpus: '2' } });
+  await world.startLeader({ recounts: false });
+  world.quota('limited', { limits: { cpus: '2' } });
   world.service('small', 'limited', 1, production('100m'));
   for (const name of ['first', 'second']) world.service(name, 'other', 1, production('5'));
   await world.untilStarts(3, 5_000);
@@ -47,7 +45,7 @@ test.each([
 
 test('a job names a new obstacle within 3 s, whenever that appears', async () => {
   const world = await new QueueWorld({ team: {} }).nodes('node', 2).start();
-  world.all.make(QUOTAS, 'team', { role: 'team', limits: { cpus: '6' } });
+  world.quota('team', { limits: { cpus: '6' } });
   world.service('filler', 'team', 3);
   for (const cpus of ['4', '5', '6']) world.batch(`of-${cpus}`, 'team', 1, taskOf(0, { cpus }));
   await world.clock.advance(60_000);

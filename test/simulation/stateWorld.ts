@@ -1,6 +1,6 @@
 import { LABEL } from '../../common/model/labels.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PODS, STORAGE_CLASSES } from '../../common/schema/kubeKinds.ts';
-import type { PersistentVolumeClaim, Pod, StorageClass } from '../../common/schema/kubeObjects.ts';
+import type { PersistentVolumeClaim, Pod } from '../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { makeVolume, pretendScheduler } from '../support/pretendScheduler.ts';
 import { Shop } from './shop.ts';
@@ -34,11 +34,8 @@ export class StatefulShop extends Shop {
       update: { watchSeconds: 1 },
       ...spec,
     });
-    const { api } = this.all;
-    api.create(STORAGE_CLASSES, {
-      metadata: { name: 'local' },
-      volumeBindingMode: 'WaitForFirstConsumer',
-    } as StorageClass);
+    const { api } = this;
+    this.make(STORAGE_CLASSES, 'local', {}, { volumeBindingMode: 'WaitForFirstConsumer' });
     pretendScheduler({ api, barren: this.barren });
     api.onCommit(() => {
       const names = this.live.flatMap((pod) => claimOf(pod) ?? []);
@@ -48,7 +45,7 @@ export class StatefulShop extends Shop {
   }
 
   get claims(): readonly PersistentVolumeClaim[] {
-    return [...this.all.api.all(PERSISTENT_VOLUME_CLAIMS)] as PersistentVolumeClaim[];
+    return [...this.api.all(PERSISTENT_VOLUME_CLAIMS)] as PersistentVolumeClaim[];
   }
 
   /** Returns the live Pod of an instance. */
@@ -56,10 +53,6 @@ export class StatefulShop extends Shop {
     return this.podsOf('shop').find(
       ({ metadata }) => metadata.labels?.[LABEL.instance] === String(instance),
     );
-  }
-
-  podsOf(job: string): readonly Pod[] {
-    return this.live.filter(({ metadata }) => metadata.labels?.[LABEL.job] === job);
   }
 
   /**
@@ -76,8 +69,7 @@ export class StatefulShop extends Shop {
 
   /** Reason and message of the condition VolumesUsable. */
   get volumeReport(): string {
-    const found = this.job.status?.conditions?.find(({ type }) => type === 'VolumesUsable');
-    return `${found?.reason}: ${found?.message}`;
+    return this.reportOf('shop', 'VolumesUsable');
   }
 
   async untilReady(count = 2): Promise<void> {
@@ -89,23 +81,19 @@ export class StatefulShop extends Shop {
 
   /** Creates a claim with a volume on the node, and a StatefulSet's Pod that mounts it. */
   statefulSetPod(instance: number, nodeName: string, cpu = '0'): void {
-    const { api } = this.all;
+    const { api } = this;
     const claim = { namespace: 'apps', name: `data-shop-${instance}` };
-    api.create(PERSISTENT_VOLUME_CLAIMS, {
-      metadata: claim,
-      spec: claimTemplates()[0]?.spec,
-    } as never);
+    this.make(PERSISTENT_VOLUME_CLAIMS, claim.name, claimTemplates()[0]?.spec ?? {});
     makeVolume(api, claim, nodeName);
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: claim.name } }];
     const containers = [{ name: 'db', image: 'good:0', resources: { requests: { cpu } } }];
-    const metadata = { ...claim, name: `shop-${instance}` };
-    api.create(PODS, { metadata, spec: { nodeName, containers, volumes } } as Pod);
+    this.make(PODS, `shop-${instance}`, { nodeName, containers, volumes });
   }
 
   /** Creates another job. */
   rival(name: string, cpus: string, spec: Spec): void {
     const template = { image: 'good:1', resources: { cpus } };
-    this.all.make(SERVICE_JOBS, name, { role: 'eng', template, ...spec });
+    this.make(SERVICE_JOBS, name, { role: 'eng', template, ...spec });
   }
 }
 

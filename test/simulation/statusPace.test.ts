@@ -9,8 +9,7 @@ import { ended } from '../support/operatorWorld.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 test('a rolling update makes few status writes, and the counts in status are never more than one second out of date', async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running();
   let writes = 0;
   let oldestMs = 0;
   let trueAtMs = shop.clock.nowMs();
@@ -19,7 +18,7 @@ test('a rolling update makes few status writes, and the counts in status are nev
     if (shop.job.status?.counts?.running === shop.ready().length) trueAtMs = nowMs;
     oldestMs = Math.max(oldestMs, nowMs - trueAtMs);
   };
-  shop.all.api.onCommit(({ ref }) => {
+  shop.api.onCommit(({ ref }) => {
     if (ref.plural === SERVICE_JOBS.plural) writes += 1;
     judge();
   });
@@ -40,11 +39,10 @@ const MANY = 55;
 /** Returns a cluster with the running job `shop` and many others. */
 async function manyJobs(instances: number, shopInstances = 0) {
   const shop = new Shop({ instances: shopInstances });
-  const { api } = shop.all;
-  shop.all.node('node-3', { cpu: '64', memory: '64Gi', pods: '1000' });
+  const { api } = shop;
+  shop.addNode('node-3', { cpu: '64', memory: '64Gi', pods: '1000' });
   const names = Array.from({ length: MANY }, (_, index) => `job-${index}`);
-  for (const name of names)
-    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template: TEMPLATE });
+  for (const name of names) shop.addService(name, { instances, template: TEMPLATE });
   const jobs = () =>
     names.map((name) => api.peek(SERVICE_JOBS, { ...KEY, name }) as ServiceJobObject);
   await shop.until('started', () =>
@@ -59,7 +57,7 @@ async function manyJobs(instances: number, shopInstances = 0) {
 test('in a busy cluster, a starting job costs three status writes, whatever its size', async () => {
   const { shop } = await busyCluster(1);
   const writes = { small: 0, large: 0 };
-  shop.all.api.onCommit(({ ref, change: { type, object } }) => {
+  shop.api.onCommit(({ ref, change: { type, object } }) => {
     const { name } = object.metadata;
     if (
       ref.plural === SERVICE_JOBS.plural &&
@@ -69,7 +67,7 @@ test('in a busy cluster, a starting job costs three status writes, whatever its 
       writes[name] += 1;
   });
   for (const [name, instances] of Object.entries({ small: 2, large: 20 }))
-    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances, template: TEMPLATE });
+    shop.addService(name, { instances, template: TEMPLATE });
   await shop.clock.advance(60_000);
   // Queued, ready, and the revision is good.
   expect(writes).toEqual({ small: 3, large: 3 });
@@ -96,11 +94,11 @@ test('in a busy cluster, an updated instance costs four writes of Pods and a sha
   const instances = 40;
   const { shop, writes } = await busyCluster(instances);
   const shownMs = [shop.clock.nowMs()];
-  shop.all.api.onCommit(({ change }) => {
+  shop.api.onCommit(({ change }) => {
     if (change.object.metadata.name === KEY.name) shownMs.push(shop.clock.nowMs());
   });
   shop.change({ image: 'good:2' });
-  await shop.until('updated', shop.state('ROLLED_FORWARD'), 600_000);
+  await shop.untilState('ROLLED_FORWARD', 600_000);
   // The stops are one event. The recorder limits how often it writes the counts of all events.
   const own = writes.filter((what) => !what.includes(' events '));
   expect(own.length / instances).toBeGreaterThan(4);
@@ -112,12 +110,10 @@ test('in a busy cluster, an updated instance costs four writes of Pods and a sha
 });
 
 test('the stops of an update are one TaskKilled event with a count', async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  const shop = await Shop.running();
+  await shop.rollOut('good:2');
   await shop.clock.advance(30_000);
-  const events = [...shop.all.api.all(EVENTS)];
+  const events = [...shop.api.all(EVENTS)];
   expect(
     events.filter((event) => 'reason' in event && event.reason === 'TaskKilled'),
   ).toMatchObject([
@@ -130,14 +126,14 @@ test.each([{}, { batchSize: 3 }, { batchSize: 2, waitForBatch: true }])(
   async (update) => {
     const { shop } = await busyCluster(7);
     const named = new Set<boolean>();
-    shop.all.api.onCommit(() => {
+    shop.api.onCommit(() => {
       const replaced = decodeIndexRanges(shop.job.status?.update?.replaced ?? '');
       for (const { metadata } of stoppingIn(shop))
         named.add(replaced.has(Number(metadata.labels?.[LABEL.instance])));
     });
     shop.stopMs.set('good:1', 2_000);
     shop.change({ image: 'good:2', update });
-    await shop.until('updated', shop.state('ROLLED_FORWARD'));
+    await shop.untilState('ROLLED_FORWARD');
     expect([...named]).toEqual([true]);
   },
 );
@@ -168,43 +164,41 @@ test('an update whose status waits stops no instance after a pause that its plan
     return undefined;
   };
   shop.change({ image: 'good:2' });
-  await shop.until('paused', shop.state('ROLL_FORWARD_PAUSED'));
+  await shop.untilState('ROLL_FORWARD_PAUSED');
   await shop.clock.advance(5_000);
   expect(shop.images).toEqual(['good:2', 'good:2', 'good:1', 'good:1']);
 });
 
 test.each<[string, (shop: Shop, pod: Pod) => unknown]>([
   ['nothing else happens', () => undefined],
-  ['its Pod is deleted', (shop, pod) => shop.all.api.delete(PODS, pod.metadata)],
+  ['its Pod is deleted', (shop, pod) => shop.deletePod(pod)],
   ['the operator is killed', (shop) => shop.replaceOperator('two')],
 ])('in a busy cluster, a failure is recorded before its Pod is gone if %s', async (_what, act) => {
   const { shop, writes } = await busyCluster(4);
   const pod = shop.live[2] as Pod;
   const { name } = pod.metadata;
   const nowMs = shop.clock.nowMs();
-  shop.all.report(name, ended(1, isoTime(nowMs), isoTime(nowMs - 600_000)));
+  shop.setStatus(PODS, pod.metadata, ended(1, isoTime(nowMs), isoTime(nowMs - 600_000)));
   await shop.until('the successor', () => shop.live.length === 4);
   expect(shop.job.status?.recentFailures).toBeUndefined();
   expect(writes.filter((what) => what.startsWith('create events'))).toHaveLength(1);
   act(shop, pod);
-  await shop.until('released', () => shop.all.api.peek(PODS, pod.metadata) === undefined);
+  await shop.until('released', () => shop.api.peek(PODS, pod.metadata) === undefined);
   expect(shop.job.status?.recentFailures).toMatchObject([{ pod: name }]);
 });
 
 test('with an overloaded API server, updates stop few instances ahead, and a new job passes them', async () => {
   const { shop, jobs, changeAll } = await manyJobs(2);
   let maxStopped = 0;
-  shop.all.api.onCommit(() => {
-    const stopped = [...shop.all.api.all(PODS)].filter(
-      ({ metadata }) => metadata.deletionTimestamp,
-    );
+  shop.api.onCommit(() => {
+    const stopped = shop.pods.filter(({ metadata }) => metadata.deletionTimestamp);
     maxStopped = Math.max(maxStopped, stopped.length);
   });
   shop.callMs = 40;
   changeAll({ template: { image: 'good:2' } });
   const having = (image: string) => shop.live.filter((pod) => imageOf(pod) === image).length;
   await shop.until('the second steps', () => having('good:1') < MANY - 5);
-  shop.all.make(SERVICE_JOBS, 'new', { role: 'eng', template: { ...TEMPLATE, image: 'good:3' } });
+  shop.addService('new', { template: { ...TEMPLATE, image: 'good:3' } });
   await shop.until('the new job', () => having('good:3') === 1);
   expect(having('good:1')).toBeGreaterThan(MANY / 2);
   await shop.until('updated', () => jobs().every(({ status }) => status?.update?.finishedAt));
@@ -220,7 +214,7 @@ test('in a busy cluster, an instance whose stop meets a conflict stays in its ba
   const { metadata } = shop.live.findLast((pod) => imageOf(pod) === 'good:1') as Pod;
   const edit = { metadata: { annotations: { note: 'changed by another client' } } };
   shop.refusal = (what) => {
-    if (what === `patch pods ${metadata.name}`) shop.all.api.patch(PODS, metadata, 'merge', edit);
+    if (what === `patch pods ${metadata.name}`) shop.api.patch(PODS, metadata, 'merge', edit);
     return undefined;
   };
   await shop.until('the whole batch', () => stopping() === 2);
@@ -230,11 +224,11 @@ test('stops that a webhook leaves unanswered do not hold up the update of anothe
   const shop = new Shop();
   const names = ['hung-1', 'hung-2'];
   const spec = { role: 'eng', instances: 12, update: { batchSize: 12 }, template: TEMPLATE };
-  for (const name of names) shop.all.make(SERVICE_JOBS, name, spec);
+  for (const name of names) shop.make(SERVICE_JOBS, name, spec);
   await shop.untilRolledOut('good:1');
   shop.hangs = (what) => what.startsWith('patch pods hung-');
   const change = { spec: { template: { image: 'good:3' } } };
-  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  for (const name of names) shop.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
   await shop.clock.advance(100);
   shop.change({ image: 'good:2' });
   await shop.until('the first successor', () => shop.images.includes('good:2'), 3_000);
@@ -253,20 +247,18 @@ test('a status that waits does not extend the progress deadline that a new leade
 test('an update passes 23 others whose second stop is never answered', async () => {
   const shop = new Shop();
   const names = Array.from({ length: 23 }, (_, index) => `hung-${index}`);
-  for (const name of names)
-    shop.all.make(SERVICE_JOBS, name, { role: 'eng', instances: 2, template: TEMPLATE });
+  for (const name of names) shop.addService(name, { instances: 2, template: TEMPLATE });
   await shop.untilRolledOut('good:1');
   shop.hangs = (what) => /^patch pods hung-.*-1-0$/.test(what);
   const change = { spec: { template: { image: 'good:3' } } };
-  for (const name of names) shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
+  for (const name of names) shop.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', change);
   shop.change({ image: 'good:2' });
-  await shop.until('updated', shop.state('ROLLED_FORWARD'));
+  await shop.untilState('ROLLED_FORWARD');
   expect(shop.images.filter((image) => image === 'good:1')).toHaveLength(names.length);
 });
 
 test('a new leader completes the batch that the former one had begun to stop', async () => {
-  const shop = new Shop({ instances: 6 });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ instances: 6 });
   shop.hangs = (what) => /^patch pods shop-.*-3-0$/.test(what);
   shop.change({ image: 'good:2', update: { batchSize: 2, waitForBatch: true } });
   const old = () => shop.images.filter((image) => image === 'good:1').length;

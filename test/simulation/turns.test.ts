@@ -3,7 +3,8 @@ import { BoundedMap } from '../../common/model/boundedMap.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
 import { QUOTAS } from '../../common/schema/mezzoKinds.ts';
 import { type RoomSearch, Rooms } from '../../operator/src/allocator/rooms.ts';
-import { QueueWorld, taskOf } from './queueWorld.ts';
+import { onNode } from './jobs.ts';
+import { podWith, QueueWorld, taskOf } from './queueWorld.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
@@ -28,7 +29,7 @@ test('a task sleeps until an agent has the size or the attribute that it needs',
   await world.clock.advance(30_000);
   expect(scanned()).toBe(0);
   world.nodes('large', 1, { cpu: '3' });
-  world.all.api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { rack: 'r9' } } });
+  world.labelNode('node-2', { rack: 'r9' });
   await world.untilStarts(2, 500);
   expect([world.agentsOf('large'), world.agentsOf('picky')]).toEqual([['large-1'], ['node-2']]);
 });
@@ -40,7 +41,7 @@ test('a task that no agent matches reads only the agents that change', async () 
   await world.clock.advance(3_000);
   scanned();
   for (const rack of ['r1', 'r2', 'r3']) {
-    world.all.api.patch(NODES, { name: 'node-2' }, 'merge', { metadata: { labels: { rack } } });
+    world.labelNode('node-2', { rack });
     await world.clock.advance(1_000);
   }
   expect(scanned()).toBe(3);
@@ -51,7 +52,7 @@ test.each([
   { role: 'b', guarantees: { cpus: '79' } },
 ])('a backlog behind the quota %j does not search the cluster when a task ends', async (quota) => {
   const { world, scanned } = await worldOf(40);
-  world.all.make(QUOTAS, quota.role, quota);
+  world.make(QUOTAS, quota.role, quota);
   await world.clock.advance(1_000);
   for (let job = 0; job < 20; job++) world.batch(`job-${job}`, 'a', 1, taskOf(5));
   await world.clock.advance(3_000);
@@ -63,7 +64,7 @@ test.each([
 
 test('the changes of another role cost the same, however many equal jobs wait for quota', async () => {
   const { world } = await worldOf(3);
-  world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '1' } });
+  world.quota('a', { limits: { cpus: '1' } });
   world.batch('filler', 'a', 1);
   await world.clock.advance(1_000);
   const searchesAfter = async (jobs: number): Promise<number> => {
@@ -82,12 +83,11 @@ test('the changes of another role cost the same, however many equal jobs wait fo
 test('a task that a guarantee keeps off the plain agents finds a tainted one', async () => {
   const { world } = await worldOf(3);
   const taints = [{ key: 'pool', effect: 'NoSchedule' }];
-  world.all.api.patch(NODES, { name: 'node-3' }, 'merge', { spec: { taints } });
-  world.all.make(QUOTAS, 'b', { role: 'b', guarantees: { cpus: '4' } });
+  world.edit(NODES, 'node-3', { taints });
+  world.quota('b', { guarantees: { cpus: '4' } });
   await world.clock.advance(1_000);
-  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
   const tolerations = [{ key: 'pool', operator: 'Exists' }];
-  world.batch('tolerant', 'a', 1, { podTemplate: { spec: { tolerations, containers } } });
+  world.batch('tolerant', 'a', 1, podWith({ tolerations }));
   await world.untilStarts(1, 500);
   expect(world.agentsOf('tolerant')).toEqual(['node-3']);
 });
@@ -102,10 +102,9 @@ test.each([
   const { world } = await worldOf(300);
   for (let at = 1; at <= 300; at++) {
     const labels = { zone: `z${Math.min(at, 3)}` };
-    world.all.api.patch(NODES, { name: `node-${at}` }, 'merge', { metadata: { labels } });
+    world.labelNode(`node-${at}`, labels);
   }
-  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
-  world.batch('web', 'a', 3, { podTemplate: { spec: { ...rules, containers } } });
+  world.batch('web', 'a', 3, podWith(rules));
   await world.untilStarts(3, 2_000);
   expect(world.agentsOf('web')).toEqual(expect.arrayContaining(['node-1', 'node-2']));
 });
@@ -128,8 +127,7 @@ test('a task chooses among a sample of many agents, or among all if it has a pre
   const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-77'] }];
   const preferred = [{ weight: 1, preference: { matchFields } }];
   const affinity = { nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
-  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
-  world.batch('near', 'b', 1, { podTemplate: { spec: { affinity, containers } } });
+  world.batch('near', 'b', 1, podWith({ affinity }));
   await world.untilStarts(2, 500);
   expect(world.agentsOf('near')).toEqual(['node-77']);
 });
@@ -152,17 +150,15 @@ test('a sample finds the few agents without scarce devices', async () => {
   expect(world.agentsOf('plain')).toEqual(['cpu-1', 'cpu-1']);
 });
 
-const on = (...values: string[]) => ({ attribute: 'hostname', operator: 'In', values });
-
 test.each([
   { limits: { cpus: '1' } },
   { tierLimits: [{ tier: 'preemptible', limits: { cpus: '1' } }] },
 ])('under %j, a task starts when quota is freed on another agent', async (limits) => {
   const { world } = await worldOf(2);
-  world.all.make(QUOTAS, 'a', { role: 'a', ...limits });
-  world.batch('first', 'a', 1, { ...taskOf(10), constraints: [on('node-1')] });
+  world.quota('a', { ...limits });
+  world.batch('first', 'a', 1, { ...taskOf(10), ...onNode('node-1') });
   await world.clock.advance(1_000);
-  world.batch('second', 'a', 1, { ...taskOf(), constraints: [on('node-2')] });
+  world.batch('second', 'a', 1, { ...taskOf(), ...onNode('node-2') });
   await world.clock.advance(8_000);
   expect(world.starts).toEqual(['first']);
   await world.untilStarts(2, 2_500);
@@ -170,13 +166,13 @@ test.each([
 
 test('a task that loses its quota while it waits for room starts when it has both', async () => {
   const { world } = await worldOf(2);
-  world.all.make(QUOTAS, 'a', { role: 'a', limits: { cpus: '1' } });
+  world.quota('a', { limits: { cpus: '1' } });
   for (const [name, role, task, node] of [
     ['in-room', 'b', taskOf(5, { cpus: '2' }), 'node-1'],
     ['sleeper', 'a', taskOf(), 'node-1'],
     ['in-quota', 'a', taskOf(10), 'node-2'],
   ] as const) {
-    world.batch(name, role, 1, { ...task, constraints: [on(node)] });
+    world.batch(name, role, 1, { ...task, ...onNode(node) });
     await world.clock.advance(1_000);
   }
   await world.clock.advance(8_000);
@@ -186,20 +182,15 @@ test('a task that loses its quota while it waits for room starts when it has bot
 
 test('a task starts when a Pod that it avoids ends on another agent of the zone', async () => {
   const { world } = await worldOf(2);
-  for (const name of ['node-1', 'node-2'])
-    world.all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { zone: 'z' } } });
-  world.batch('first', 'a', 1, { ...taskOf(10), constraints: [on('node-1')] });
+  for (const name of ['node-1', 'node-2']) world.labelNode(name, { zone: 'z' });
+  world.batch('first', 'a', 1, { ...taskOf(10), ...onNode('node-1') });
   await world.clock.advance(1_000);
   const term = {
     topologyKey: 'zone',
     labelSelector: { matchLabels: { 'mezzo.dev/job': 'first' } },
   };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-  const containers = [{ name: 'main', image: 'runs:0', resources: { requests: { cpu: '1' } } }];
-  world.batch('shy', 'b', 1, {
-    podTemplate: { spec: { affinity, containers } },
-    constraints: [on('node-2')],
-  });
+  world.batch('shy', 'b', 1, { ...podWith({ affinity }), ...onNode('node-2') });
   await world.clock.advance(8_000);
   expect(world.starts).toEqual(['first']);
   await world.untilStarts(2, 2_500);

@@ -1,14 +1,11 @@
 import { expect, test } from '@jest/globals';
 import { allowErrors } from '../support/failures/judgedLog.ts';
 import { directClient } from '../support/fakeApi/directTransport.ts';
-import { MEZZO_KINDS } from '../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../support/fakeApiServer.ts';
-import { FakeClock } from '../support/fakeClock.ts';
 import { createTestOperator } from '../support/testOperator.ts';
+import { ExampleWorld } from './exampleWorld.ts';
 
 test('a second Mezzo installation reports that it is on standby, and leads while the first installation is gone', async () => {
-  const clock = new FakeClock();
-  const api = new FakeApiServer({ clock, kinds: MEZZO_KINDS });
+  const { clock, api } = new ExampleWorld();
   const start = (identity: string, namespace: string) => {
     const operator = createTestOperator({
       kube: directClient(api, 'operator'),

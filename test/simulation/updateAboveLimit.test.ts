@@ -1,51 +1,44 @@
 import { describe, expect, test } from '@jest/globals';
-import { QUOTAS, RESERVATIONS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ROLES } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, Shop } from './shop.ts';
 
 const template = (cpus: string, mem = '64Mi') => ({ image: 'good:2', resources: { cpus, mem } });
 
 /** Each entry puts `shop`, which has four instances of 1 CPU in role `eng`, above a limit. */
 const CAUSES = {
-  'a Reservation of another team': async ({ all, clock }: Shop) => {
-    all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
-    all.make(ROLES, 'eng.db', { path: 'eng/db' });
-    await clock.advance(5_000);
-    all.make(RESERVATIONS, 'db', { role: 'eng/db', agent: 'node-1', resources: { cpus: '4' } });
+  'a Reservation of another team': async (shop: Shop) => {
+    shop.quota('eng', { limits: { cpus: '6' } });
+    shop.make(ROLES, 'eng.db', { path: 'eng/db' });
+    await shop.clock.advance(5_000);
+    shop.reserve('db', { role: 'eng/db', agent: 'node-1', resources: { cpus: '4' } });
   },
-  'a forced limit': ({ all }: Shop) =>
-    all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '2' }, force: true }),
-  'a forced tier limit': ({ all }: Shop) => {
+  'a forced limit': (shop: Shop) => shop.quota('eng', { limits: { cpus: '2' }, force: true }),
+  'a forced tier limit': (shop: Shop) => {
     const tierLimits = [{ tier: 'preemptible', limits: { cpus: '2' } }];
-    all.make(QUOTAS, 'eng', { role: 'eng', tierLimits, force: true });
+    shop.quota('eng', { tierLimits, force: true });
   },
 };
 
 /** Also adds a job of the same role, which waits for any quota that comes free. */
 async function aboveLimit(cause: (shop: Shop) => unknown): Promise<Shop> {
-  const shop = new Shop({ update: { watchSeconds: 5 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ update: { watchSeconds: 5 } });
   await cause(shop);
   await shop.clock.advance(20_000);
-  shop.all.make(SERVICE_JOBS, 'rival', { role: 'eng', template: template('1') });
+  shop.addService('rival', { template: template('1') });
   return shop;
 }
 
 const four = (image: string) => Array.from({ length: 4 }, () => image);
 
 test('a new leader does not restore a hold whose quota another task has taken', async () => {
-  const shop = new Shop({ update: { watchSeconds: 5 } });
-  await shop.untilRolledOut('good:1');
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  const shop = await Shop.running({ update: { watchSeconds: 5 } });
+  shop.quota('eng', { limits: { cpus: '4' } });
   await shop.clock.advance(10_000);
   shop.change({ image: 'good:3' });
   await shop.until('one stops', () => shop.ready().length === 3);
   shop.refusal = (what) => (what.startsWith('create pods shop') ? 'not now' : undefined);
   await shop.clock.advance(20_000);
-  shop.all.make(SERVICE_JOBS, 'rival', {
-    role: 'eng',
-    tier: 'production',
-    template: template('1'),
-  });
+  shop.addService('rival', { tier: 'production', template: template('1') });
   await shop.until('the rival has the quota', () => shop.images.includes('good:2'));
   shop.replaceOperator('two');
   shop.refusal = () => undefined;
@@ -79,7 +72,7 @@ describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cau
   test.each(['crashes:2', 'hangs:2'])('%s rolls back to all four instances', async (image) => {
     const shop = await aboveLimit(cause);
     shop.change({ image, update: { progressDeadlineSeconds: 60 } });
-    await shop.until('it has rolled back', shop.state('ROLLED_BACK'), 600_000);
+    await shop.untilState('ROLLED_BACK', 600_000);
     expect(shop.images).toEqual(four('good:1'));
   });
 
@@ -98,7 +91,7 @@ describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cau
     shop.change({ image: 'good:2' });
     await shop.until('one is new', () => shop.ready().map(imageOf).includes('good:2'));
     await shop.lose(1);
-    await shop.until('it has ended', shop.state('ROLLED_FORWARD'));
+    await shop.untilState('ROLLED_FORWARD');
     expect(shop.images).toEqual(four('good:2').slice(1));
   });
 

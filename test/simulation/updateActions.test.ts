@@ -2,10 +2,7 @@ import { expect, test } from '@jest/globals';
 import { decideUpdateAction } from '../../common/model/update/actions.ts';
 import type { UpdateAction } from '../../common/model/update/outcome.ts';
 import { type Situation, situationOf } from '../../common/model/update/situation.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
-import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
-import { kubeError } from '../support/fakeApi/errors.ts';
-import { KEY, Shop } from './shop.ts';
+import { Shop } from './shop.ts';
 
 // The table of actions predicts what the operator does. These tests hold it to the operator.
 
@@ -13,28 +10,24 @@ function act(shop: Shop, action: UpdateAction): void {
   const request = { nowIso: String(shop.clock.nowMs()), nameOf: String };
   const outcome = decideUpdateAction(action, shop.job, request);
   if (outcome.kind !== 'Change') throw new Error(`${action}: ${outcome.text}`);
-  shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { update: outcome.fields } });
+  shop.editService('shop', { update: outcome.fields });
 }
 
 const reaches = (shop: Shop, situation: Situation): Promise<void> =>
   shop.until(situation, () => situationOf(shop.job) === situation);
 
-async function running(): Promise<Shop> {
-  const shop = new Shop({ instances: 2, update: { watchSeconds: 2 } });
-  await shop.untilRolledOut('good:1');
-  return shop;
-}
+const running = () => Shop.running({ instances: 2, update: { watchSeconds: 2 } });
 
 test('an aborted update is resumed, and goes out again after a rollback has been undone', async () => {
   const shop = await running();
   shop.change({ image: 'good:2' });
   await reaches(shop, 'rolling');
   act(shop, 'abort');
-  await shop.until('aborted', shop.state('ABORTED'));
+  await shop.untilState('ABORTED');
   act(shop, 'resume');
   await shop.untilRolledOut('good:2');
   act(shop, 'rollback');
-  await shop.until('back', shop.state('ROLLED_BACK'));
+  await shop.untilState('ROLLED_BACK');
   expect(shop.images).toEqual(['good:1', 'good:1']);
   act(shop, 'follow');
   await shop.untilRolledOut('good:2');
@@ -53,21 +46,18 @@ test('a retry rolls out the template that has failed', async () => {
 
 test('a rollback from a refused template keeps the revision that runs', async () => {
   const shop = await running();
-  shop.admit = (ref, object) => {
-    if (ref === PODS && JSON.stringify(object).includes('good:2')) throw kubeError('invalid', 'no');
-  };
+  shop.refuseImage('good:2');
   shop.change({ image: 'good:2' });
   await reaches(shop, 'refused');
   act(shop, 'rollback');
-  await shop.until('ready', () => shop.report.startsWith('AllInstancesRunning'));
+  await shop.untilReason('AllInstancesRunning');
   expect([situationOf(shop.job), ...shop.images]).toEqual(['rolledBackByHand', 'good:1', 'good:1']);
 });
 
 test('a restart after an automatic rollback restarts the revision that runs', async () => {
   const shop = await running();
   shop.gone.add('good:2');
-  shop.change({ image: 'good:2' });
-  await shop.until('back', shop.state('ROLLED_BACK'));
+  await shop.rollBackFrom('good:2');
   shop.gone.clear();
   const old = new Set(shop.live.map(({ metadata }) => metadata.uid));
   act(shop, 'restart');

@@ -1,35 +1,29 @@
 import { expect, test } from '@jest/globals';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { rollbackQuotasIn } from '../../operator/src/capacity/rollbackQuota.ts';
 import type { Cache } from '../../operator/src/runtime/cache.ts';
-import { FakeClock } from '../support/fakeClock.ts';
-import { ended, OperatorWorld } from '../support/operatorWorld.ts';
-import { pretendKubelet } from '../support/pretendKubelet.ts';
-import { startOperatorIn } from '../support/testOperator.ts';
+import { ended } from '../support/operatorWorld.ts';
+import { plainWorld } from './exampleWorld.ts';
 
 /** Three jobs with a node each. Two are being updated, and their old tasks stop very slowly. */
 async function twoSlowUpdates() {
-  const clock = new FakeClock();
-  const all = new OperatorWorld(clock);
-  pretendKubelet({
-    api: all.api,
+  const cluster = plainWorld([], {
+    startMs: 5,
     stepsOf: () => [{ afterMs: 0, ready: true }],
     stopMsOf: ({ metadata }) => (metadata.name.startsWith('quick') ? 1_000 : 25_000),
   });
-  all.make(ROLES, 'eng', { path: 'eng' });
-  all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '3' } });
+  cluster.role('eng');
+  cluster.quota('eng', { limits: { cpus: '3' } });
   const template = { image: 'app:1', resources: { cpus: '1', mem: '64Mi' } };
   for (const name of ['quick', 'slow-a', 'slow-b']) {
-    all.node(`node-${name}`, { cpu: '1', memory: '1Gi', pods: '10' });
-    all.make(SERVICE_JOBS, name, { role: 'eng', instances: 1, template });
+    cluster.addNode(`node-${name}`, { cpu: '1', memory: '1Gi', pods: '10' });
+    cluster.make(SERVICE_JOBS, name, { role: 'eng', instances: 1, template });
   }
-  const { world, controllers } = (await startOperatorIn(all.api, clock)).parts();
+  const { world, controllers } = (await cluster.startLeader()).parts();
+  const { clock } = cluster;
   await clock.advance(20_000);
-  const update = (name: string) =>
-    all.api.patch(SERVICE_JOBS, { name, namespace: 'apps' }, 'merge', {
-      spec: { template: { image: 'app:2' } },
-    });
+  const update = (name: string) => cluster.editService(name, { template: { image: 'app:2' } });
   for (const name of ['slow-a', 'slow-b']) update(name);
   await clock.advance(12_000);
   const holds = () => controllers.loop.state.unspent(controllers.holds.list());

@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { isoTime } from '../../common/model/timestamps.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
-import type { Node } from '../../common/schema/kubeObjects.ts';
-import { AGENTS } from '../../common/schema/mezzoKinds.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
+import { watchFewest } from './training/moveFixtures.ts';
 
 /** Updates three instances that each fill a node. The first one's node is cordoned as it stops. */
 async function loseRoom(maxSurge: number, minAvailable: number) {
@@ -11,29 +9,21 @@ async function loseRoom(maxSurge: number, minAvailable: number) {
   const spec = { update: { maxSurge, watchSeconds: 1 } };
   world.service('shop', 'web', 3, { minAvailable, stopSeconds: 3, spec });
   await world.pass(10);
-  world.apply({
-    kind: 'edit',
-    of: 'service',
-    name: 'shop',
-    spec: { template: { image: 'app:2' } },
-  });
+  world.editService('shop', { template: { image: 'app:2' } });
   const stopping = () => world.pods.find(({ metadata }) => metadata.deletionTimestamp);
   await world.until(() => stopping() !== undefined, 20);
   const name = stopping()?.spec.nodeName ?? '';
-  world.apply({ kind: 'edit', of: 'node', name, spec: { unschedulable: true } });
+  world.cordon(name);
   await world.pass(20);
   const status = () => world.serviceStatus('shop');
-  const serving = () => world.runningTasks('shop').filter((pod) => !pod.metadata.deletionTimestamp);
-  let fewest = serving().length;
-  world.api.onCommit(() => {
-    fewest = Math.min(fewest, serving().length);
-  });
+  const serving = () => world.runningTasks('shop');
+  const fewest = watchFewest(world.api, 'shop');
   return {
     world,
     status,
     ready: () => status().conditions?.find(({ type }) => type === 'Ready')?.message,
     outcome: () => ({
-      fewest,
+      fewest: fewest(),
       updated: serving().filter((pod) => pod.spec.containers[0]?.image === 'app:2').length,
       state: status().update?.state,
     }),
@@ -63,26 +53,12 @@ test('the wait of a successor does not restart when its old Pod is removed', asy
   expect([times(), outcome().fewest]).toEqual([before, 2]);
 });
 
-async function setStatus(world: GuestWorld, ref: typeof NODES, statusOf: (node: Node) => object) {
-  for (const object of Array.from(world.api.all(ref)))
-    world.api.patch(
-      ref,
-      object.metadata,
-      'merge',
-      { status: statusOf(object) },
-      { subresource: 'status' },
-    );
+const lend = (world: GuestWorld, cpuMillis: number) => world.lend('node-1', cpuMillis);
+
+async function resize(world: GuestWorld, cpuMillis: number): Promise<void> {
+  world.setStatus(NODES, { name: 'node-1' }, { allocatable: { cpu: `${cpuMillis}m` } });
   await world.pass(3);
 }
-
-async function lend(world: GuestWorld, cpuMillis: number): Promise<void> {
-  const observedAt = isoTime(world.api.clock.nowMs());
-  await setStatus(world, AGENTS, () => ({ revocable: { cpuMillis, memoryBytes: 0, observedAt } }));
-  await setStatus(world, NODES, ({ status }) => ({ allocatable: status?.capacity }));
-}
-
-const resize = (world: GuestWorld, cpuMillis: number) =>
-  setStatus(world, NODES, () => ({ allocatable: { cpu: `${cpuMillis}m` } }));
 
 test.each([
   { what: 'lends', tier: 'revocable', provide: lend },
@@ -96,12 +72,7 @@ test.each([
     world.service('shop', 'web', 2, { cpus: 0.5, spec: { tier, update: { watchSeconds: 1 } } });
     await world.pass(20);
     await provide(world, 700);
-    world.apply({
-      kind: 'edit',
-      of: 'service',
-      name: 'shop',
-      spec: { template: { image: 'app:2' } },
-    });
+    world.editService('shop', { template: { image: 'app:2' } });
     await world.pass(20);
     expect(images()).toEqual(['app:1', 'app:1']);
     await provide(world, 1000);

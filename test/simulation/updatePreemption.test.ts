@@ -1,32 +1,30 @@
 import { describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import { KubeApiError } from '../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, NODES, PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
+import { RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { QUOTAS, RESERVATIONS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { isReplaced } from '../../operator/src/tasks/successor.ts';
-import { imageOf, KEY, Shop } from './shop.ts';
+import { onNode } from './jobs.ts';
+import { imageOf, KEY, Shop, shortTemplate } from './shop.ts';
 
 /** Tests updates whose successors compete with other jobs for room or quota. */
 
-const template = (cpus: number, image = 'good:1') => ({
-  image,
-  resources: { cpus: `${cpus}`, mem: '64Mi' },
-});
-const on = (...values: readonly string[]) => [{ attribute: 'hostname', operator: 'In', values }];
+const template = (cpus: number, image = 'good:1') => shortTemplate(image, `${cpus}`);
+const resize = (shop: Shop, cpus: number) => shop.change({ template: template(cpus, 'good:2') });
 
 /** Starts the production job `shop` on one or two nodes with 8 CPUs each. */
 async function productionShop(instances: number, cpus: number, nodes = 1): Promise<Shop> {
   const update = { watchSeconds: 1 };
   const shop = new Shop({ tier: 'production', instances, template: template(cpus), update });
-  if (nodes === 1) cordon(shop, 'node-2');
-  shop.all.make(ROLES, 'ml', { path: 'ml' });
+  if (nodes === 1) shop.cordon('node-2');
+  shop.role('ml');
   await shop.untilRolledOut('good:1');
   return shop;
 }
 
 async function addJob(shop: Shop, name: string, spec: object): Promise<void> {
-  shop.all.make(SERVICE_JOBS, name, { role: 'ml', instances: 1, ...spec });
+  shop.make(SERVICE_JOBS, name, { role: 'ml', instances: 1, ...spec });
   await shop.clock.advance(20_000);
 }
 
@@ -47,17 +45,7 @@ async function secondsShort(shop: Shop, seconds: number): Promise<number> {
   return short;
 }
 
-const cordon = (shop: Shop, name: string, unschedulable = true) =>
-  shop.all.api.patch(NODES, { name }, 'merge', { spec: { unschedulable } });
-
 const phases = ({ job }: Shop) => job.status?.preemptions?.map(({ phase }) => phase);
-
-function protect(shop: Shop, job: string, maxUnavailable: number): void {
-  shop.all.api.create(DISRUPTION_BUDGETS, {
-    metadata: { name: job, namespace: KEY.namespace },
-    spec: { selector: { matchLabels: { [LABEL.job]: job } }, maxUnavailable },
-  } as never);
-}
 
 const refuseEvictions = (what: string) => (what.startsWith('evict') ? 'not now' : undefined);
 
@@ -65,13 +53,13 @@ test.each([0, 12_000])(
   'a later job does not take the victims of a successor whose old task stops in %i ms',
   async (stopMs) => {
     const shop = await productionShop(1, 4);
-    shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: false } });
-    cordon(shop, 'node-1');
+    shop.cordon('node-2', false);
+    shop.cordon('node-1');
     await addJob(shop, 'train', { template: template(8, 'good:t') });
     shop.stopMs.set('good:1', stopMs);
     const rival = { role: 'ml', tier: 'production', template: template(8, 'good:r') };
-    shop.all.make(SERVICE_JOBS, 'rival', rival);
-    shop.change({ template: template(6, 'good:2') });
+    shop.make(SERVICE_JOBS, 'rival', rival);
+    resize(shop, 6);
     await shop.clock.advance(60_000);
     expect(shop.images).toEqual(['good:2']);
   },
@@ -83,13 +71,13 @@ test.each([
 ])('later tasks take only the rest of a $what while the victims of a task stop', async (row) => {
   const shop = await productionShop(1, 6, 2);
   shop.change({ instances: 0 });
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', ...row.quota });
-  await addJob(shop, 'train', { template: template(8, 'good:slow'), constraints: on('node-1') });
+  shop.quota('eng', { ...row.quota });
+  await addJob(shop, 'train', { template: template(8, 'good:slow'), ...onNode('node-1') });
   shop.stopMs.set('good:slow', 25_000);
-  shop.change({ instances: 1, constraints: on('node-1') } as never);
+  shop.change({ instances: 1, ...onNode('node-1') });
   await shop.until('the victim stops', () => readyImages(shop, 'train').length === 0);
   const small = { role: 'eng', tier: 'production', instances: 4, template: template(1) };
-  await addJob(shop, 'small', { ...small, constraints: on('node-2') });
+  await addJob(shop, 'small', { ...small, ...onNode('node-2') });
   expect(readyImages(shop, 'small')).toHaveLength(2);
   await shop.clock.advance(60_000);
   expect([readyImages(shop).length, readyImages(shop, 'small').length]).toEqual([1, 2]);
@@ -97,10 +85,10 @@ test.each([
 
 test('a broken instance keeps no quota for a size that no update has checked', async () => {
   const shop = new Shop({ tier: 'production', instances: 1, template: template(1, 'hangs:1') });
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+  shop.quota('eng', { limits: { cpus: '4' } });
   shop.stopMs.set('hangs:1', 25_000);
   await shop.clock.advance(70_000);
-  shop.change({ template: template(4, 'good:2') });
+  resize(shop, 4);
   await shop.until('the instance stops', () => shop.live.some(isReplaced));
   await addJob(shop, 'small', {
     role: 'eng',
@@ -113,7 +101,7 @@ test('a broken instance keeps no quota for a size that no update has checked', a
 
 test('a batch stops only when its victim has freed the quota for all successors', async () => {
   const shop = await productionShop(2, 2, 2);
-  shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+  shop.quota('eng', { limits: { cpus: '6' } });
   await addJob(shop, 'train', { role: 'eng', template: template(2, 'good:t') });
   shop.stopMs.set('good:1', 5_000);
   shop.change({ template: template(3, 'good:2'), update: { batchSize: 2 } });
@@ -154,7 +142,7 @@ test.each([1, 2])(
 describe('an extra instance whose quota the larger instances need', () => {
   async function growUnder(limit: number, spec: object = {}): Promise<Shop> {
     const shop = await productionShop(3, 1, 2);
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: `${limit}` } });
+    shop.quota('eng', { limits: { cpus: `${limit}` } });
     await shop.clock.advance(5_000);
     shop.change({ template: template(2, 'good:2'), update: { maxSurge: 1 }, ...spec });
     await shop.clock.advance(150_000);
@@ -189,29 +177,29 @@ describe('an update to a larger size on a full node', () => {
 
   test('moves at once to a node that opens, although its old room uses up its limit', async () => {
     const shop = await besideTraining();
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
+    shop.quota('eng', { limits: { cpus: '6' } });
     await shop.clock.advance(5_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.until('the instance is stopped', () => readyImages(shop).length === 0);
-    shop.all.api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: false } });
+    shop.cordon('node-2', false);
     expect(await secondsShort(shop, 30)).toBeLessThan(5);
     expect([readyImages(shop), readyImages(shop, 'train').length]).toEqual([['good:2'], 2]);
   });
 
   test('preempts a task that its budget allows to go', async () => {
     const shop = await besideTraining();
-    protect(shop, 'train', 1);
+    shop.budget('train', { maxUnavailable: 1 }, { [LABEL.job]: 'train' });
     await shop.clock.advance(5_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.clock.advance(30_000);
     expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:2'], ['good:1']]);
   });
 
   test('stops nothing for a gang whose budget allows only one member to go', async () => {
     const shop = await besideTraining({ gang: { minCount: 2 } });
-    protect(shop, 'train', 1);
+    shop.budget('train', { maxUnavailable: 1 }, { [LABEL.job]: 'train' });
     await shop.clock.advance(5_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     expect(await secondsShort(shop, 60)).toBe(0);
     expect(shop.report).toMatch(
       /^UpdateHeld: .*PodDisruptionBudget apps\/train.*relax that budget/,
@@ -221,7 +209,7 @@ describe('an update to a larger size on a full node', () => {
   test('stops nothing if the evictions are refused, also under a new leader', async () => {
     const shop = await besideTraining();
     shop.refusal = refuseEvictions;
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     expect(await secondsShort(shop, 60)).toBe(0);
     shop.replaceOperator('two');
     expect(await secondsShort(shop, 120)).toBe(0);
@@ -232,7 +220,7 @@ describe('an update to a larger size on a full node', () => {
     const shop = await besideTraining();
     const isKept = (name: string) => new RegExp(`train-\\w+-${instance}-`).test(name);
     shop.refusal = (what) => (isKept(what) ? refuseEvictions(what) : undefined);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.until('it is updated', () => readyImages(shop).includes('good:2'), 8_000);
     expect(shop.live.filter(({ metadata }) => isKept(metadata.name))).toHaveLength(1);
   });
@@ -246,7 +234,7 @@ describe('an update to a larger size on a full node', () => {
       if (dryRuns > 10) return undefined;
       return /train-\w+-1-/.test(what) ? 'not now' : undefined;
     };
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     expect(await secondsShort(shop, 60)).toBe(0);
     expect(dryRuns).toBe(6);
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
@@ -255,7 +243,7 @@ describe('an update to a larger size on a full node', () => {
   test('stops nothing if the evictions are refused after their dry run', async () => {
     const shop = await besideTraining();
     shop.refusal = (what) => shop.job.status?.preemptions && refuseEvictions(what);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     expect(await secondsShort(shop, 60)).toBe(0);
     expect(phases(shop)).toEqual(['Abandoned']);
     expect(shop.report).toMatch(/^UpdateHeld: .*refused to evict apps\/train/);
@@ -263,9 +251,9 @@ describe('an update to a larger size on a full node', () => {
 
   test('backs off if its node is cordoned anew after each stop', async () => {
     const shop = await productionShop(1, 4);
-    shop.all.node('node-3', { cpu: '4', memory: '8Gi', pods: '110' });
+    shop.addNode('node-3', { cpu: '4' });
     shop.stopMs.set('good:1', 3_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     const reports = new Set<string>();
     let stops = 0;
     for (let second = 0, isClosed = false; second < 600; second += 1) {
@@ -274,7 +262,7 @@ describe('an update to a larger size on a full node', () => {
       if (isClosed === (readyImages(shop).length === 0)) continue;
       isClosed = !isClosed;
       stops += Number(isClosed);
-      cordon(shop, 'node-1', isClosed);
+      shop.cordon('node-1', isClosed);
     }
     expect(stops).toBe(6);
     expect([...reports].join()).toMatch(/UpdateHeld: .*instance 0 .* is tried again after 2026-/);
@@ -284,7 +272,7 @@ describe('an update to a larger size on a full node', () => {
   test('does not fall back to the former template while a slow pass prepares the preemption', async () => {
     const shop = await besideTraining();
     await addJob(shop, 'waiting', { instances: 4, template: template(1) });
-    shop.change({ template: template(8, 'good:2') });
+    resize(shop, 8);
     await shop.until('it is stopped', () => readyImages(shop).length === 0);
     shop.callMs = 500;
     await shop.until('it is back', () => readyImages(shop).length === 1);
@@ -294,20 +282,11 @@ describe('an update to a larger size on a full node', () => {
   test('tries refused evictions again', async () => {
     const shop = await besideTraining();
     shop.refusal = refuseEvictions;
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.clock.advance(60_000);
     expect(readyImages(shop)).toEqual(['good:1']);
     shop.refusal = () => undefined;
     await shop.clock.advance(30_000);
-    expect(readyImages(shop)).toEqual(['good:2']);
-  });
-
-  test('waits for victims that stop slowly, without the former template', async () => {
-    const shop = await besideTraining({ template: template(2, 'good:slow') });
-    shop.stopMs.set('good:slow', 25_000);
-    shop.change({ template: template(6, 'good:2') });
-    await shop.until('it is stopped', () => readyImages(shop).length === 0);
-    await shop.until('it is back', () => readyImages(shop).length === 1);
     expect(readyImages(shop)).toEqual(['good:2']);
   });
 });
@@ -319,15 +298,15 @@ describe('an update of two instances to a larger size', () => {
     await addJob(shop, 'node-1', {
       tier: firstTier,
       template: template(4),
-      constraints: on('node-1'),
+      ...onNode('node-1'),
     });
-    await addJob(shop, 'node-2', { template: template(4), constraints: on('node-2') });
+    await addJob(shop, 'node-2', { template: template(4), ...onNode('node-2') });
     return shop;
   }
 
   test('replaces the second instance if only its successor can get room', async () => {
     const shop = await onFullNodes('production');
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.clock.advance(60_000);
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
   });
@@ -336,10 +315,9 @@ describe('an update of two instances to a larger size', () => {
     const shop = await productionShop(2, 4, 2);
     await addJob(shop, 'train', { instances: 2, template: template(4, 'good:slow') });
     shop.stopMs.set('good:slow', 40_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.until('it evicts again', () => phases(shop)?.[1] === 'Evicting');
-    for (const pod of shop.live)
-      if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
+    shop.deletePod(shop.live.find((pod) => imageOf(pod) === 'good:1'));
     expect(await secondsShort(shop, 60)).toBeLessThanOrEqual(18);
     expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
   });
@@ -347,7 +325,7 @@ describe('an update of two instances to a larger size', () => {
   test('keeps the instance whose victim cannot be evicted, and updates the other', async () => {
     const shop = await onFullNodes('preemptible');
     shop.refusal = (what) => (what.includes('node-2') ? refuseEvictions(what) : undefined);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     expect(await secondsShort(shop, 200)).toBeLessThanOrEqual(10);
     expect(readyImages(shop)).toEqual(['good:1', 'good:2']);
   });
@@ -355,12 +333,12 @@ describe('an update of two instances to a larger size', () => {
 
 test('the former template preempts for a stopped instance whose node has been cordoned', async () => {
   const shop = await productionShop(1, 4);
-  shop.all.node('node-3', { cpu: '4', memory: '8Gi', pods: '110' });
-  await addJob(shop, 'train', { template: template(4, 'good:slow'), constraints: on('node-3') });
+  shop.addNode('node-3', { cpu: '4' });
+  await addJob(shop, 'train', { template: template(4, 'good:slow'), ...onNode('node-3') });
   shop.stopMs.set('good:1', 3_000).set('good:slow', 8_000);
-  shop.change({ template: template(6, 'good:2') });
+  resize(shop, 6);
   await shop.until('it is stopped', () => readyImages(shop).length === 0);
-  cordon(shop, 'node-1');
+  shop.cordon('node-1');
   await shop.until('it is back', () => readyImages(shop).length === 1, 25_000);
   expect([readyImages(shop), readyImages(shop, 'train')]).toEqual([['good:1'], []]);
 });
@@ -372,7 +350,7 @@ describe('an update whose victim needs 40 s to stop', () => {
     await addJob(shop, 'train', { instances: 4, template: template(2, 'good:slow') });
     shop.stopMs.set('good:slow', 40_000);
     await before(shop);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     return shop;
   }
 
@@ -386,8 +364,7 @@ describe('an update whose victim needs 40 s to stop', () => {
   async function expectUpdate(shop: Shop, image = 'good:2'): Promise<void> {
     expect(await secondsShort(shop, 90)).toBeLessThanOrEqual(3);
     expect([readyImages(shop), phases(shop)?.at(-1)]).toEqual([[image], 'Completed']);
-    const train = shop.all.api.get(SERVICE_JOBS, { ...KEY, name: 'train' }) as Shop['job'];
-    expect(train.status?.preempted).toHaveLength(1);
+    expect(shop.serviceStatus('train').preempted).toHaveLength(1);
   }
 
   test('serves meanwhile, and says what it waits for', async () => {
@@ -398,18 +375,18 @@ describe('an update whose victim needs 40 s to stop', () => {
 
   test('does not waste the eviction for a guarantee that lacks room by then', async () => {
     const shop = await evicting();
-    shop.all.make(ROLES, 'db', { path: 'db' });
-    shop.all.make(QUOTAS, 'db', { role: 'db', guarantees: { cpus: '4' }, force: true });
+    shop.role('db');
+    shop.quota('db', { guarantees: { cpus: '4' }, force: true });
     await expectUpdate(shop);
   });
 
   test('serves meanwhile on a node that its successor must leave', async () => {
     const shop = await productionShop(1, 4);
-    cordon(shop, 'node-1');
-    cordon(shop, 'node-2', false);
+    shop.cordon('node-1');
+    shop.cordon('node-2', false);
     await addJob(shop, 'train', { instances: 2, template: template(8, 'good:slow') });
     shop.stopMs.set('good:slow', 40_000);
-    shop.change({ template: template(4, 'good:2') });
+    resize(shop, 4);
     await expectUpdate(shop);
   });
 
@@ -441,22 +418,15 @@ describe('an update whose victim needs 40 s to stop', () => {
     expect(shop.job.status?.preemptions?.[0]?.message).toMatch(/^instance 0 keeps running/);
   });
 
-  test.each([
-    { what: 'a pause', away: { update: { paused: true } } },
-    { what: 'a size that fits nowhere', away: { template: template(9, 'good:3') } },
-  ])('needs no second victim after $what', async ({ away }) => {
+  test.each<[string, (shop: Shop, isAway: boolean) => void]>([
+    ['a pause', (shop, paused) => shop.change({ update: { paused } })],
+    ['a short cordon', (shop, isAway) => shop.cordon('node-1', isAway)],
+    ['too large a size', (shop, isAway) => resize(shop, isAway ? 9 : 6)],
+  ])('needs no second victim after %s', async (_what, set) => {
     const shop = await evicting();
-    shop.change(away);
+    set(shop, true);
     await shop.clock.advance(5_000);
-    shop.change({ template: template(6, 'good:2'), update: { paused: false } });
-    await expectUpdate(shop);
-  });
-
-  test('needs no second victim after a short cordon', async () => {
-    const shop = await evicting();
-    cordon(shop, 'node-1');
-    await shop.clock.advance(5_000);
-    cordon(shop, 'node-1', false);
+    set(shop, false);
     await expectUpdate(shop);
   });
 
@@ -478,13 +448,12 @@ describe('an update whose victim needs 40 s to stop', () => {
     { what: 'quota', role: 'eng' },
   ])('restarts an old task that is lost, and keeps the $what of the victim', async ({ role }) => {
     const shop = await productionShop(1, 4, role === 'eng' ? 2 : 1);
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '8' } });
+    shop.quota('eng', { limits: { cpus: '8' } });
     await addJob(shop, 'train', { role, instances: 4, template: template(2, 'good:slow') });
     shop.stopMs.set('good:slow', 40_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.clock.advance(5_000);
-    for (const pod of shop.live)
-      if (imageOf(pod) === 'good:1') shop.all.api.delete(PODS, pod.metadata);
+    shop.deletePod(shop.live.find((pod) => imageOf(pod) === 'good:1'));
     expect(await secondsShort(shop, 30)).toBeLessThanOrEqual(15);
     await expectUpdate(shop);
   });
@@ -496,7 +465,7 @@ describe('an update whose victim needs 40 s to stop', () => {
     const shop = await growing((each) => {
       const metadata = { ...KEY, name: 'team' };
       const status = { hard: { 'requests.cpu': row.hard }, used: { 'requests.cpu': '8' } };
-      each.all.api.create(RESOURCE_QUOTAS, { metadata, status } as never);
+      each.api.create(RESOURCE_QUOTAS, { metadata, status } as never);
       each.admit = (ref, pod) => {
         if (
           ref.plural === 'pods' &&
@@ -520,9 +489,9 @@ test.each([
   async ({ paused, image }) => {
     const spec = { role: 'org/web', instances: 2, template: template(1), gang: { minCount: 2 } };
     const shop = new Shop({ ...spec, update: { watchSeconds: 1 } });
-    cordon(shop, 'node-2');
-    shop.all.make(ROLES, 'org', { path: 'org', sharing: { reclaim: 'FairShare' } });
-    for (const name of ['web', 'ml']) shop.all.make(ROLES, `org.${name}`, { path: `org/${name}` });
+    shop.cordon('node-2');
+    shop.make(ROLES, 'org', { path: 'org', sharing: { reclaim: 'FairShare' } });
+    for (const name of ['web', 'ml']) shop.make(ROLES, `org.${name}`, { path: `org/${name}` });
     await shop.untilRolledOut('good:1');
     await addJob(shop, 'train', {
       role: 'org/ml',
@@ -531,15 +500,14 @@ test.each([
     });
     await shop.clock.advance(300_000);
     shop.stopMs.set('good:slow', 10_000);
-    shop.change({ template: template(2, 'good:2') });
+    resize(shop, 2);
     await shop.until('it evicts', () => phases(shop)?.[0] === 'Evicting');
     // While the job's status cannot be written, the record of a withdrawn successor stays open.
     shop.refusal = (what) => (/servicejobs.*shop/.test(what) ? 'not now' : undefined);
     shop.change({ update: { paused } });
     await shop.clock.advance(5_000);
     shop.refusal = () => undefined;
-    const train = shop.all.api.get(SERVICE_JOBS, { ...KEY, name: 'train' }) as Shop['job'];
-    expect(train.status?.preemptions).toBeUndefined();
+    expect(shop.serviceStatus('train').preemptions).toBeUndefined();
     await shop.clock.advance(60_000);
     expect([readyImages(shop), shop.job.status?.preempted]).toEqual([[image, image], undefined]);
   },
@@ -549,9 +517,9 @@ test('an update says that it waits for a task that is stopping anyway', async ()
   const shop = await productionShop(1, 2);
   await addJob(shop, 'train', { instances: 3, template: template(2, 'good:slow') });
   shop.stopMs.set('good:slow', 25_000);
-  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'train' }, 'merge', { spec: { instances: 2 } });
+  shop.editService('train', { instances: 2 });
   await shop.clock.advance(2_000);
-  shop.change({ template: template(4, 'good:2') });
+  resize(shop, 4);
   await shop.clock.advance(10_000);
   expect(shop.report).toMatch(/^UpdateHeld: .*about to end will free enough/);
   await shop.clock.advance(40_000);
@@ -562,16 +530,16 @@ test('an update says that it waits for a task that is stopping anyway', async ()
 test('a successor starts while a third job waits for the room that another update leaves', async () => {
   const shop = await productionShop(1, 3);
   await addJob(shop, 'other', { tier: 'production', template: template(3) });
-  await addJob(shop, 'small', { template: template(2, 'good:small'), constraints: on('node-1') });
-  cordon(shop, 'node-2', false);
+  await addJob(shop, 'small', { template: template(2, 'good:small'), ...onNode('node-1') });
+  shop.cordon('node-2', false);
   await addJob(shop, 'train', { template: template(8, 'good:slow') });
   shop.stopMs.set('good:small', 15_000).set('good:slow', 50_000);
-  shop.change({ template: template(5, 'good:2'), constraints: on('node-1') } as never);
+  shop.change({ template: template(5, 'good:2'), ...onNode('node-1') });
   await shop.clock.advance(3_000);
   const spec = { template: template(8, 'good:2') };
-  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
+  shop.editService('other', spec);
   await shop.clock.advance(3_000);
-  shop.all.make(SERVICE_JOBS, 'third', { role: 'ml', tier: 'production', template: template(3) });
+  shop.make(SERVICE_JOBS, 'third', { role: 'ml', tier: 'production', template: template(3) });
   expect(await secondsShort(shop, 45)).toBeLessThanOrEqual(3);
   expect(readyImages(shop)).toEqual(['good:2']);
 });
@@ -580,26 +548,23 @@ describe('an update whose old task started in a Reservation', () => {
   async function inReservation(): Promise<Shop> {
     const shop = await productionShop(1, 4);
     shop.change({ instances: 0 });
-    shop.all.make(RESERVATIONS, 'eng', { role: 'eng', agent: 'node-1', resources: { cpus: '2' } });
+    shop.reserve('eng', { role: 'eng', agent: 'node-1', resources: { cpus: '2' } });
     await shop.clock.advance(10_000);
     shop.change({ instances: 1 });
     await shop.clock.advance(10_000);
     return shop;
   }
 
-  test.each([
-    { what: 'its node is cordoned', change: (shop: Shop) => cordon(shop, 'node-1') },
-    {
-      what: 'the Reservation is deleted',
-      change: (shop: Shop) => shop.all.api.delete(RESERVATIONS, { name: 'eng' }),
-    },
-  ])('takes over all of its quota after $what', async ({ change }) => {
+  test.each<{ what: string; change: (shop: Shop) => unknown }>([
+    { what: 'its node is cordoned', change: (shop) => shop.cordon('node-1') },
+    { what: 'it has gone', change: ({ api }) => api.delete(RESERVATIONS, { name: 'eng' }) },
+  ])('takes over the quota of the Reservation after $what', async ({ change }) => {
     const shop = await inReservation();
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '5' } });
-    cordon(shop, 'node-2', false);
+    shop.quota('eng', { limits: { cpus: '5' } });
+    shop.cordon('node-2', false);
     change(shop);
     await shop.clock.advance(5_000);
-    shop.change({ template: template(5, 'good:2') });
+    resize(shop, 5);
     await shop.clock.advance(20_000);
     expect(readyImages(shop)).toEqual(['good:2']);
   });
@@ -607,7 +572,7 @@ describe('an update whose old task started in a Reservation', () => {
   test('lets a gang start in the rest of the node while that task stops', async () => {
     const shop = await inReservation();
     shop.stopMs.set('good:1', 28_000);
-    shop.change({ template: template(6, 'good:2') });
+    resize(shop, 6);
     await shop.until('it is stopped', () => readyImages(shop).length === 0);
     await addJob(shop, 'train', { instances: 2, template: template(1), gang: { minCount: 2 } });
     expect(readyImages(shop, 'train')).toHaveLength(2);
@@ -623,7 +588,7 @@ test('two updates do not count on the same victim', async () => {
   shop.stopMs.set('good:1', 3_000);
   shop.change(spec);
   await shop.clock.advance(1_000);
-  shop.all.api.patch(SERVICE_JOBS, { ...KEY, name: 'other' }, 'merge', { spec });
+  shop.editService('other', spec);
   await shop.clock.advance(60_000);
   const spared = shop.live.filter(({ metadata }) => before.has(metadata.uid));
   expect(spared.map(({ metadata }) => metadata.labels?.[LABEL.job])).toEqual(['other']);
@@ -634,10 +599,10 @@ test.each([0, 3_000])(
   'a larger successor does not pass its limit before its victim has ended (old task stops in %i ms)',
   async (stopMs) => {
     const shop = await productionShop(1, 2);
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+    shop.quota('eng', { limits: { cpus: '4' } });
     await addJob(shop, 'batch', { role: 'eng', template: template(2, 'good:batch') });
     shop.stopMs.set('good:1', stopMs).set('good:batch', 2_000);
-    shop.change({ template: template(3, 'good:2') });
+    resize(shop, 3);
     await shop.until('it is updated', () => shop.images.includes('good:2'), 15_000);
     expect(shop.images).toEqual(['good:2']);
   },
@@ -647,12 +612,11 @@ describe("while another role's guarantee lacks room", () => {
   async function besideGuarantee(parent = ''): Promise<Shop> {
     const role = `${parent}web`;
     const shop = new Shop({ role, instances: 2, template: template(2) });
-    for (const path of [role, `${parent}db`])
-      shop.all.make(ROLES, path.replace('/', '.'), { path });
+    for (const path of [role, `${parent}db`]) shop.make(ROLES, path.replace('/', '.'), { path });
     await shop.untilRolledOut('good:1');
     const guarantees = { cpus: parent === '' ? '16' : '6' };
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '6' } });
-    shop.all.make(QUOTAS, 'db', { role: `${parent}db`, guarantees, force: true });
+    shop.quota('eng', { limits: { cpus: '6' } });
+    shop.make(QUOTAS, 'db', { role: `${parent}db`, guarantees, force: true });
     await shop.clock.advance(5_000);
     return shop;
   }
@@ -665,10 +629,10 @@ describe("while another role's guarantee lacks room", () => {
     { what: 'under a limit that both roles share', cpus: 2, stopMs: 5_000, parent: 'eng/' },
   ])('an update $what goes on', async ({ cpus, stopMs = 0, cordoned, parent }) => {
     const shop = await besideGuarantee(parent);
-    if (cordoned !== undefined) cordon(shop, cordoned);
+    if (cordoned !== undefined) shop.cordon(cordoned);
     shop.stopMs.set('good:1', stopMs);
     shop.callMs = 300;
-    shop.change({ template: template(cpus, 'good:2') });
+    resize(shop, cpus);
     await shop.untilRolledOut('good:2');
     expect(readyImages(shop)).toEqual(['good:2', 'good:2']);
   });
@@ -676,7 +640,7 @@ describe("while another role's guarantee lacks room", () => {
   test('a failed update is rolled back', async () => {
     const shop = await besideGuarantee();
     shop.change({ image: 'hangs:2', update: { progressDeadlineSeconds: 20 } });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLED_BACK');
     expect(readyImages(shop)).toEqual(['good:1', 'good:1']);
   });
 

@@ -1,44 +1,24 @@
 import { describe, expect, test } from '@jest/globals';
-import { PODS, SECRETS } from '../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { kubeError } from '../support/fakeApi/errors.ts';
-import { imageOf, Shop } from './shop.ts';
+import { SECRETS } from '../../common/schema/kubeKinds.ts';
+import { Shop, type ShopChange } from './shop.ts';
 
 /** Tests which revision runs after a sequence of requests. */
 
-type Change = ConstructorParameters<typeof Shop>[0];
-
 const resources = { cpus: '1', mem: '64Mi' };
-const uidsOf = (shop: Shop): readonly (string | undefined)[] =>
-  shop.ready().map(({ metadata }) => metadata.uid);
 
-/** Returns the images of the Pods that are created from now on. */
-function recordStarts(shop: Shop): readonly string[] {
-  const images: string[] = [];
-  shop.all.api.onCommit(({ ref, change }) => {
-    if (ref.plural === PODS.plural && change.type === 'added')
-      images.push(imageOf(change.object as Pod));
-  });
-  return images;
-}
-
-async function afterReleases(images: readonly string[], spec: Change = {}): Promise<Shop> {
-  const shop = new Shop({ instances: 2, ...spec });
-  await shop.untilRolledOut('good:1');
-  for (const image of images) {
-    shop.change({ image });
-    await shop.untilRolledOut(image);
-  }
+async function afterReleases(images: readonly string[], spec: ShopChange = {}): Promise<Shop> {
+  const shop = await Shop.running({ instances: 2, ...spec });
+  for (const image of images) await shop.rollOut(image);
   return shop;
 }
 
 async function untilAllReplaced(shop: Shop, act: () => void): Promise<readonly string[]> {
-  const before = uidsOf(shop);
-  const starts = recordStarts(shop);
+  const before = shop.readyUids;
+  const starts = shop.watchStarts();
   act();
   await shop.until(
     'all are replaced',
-    () => uidsOf(shop).filter((uid) => !before.includes(uid)).length === 2,
+    () => shop.readyUids.filter((uid) => !before.includes(uid)).length === 2,
   );
   await shop.clock.advance(30_000);
   return starts;
@@ -54,8 +34,7 @@ describe('a rollback by hand', () => {
 
   test('ends with the next template, and can be repeated', async () => {
     const shop = await rolledBack();
-    shop.change({ image: 'good:3' });
-    await shop.untilRolledOut('good:3');
+    await shop.rollOut('good:3');
     expect(shop.job.spec.update?.revision).toBeUndefined();
     expect(shop.job.status?.rollback).toBeUndefined();
     shop.change({ update: { revision: 1 } });
@@ -98,19 +77,16 @@ describe('a rollback by hand', () => {
 test('a template that failed is tried again when it is applied again', async () => {
   const shop = await afterReleases([]);
   shop.gone.add('good:2');
-  shop.change({ image: 'good:2' });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.rollBackFrom('good:2');
   shop.change({ image: 'good:1' });
-  await shop.until('ready', () => shop.report.startsWith('AllInstancesRunning'));
+  await shop.untilReason('AllInstancesRunning');
   shop.gone.clear();
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  await shop.rollOut('good:2');
 });
 
 test('a restart of the revision that an update returned to does not make the job ready', async () => {
   const shop = await afterReleases([]);
-  shop.change({ image: 'crashes:2' });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.rollBackFrom('crashes:2');
   const restart = () => shop.change({ update: { revision: 1, restart: 'now' } });
   expect(await untilAllReplaced(shop, restart)).toEqual(['good:1', 'good:1']);
   expect(shop.report).toMatch(/^TemplateHeldBack: 2 of 2/);
@@ -119,13 +95,11 @@ test('a restart of the revision that an update returned to does not make the job
 test('a template that was aborted goes out when it is applied again', async () => {
   const shop = await afterReleases([]);
   shop.change({ image: 'good:2' });
-  await shop.until('it begins', shop.state('ROLLING_FORWARD'));
+  await shop.untilState('ROLLING_FORWARD');
   shop.change({ update: { abort: 2 } });
-  await shop.until('aborted', shop.state('ABORTED'));
-  shop.change({ image: 'good:1' });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  await shop.untilState('ABORTED');
+  await shop.rollOut('good:1');
+  await shop.rollOut('good:2');
 });
 
 test('any template that once was good needs no approval', async () => {
@@ -133,15 +107,6 @@ test('any template that once was good needs no approval', async () => {
   shop.change({ image: 'good:1', update: { steps: [{ instances: 1, approval: true }] } });
   await shop.untilRolledOut('good:1');
   expect(shop.job.status?.revisions?.map(({ worked }) => worked)).toEqual([true, true, true]);
-});
-
-test('an update keeps waiting for its approval through a change of leader', async () => {
-  const shop = await afterReleases([], { update: { steps: [{ instances: 1, approval: true }] } });
-  shop.change({ image: 'good:2' });
-  await shop.until('it waits', () => shop.job.status?.update?.approval === '2/1');
-  shop.replaceOperator('next');
-  const isMoving = await shop.clock.runUntil(shop.state('ROLLING_FORWARD'), 60_000);
-  expect(isMoving).toBe(false);
 });
 
 describe('followed config reaches the revision that runs', () => {
@@ -152,7 +117,7 @@ describe('followed config reaches the revision that runs', () => {
     (shop: Shop, name: string, password = 'bmV3') =>
     (): void => {
       const change = { data: { password } };
-      shop.all.api.patch(SECRETS, { name, namespace: 'apps' }, 'merge', change);
+      shop.api.patch(SECRETS, { name, namespace: 'apps' }, 'merge', change);
     };
   const running = async (): Promise<Shop> => {
     const shop = new Shop({
@@ -160,10 +125,7 @@ describe('followed config reaches the revision that runs', () => {
       ...reading('good:1', 'db'),
       update: { followConfig: true },
     });
-    for (const name of ['db', 'api']) {
-      const secret = { metadata: { name, namespace: 'apps' }, data: { password: 'b2xk' } };
-      shop.all.api.create(SECRETS, secret);
-    }
+    for (const name of ['db', 'api']) shop.make(SECRETS, name, {}, { data: { password: 'b2xk' } });
     await shop.untilRolledOut('good:1');
     return shop;
   };
@@ -173,7 +135,7 @@ describe('followed config reaches the revision that runs', () => {
     async (secrets) => {
       const shop = await running();
       shop.change(reading('crashes:2', ...secrets));
-      await shop.until('rolled back', shop.state('ROLLED_BACK'));
+      await shop.untilState('ROLLED_BACK');
       expect(await untilAllReplaced(shop, rotate(shop, 'db'))).toEqual(['good:1', 'good:1']);
       expect(shop.report).toMatch(/^RolledBack: 2 of 2 instances run; revision 1 runs/);
     },
@@ -182,10 +144,10 @@ describe('followed config reaches the revision that runs', () => {
   test('and is named if instances fail with it, until it is corrected', async () => {
     const shop = await running();
     shop.change(reading('crashes:2', 'db'));
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLED_BACK');
     shop.gone.add('good:1');
     rotate(shop, 'db')();
-    await shop.until('failed', shop.state('FAILED'));
+    await shop.untilState('FAILED');
     expect(shop.report).toMatch(/Secret db changed at .*; fix the config/);
     expect(shop.report).not.toContain('change the template');
     shop.gone.clear();
@@ -195,11 +157,9 @@ describe('followed config reaches the revision that runs', () => {
 
   test('while the new template is refused', async () => {
     const shop = await running();
-    shop.admit = (ref, pod) => {
-      if (ref === PODS && imageOf(pod as Pod) === 'good:2') throw kubeError('invalid', 'no');
-    };
+    shop.refuseImage('good:2');
     shop.change(reading('good:2'));
-    await shop.until('refused', () => shop.report.startsWith('PodInvalid'));
+    await shop.untilReason('PodInvalid');
     expect(await untilAllReplaced(shop, rotate(shop, 'db'))).toEqual(['good:1', 'good:1']);
   });
 
@@ -207,7 +167,7 @@ describe('followed config reaches the revision that runs', () => {
     const shop = await running();
     shop.gone.add('good:2');
     shop.change(reading('good:2', 'db', 'api'));
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLED_BACK');
     shop.gone.clear();
     rotate(shop, 'api')();
     await shop.untilRolledOut('good:2');
@@ -218,7 +178,7 @@ describe('followed config reaches the revision that runs', () => {
 test('a lost instance gets the former template while the new one finds no room', async () => {
   const shop = await afterReleases([]);
   shop.change({ template: { image: 'good:2', resources: { cpus: '64' } } });
-  await shop.until('held', () => shop.report.startsWith('UpdateHeld'));
+  await shop.untilReason('UpdateHeld');
   await shop.lose(1);
   await shop.until('replaced', () => shop.ready().length === 2, 30_000);
   expect(shop.images).toEqual(['good:1', 'good:1']);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { LABEL } from '../../common/model/labels.ts';
 import { NODES } from '../../common/schema/kubeKinds.ts';
-import { ADHOC_JOBS, QUOTAS, ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const NAMES = ['node-1', 'node-2'];
@@ -9,20 +9,19 @@ const TEMPLATE = { image: 'good:1', resources: { cpus: '1', mem: '64Mi' } };
 
 function allow(shop: Shop, name: string, allocatable: object): void {
   const status = { allocatable };
-  shop.all.api.patch(NODES, { name }, 'merge', { status }, { subresource: 'status' });
+  shop.setStatus(NODES, { name }, status);
 }
 
 /** Runs two instances on each of two nodes, and then gives the nodes these Pod limits. */
 async function shopWithLimits(...limits: readonly number[]): Promise<Shop> {
-  const shop = new Shop({ update: { watchSeconds: 1 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ update: { watchSeconds: 1 } });
   for (const [at, pods] of limits.entries()) allow(shop, `node-${at + 1}`, { pods: `${pods}` });
   await shop.clock.advance(1_000);
   return shop;
 }
 
 async function cordonFirstNode(shop: Shop): Promise<void> {
-  shop.all.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+  shop.cordon('node-1');
   await shop.clock.advance(1_000);
 }
 
@@ -35,8 +34,8 @@ async function updateBesideCordon(shop: Shop): Promise<readonly string[]> {
 }
 
 async function addBacklog(shop: Shop, role: string): Promise<void> {
-  shop.all.make(ROLES, 'other', { path: 'other' });
-  shop.all.make(ADHOC_JOBS, 'waiting', { role, instances: 4, template: TEMPLATE });
+  shop.role('other');
+  shop.make(ADHOC_JOBS, 'waiting', { role, instances: 4, template: TEMPLATE });
   await shop.clock.advance(10_000);
 }
 
@@ -54,8 +53,7 @@ describe('an update on agents that are at their Pod limit', () => {
     const shop = await shopWithLimits(2, 2);
     await addBacklog(shop, role);
     shop.callMs = 100;
-    shop.change({ image: 'good:2' });
-    await shop.untilRolledOut('good:2');
+    await shop.rollOut('good:2');
     const jobs = shop.live.map(({ metadata }) => metadata.labels?.[LABEL.job]);
     expect(jobs).toEqual(['shop', 'shop', 'shop', 'shop']);
   });
@@ -72,12 +70,12 @@ describe('an update on agents that are at their Pod limit', () => {
 
   test('does not blame the quota that it kept for a successor whose slot is gone', async () => {
     const shop = await shopWithLimits(2, 2);
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus: '4' } });
+    shop.quota('eng', { limits: { cpus: '4' } });
     shop.stopMs.set('good:1', 2_000);
     shop.change({ image: 'good:2' });
     await shop.until('one stops', () => shop.ready().length === 3);
     for (const name of NAMES) allow(shop, name, { pods: '1' });
-    await shop.until('it waits', () => shop.report.startsWith('InstancesPending'));
+    await shop.untilReason('InstancesPending');
     expect(shop.report).toContain('2 agents are at their Pod limit');
   });
 
@@ -106,7 +104,7 @@ describe('two updates', () => {
   /** Each job has one task on a cordoned node, and one on a node with room for one more. */
   async function twoJobs(resource: string): Promise<Shop> {
     const shop = new Shop({ instances: 2 });
-    shop.all.make(SERVICE_JOBS, OTHER.name, { role: 'eng', instances: 2, template: TEMPLATE });
+    shop.addService(OTHER.name, { instances: 2, template: TEMPLATE });
     await shop.clock.advance(30_000);
     allow(shop, 'node-2', { [resource]: '3' });
     await cordonFirstNode(shop);
@@ -124,9 +122,9 @@ describe('two updates', () => {
     '$apartMs ms apart do not count on the same $what',
     async ({ resource, cpus, apartMs, done }) => {
       const shop = await twoJobs(resource);
-      shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', specWith(cpus));
+      shop.api.patch(SERVICE_JOBS, KEY, 'merge', specWith(cpus));
       await shop.clock.advance(apartMs);
-      shop.all.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith(cpus));
+      shop.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith(cpus));
       await shop.clock.advance(60_000);
       expect([shop.ready().length, updated(shop)]).toEqual([4, done]);
       allow(shop, 'node-2', { [resource]: '8' });
@@ -136,9 +134,9 @@ describe('two updates', () => {
 
   test('leave the room to the one that is not paused', async () => {
     const shop = await twoJobs('cpu');
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', specWith('1', { paused: true }));
+    shop.api.patch(SERVICE_JOBS, KEY, 'merge', specWith('1', { paused: true }));
     await shop.clock.advance(1_000);
-    shop.all.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith('1'));
+    shop.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith('1'));
     await shop.clock.advance(60_000);
     expect([shop.ready().length, updated(shop)]).toEqual([4, 2]);
   });

@@ -1,27 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
-import { PODS } from '../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, KEY, Shop } from './shop.ts';
 
 const six = { instances: 6 };
-const has = (shop: Shop, image: string): number =>
-  shop.images.filter((liveImage) => liveImage === image).length;
 const message = (shop: Shop): string => shop.job.status?.update?.message ?? '';
 /** Waits until the update pauses for a decision. */
-const stops = (shop: Shop): Promise<void> =>
-  shop.until('it stops', shop.state('ROLL_FORWARD_PAUSED'));
+const stops = (shop: Shop): Promise<void> => shop.untilState('ROLL_FORWARD_PAUSED');
 
 describe('an update in steps', () => {
   test('replaces as many instances as each step specifies, and continues automatically after the watch period', async () => {
     const steps = [{ instances: 1 }, { instances: '34%' }];
-    const shop = new Shop({ ...six, update: { steps, batchSize: 6 } });
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running({ ...six, update: { steps, batchSize: 6 } });
     const seen: number[] = [];
     shop.change({ image: 'good:2' });
     await shop.until('done', () => {
-      const now = has(shop, 'good:2');
+      const now = shop.count('good:2');
       if (seen.at(-1) !== now) seen.push(now);
       return shop.state('ROLLED_FORWARD')();
     });
@@ -33,9 +28,7 @@ describe('an update in steps', () => {
       { instances: 1, approval: true },
       { instances: 3, approval: true },
     ];
-    const shop = new Shop({ ...six, update: { steps } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { ...six, update: { steps } });
     await stops(shop);
     expect(message(shop)).toBe(
       'step 1 of 2 is done, 1 of 6 instances run revision 2; to continue: ' +
@@ -43,14 +36,14 @@ describe('an update in steps', () => {
     );
     expect(shop.report).toContain(message(shop));
     await shop.clock.advance(3_600_000);
-    expect(has(shop, 'good:2')).toBe(1);
+    expect(shop.count('good:2')).toBe(1);
     shop.change({ update: { approved: '1/all' } });
     await shop.clock.advance(60_000);
-    expect(has(shop, 'good:2')).toBe(1);
+    expect(shop.count('good:2')).toBe(1);
     shop.change({ update: { approved: '2/1' } });
-    await shop.until('step 2', () => has(shop, 'good:2') === 3);
+    await shop.until('step 2', () => shop.count('good:2') === 3);
     await shop.clock.advance(600_000);
-    expect(has(shop, 'good:2')).toBe(3);
+    expect(shop.count('good:2')).toBe(3);
     shop.change({ update: { approved: '2/all' } });
     await shop.untilRolledOut('good:2');
     expect(shop.job.status?.update?.events).toMatchObject([
@@ -69,28 +62,18 @@ describe('an update in steps', () => {
     ['after agents were lost and accepted', { lostAgents: ['node-9'], acceptedAgents: 1 }],
   ])('repeats no event under a new leader when it was paused %s', async (_how, update) => {
     const steps = [{ instances: 1 }, { instances: 2, approval: true }];
-    const shop = new Shop({ update: { steps } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { update: { steps } });
     await stops(shop);
     const events = shop.job.status?.update?.events;
     shop.refusal = (_what, identity) => (identity === 'one' ? 'it has ended' : undefined);
     shop.replaceOperator('next');
-    shop.all.api.patch(
-      SERVICE_JOBS,
-      KEY,
-      'merge',
-      { status: { update } },
-      { subresource: 'status' },
-    );
-    await shop.clock.advance(120_000);
+    shop.setStatus(SERVICE_JOBS, KEY, { update });
+    expect(await shop.clock.runUntil(shop.state('ROLLING_FORWARD'), 120_000)).toBe(false);
     expect(shop.job.status?.update).toMatchObject({ approval: '2/2', events });
   });
 
   test('reports the end of a step once, also if the update is paused and resumed later', async () => {
-    const shop = new Shop({ ...six, update: { steps: [{ instances: 1 }] } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { ...six, update: { steps: [{ instances: 1 }] } });
     await shop.until('step 1 is done', () => shop.job.status?.update?.step === 1);
     shop.change({ update: { paused: true } });
     await stops(shop);
@@ -101,11 +84,9 @@ describe('an update in steps', () => {
   });
 
   test('rolls out a fix to the first instance of a crashing job without waiting for the other instances', async () => {
-    const shop = new Shop({ update: { steps: [{ instances: 1, approval: true }] } });
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running({ update: { steps: [{ instances: 1, approval: true }] } });
     shop.gone.add('good:1');
-    for (const { metadata } of shop.live)
-      shop.all.api.delete(PODS, { name: metadata.name, namespace: 'apps' });
+    for (const pod of shop.live) shop.deletePod(pod);
     await shop.clock.advance(60_000);
     expect(shop.ready()).toHaveLength(0);
     shop.change({ image: 'good:2' });
@@ -117,16 +98,14 @@ describe('an update in steps', () => {
 
   test('starts again from the first step when a newer update supersedes it, and rolls back to the last good revision on failure', async () => {
     const steps = [{ instances: 1, approval: true }];
-    const shop = new Shop({ ...six, update: { steps } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { ...six, update: { steps } });
     await stops(shop);
     shop.change({ update: { approved: '2/1' } });
-    await shop.until('half of them', () => has(shop, 'good:2') === 3);
+    await shop.until('half of them', () => shop.count('good:2') === 3);
     shop.change({ image: 'good:3' });
     await stops(shop);
-    expect(has(shop, 'good:3')).toBe(1);
-    expect(has(shop, 'good:2')).toBeLessThanOrEqual(3);
+    expect(shop.count('good:3')).toBe(1);
+    expect(shop.count('good:2')).toBeLessThanOrEqual(3);
     expect(shop.job.status?.update?.events).toContainEqual(
       expect.objectContaining({
         revision: 2,
@@ -134,9 +113,8 @@ describe('an update in steps', () => {
         message: 'superseded by revision 3',
       }),
     );
-    shop.change({ image: 'crashes:4' });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
-    expect(has(shop, 'good:1')).toBe(6);
+    await shop.rollBackFrom('crashes:4');
+    expect(shop.count('good:1')).toBe(6);
     expect(shop.fewestReady).toBe(5);
   });
 
@@ -146,61 +124,56 @@ describe('an update in steps', () => {
       maxSurge: 1,
       rollbackOnFailure: false,
     };
-    const shop = new Shop({ instances: 3, update });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { instances: 3, update });
     await stops(shop);
     expect(shop.images).toEqual(['good:1', 'good:1', 'good:1', 'good:2']);
     shop.gone.add('good:2');
-    for (const { metadata } of shop.live)
-      shop.all.api.delete(PODS, { name: metadata.name, namespace: 'apps' });
+    for (const pod of shop.live) shop.deletePod(pod);
     for (let round = 0; round < 10; round++) {
       await shop.clock.advance(60_000);
-      expect(has(shop, 'good:1')).toBe(3);
-      expect(has(shop, 'good:2')).toBeLessThanOrEqual(1);
+      expect(shop.count('good:1')).toBe(3);
+      expect(shop.count('good:2')).toBeLessThanOrEqual(1);
       if (round === 5) shop.replaceOperator('next');
     }
   });
 
-  test('is rolled back if its canary crashes while it waits for approval', async () => {
-    const shop = new Shop({ update: { steps: [{ instances: 1, approval: true }] } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+  test.each([
+    { steps: [{ instances: 1, approval: true }] },
+    { steps: [{ instances: 1, webhook: 'https://gate.test/shop' }], watchSeconds: 60, maxSurge: 0 },
+  ])('is rolled back if its canary crashes before the decision: %j', async (update) => {
+    const shop = await Shop.updatingTo('good:2', { update });
     await stops(shop);
     shop.gone.add('good:2');
     const canary = shop.live.find((pod) => imageOf(pod) === 'good:2');
-    shop.all.api.delete(PODS, { name: canary?.metadata.name ?? '', namespace: 'apps' });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
-    expect(has(shop, 'good:1')).toBe(4);
+    shop.deletePod(canary);
+    await shop.untilState('ROLLED_BACK');
+    expect(shop.count('good:1')).toBe(4);
   });
 });
 
 describe('a rollback requested by a user', () => {
   test('skips the steps, needs no approval, and is not blocked by spec.update.paused', async () => {
     const steps = [{ instances: 2, approval: true }];
-    const shop = new Shop({ ...six, update: { steps } });
-    await shop.untilRolledOut('good:1');
+    const shop = await Shop.running({ ...six, update: { steps } });
     const uids = shop.live.map(({ metadata }) => metadata.uid);
     shop.change({ image: 'good:2' });
     await stops(shop);
     shop.change({ update: { paused: true } });
     await shop.clock.advance(10_000);
     shop.change({ update: { revision: 1 } });
-    await shop.until('rolling back', shop.state('ROLLING_BACK'), 5_000);
-    await shop.until('back', shop.state('ROLLED_BACK'));
-    expect(has(shop, 'good:1')).toBe(6);
+    await shop.untilState('ROLLING_BACK', 5_000);
+    await shop.untilState('ROLLED_BACK');
+    expect(shop.count('good:1')).toBe(6);
     expect(shop.live.filter(({ metadata }) => uids.includes(metadata.uid))).toHaveLength(4);
     expect(shop.report).toContain('AllInstancesRunning: 6 of 6 instances run revision 1');
   });
 
   test('ends in FAILED if it fails, without a further rollback', async () => {
-    const shop = new Shop();
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2');
     await shop.until('one is new', () => shop.images[0] === 'good:2');
     shop.gone.add('good:1');
     shop.change({ image: 'good:1' });
-    await shop.until('failed', shop.state('FAILED'));
+    await shop.untilState('FAILED');
     const written = shop.job.metadata.resourceVersion;
     await shop.clock.advance(1_000);
     expect(shop.job.metadata.resourceVersion).toBe(written);
@@ -210,20 +183,18 @@ describe('a rollback requested by a user', () => {
 
 describe('an update that is aborted', () => {
   test('leaves all instances unchanged, and reports the commands to roll back or continue', async () => {
-    const shop = new Shop({ instances: 5 });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
-    await shop.until('3 of 5', () => has(shop, 'good:2') === 3);
+    const shop = await Shop.updatingTo('good:2', { instances: 5 });
+    await shop.until('3 of 5', () => shop.count('good:2') === 3);
     shop.change({ update: { abort: 2 } });
-    await shop.until('aborted', shop.state('ABORTED'), 5_000);
+    await shop.untilState('ABORTED', 5_000);
     expect(message(shop)).toBe(
       'the update was aborted: 3 of 5 instances run revision 2 and keep it; ' +
         `to roll back: kubectl patch sj shop -n apps --type=merge -p '{"spec":{"update":{"revision":1}}}'; ` +
         `to continue: kubectl patch sj shop -n apps --type=merge -p '{"spec":{"update":{"abort":null}}}'`,
     );
     await shop.clock.advance(600_000);
-    expect(has(shop, 'good:2')).toBe(3);
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { update: { abort: null } } });
+    expect(shop.count('good:2')).toBe(3);
+    shop.editService('shop', { update: { abort: null } });
     await shop.untilRolledOut('good:2');
   });
 
@@ -232,17 +203,15 @@ describe('an update that is aborted', () => {
       { instances: 2, approval: true },
       { instances: 4, approval: true },
     ];
-    const shop = new Shop({ instances: 5, update: { steps, maxSurge: 4 } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { instances: 5, update: { steps, maxSurge: 4 } });
     await stops(shop);
     expect(shop.images).toHaveLength(7);
     shop.change({ update: { approved: '2/1' } });
-    await shop.until('4 more', () => has(shop, 'good:2') === 4);
+    await shop.until('4 more', () => shop.count('good:2') === 4);
     await stops(shop);
-    expect(has(shop, 'good:1')).toBe(5);
+    expect(shop.count('good:1')).toBe(5);
     shop.change({ update: { abort: 2 } });
-    await shop.until('aborted', shop.state('ABORTED'), 5_000);
+    await shop.untilState('ABORTED', 5_000);
     await shop.clock.advance(30_000);
     expect(shop.images).toEqual(['good:1', 'good:1', 'good:1', 'good:1', 'good:1']);
     expect(shop.fewestReady).toBe(5);
@@ -250,14 +219,12 @@ describe('an update that is aborted', () => {
 });
 
 test('an update that requires pulses (heartbeats) pauses when they stop, and resumes on the next pulse', async () => {
-  const shop = new Shop({ update: { pulseSeconds: 5, pulse: 'a' } });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
+  const shop = await Shop.updatingTo('good:2', { update: { pulseSeconds: 5, pulse: 'a' } });
   await stops(shop);
   expect(message(shop)).toContain('no new spec.update.pulse since');
-  const updated = has(shop, 'good:2');
+  const updated = shop.count('good:2');
   await shop.clock.advance(600_000);
-  expect(has(shop, 'good:2')).toBe(updated);
+  expect(shop.count('good:2')).toBe(updated);
   for (let beat = 0; !shop.state('ROLLED_FORWARD')(); beat++) {
     expect(beat).toBeLessThan(40);
     shop.change({ update: { pulse: `beat ${beat}` } });
@@ -267,18 +234,13 @@ test('an update that requires pulses (heartbeats) pauses when they stop, and res
 
 describe('a webhook that approves or denies an update step', () => {
   const steps = [{ instances: 1, webhook: 'https://gate.test/shop' }];
-  const asks = async (more: object = {}): Promise<Shop> => {
-    const shop = new Shop({ update: { steps, ...more } });
-    await shop.untilRolledOut('good:1');
-    return shop;
-  };
+  const asks = (more = {}) => Shop.updatingTo('good:2', { update: { steps, ...more } });
   const says = (allowed: boolean | undefined, text?: string) => () =>
     Promise.resolve({ status: 200, body: JSON.stringify({ allowed, message: text }) });
 
   test('lets the update continue when it approves', async () => {
     const shop = await asks();
     shop.gate = says(true);
-    shop.change({ image: 'good:2' });
     await shop.untilRolledOut('good:2');
     expect(shop.asked).toEqual([
       { namespace: 'apps', job: 'shop', revision: 2, step: 1, image: 'good:2' },
@@ -288,11 +250,10 @@ describe('a webhook that approves or denies an update step', () => {
   test('rolls the update back when it denies', async () => {
     const shop = await asks();
     shop.gate = says(false, 'too many errors');
-    shop.change({ image: 'good:2' });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLED_BACK');
     expect(shop.report).toContain('https://gate.test/shop decides whether the update continues');
     expect(shop.report).toContain('last answer: too many errors');
-    expect(has(shop, 'good:1')).toBe(4);
+    expect(shop.count('good:1')).toBe(4);
   });
 
   test.each([
@@ -305,15 +266,14 @@ describe('a webhook that approves or denies an update step', () => {
     async (_what, gate, why) => {
       const shop = await asks();
       shop.gate = gate;
-      shop.change({ image: 'good:2' });
       await stops(shop);
       await shop.clock.advance(30 * 60_000);
-      expect(has(shop, 'good:2')).toBe(1);
+      expect(shop.count('good:2')).toBe(1);
       expect(message(shop)).toContain(`last answer: ${why}`);
       expect(shop.asked.length).toBeGreaterThan(25);
       expect(shop.asked.length).toBeLessThan(35);
       shop.change({ update: { abort: 2 } });
-      await shop.until('aborted', shop.state('ABORTED'), 5_000);
+      await shop.untilState('ABORTED', 5_000);
       const { length } = shop.asked;
       await shop.clock.advance(300_000);
       expect(shop.asked).toHaveLength(length);
@@ -322,30 +282,17 @@ describe('a webhook that approves or denies an update step', () => {
 
   test('rolls the update back if it has not decided within maxWaitSeconds', async () => {
     const shop = await asks({ steps: [{ ...steps[0], maxWaitSeconds: 300 }] });
-    shop.change({ image: 'good:2' });
     await stops(shop);
     await shop.clock.advance(290_000);
     expect(shop.job.status?.update?.state).toBe('ROLL_FORWARD_PAUSED');
-    await shop.until('it goes back', shop.state('ROLLING_BACK'), 15_000);
-    await shop.until('rolled back', shop.state('ROLLED_BACK'));
+    await shop.untilState('ROLLING_BACK', 15_000);
+    await shop.untilState('ROLLED_BACK');
     expect(shop.report).toMatch(/no decision of https:..gate.test.shop within 300 s .*: refused/);
-    expect(has(shop, 'good:1')).toBe(4);
-  });
-
-  test('does not block the rollback if the canary crashes before the decision', async () => {
-    const shop = await asks({ watchSeconds: 60, maxSurge: 0 });
-    shop.change({ image: 'good:2' });
-    await stops(shop);
-    shop.gone.add('good:2');
-    const canary = shop.live.find((pod) => imageOf(pod) === 'good:2');
-    shop.all.api.delete(PODS, { ...KEY, name: canary?.metadata.name ?? '' });
-    await shop.until('rolled back', shop.state('ROLLED_BACK'), 300_000);
-    expect(has(shop, 'good:1')).toBe(4);
+    expect(shop.count('good:1')).toBe(4);
   });
 
   test('is never called unless operator.updateWebhooks lists it', async () => {
     const shop = await asks({ steps: [{ instances: 1, webhook: 'https://other.test/' }] });
-    shop.change({ image: 'good:2' });
     await shop.until('reported', () => message(shop).includes('operator.updateWebhooks'));
     expect(shop.asked).toEqual([]);
   });
@@ -356,10 +303,9 @@ test('examples/jobs/canary.yaml rolls back a crashing version, and pauses a work
   const shop = new Shop(spec);
   await shop.untilRolledOut(spec.template?.image ?? '');
   shop.gone.add('busybox:bad');
-  shop.change({ image: 'busybox:bad' });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.rollBackFrom('busybox:bad');
   expect(shop.fewestReady).toBe(3);
   shop.change({ image: 'busybox:1.37' });
   await stops(shop);
-  expect(has(shop, 'busybox:1.37')).toBe(2);
+  expect(shop.count('busybox:1.37')).toBe(2);
 });

@@ -2,24 +2,15 @@ import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { QUOTAS, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
-import { nodeOf } from '../support/operatorWorld.ts';
-import { imageOf, KEY, Shop } from './shop.ts';
-
-const has = (shop: Shop, image: string): number =>
-  shop.images.filter((liveImage) => liveImage === image).length;
-const waitsFor = (shop: Shop): string => shop.job.status?.pending?.summary ?? '';
-const template = (image: string): object => ({
-  image,
-  resources: { cpus: '1', mem: '64Mi' },
-});
+import { ONE_CPU, podTemplateOf } from './jobs.ts';
+import { imageOf, KEY, Shop, shortTemplate } from './shop.ts';
 
 test.each(['missing:1', 'hangs:1'])(
   'the rollout of a corrected template does not wait for broken instances (%s) to stop, however slow the kubelet is',
   async (image) => {
-    const container = { name: 'web', resources: { requests: { cpu: '1' } } };
-    const podTemplate = (of: string) => ({ spec: { containers: [{ ...container, image: of }] } });
+    const podTemplate = (of: string) => podTemplateOf(of, ONE_CPU);
     for (const broken of [{ image }, { podTemplate: podTemplate(image) }]) {
       const shop = new Shop({ instances: 2, ...broken });
       shop.stopMs.set(image, 45_000);
@@ -35,10 +26,8 @@ test.each(['missing:1', 'hangs:1'])(
 
 describe('an update in progress', () => {
   const half = async (): Promise<Shop> => {
-    const shop = new Shop();
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
-    await shop.until('half is new', () => has(shop, 'good:2') === 2);
+    const shop = await Shop.updatingTo('good:2');
+    await shop.until('half is new', () => shop.count('good:2') === 2);
     return shop;
   };
 
@@ -60,7 +49,7 @@ describe('an update in progress', () => {
     await shop.untilRolledOut('good:2');
     expect(shop.images).toHaveLength(6);
     shop.change({ image: 'good:3' });
-    await shop.until('it begins', () => has(shop, 'good:3') === 1);
+    await shop.until('it begins', () => shop.count('good:3') === 1);
     shop.change({ instances: 2 });
     await shop.untilRolledOut('good:3');
     expect(shop.images).toHaveLength(2);
@@ -69,31 +58,30 @@ describe('an update in progress', () => {
   test.each(['hangs:2', 'crashes:2'])(
     'stays in progress while the job is scaled to 0, and rolls back the broken image %s after the job is scaled up again',
     async (image) => {
-      const shop = new Shop({ update: { progressDeadlineSeconds: 60, maxFailedInstances: 1 } });
-      await shop.untilRolledOut('good:1');
-      shop.change({ image });
-      await shop.until('it is tried', () => has(shop, image) === 1);
+      const shop = await Shop.updatingTo(image, {
+        update: { progressDeadlineSeconds: 60, maxFailedInstances: 1 },
+      });
+      await shop.until('it is tried', () => shop.count(image) === 1);
       shop.change({ instances: 0 });
       await shop.clock.advance(300_000);
       expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
       shop.change({ instances: 4 });
-      await shop.until('rolled back', shop.state('ROLLED_BACK'), 300_000);
-      expect(has(shop, 'good:1')).toBe(4);
+      await shop.untilState('ROLLED_BACK', 300_000);
+      expect(shop.count('good:1')).toBe(4);
     },
   );
 
   test('does not block deletion of the job', async () => {
     const shop = await half();
-    shop.all.api.delete(SERVICE_JOBS, KEY);
+    shop.api.delete(SERVICE_JOBS, KEY);
     await shop.until('nothing runs', () => shop.live.length === 0, 40_000);
   });
 });
 
 test('an update to a working version replaces broken instances first, and keeps the healthy instances available', async () => {
-  const shop = new Shop({ update: { rollbackOnFailure: false, batchSize: 2 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ update: { rollbackOnFailure: false, batchSize: 2 } });
   shop.change({ image: 'missing:2', update: { progressDeadlineSeconds: 60 } });
-  await shop.until('failed', shop.state('FAILED'));
+  await shop.untilState('FAILED');
   shop.change({ image: 'good:3' });
   await shop.until(
     'the broken ones go first',
@@ -104,30 +92,19 @@ test('an update to a working version replaces broken instances first, and keeps 
   expect(shop.fewestReady).toBeGreaterThanOrEqual(2);
 });
 
-test('a missing image affects only one instance, and is rolled back after the deadline', async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'missing:2' });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'), 700_000);
-  expect(shop.fewestReady).toBe(3);
-  expect(shop.report).toMatch(
-    /revision 2 failed \(not ready within 600 s: instance 0 .*ErrImagePull/,
-  );
-});
-
 test('an update stops an old instance first if a constraint leaves no place for a surge instance', async () => {
   const constraints = [{ attribute: 'hostname', operator: 'MaxPerValue' as const, limit: 1 }];
-  const shop = new Shop({ instances: 2, constraints, update: { maxSurge: 1 } });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
-  await shop.until('reported', () => waitsFor(shop).includes('constraint on hostname'), 10_000);
-  await shop.until('done', shop.state('ROLLED_FORWARD'));
+  const shop = await Shop.updatingTo('good:2', {
+    instances: 2,
+    constraints,
+    update: { maxSurge: 1 },
+  });
+  await shop.until('reported', () => shop.why('shop').includes('constraint on hostname'), 10_000);
+  await shop.untilState('ROLLED_FORWARD');
 });
 
 test('status.replicas counts all Pods that the selector matches, including surge instances', async () => {
-  const shop = new Shop({ update: { maxSurge: 2 } });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
+  const shop = await Shop.updatingTo('good:2', { update: { maxSurge: 2 } });
   let most = 0;
   while (!shop.state('ROLLED_FORWARD')()) {
     await shop.clock.advance(1_000);
@@ -140,76 +117,64 @@ test('status.replicas counts all Pods that the selector matches, including surge
 });
 
 describe("a role's quota limit", () => {
-  const limit = (shop: Shop, cpus: number): void => {
-    shop.all.make(QUOTAS, 'eng', { role: 'eng', limits: { cpus } });
-  };
-
   test('is reported when it blocks a surge instance, and the update continues without surge', async () => {
     const shop = new Shop({ update: { maxSurge: 1 } });
-    limit(shop, 4);
+    shop.quota('eng', { limits: { cpus: 4 } });
     await shop.untilRolledOut('good:1');
     shop.change({ image: 'good:2' });
     const why = 'role eng is at its limit: cpus limit 4, consumed 4, one instance needs 1';
-    await shop.until('reported', () => waitsFor(shop).includes(why), 10_000);
-    await shop.until('done', shop.state('ROLLED_FORWARD'));
+    await shop.until('reported', () => shop.why('shop').includes(why), 10_000);
+    await shop.untilState('ROLLED_FORWARD');
   });
 
   test.each([1_800, 3_000])(
     'that is reached does not hold up an update that begins %d ms after another',
     async (laterMs) => {
       const shop = new Shop();
-      limit(shop, 5);
+      shop.quota('eng', { limits: { cpus: 5 } });
       await shop.untilRolledOut('good:1');
-      const { metadata } = shop.all.make(SERVICE_JOBS, 'other', {
-        role: 'eng',
+      const { metadata } = shop.addService('other', {
         instances: 1,
-        template: template('good:a'),
+        template: shortTemplate('good:a'),
       });
       await shop.clock.advance(20_000);
       const reports: string[] = [];
-      shop.all.api.onCommit(() => reports.push(shop.report));
+      shop.api.onCommit(() => reports.push(shop.report));
       shop.callMs = 600;
-      shop.all.api.patch(SERVICE_JOBS, metadata, 'merge', {
-        spec: { template: template('good:b') },
+      shop.api.patch(SERVICE_JOBS, metadata, 'merge', {
+        spec: { template: shortTemplate('good:b') },
       });
       await shop.clock.advance(laterMs);
       shop.change({ image: 'good:2' });
-      await shop.until('both are under way', () => has(shop, 'good:2') * has(shop, 'good:b') > 0);
+      await shop.until('both are under way', () => shop.count('good:2') * shop.count('good:b') > 0);
       expect(reports.find((report) => report.includes('at its limit'))).toBeUndefined();
     },
   );
 
   test('counts the capacity needed for a rollback as consumed during an update to a template with smaller requests', async () => {
     const shop = new Shop();
-    limit(shop, 4);
+    shop.quota('eng', { limits: { cpus: 4 } });
     await shop.untilRolledOut('good:1');
-    const small = { image: 'good:2', resources: { cpus: '500m', mem: '64Mi' } };
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: small } });
-    await shop.until('half is new', () => has(shop, 'good:2') === 2);
+    shop.change({ template: { image: 'good:2', resources: { cpus: '500m', mem: '64Mi' } } });
+    await shop.until('half is new', () => shop.count('good:2') === 2);
     shop.change({ update: { paused: true } });
-    const other = { role: 'eng', instances: 1, template: template('other:1') };
-    shop.all.make(SERVICE_JOBS, 'other', other);
+    const other = { role: 'eng', instances: 1, template: shortTemplate('other:1') };
+    shop.make(SERVICE_JOBS, 'other', other);
     await shop.clock.advance(60_000);
-    expect(has(shop, 'other:1')).toBe(0);
-    const waiting = shop.all.api.get(SERVICE_JOBS, { name: 'other', namespace: 'apps' }) as {
-      readonly status?: { readonly pending?: { readonly summary: string } };
-    };
-    expect(waiting.status?.pending?.summary).toContain(
+    expect(shop.count('other:1')).toBe(0);
+    expect(shop.why('other')).toContain(
       'capacity kept for rolling back these updates also counts as consumed: apps/shop',
     );
     shop.change({ update: { revision: 1 } });
-    await shop.until('back', shop.state('ROLLED_BACK'));
-    expect(has(shop, 'good:1')).toBe(4);
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', {
-      spec: { update: { revision: null, paused: false } },
-    });
-    await shop.until('the other finds room once it is over', () => has(shop, 'other:1') === 1);
+    await shop.untilState('ROLLED_BACK');
+    expect(shop.count('good:1')).toBe(4);
+    shop.editService('shop', { update: { revision: null, paused: false } });
+    await shop.until('the other finds room once it is over', () => shop.count('other:1') === 1);
   });
 });
 
 test('a ResourceQuota that blocks a surge instance is reported, and the update continues without surge', async () => {
-  const shop = new Shop({ update: { maxSurge: 1 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ update: { maxSurge: 1 } });
   const amounts = 'requested: pods=1, used: pods=4, limited: pods=4';
   const refusal = `ResourceQuota four of the namespace refuses the Pod: ${amounts}`;
   shop.admit = (ref) => {
@@ -217,30 +182,28 @@ test('a ResourceQuota that blocks a surge instance is reported, and the update c
       throw kubeError('quotaExceeded', `exceeded quota: four, ${amounts}`);
   };
   shop.change({ image: 'good:2' });
-  await shop.until('reported', () => shop.report.includes(refusal), 10_000);
+  await shop.untilReport(refusal, 10_000);
   const message = (): string => shop.job.status?.update?.message ?? '';
   await shop.until('the update says so too', () => message().includes(refusal), 10_000);
-  await shop.until('done', shop.state('ROLLED_FORWARD'));
+  await shop.untilState('ROLLED_FORWARD');
   expect(shop.fewestReady).toBe(3);
 });
 
 test("a node's rejection of new Pods does not count as a failure of the new version", async () => {
-  const shop = new Shop();
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running();
   shop.refusing.add('node-2');
   shop.change({ image: 'good:2' });
-  await shop.until('done', shop.state('ROLLED_FORWARD'), 600_000);
+  await shop.untilState('ROLLED_FORWARD', 600_000);
   expect(shop.job.status?.update?.failed).toBeUndefined();
-  const refused = ([...shop.all.api.all(PODS)] as Pod[]).filter(
-    (pod) => pod.status?.reason === 'OutOfcpu',
-  );
+  const refused = shop.pods.filter((pod) => pod.status?.reason === 'OutOfcpu');
   expect(refused.length).toBeLessThanOrEqual(4);
 });
 
 test("an update's failure counts survive a pause and a leader change", async () => {
-  const shop = new Shop({ instances: 6, update: { maxFailedInstances: 2, batchSize: 3 } });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'crashes:2' });
+  const shop = await Shop.updatingTo('crashes:2', {
+    instances: 6,
+    update: { maxFailedInstances: 2, batchSize: 3 },
+  });
   await shop.until('two failed', () => /[,-]/.test(shop.job.status?.update?.failed ?? ''));
   const failed = shop.job.status?.update?.failed;
   shop.change({ update: { paused: true } });
@@ -250,33 +213,28 @@ test("an update's failure counts survive a pause and a leader change", async () 
   expect(shop.job.status?.update?.state).toBe('ROLL_FORWARD_PAUSED');
   expect(shop.job.status?.update?.failed).toBe(failed);
   shop.change({ update: { paused: false } });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'), 300_000);
-  expect(has(shop, 'good:1')).toBe(6);
+  await shop.untilState('ROLLED_BACK', 300_000);
+  expect(shop.count('good:1')).toBe(6);
 });
 
 test('an update that waits for capacity does not fail, and continues when a node is added', async () => {
-  const shop = new Shop({ instances: 2, update: { progressDeadlineSeconds: 60 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ instances: 2, update: { progressDeadlineSeconds: 60 } });
   const resources = { cpus: '10', mem: '64Mi' };
-  const large = { image: 'good:2', resources };
-  shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: large } });
+  shop.change({ template: { image: 'good:2', resources } });
   await shop.clock.advance(300_000);
   expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
   expect(shop.report).toContain('no agent has 10 cpus even when empty; the largest has 8');
   expect(shop.fewestReady).toBe(2);
-  const room = { cpu: '32', memory: '8Gi', pods: '110' };
-  shop.all.node('node-3', nodeOf('node-3', room).status?.allocatable ?? {});
-  await shop.until('it goes on', () => has(shop, 'good:2') === 1, 15_000);
+  shop.addNode('node-3', { cpu: '32' });
+  await shop.until('it goes on', () => shop.count('good:2') === 1, 15_000);
   await shop.untilRolledOut('good:2');
 });
 
 describe('an update that never gets capacity', () => {
   const MINUTE_MS = 60_000;
   const stalled = async (update: object): Promise<Shop> => {
-    const shop = new Shop({ instances: 2, update });
-    await shop.untilRolledOut('good:1');
-    const large = { image: 'good:2', resources: { cpus: '10', mem: '64Mi' } };
-    shop.all.api.patch(SERVICE_JOBS, KEY, 'merge', { spec: { template: large } });
+    const shop = await Shop.running({ instances: 2, update });
+    shop.change({ template: { image: 'good:2', resources: { cpus: '10', mem: '64Mi' } } });
     return shop;
   };
 
@@ -288,7 +246,7 @@ describe('an update that never gets capacity', () => {
       shop.replaceOperator('two');
       await shop.clock.advance(29 * MINUTE_MS);
       expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
-      await shop.until('rolled back', shop.state('ROLLED_BACK'), 3 * MINUTE_MS);
+      await shop.untilState('ROLLED_BACK', 3 * MINUTE_MS);
       expect(shop.report).toMatch(/no capacity within 3600 s .* no agent has 10 cpus/);
       expect(shop.images).toEqual(['good:1', 'good:1']);
       expect(shop.fewestReady).toBe(2);
@@ -309,7 +267,7 @@ describe('an update that never gets capacity', () => {
     shop.change({ update: { paused: false } });
     await shop.clock.advance(4 * MINUTE_MS);
     expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
-    await shop.until('rolled back', shop.state('ROLLED_BACK'), 2 * MINUTE_MS);
+    await shop.untilState('ROLLED_BACK', 2 * MINUTE_MS);
   });
 });
 
@@ -318,31 +276,27 @@ test('an update on a full cluster does not time out while it makes progress, or 
   const shop = new Shop({ instances: 18, sla: { minAvailable: 12 }, update });
   await shop.until('the cluster is full', () => shop.ready().length === 16);
   shop.change({ image: 'good:2' });
-  await shop.until('all that fit are new', () => has(shop, 'good:2') === 16, 900_000);
+  await shop.until('all that fit are new', () => shop.count('good:2') === 16, 900_000);
   shop.change({ sla: { minAvailable: 16 } });
   await shop.clock.advance(600_000);
   expect(shop.job.status?.update?.failedAt).toBeUndefined();
-  expect(has(shop, 'good:2')).toBe(16);
+  expect(shop.count('good:2')).toBe(16);
 });
 
 test('a recreated job does not inherit the revisions of the deleted job', async () => {
-  const shop = new Shop({ instances: 1 });
-  await shop.untilRolledOut('good:1');
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
-  shop.all.api.delete(SERVICE_JOBS, KEY);
+  const shop = await Shop.running({ instances: 1 });
+  await shop.rollOut('good:2');
+  shop.api.delete(SERVICE_JOBS, KEY);
   await shop.until('nothing runs', () => shop.live.length === 0);
-  shop.all.make(SERVICE_JOBS, 'shop', { role: 'eng', template: template('good:7') });
+  shop.addService('shop', { template: shortTemplate('good:7') });
   await shop.untilRolledOut('good:7');
-  shop.change({ image: 'crashes:8' });
-  await shop.until('rolled back', shop.state('ROLLED_BACK'));
+  await shop.rollBackFrom('crashes:8');
   expect(shop.live.map(imageOf)).toEqual(['good:7']);
   expect(shop.job.status?.revisions?.map((entry) => entry.revision)).toEqual([2, 1]);
 });
 
 test("the progress deadline is measured from the start of the update's first instance, not from the start of the job", async () => {
-  const shop = new Shop({ update: { progressDeadlineSeconds: 60 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ update: { progressDeadlineSeconds: 60 } });
   await shop.clock.advance(3_600_000);
   shop.change({ instances: 5 });
   await shop.until('five', () => shop.ready().length === 5);
@@ -350,15 +304,13 @@ test("the progress deadline is measured from the start of the update's first ins
   shop.change({ image: 'hangs:2' });
   await shop.clock.advance(50_000);
   expect(shop.job.status?.update?.state).toBe('ROLLING_FORWARD');
-  await shop.until('rolled back', shop.state('ROLLED_BACK'), 120_000);
+  await shop.untilState('ROLLED_BACK', 120_000);
 });
 
 test.each([3_600_000, -3_600_000])(
   'a wall-clock jump of %d ms neither speeds up nor fails an update',
   async (byMs) => {
-    const shop = new Shop({ instances: 2, update: { watchSeconds: 30 } });
-    await shop.untilRolledOut('good:1');
-    shop.change({ image: 'good:2' });
+    const shop = await Shop.updatingTo('good:2', { instances: 2, update: { watchSeconds: 30 } });
     await shop.until('one is new', () => shop.images[0] === 'good:2' && shop.ready().length === 2);
     const sinceMs = shop.clock.monotonicMs();
     await shop.clock.advance(10_000);
@@ -372,8 +324,7 @@ test.each([3_600_000, -3_600_000])(
 );
 
 test('a new leader takes back an interrupted stop if the extra instance has failed since', async () => {
-  const shop = new Shop({ instances: 2, update: { maxSurge: 1 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({ instances: 2, update: { maxSurge: 1 } });
   const before = shop.live.map(({ metadata }) => metadata.uid);
   shop.refusal = (what, identity) =>
     identity === 'one' && what.startsWith('delete pods') ? 'no answer' : undefined;
@@ -382,7 +333,7 @@ test('a new leader takes back an interrupted stop if the extra instance has fail
   await shop.until('a stop has begun', () => shop.live.some(isMarked));
   await shop.until('the extra instance has failed', () => !shop.images.includes('tires:2'));
   shop.replaceOperator('two');
-  await shop.until('it has rolled back', shop.state('ROLLED_BACK'));
+  await shop.untilState('ROLLED_BACK');
   expect([shop.fewestReady, shop.live.filter(isMarked)]).toEqual([2, []]);
   expect(shop.live.map(({ metadata }) => metadata.uid)).toEqual(before);
 });
@@ -392,7 +343,7 @@ test('a paused update in steps replaces an instance that never had room once it 
   const tooLarge = { image: 'good:1', resources: { cpus: '64' } };
   const shop = new Shop({ instances: 1, template: tooLarge, update });
   await shop.clock.advance(20_000);
-  shop.change({ template: template('good:2') } as never);
+  shop.change({ template: shortTemplate('good:2') });
   await shop.clock.advance(1_000);
   shop.change({ update: { paused: false } });
   await shop.until('it runs', () => shop.ready().length === 1, 5_000);

@@ -23,7 +23,7 @@ const RUN = { role: 'eng', template: { image: 'completes:1', resources: { cpus: 
  * Source: Velero 1.16 `pkg/restore/restore.go`, `resetMetadataAndStatus` and `addRestoreLabels`.
  */
 async function loseAndRestore(shop: Shop, ...kinds: readonly ResourceRef[]): Promise<void> {
-  const { api } = shop.all;
+  const { api } = shop;
   const backup = kinds.flatMap((ref) => Array.from(api.all(ref), (object) => ({ ref, object })));
   // Owners go first, or the operator would replace what they own.
   for (const ref of kinds.toReversed()) {
@@ -41,11 +41,11 @@ async function loseAndRestore(shop: Shop, ...kinds: readonly ResourceRef[]): Pro
   await shop.clock.advance(5_000);
 }
 
-const migration = ({ all }: Shop) => all.api.get(ADHOC_JOBS, MIGRATE) as AdhocJobObject;
+const migration = (shop: Shop) => shop.api.get(ADHOC_JOBS, MIGRATE) as AdhocJobObject;
 
 async function restoredMigration() {
   const shop = new Shop({ instances: 0 });
-  shop.all.make(ADHOC_JOBS, MIGRATE.name, RUN);
+  shop.make(ADHOC_JOBS, MIGRATE.name, RUN);
   await shop.until('finished', () => migration(shop).status?.result === 'Succeeded');
   const { status } = migration(shop);
   await loseAndRestore(shop, ADHOC_JOBS);
@@ -53,12 +53,15 @@ async function restoredMigration() {
 }
 
 test('the Services and the budget of a restored ServiceJob select its new Pods', async () => {
-  const shop = new Shop({ instances: 2, discovery: { enabled: true }, sla: { minAvailable: 1 } });
-  await shop.untilRolledOut('good:1');
+  const shop = await Shop.running({
+    instances: 2,
+    discovery: { enabled: true },
+    sla: { minAvailable: 1 },
+  });
   await loseAndRestore(shop, SERVICES, CONTROLLER_REVISIONS, DISRUPTION_BUDGETS, SERVICE_JOBS);
   await shop.untilRolledOut('good:1');
   const selector = { [LABEL.jobUid]: shop.job.metadata.uid };
-  const { api } = shop.all;
+  const { api } = shop;
   expect([...api.all(SERVICES)]).toMatchObject([{ spec: { selector } }, { spec: { selector } }]);
   expect([...api.all(DISRUPTION_BUDGETS)]).toMatchObject([
     { spec: { selector: { matchLabels: selector } } },
@@ -71,13 +74,13 @@ test('an AdhocJob that is restored without its status runs again only on request
   expect(JSON.stringify(migration(shop).status)).toContain(
     `kubectl label aj migrate -n apps ${RESTORED}-`,
   );
-  shop.all.api.patch(ADHOC_JOBS, MIGRATE, 'merge', { metadata: { labels: { [RESTORED]: null } } });
+  shop.api.patch(ADHOC_JOBS, MIGRATE, 'merge', { metadata: { labels: { [RESTORED]: null } } });
   await shop.until('running', () => shop.live.length === 1, 5_000);
 });
 
 test('an AdhocJob whose status is restored later stays finished', async () => {
   const { shop, status } = await restoredMigration();
-  shop.all.api.update(ADHOC_JOBS, { ...migration(shop), status } as AdhocJobObject, {
+  shop.api.update(ADHOC_JOBS, { ...migration(shop), status } as AdhocJobObject, {
     subresource: 'status',
   });
   await shop.clock.advance(5_000);
@@ -86,7 +89,7 @@ test('an AdhocJob whose status is restored later stays finished', async () => {
 
 test('restored runs neither start nor block the next run of their CronJob', async () => {
   const shop = new Shop({ instances: 0 });
-  shop.all.make(CRON_JOBS, 'report', {
+  shop.make(CRON_JOBS, 'report', {
     schedule: '* * * * *',
     collisionPolicy: 'CancelNew',
     jobTemplate: { spec: RUN },

@@ -1,11 +1,6 @@
 import { expect, test } from '@jest/globals';
-import {
-  NODES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PODS,
-  STORAGE_CLASSES,
-} from '../../common/schema/kubeKinds.ts';
-import type { Pod, StorageClass } from '../../common/schema/kubeObjects.ts';
+import { NODES, PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from '../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import {
   makeVolume,
   type PretendSchedulerOptions,
@@ -21,13 +16,10 @@ import { Shop } from './shop.ts';
 const CLAIM = { name: 'data', namespace: 'apps' };
 const MINUTE = 60_000;
 
-const makeClaim = ({ all: { api } }: Shop, accessModes = ['ReadWriteOnce']): void => {
-  api.create(PERSISTENT_VOLUME_CLAIMS, {
-    metadata: CLAIM,
-    spec: { accessModes, storageClassName: 'local' },
-    status: { phase: 'Pending' },
-  } as never);
-};
+function makeClaim(shop: Shop, accessModes = ['ReadWriteOnce']): void {
+  const spec = { accessModes, storageClassName: 'local' };
+  shop.make(PERSISTENT_VOLUME_CLAIMS, CLAIM.name, spec, { status: { phase: 'Pending' } });
+}
 
 /** Creates a job with no instances whose template mounts the claim. */
 function shopWithClaim(scheduler: Omit<PretendSchedulerOptions, 'api'> = {}): Shop {
@@ -36,33 +28,25 @@ function shopWithClaim(scheduler: Omit<PretendSchedulerOptions, 'api'> = {}): Sh
   ];
   const resources = { cpus: '1' };
   const shop = new Shop({ instances: 0, template: { image: 'good:1', resources, volumes } });
-  const { api } = shop.all;
-  api.create(STORAGE_CLASSES, {
-    metadata: { name: 'local' },
-    volumeBindingMode: 'WaitForFirstConsumer',
-  } as StorageClass);
+  const { api } = shop;
+  shop.make(STORAGE_CLASSES, 'local', {}, { volumeBindingMode: 'WaitForFirstConsumer' });
   pretendScheduler({ api, ...scheduler });
   return shop;
 }
 
-const podsOf = (shop: Shop): readonly Pod[] => [...shop.all.api.all(PODS)] as Pod[];
-const agentsOf = (shop: Shop): readonly (string | undefined)[] => [
-  ...new Set(shop.live.map(({ spec }) => spec.nodeName)),
-];
 const nominated = (shop: Shop): readonly Pod[] =>
-  podsOf(shop).filter(({ status }) => status?.nominatedNodeName !== undefined);
+  shop.pods.filter(({ status }) => status?.nominatedNodeName !== undefined);
 
 test('the volume is created on the agent chosen for the first task, and the other tasks run there too', async () => {
   const shop = shopWithClaim();
   makeClaim(shop);
   shop.change({ instances: 4 });
   await shop.until('running', () => shop.ready().length === 4);
-  expect(agentsOf(shop)).toHaveLength(1);
+  expect(new Set(shop.agents).size).toBe(1);
   const [first, ...others] = nominated(shop);
   expect(others).toEqual([]);
   expect(first?.spec.nodeName).toBe(first?.status?.nominatedNodeName);
-  shop.change({ image: 'good:2' });
-  await shop.untilRolledOut('good:2');
+  await shop.rollOut('good:2');
 });
 
 test('tasks that share a ReadWriteMany volume are spread over the agents once the volume is bound', async () => {
@@ -71,14 +55,14 @@ test('tasks that share a ReadWriteMany volume are spread over the agents once th
   shop.change({ instances: 12 });
   await shop.until('running', () => shop.ready().length === 12);
   expect(nominated(shop)).toHaveLength(1);
-  expect(agentsOf(shop)).toHaveLength(2);
+  expect(new Set(shop.agents).size).toBe(2);
 });
 
 test('a task whose Pod is not bound to its node in time is replaced by a task on another agent', async () => {
   const barren = new Set<string>();
   const shop = shopWithClaim({ barren });
   makeClaim(shop);
-  shop.all.api.onCommit(({ change }) => {
+  shop.api.onCommit(({ change }) => {
     const { status } = change.object as Pod;
     if (barren.size === 0 && status?.nominatedNodeName !== undefined)
       barren.add(status.nominatedNodeName);
@@ -86,52 +70,41 @@ test('a task whose Pod is not bound to its node in time is replaced by a task on
   shop.change({ instances: 1 });
   await shop.until('running', () => shop.ready().length === 1, 15 * MINUTE);
   expect(barren.size).toBe(1);
-  expect(barren.has(agentsOf(shop)[0] ?? '')).toBe(false);
+  expect(barren.has(shop.agents[0] ?? '')).toBe(false);
 });
 
 test('a job releases its capacity while its volume is not provisioned, and runs once the volume exists', async () => {
   const shop = shopWithClaim({ isProvisionerUp: () => false });
   makeClaim(shop);
   shop.change({ instances: 1 });
-  await shop.until(
-    'reported at once',
-    () => shop.report.includes('kubectl describe pvc data'),
-    MINUTE,
-  );
+  await shop.untilReport('kubectl describe pvc data', MINUTE);
   const said =
     /data waits for its volume, which storage class local is provisioning for agent (node-.)/;
   await shop.until('room given back', () => said.test(shop.report), 15 * MINUTE);
   await shop.clock.advance(15 * MINUTE);
   expect(shop.live).toEqual([]);
   const agent = said.exec(shop.report)?.[1] ?? '';
-  makeVolume(shop.all.api, CLAIM, agent);
+  makeVolume(shop.api, CLAIM, agent);
   await shop.until('running', () => shop.ready().length === 1, MINUTE);
-  expect(agentsOf(shop)).toEqual([agent]);
+  expect(new Set(shop.agents)).toEqual(new Set([agent]));
 });
 
-test.each<[string, string, (shop: Shop) => void]>([
+test.each([
+  ['PersistentVolumeClaim data does not exist; create it', PERSISTENT_VOLUME_CLAIMS, CLAIM],
   [
-    'claim',
-    'PersistentVolumeClaim data does not exist; create it',
-    ({ all: { api } }) => api.delete(PERSISTENT_VOLUME_CLAIMS, CLAIM),
+    'storage class local, which does not exist; create the class',
+    STORAGE_CLASSES,
+    { name: 'local' },
   ],
-  [
-    'storage class',
-    'requests storage class local, which does not exist; create the class',
-    ({ all: { api } }) => api.delete(STORAGE_CLASSES, { name: 'local' }),
-  ],
-])(
-  'a task whose %s is deleted releases its capacity, and its job reports why',
-  async (_what, why, act) => {
-    const shop = shopWithClaim({ barren: new Set(['node-1', 'node-2']) });
-    makeClaim(shop);
-    shop.change({ instances: 1 });
-    await shop.until('handed over', () => nominated(shop).length === 1);
-    act(shop);
-    await shop.until('reported', () => shop.report.includes(why), MINUTE);
-    expect(shop.live).toEqual([]);
-  },
-);
+])('after a deletion, a task releases its capacity and reports: %s', async (why, ref, key) => {
+  const shop = shopWithClaim({ barren: new Set(['node-1', 'node-2']) });
+  makeClaim(shop);
+  shop.change({ instances: 1 });
+  await shop.until('handed over', () => nominated(shop).length === 1);
+  shop.api.delete(ref, key);
+  await shop.untilReport(why, MINUTE);
+  expect(shop.live).toEqual([]);
+});
 
 test.each(['created', 'nominated'])(
   'a new leader finishes handing a Pod over to kube-scheduler if the previous leader had only %s the Pod',
@@ -139,7 +112,7 @@ test.each(['created', 'nominated'])(
     const shop = shopWithClaim();
     makeClaim(shop);
     let isReplaced = false;
-    shop.all.api.onCommit(({ ref, change }) => {
+    shop.api.onCommit(({ ref, change }) => {
       if (isReplaced || ref.plural !== 'pods') return;
       const { status } = change.object as Pod;
       if (step === 'nominated' && status?.nominatedNodeName === undefined) return;
@@ -149,7 +122,7 @@ test.each(['created', 'nominated'])(
     shop.change({ instances: 1 });
     await shop.until('running', () => shop.ready().length === 1, 5 * MINUTE);
     expect(isReplaced).toBe(true);
-    expect(podsOf(shop)).toHaveLength(1);
+    expect(shop.pods).toHaveLength(1);
   },
 );
 
@@ -157,8 +130,8 @@ test.each([undefined, 3])(
   'spread constraints apply to tasks that kube-scheduler binds, with minDomains %s',
   async (minDomains) => {
     const shop = shopWithClaim();
-    const { api } = shop.all;
-    shop.all.node('node-3', { cpu: '8', memory: '8Gi', pods: '110' });
+    const { api } = shop;
+    shop.addNode('node-3');
     for (const [name, zone] of Object.entries({ 'node-1': 'a', 'node-2': 'b', 'node-3': 'c' }))
       api.patch(NODES, { name }, 'merge', {
         metadata: { labels: { zone } },
@@ -181,14 +154,12 @@ test.each([undefined, 3])(
       },
     };
     shop.change({ instances: 2, template: null, podTemplate } as never);
-    await shop.until('reported', () =>
-      shop.report.includes('would break topologySpreadConstraints on zone'),
-    );
+    await shop.untilReport('would break topologySpreadConstraints on zone');
     await shop.clock.advance(MINUTE);
-    expect(agentsOf(shop)).toEqual(['node-1']);
+    expect(new Set(shop.agents)).toEqual(new Set(['node-1']));
     api.patch(NODES, { name: 'node-2' }, 'merge', { spec: { unschedulable: false } });
     await shop.until('running', () => shop.ready().length === 2, MINUTE);
-    expect(new Set(agentsOf(shop))).toEqual(new Set(['node-1', 'node-2']));
+    expect(new Set(shop.agents)).toEqual(new Set(['node-1', 'node-2']));
     expect(nominated(shop)).toHaveLength(2);
   },
 );

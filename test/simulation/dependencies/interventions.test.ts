@@ -1,9 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { after, EVERY_MINUTE, Pipeline } from './pipeline.ts';
+import { after, afterEnd, EVERY_MINUTE, Pipeline } from './pipeline.ts';
 
 const NO_HISTORY = { historyLimits: { succeeded: 0, failed: 0 } };
 const ON_DEMAND = { onDemand: true };
-const ended = (job: string) => ({ after: [{ job, until: 'Ended' }] });
 
 let jobs: Pipeline;
 beforeEach(() => {
@@ -70,12 +69,12 @@ describe.each(['AdhocJobs', 'scheduled runs', 'manual runs'])('a clean-up of %s'
     if (kind === 'AdhocJobs') {
       jobs.job('a');
       jobs.job('b', after('a'));
-      jobs.job('tidy', { ...ended('b'), ttlSecondsAfterFinished: 0 });
+      jobs.job('tidy', { ...afterEnd('b'), ttlSecondsAfterFinished: 0 });
       return 'a';
     }
     jobs.cron('a', kind === 'manual runs' ? ON_DEMAND : EVERY_MINUTE);
     jobs.cron('b', after('a'));
-    jobs.cron('tidy', { ...ended('b'), ...NO_HISTORY });
+    jobs.cron('tidy', { ...afterEnd('b'), ...NO_HISTORY });
     return kind === 'manual runs' ? jobs.runByHand('a', 0.1) : 'a@1';
   }
 
@@ -104,8 +103,7 @@ describe.each(['AdhocJobs', 'scheduled runs', 'manual runs'])('a clean-up of %s'
 
 describe('a clean-up', () => {
   test('delays a retry while it runs, and does not follow a mark as succeeded', async () => {
-    jobs.job('a');
-    jobs.job('tidy', ended('a'));
+    jobs.chainWithCleanUp('a');
     jobs.failing.add('a');
     jobs.seconds.set('tidy', 8);
     await jobs.at(5);
@@ -119,9 +117,7 @@ describe('a clean-up', () => {
   });
 
   test('waits for the job before a step that was stopped while it waited', async () => {
-    jobs.job('a');
-    jobs.job('b', after('a'));
-    jobs.job('tidy', ended('b'));
+    jobs.chainWithCleanUp('a', 'b');
     jobs.seconds.set('a', 10);
     await jobs.at(3);
     jobs.stop('b');
@@ -134,7 +130,7 @@ describe('a clean-up', () => {
   test('follows a retry before a step that was marked as succeeded', async () => {
     jobs.job('a');
     jobs.job('b', { ...after('a'), ttlSecondsAfterFinished: 0 });
-    jobs.job('tidy', ended('b'));
+    jobs.job('tidy', afterEnd('b'));
     jobs.failing.add('a');
     await jobs.at(6);
     jobs.repair('b', 'succeed');
@@ -147,7 +143,7 @@ describe('a clean-up', () => {
   test('runs once after a cycle whose members were stopped', async () => {
     jobs.job('a', after('b'));
     jobs.job('b', after('a'));
-    jobs.job('tidy', ended('b'));
+    jobs.job('tidy', afterEnd('b'));
     await jobs.at(2);
     for (const name of ['a', 'b']) jobs.stop(name);
     await jobs.at(12);
@@ -158,7 +154,7 @@ describe('a clean-up', () => {
     jobs.cron('a', EVERY_MINUTE);
     jobs.cron('b', after('a'));
     jobs.cron('c', { ...after('b'), suspend: true });
-    jobs.cron('tidy', ended('c'));
+    jobs.cron('tidy', afterEnd('c'));
     jobs.failing.add('a@1');
     await jobs.at(66);
     jobs.repair('a@1', 'retry');
@@ -169,7 +165,7 @@ describe('a clean-up', () => {
   test('runs after a timeout, and again when the late step ends', async () => {
     jobs.cron('a', EVERY_MINUTE);
     jobs.cron('b', { after: [{ job: 'a', timeoutSeconds: 2 }] });
-    jobs.cron('tidy', ended('b'));
+    jobs.cron('tidy', afterEnd('b'));
     jobs.seconds.set('a@1', 10);
     await jobs.at(78);
     expect(jobs.story).toBe('+a +tidy -tidy -a +tidy -tidy');
@@ -178,7 +174,7 @@ describe('a clean-up', () => {
   test('gets the parameters and the time of a deleted run', async () => {
     const parameters = [{ name: 'DAY', default: 'today' }];
     jobs.cron('a', { ...ON_DEMAND, parameters });
-    jobs.cron('tidy', { ...ended('a'), parameters });
+    jobs.cron('tidy', { ...afterEnd('a'), parameters });
     await jobs.at(2);
     const run = jobs.runByHand('a', 0.1, 'monday');
     jobs.seconds.set(run, 900);
@@ -191,7 +187,7 @@ describe('a clean-up', () => {
 
   test('queues behind its previous run, and keeps its scheduled time', async () => {
     jobs.cron('a', EVERY_MINUTE);
-    jobs.cron('tidy', ended('a'));
+    jobs.cron('tidy', afterEnd('a'));
     jobs.seconds.set('tidy@1', 70);
     await jobs.at(140);
     expect(jobs.isInOrder('tidy@1', 'tidy@2')).toBe(true);
@@ -289,8 +285,7 @@ describe.each(['command', 'annotation'])('a stop by %s', (how) => {
       : jobs.annotate('a', { 'mezzo.dev/retry': jobs.get('a').status?.finishedAt });
 
   test.each([0, 2])('cancels a retry from %i s before, and no later one', async (seconds) => {
-    jobs.job('a');
-    jobs.job('tidy', ended('a'));
+    jobs.chainWithCleanUp('a');
     jobs.seconds.set('a', 900).set('tidy', 15);
     await jobs.at(3);
     stop('first');
@@ -325,11 +320,7 @@ describe.each(['command', 'annotation'])('a stop by %s', (how) => {
 });
 
 test.each(['b', 'c'])('no job overtakes a running ancestor if %s is marked', async (marked) => {
-  jobs.job('a');
-  jobs.job('b', after('a'));
-  jobs.job('c', after('b'));
-  jobs.job('d', after('c'));
-  jobs.job('tidy', ended('d'));
+  jobs.chainWithCleanUp('a', 'b', 'c', 'd');
   jobs.seconds.set('a', 12);
   await jobs.at(2);
   jobs.stop('b');
@@ -344,10 +335,7 @@ test.each([
   [['c'], '+a -a +b -b +tidy -tidy'],
   [['b', 'c'], '+a -a +tidy -tidy'],
 ])('a clean-up follows the earlier steps if the waiting %j are deleted', async (names, story) => {
-  jobs.job('a');
-  jobs.job('b', after('a'));
-  jobs.job('c', after('b'));
-  jobs.job('tidy', ended('c'));
+  jobs.chainWithCleanUp('a', 'b', 'c');
   jobs.seconds.set('a', 10);
   await jobs.at(4);
   for (const name of names) jobs.delete(name);
@@ -368,4 +356,95 @@ test('a step that is deleted at its start does not run again, although its paren
   jobs.delete(runOfB() ?? '');
   await jobs.at(60);
   expect(jobs.story).toBe('+a -a +b -b');
+});
+
+/** Returns the name of the existing job or run of a step. */
+const nameOf = (step: string): string =>
+  jobs.kept.split(' ').find((name) => name.startsWith(step)) ?? step;
+
+describe.each(['AdhocJobs', 'CronJobs'])('the clean-up of a chain of %s', (kind) => {
+  beforeEach(() => {
+    const steps = { b: after('a'), c: after('b'), tidy: afterEnd('c') };
+    const parameters = [{ name: 'DAY', default: 'today' }];
+    for (const [name, spec] of Object.entries(steps)) {
+      const run = name === 'tidy' ? { ttlSecondsAfterFinished: 0 } : {};
+      if (kind === 'AdhocJobs') jobs.job(name, { ...spec, ...run });
+      else jobs.cron(name, { ...spec, parameters }, run);
+    }
+    if (kind === 'AdhocJobs') return jobs.job('a');
+    jobs.cron('a', { onDemand: true, parameters });
+    jobs.runByHand('a', 0.1, 'monday');
+  });
+
+  describe.each([
+    { what: 'b is marked', act: () => jobs.repair(nameOf('b'), 'succeed'), between: '' },
+    { what: 'b is deleted', act: () => jobs.delete(nameOf('b')), between: '' },
+    { what: 'c is deleted', act: () => jobs.delete(nameOf('c')), between: '+b -b ' },
+  ])('after $what', ({ act, between }) => {
+    test('follows each retry of a, and never runs beside one', async () => {
+      jobs.failing.add(nameOf('a'));
+      await jobs.at(8);
+      act();
+      await jobs.at(20);
+      jobs.log.length = 0;
+      jobs.seconds.set(nameOf('tidy'), 10);
+      jobs.repair(nameOf('a'), 'retry');
+      await jobs.at(28);
+      expect(jobs.story).toBe('+a -a +tidy');
+      jobs.failing.clear();
+      jobs.repair(nameOf('a'), 'retry');
+      await jobs.at(60);
+      expect(jobs.story).toBe(`+a -a +tidy -tidy +a -a ${between}+tidy -tidy`);
+    });
+  });
+
+  test('follows a step that is deleted at its start, although its child records it late', async () => {
+    jobs.unwritable.add('b');
+    jobs.clock.setTimer(8000, () => jobs.unwritable.clear());
+    for (let seconds = 1; seconds < 30 && jobs.story === ''; seconds += 1) await jobs.at(seconds);
+    jobs.delete(nameOf('a'));
+    await jobs.at(45);
+    expect(jobs.story).toBe('+a -a +tidy -tidy');
+  });
+
+  test('delays the first step by at most 30 seconds if it cannot record it', async () => {
+    jobs.unwritable.add('tidy');
+    await jobs.at(28);
+    expect(jobs.report(nameOf('a'))).toContain('waits until tidy has recorded this job');
+    await jobs.at(32);
+    expect(jobs.story).toMatch(/^\+a/);
+  });
+
+  test('follows a last step that is deleted while the clean-up can record nothing', async () => {
+    await jobs.at(1);
+    jobs.unwritable.add('tidy');
+    for (let seconds = 2; seconds < 20 && !jobs.story.includes('+c'); seconds += 1)
+      await jobs.at(seconds);
+    jobs.delete(nameOf('c'));
+    await jobs.at(20);
+    jobs.unwritable.clear();
+    await jobs.at(55);
+    expect(jobs.story).toBe('+a -a +b -b +c -c +tidy -tidy');
+    expect(new Set([...jobs.env.values()].map((env) => env['DAY'])).size).toBe(1);
+  });
+});
+
+test('a step that is applied again waits for its running clean-up', async () => {
+  jobs.chainWithCleanUp('a');
+  jobs.seconds.set('tidy', 10);
+  await jobs.at(5);
+  jobs.delete('a');
+  jobs.job('a');
+  await jobs.at(35);
+  expect(jobs.story).toBe('+a -a +tidy -tidy +a -a +tidy -tidy');
+});
+
+test('a clean-up follows a step that is deleted while it waits for a service', async () => {
+  jobs.service('db', { instances: 0 });
+  jobs.job('a', after('db'));
+  jobs.job('tidy', afterEnd('a'));
+  await jobs.at(3);
+  jobs.delete('a');
+  await jobs.at(8);
+  expect(jobs.story).toBe('+tidy -tidy');
 });

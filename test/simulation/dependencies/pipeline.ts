@@ -29,6 +29,8 @@ const KINDS = [ADHOC_JOBS, SERVICE_JOBS, CRON_JOBS];
 export const EVERY_MINUTE = { schedule: '* * * * *' };
 export const after = (...jobs: readonly string[]) => ({ after: jobs.map((job) => ({ job })) });
 
+export const afterEnd = (job: string) => ({ after: [{ job, until: 'Ended' }] });
+
 /** Tests write `a@2` for the run of CronJob `a` at the second minute. */
 const short = (text: string): string =>
   text.replaceAll(/-(\d{8})\b/g, (_, minute) => `@${Number(minute) - START}`);
@@ -133,6 +135,13 @@ export class Pipeline {
       ...spec,
       jobTemplate: { spec: { ...taskSpec('batch:1'), ...run } },
     });
+  }
+
+  /** Creates AdhocJobs that run one after the other, and the job `tidy` that follows any end. */
+  chainWithCleanUp(...names: readonly string[]): void {
+    for (const [at, name] of names.entries())
+      this.job(name, at === 0 ? {} : after(names[at - 1] ?? ''));
+    this.job('tidy', afterEnd(names.at(-1) ?? ''));
   }
 
   /** Creates a → b, c → d, children first. */

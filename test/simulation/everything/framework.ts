@@ -1,12 +1,10 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { SchedulerEvent } from '../../../common/schema/mesos/event.ts';
 import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
-import { isTerminal } from '../podFacts.ts';
+import { isTerminal, podsIn } from '../podFacts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import type { FrameworkPlan } from '../swarm/story.ts';
 
@@ -49,7 +47,7 @@ export class StoryFramework extends PretendFramework {
 
   /** Finds the tasks that have no live Pod, although the framework was never told of their end. */
   judgeUpdates(): readonly Verdict[] {
-    const live = ([...this.#api.all(PODS)] as Pod[])
+    const live = podsIn(this.#api)
       .filter((pod) => !isTerminal(pod))
       .map(({ metadata }) => metadata.annotations?.[ANNOTATION.taskId]);
     return Array.from(this.taskIds, (id) => ({

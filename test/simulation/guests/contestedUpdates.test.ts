@@ -20,7 +20,7 @@ async function fullCluster(outsiders = 3, stopSeconds = 0) {
   /** Edits all jobs. Returns how many of their former Pods, new Pods and outsiders run afterwards. */
   const edit = async (spec: object) => {
     const former = new Set(running().map(({ metadata }) => metadata.uid));
-    for (const name of JOBS) world.apply({ kind: 'edit', of: 'service', name, spec });
+    for (const name of JOBS) world.editService(name, spec);
     await world.pass(45 + 2 * stopSeconds);
     const old = running().filter(({ metadata }) => former.has(metadata.uid)).length;
     return { old, replaced: running().length - old, outsiders: backlog.running.length };
@@ -56,7 +56,7 @@ test.each(['forbidden', 'unavailable'] as const)(
   async (code) => {
     const { world, edit } = await fullCluster();
     world.scheduler.isPaused = true;
-    world.api.admissions.add((object) => {
+    world.admitPods((object) => {
       if (isOfStandIn(object.metadata.name)) throw kubeError(code, 'not here');
       return object;
     });

@@ -80,6 +80,13 @@ export class Deployment extends RollingOwner {
   /** The replicas for which the ReplicaSets were last sized. */
   #sizedFor = this.replicas;
 
+  /** Its running Pods that have another template than the first. */
+  get renewed(): readonly Pod[] {
+    return this.running.filter(
+      ({ metadata }) => metadata.labels?.['pod-template-hash'] !== '7d9c1',
+    );
+  }
+
   /** Returns to the former template. Its ReplicaSet and the Pods that it still has are kept. */
   undo(): void {
     const former = this.#sets.toSorted((left, right) => left.revision - right.revision).at(-2);

@@ -1,11 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { NODES } from '../../../common/schema/kubeKinds.ts';
-import type { Node } from '../../../common/schema/kubeObjects.ts';
-import { AGENTS } from '../../../common/schema/mezzoKinds.ts';
-import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment, SparkApplication } from './controllers.ts';
 import { GATE } from './guestFacts.ts';
-import type { GuestPlan } from './guestPlan.ts';
+import { type GuestPlan, withRequests } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 describe('counting', () => {
@@ -23,14 +19,12 @@ describe('counting', () => {
   });
 
   test("counted Pods run above the role's limit, and its jobs wait until they have ended", async () => {
-    const world = await GuestWorld.start({ nodes: [8] });
-    world.quota('web', { limits: { cpus: 2 } });
+    const world = await GuestWorld.start({ nodes: [8], limits: { web: 2 } });
     world.namespace('data', 'web', 'counted');
-    const sum = world.run(BatchJob, 'data/sum', 3, { runSeconds: 20 });
-    await world.until(() => sum.running.length === 3);
+    await world.launch(BatchJob, 'data/sum', 3, { runSeconds: 20 });
     world.service('api', 'web', 2);
     await world.pass(10);
-    expect(world.serviceStatus('api').pending?.summary).toMatch(/role web is at its limit/);
+    expect(world.why('api')).toMatch(/role web is at its limit/);
     await world.until(() => world.runningTasks('api').length === 2, 20);
   });
 
@@ -45,8 +39,7 @@ describe('counting', () => {
   });
 
   test('a Spark application stays within the limit with its executors', async () => {
-    const world = await GuestWorld.start({ nodes: [8] });
-    world.quota('batch', { limits: { cpus: 3 } });
+    const world = await GuestWorld.start({ nodes: [8], limits: { batch: 3 } });
     const pi = world.run(SparkApplication, 'batch/pi', 5);
     await world.pass(15);
     expect([pi.running.length, pi.gated.length]).toEqual([3, 3]);
@@ -76,46 +69,46 @@ describe('who may name which role and tier', () => {
       for (const pod of world.pods) world.patchPod(pod, { metadata: { labels } });
     };
 
-  test.each<{ name: string; plan: GuestPlan; event: RegExp; correct: (world: GuestWorld) => void }>(
-    [
-      {
-        name: 'an unknown role waits until it is relabelled',
-        plan: { role: 'wbe' },
-        event: /Warning RoleNotFound: .*wbe.*\bweb\b/,
-        correct: relabel({ 'mezzo.dev/role': 'web' }),
-      },
-      {
-        name: 'an unknown role waits until the Role exists',
-        plan: { role: 'ops' },
-        event: /Warning RoleNotFound: .*ops/,
-        correct: (world) => world.role('ops'),
-      },
-      {
-        name: "another namespace's role waits until the Role allows it",
-        plan: { role: 'batch' },
-        event: /Warning NamespaceNotAllowed: .*batch/,
-        correct: (world) => world.role('batch', { namespaces: ['batch', 'web'] }),
-      },
-      {
-        name: 'a forbidden tier waits until the Role allows it',
-        plan: { tier: 'production' },
-        event: /Warning TierNotAllowed: .*production/,
-        correct: (world) => world.role('web', { tiers: ['production'] }),
-      },
-      {
-        name: 'an unknown tier waits until the label is removed',
-        plan: { tier: 'gold' },
-        event: /Warning .*gold/,
-        correct: relabel({ 'mezzo.dev/tier': null }),
-      },
-      {
-        name: 'a priority that is no number waits until it is relabelled',
-        plan: { priority: 'high' },
-        event: /Warning .*mezzo.dev\/priority/,
-        correct: relabel({ 'mezzo.dev/priority': '5' }),
-      },
-    ],
-  )('a Pod with $name', async ({ plan, event, correct }) => {
+  type Row = { name: string; plan: GuestPlan; event: RegExp; correct: (world: GuestWorld) => void };
+
+  test.each<Row>([
+    {
+      name: 'an unknown role waits until it is relabelled',
+      plan: { role: 'wbe' },
+      event: /Warning RoleNotFound: .*wbe.*\bweb\b/,
+      correct: relabel({ 'mezzo.dev/role': 'web' }),
+    },
+    {
+      name: 'an unknown role waits until the Role exists',
+      plan: { role: 'ops' },
+      event: /Warning RoleNotFound: .*ops/,
+      correct: (world) => world.role('ops'),
+    },
+    {
+      name: "another namespace's role waits until the Role allows it",
+      plan: { role: 'batch' },
+      event: /Warning NamespaceNotAllowed: .*batch/,
+      correct: (world) => world.role('batch', { namespaces: ['batch', 'web'] }),
+    },
+    {
+      name: 'a forbidden tier waits until the Role allows it',
+      plan: { tier: 'production' },
+      event: /Warning TierNotAllowed: .*production/,
+      correct: (world) => world.role('web', { tiers: ['production'] }),
+    },
+    {
+      name: 'an unknown tier waits until the label is removed',
+      plan: { tier: 'gold' },
+      event: /Warning .*gold/,
+      correct: relabel({ 'mezzo.dev/tier': null }),
+    },
+    {
+      name: 'a priority that is no number waits until it is relabelled',
+      plan: { priority: 'high' },
+      event: /Warning .*mezzo.dev\/priority/,
+      correct: relabel({ 'mezzo.dev/priority': '5' }),
+    },
+  ])('a Pod with $name', async ({ plan, event, correct }) => {
     const world = await GuestWorld.start({ nodes: [2], roles });
     const shop = world.run(Deployment, 'web/shop', 1, plan);
     await world.untilEvent(() => shop.gated[0], event, 2);
@@ -177,36 +170,10 @@ describe('the tier revocable', () => {
     async ({ requests, running }) => {
       const world = await GuestWorld.start({ nodes: [2] });
       await world.deploy('web/shop', 2);
-      const containers = [
-        { name: 'main', image: 'scan:1', resources: { requests, limits: requests } },
-      ];
-      const scan = world.run(Deployment, 'batch/scan', 6, {
-        tier: 'revocable',
-        podSpec: { containers },
-      });
+      const plan = { tier: 'revocable', podSpec: withRequests(requests) };
+      const scan = world.run(Deployment, 'batch/scan', 6, plan);
       await world.untilEvent(() => scan.gated[0], /too little revocable cpus/);
-      const revocable = {
-        cpuMillis: 500,
-        memoryBytes: 0,
-        observedAt: timestamp(world.clock.nowMs()),
-      };
-      world.api.patch(
-        AGENTS,
-        { name: 'node-1' },
-        'merge',
-        { status: { revocable } },
-        { subresource: 'status' },
-      );
-      await world.pass(5);
-      // The kubelet makes the published capacity allocatable.
-      const { metadata, status }: Node = world.api.get(NODES, { name: 'node-1' });
-      world.api.patch(
-        NODES,
-        metadata,
-        'merge',
-        { status: { allocatable: status?.capacity } },
-        { subresource: 'status' },
-      );
+      await world.lend('node-1', 500);
       await world.pass(10);
       expect([scan.running.length, scan.gated.length]).toEqual([running, 6 - running]);
     },

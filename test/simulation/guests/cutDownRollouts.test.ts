@@ -1,11 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { DEPLOYMENTS, DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
 import { DaemonSet, Deployment } from './controllers.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
-
-const KEY = { name: 'web', namespace: 'web' };
 
 /** `web` is cut down to its share, which is half of the only node. Both roles have waiting Pods. */
 async function cutDown(running: number, replicas: number) {
@@ -94,15 +92,11 @@ describe('the rollout of a Deployment that is cut down to its share', () => {
     },
     {
       reason: 'is paused',
-      prepare: ({ world }) =>
-        world.api.patch(DEPLOYMENTS, KEY, 'merge', { spec: { paused: true } }),
+      prepare: ({ world }) => world.edit(DEPLOYMENTS, 'web/web', { paused: true }),
     },
     {
       reason: 'blocked by PodDisruptionBudget web/web',
-      prepare: ({ world }) => {
-        const spec = { selector: { matchLabels: { app: 'web' } }, minAvailable: 2 };
-        world.api.create(DISRUPTION_BUDGETS, { metadata: KEY, spec } as never);
-      },
+      prepare: ({ world }) => world.budget('web/web', { minAvailable: 2 }),
     },
   ])('evicts nothing, and reports: $reason', async ({ reason, running = 2, prepare }) => {
     const stage = await cutDown(running, 6);

@@ -29,8 +29,7 @@ test.each(['web', 'plain'])(
 
 test('a backlog does not fill a new node before the Pod of its DaemonSet exists', async () => {
   const world = await GuestWorld.start({ nodes: [3] });
-  const taint = (taints: readonly object[]) =>
-    world.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { taints } });
+  const taint = (taints: readonly object[]) => world.edit(NODES, 'node-1', { taints });
   taint([{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]);
   const backlog = world.run(Deployment, 'batch/backlog', 6);
   await world.pass(5);

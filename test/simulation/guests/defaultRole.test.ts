@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
@@ -30,7 +29,6 @@ const specOf = (instances: number, more: object = {}) => ({
 /** A cluster of 16 CPUs in which the role `team` exists, but was given to no namespace yet. */
 async function start() {
   const world = await GuestWorld.start({ nodes: [16], roles: { team: {}, other: {} } });
-  const { api } = world;
   const tasks = (job = ''): readonly Pod[] =>
     world.pods.filter((pod) => isRunning(pod) && pod.metadata.name.startsWith(job));
   return {
@@ -41,17 +39,9 @@ async function start() {
       await world.pass(3);
     },
     make: (ref: ResourceRef, name: string, spec: object, metadata: object = {}) =>
-      api.create(ref, {
-        apiVersion: API_VERSION,
-        kind: ref.kind,
-        metadata: { name, namespace, ...metadata },
-        spec,
-      } as KubeObject),
-    change: (ref: ResourceRef, name: string, spec: object) =>
-      api.patch(ref, { name, namespace }, 'merge', { spec }),
-    text: (ref: ResourceRef, name: string) => JSON.stringify(api.get(ref, { name, namespace })),
-    remove: ({ metadata: { name, namespace: of = '' } }: Pod) =>
-      api.delete(PODS, { name, namespace: of }, {}),
+      world.make(ref, name, spec, { metadata: { name, namespace, ...metadata } }),
+    text: (ref: ResourceRef, name: string) => JSON.stringify(world.get(ref, name)),
+    remove: (pod: Pod) => world.deletePod(pod),
   };
 }
 
@@ -81,13 +71,7 @@ describe('a new job in `*`', () => {
     ['the namespace names `*`', (world) => world.namespace(namespace, '*', 'counted')],
     [
       'a Role for `*` lists the namespace',
-      (world) => {
-        const spec = { path: '*', namespaces: [namespace] };
-        world.api.create(ROLES, {
-          metadata: { name: 'everyone' },
-          spec,
-        } as KubeObject);
-      },
+      (world) => world.make(ROLES, 'everyone', { path: '*', namespaces: [namespace] }),
     ],
   ])('starts as soon as %s', async (_name, open) => {
     const { world, close, make, text, tasks } = await start();
@@ -101,12 +85,12 @@ describe('a new job in `*`', () => {
   });
 
   test('gains nothing from the suspension of a CronJob', async () => {
-    const { world, close, make, change, tasks } = await start();
+    const { world, close, make, tasks } = await start();
     await close();
     const jobTemplate = { spec: specOf(1) };
     make(CRON_JOBS, 'tick', { schedule: '* * * * *', suspend: true, jobTemplate });
     await world.pass(70);
-    change(CRON_JOBS, 'tick', { suspend: false });
+    world.edit(CRON_JOBS, 'tick', { suspend: false });
     await world.pass(130);
     expect(tasks()).toEqual([]);
   });
@@ -136,20 +120,20 @@ describe('a ServiceJob that ran before `*` closed', () => {
   });
 
   test('does not grow, but still replaces its tasks while it asks for more', async () => {
-    const { world, change, tasks, remove } = await running();
+    const { world, tasks, remove } = await running();
     await world.pass(15);
-    change(SERVICE_JOBS, 'web', { instances: 6 });
+    world.edit(SERVICE_JOBS, 'web', { instances: 6 });
     await world.pass(30);
     expect(tasks()).toHaveLength(2);
-    expect(world.serviceStatus('web').pending?.summary).toMatch(GOES_ON);
+    expect(world.why('web')).toMatch(GOES_ON);
     tasks().forEach(remove);
     await world.pass(60);
     expect(tasks()).toHaveLength(2);
   });
 
   test('takes a new image, but neither larger tasks nor a higher tier', async () => {
-    const { world, change, tasks, text } = await running();
-    change(SERVICE_JOBS, 'web', { template: templateOf(1, 'app:2') });
+    const { world, tasks, text } = await running();
+    world.edit(SERVICE_JOBS, 'web', { template: templateOf(1, 'app:2') });
     const updated = () => tasks().filter(({ spec }) => spec.containers[0]?.image === 'app:2');
     await world.until(() => updated().length === 2, 300);
     await world.pass(120);
@@ -158,7 +142,7 @@ describe('a ServiceJob that ran before `*` closed', () => {
       { template: templateOf(4, 'app:2') },
       { template: templateOf(1, 'app:2'), tier: 'production' },
     ]) {
-      change(SERVICE_JOBS, 'web', spec);
+      world.edit(SERVICE_JOBS, 'web', spec);
       await world.pass(120);
       expect(tasks().map(({ metadata }) => metadata.name)).toEqual(names);
       expect(text(SERVICE_JOBS, 'web')).toMatch(/so ask for no more/);
@@ -240,8 +224,7 @@ describe('a framework in `*`', () => {
     await subscribe();
     await world.until(() => tasks().length === 2);
     await close(home);
-    world.leader.clock.kill();
-    world.startOperator();
+    world.replaceLeader();
     await world.pass(20);
     remove(tasks()[0] as Pod);
     await world.pass(40);

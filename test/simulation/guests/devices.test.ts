@@ -1,20 +1,16 @@
 import { expect, test } from '@jest/globals';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import {
-  DEVICE_CLASSES,
-  PODS,
-  RESOURCE_CLAIMS,
-  RESOURCE_SLICES,
-} from '../../../common/schema/kubeKinds.ts';
+import { DEVICE_CLASSES, PODS, RESOURCE_CLAIMS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { bindPod } from '../../support/fakeApi/podSubresources.ts';
+import { driver, publishDevices, selectors } from '../deviceFixtures.ts';
 import { keyOf } from '../jobs.ts';
 import { Deployment } from './controllers.ts';
 import { isRelease } from './guestFacts.ts';
+import { withRequests } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
-const driver = 'gpu.example.com';
 const NAMED = 'example.com/gpu';
 const IMPLICIT = 'deviceclass.resource.kubernetes.io/gpu';
 
@@ -33,17 +29,8 @@ function serve({ api }: GuestWorld, pod: Pod, device: string): void {
 async function requesting(name: string, mapped: string | undefined, limits: object = {}) {
   const config = { deviceResources: mapped === undefined ? {} : { gpu: mapped } };
   const world = await GuestWorld.start({ nodes: [4, 4], config });
-  const selectors = [{ cel: { expression: `device.driver == '${driver}'` } }];
-  const [pool, devices] = [{ name: 'node-2', generation: 1 }, [{ name: '0' }, { name: '1' }]];
-  const metadata = { name: 'gpu' };
-  world.api.create(DEVICE_CLASSES, {
-    metadata,
-    spec: { selectors, extendedResourceName: NAMED },
-  } as KubeObject);
-  world.api.create(RESOURCE_SLICES, {
-    metadata,
-    spec: { driver, pool, nodeName: 'node-2', devices },
-  } as KubeObject);
+  world.make(DEVICE_CLASSES, 'gpu', { selectors, extendedResourceName: NAMED });
+  publishDevices(world, 'node-2', '0', '1');
   world.quota('batch', { limits });
   world.scheduler.isPaused = true;
   const nominated: (string | undefined)[] = [];
@@ -54,11 +41,8 @@ async function requesting(name: string, mapped: string | undefined, limits: obje
     world.clock.setTimer(2_000, () => serve(world, pod, device));
   });
   await world.pass(1);
-  const requests = { cpu: '100m', [name]: '1' };
-  const containers = [
-    { name: 'main', image: 'model:1', resources: { requests, limits: requests } },
-  ];
-  const model = world.run(Deployment, 'batch/model', 4, { podSpec: { containers } });
+  const podSpec = withRequests({ cpu: '100m', [name]: '1' });
+  const model = world.run(Deployment, 'batch/model', 4, { podSpec });
   // `pass` would apply the oracles, which know neither ResourceSlices nor these resources.
   await world.clock.advance(20_000);
   return { world, model, nominated };
@@ -81,12 +65,8 @@ test.each([NAMED, IMPLICIT])(
   'a Pod outside Mezzo that requests %s takes one device',
   async (name) => {
     const { world, model } = await requesting(name, NAMED, { [NAMED]: '0' });
-    const requests = { [name]: '1' };
-    const containers = [
-      { name: 'main', image: 'model:1', resources: { requests, limits: requests } },
-    ];
-    const outsider = { metadata: { namespace: 'outside', name: 'notebook' }, spec: { containers } };
-    serve(world, world.api.create(PODS, outsider) as Pod, '1');
+    const podSpec = withRequests({ [name]: '1' });
+    serve(world, world.make(PODS, 'outside/notebook', podSpec) as Pod, '1');
     await world.clock.advance(2_000);
     world.api.delete(QUOTAS, { name: 'batch' });
     await world.clock.advance(20_000);

@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { podRequests } from '../../../common/schema/podRequests.ts';
-import { keyOf } from '../jobs.ts';
 import { Deployment } from './controllers.ts';
 import { isActive } from './guestFacts.ts';
+import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 import { resize } from './resize.ts';
 
@@ -37,7 +36,7 @@ test.each([0, 1, 2, 4])(
 test('a role keeps its limit if a guest grows just before the victim of another has ended', async () => {
   const { world, cpusOfWeb, grow } = await halfFull([2]);
   world.apply({ kind: 'node', name: 'node-2', cpus: 1 });
-  const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+  const podSpec = onHost('node-2');
   const victims = await world.deploy('batch/victim', 1, { podSpec });
   world.kubelets.cutOff('node-2');
   world.run(Deployment, 'web/next', 1, { podSpec, tier: 'production' });
@@ -46,7 +45,7 @@ test('a role keeps its limit if a guest grows just before the victim of another 
   grow();
   await world.pass(0.2);
   for (const pod of victims.pods.filter((each) => !isActive(each)))
-    world.api.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+    world.deletePod(pod, { gracePeriodSeconds: 0 });
   await world.pass(15);
   expect(cpusOfWeb()).toBe(2);
 });

@@ -1,6 +1,5 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
@@ -10,7 +9,7 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isMezzo, isTerminal, placeOf } from '../podFacts.ts';
+import { isMezzo, isTerminal, placeOf, podsIn } from '../podFacts.ts';
 import { listedPools } from '../safety/facts/nodePools.ts';
 import {
   eventsAbout,
@@ -59,14 +58,14 @@ export function instanceOf({ metadata }: Pod): number {
 
 /** Returns the nodes on which a Pod of the owner is stopping to make room for its rollout. */
 export const rolloutNodesOf = (api: FakeApiServer, owner: string): readonly string[] =>
-  ([...api.all(PODS)] as Pod[])
+  podsIn(api)
     .filter((pod) => !isActive(pod) && !isTerminal(pod) && jobNameOf(pod) === owner)
     .filter((pod) => eventsAbout(api, pod).some(({ reason }) => reason === 'Replaced'))
     .map((pod) => placeOf(pod));
 
 /** Returns the jobs that would ask for the same Pods. Only their status comes from the operator. */
 export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
-  const guests = ([...api.all(PODS)] as Pod[]).filter(isStoryGuest);
+  const guests = podsIn(api).filter(isStoryGuest);
   return [...Map.groupBy(guests, jobNameOf)].map(([name = '', pods]) => {
     const pod = pods[0] as Pod;
     const { labels = {}, annotations = {}, ownerReferences } = pod.metadata;

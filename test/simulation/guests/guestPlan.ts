@@ -29,3 +29,10 @@ export function guestTemplate(name: string, plan: GuestPlan): PodTemplateSpec {
     spec: { ...spec, ...podSpec },
   };
 }
+
+/** Returns the spec of a Pod that has exactly these requests. */
+export const withRequests = (requests: object) => ({
+  containers: [{ name: 'main', image: 'app:1', resources: { requests, limits: requests } }],
+});
+
+export const onHost = (node: string) => ({ nodeSelector: { 'kubernetes.io/hostname': node } });

@@ -1,28 +1,27 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import {
+  AGENTS,
   POD_SETS,
   type PodSetObject,
-  QUOTAS,
   ROLES,
   type RoleObject,
-  SERVICE_JOBS,
-  type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { FakeKubeClient } from '../../support/fakeApi/fakeKubeClient.ts';
 import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
-import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
-import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
-import { FakeClock, type ProcessClock } from '../../support/fakeClock.ts';
+import type { Commit } from '../../support/fakeApiServer.ts';
+import type { ProcessClock } from '../../support/fakeClock.ts';
 import { createTestOperator, type TestOperatorOptions } from '../../support/testOperator.ts';
 import { waitFor } from '../../support/waitFor.ts';
-import { keyOf, NAMESPACE } from '../jobs.ts';
+import { ExampleWorld } from '../exampleWorld.ts';
+import { keyOf } from '../jobs.ts';
 import { SeededKubelets } from '../kubelet.ts';
-import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
+import { isMezzo, placeOf, podKey } from '../podFacts.ts';
 import { watchSafety } from '../safety/safety.ts';
 import { objectName } from '../storyAuthor.ts';
 import { applyChange, type Change, type JobPlan } from '../untidy/changes.ts';
@@ -32,12 +31,14 @@ import { Deployment, hostGuests } from './controllers.ts';
 import { eventsAbout, isGated, isRunning } from './guestFacts.ts';
 import { watchGuestWrites } from './guestOracles.ts';
 import { type GuestPlan, guestTemplate } from './guestPlan.ts';
-import type { OwnerOptions } from './podOwner.ts';
+import type { OwnerOptions, PodOwner } from './podOwner.ts';
 import { ScriptedNetwork } from './scriptedNetwork.ts';
 
 interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metrics'> {
   /** The CPUs of `node-1`, `node-2` and so on. */
   readonly nodes: readonly number[];
+  /** The limit of CPUs of each role that has one. */
+  readonly limits?: { readonly [path: string]: number };
   /** The spec of each Role. Each gets an admitted namespace of its name: `eng-web` for eng/web. */
   readonly roles?: { readonly [path: string]: object };
 }
@@ -46,9 +47,7 @@ interface WorldPlan extends Pick<TestOperatorOptions, 'config' | 'log' | 'metric
  * Test fixture: the whole operator in simulated time, with kube-scheduler and other controllers.
  * `pass` and `until` throw if the operator has made an unsafe write, or a forbidden one to a guest.
  */
-export class GuestWorld {
-  readonly clock = new FakeClock();
-  readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+export class GuestWorld extends ExampleWorld {
   readonly #forbiddenWrites: string[] = [];
   readonly #forbid = ({ message }: Finding) => this.#forbiddenWrites.push(message);
   readonly books = watchSafety(this.api, this.#forbid).books;
@@ -60,6 +59,7 @@ export class GuestWorld {
 
   /** Builds the cluster without an operator. The default roles are `web` and `batch`. */
   constructor(plan: WorldPlan) {
+    super();
     this.#plan = plan;
     this.books.facts.gangOwners.kinds = plan.config?.gangsOf ?? [];
     this.books.facts.topLevelReclaim = plan.config?.sharing?.reclaim ?? 'Never';
@@ -72,6 +72,8 @@ export class GuestWorld {
       this.role(path, spec);
       this.namespace(objectName(path), path, 'admitted');
     }
+    for (const [path, cpus] of Object.entries(plan.limits ?? {}))
+      this.quota(path, { limits: { cpus } });
   }
 
   /** Builds the cluster, and waits until its operator leads. */
@@ -84,7 +86,7 @@ export class GuestWorld {
 
   /** Starts one more operator. If it exits, another one starts. */
   startOperator(): void {
-    const { nodes: _nodes, roles: _roles, config, ...ports } = this.#plan;
+    const { nodes: _nodes, roles: _roles, limits: _limits, config, ...ports } = this.#plan;
     const identity = `operator-${this.#processes.length + 1}`;
     const clock = this.clock.forProcess();
     const operator = createTestOperator({
@@ -103,6 +105,12 @@ export class GuestWorld {
     );
   }
 
+  /** Kills the leader, and starts another operator. */
+  replaceLeader(): void {
+    this.leader.clock.kill();
+    this.startOperator();
+  }
+
   /** The leading process. Its clock can kill, pause and resume it. */
   get leader(): { readonly operator: Operator; readonly clock: ProcessClock } {
     const leader = this.#processes.find(
@@ -114,16 +122,6 @@ export class GuestWorld {
 
   apply(change: Change): void {
     applyChange(this.api, this.kubelets, change);
-  }
-
-  /** Creates or changes a Role. */
-  role(path: string, spec: object = {}): void {
-    this.#put(ROLES, objectName(path), { path, ...spec });
-  }
-
-  /** Creates or changes the Quota of a role. */
-  quota(role: string, spec: object): void {
-    this.#put(QUOTAS, objectName(role), { role, ...spec });
   }
 
   /** Creates or changes a namespace. */
@@ -157,11 +155,42 @@ export class GuestWorld {
     this.apply({ kind: 'job', name, role, instances, cpus: 1, ...plan });
   }
 
-  /** Starts a Deployment, and waits until all its Pods run. */
-  async deploy(path: string, replicas: number, plan: GuestPlan = {}): Promise<Deployment> {
-    const deployment = this.run(Deployment, path, replicas, plan);
-    await this.until(() => deployment.running.length === replicas);
-    return deployment;
+  /** Creates a ServiceJob, and waits until all its tasks run. */
+  async serve(name: string, role: string, instances: number, plan: Partial<JobPlan> = {}) {
+    this.service(name, role, instances, plan);
+    await this.until(() => this.runningTasks(name).length === instances);
+  }
+
+  /** A node agent reports revocable CPU, and the kubelet makes it allocatable. */
+  async lend(name: string, cpuMillis: number): Promise<void> {
+    const observedAt = isoTime(this.clock.nowMs());
+    this.setStatus(AGENTS, { name }, { revocable: { cpuMillis, memoryBytes: 0, observedAt } });
+    await this.pass(3);
+    const { status }: Node = this.get(NODES, name);
+    this.setStatus(NODES, { name }, { allocatable: status?.capacity });
+    await this.pass(3);
+  }
+
+  /** Starts a controller, and waits until all its Pods run. */
+  async launch<Owner extends PodOwner>(
+    Controller: new (options: OwnerOptions) => Owner,
+    path: string,
+    replicas: number,
+    plan: GuestPlan = {},
+  ): Promise<Owner> {
+    const owner = this.run(Controller, path, replicas, plan);
+    await this.until(() => owner.running.length === replicas);
+    return owner;
+  }
+
+  deploy(path: string, replicas: number, plan: GuestPlan = {}): Promise<Deployment> {
+    return this.launch(Deployment, path, replicas, plan);
+  }
+
+  /** Labels a namespace, so that its StatefulSets are never evicted. */
+  protectStateful(name: string): void {
+    const labels = { 'mezzo.dev/protect-stateful': 'true' };
+    this.api.patch(NAMESPACES, { name }, 'merge', { metadata: { labels } });
   }
 
   /** Waits until the Pod has an event that matches. */
@@ -191,21 +220,11 @@ export class GuestWorld {
     );
   }
 
-  serviceStatus(name: string): NonNullable<ServiceJobObject['status']> {
-    return (
-      (this.api.get(SERVICE_JOBS, { name, namespace: NAMESPACE }) as ServiceJobObject).status ?? {}
-    );
-  }
-
   /** Returns the status of each PodSet of a namespace. */
   podSets(namespace: string): readonly NonNullable<PodSetObject['status']>[] {
     return (this.api.list(POD_SETS, { namespace }).items as PodSetObject[]).map(
       ({ status }) => status ?? {},
     );
-  }
-
-  get pods(): readonly Pod[] {
-    return [...this.api.all(PODS)] as Pod[];
   }
 
   patchPod(pod: Pod, patch: object): void {
@@ -233,8 +252,7 @@ export class GuestWorld {
   }
 
   #describePods(): readonly string[] {
-    return this.pods
-      .filter((pod) => !isTerminal(pod))
+    return this.live
       .slice(0, 25)
       .map(
         (pod) =>
@@ -244,11 +262,5 @@ export class GuestWorld {
 
   #checkWrites(): void {
     if (this.#forbiddenWrites.length > 0) throw new Error(this.#forbiddenWrites.join('\n'));
-  }
-
-  #put(ref: ResourceRef, name: string, spec: object): void {
-    const object = { metadata: { name }, spec };
-    if (this.api.peek(ref, { name }) === undefined) this.api.create(ref, object);
-    else this.api.patch(ref, { name }, 'merge', { spec });
   }
 }

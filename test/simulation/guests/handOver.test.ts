@@ -1,7 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { NAMESPACES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { keyOf } from '../jobs.ts';
 import { DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isReleased, isStandIn } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
@@ -10,10 +8,8 @@ import { GuestWorld } from './guestWorld.ts';
 /** A protected database of two CPUs and an app fill the node, and a Pod outside Mezzo waits for room. */
 async function contested(cpus = 2) {
   const world = await GuestWorld.start({ nodes: [cpus] });
-  const labels = { 'mezzo.dev/protect-stateful': 'true' };
-  world.api.patch(NAMESPACES, { name: 'web' }, 'merge', { metadata: { labels } });
-  const db = world.run(StatefulSet, 'web/db', 2, { stopSeconds: 3 });
-  await world.until(() => db.running.length === 2);
+  world.protectStateful('web');
+  const db = await world.launch(StatefulSet, 'web/db', 2, { stopSeconds: 3 });
   await world.deploy('web/app', cpus - 2);
   world.run(Deployment, 'plain/backlog', 1);
   await world.pass(3);
@@ -79,7 +75,7 @@ test('a database returns if its tier changes while it waits for its turn', async
   const { world, db } = await contested(3);
   const app = world.pods.find(({ metadata }) => metadata.name.startsWith('app')) as Pod;
   world.scheduler.isPaused = true;
-  world.api.delete(PODS, keyOf(app));
+  world.deletePod(app);
   await world.until(() => world.pods.some((pod) => isReleased(pod) && !pod.spec.nodeName), 60);
   db.deletePod(db.running[1] as Pod);
   await world.until(() => db.created === 3);

@@ -20,11 +20,8 @@ test.each([30, 520])('%i hanging releases hold up no other namespace', async (co
 test('the hanging dry runs of many jobs hold up no other namespace, and end with the fault', async () => {
   const world = await GuestWorld.start({ nodes: [32] });
   world.network.webhook = HANGING;
-  for (let at = 0; at < 20; at++) {
-    const spec = { role: 'batch', instances: 1, ...taskOf() };
-    const job = { metadata: { namespace: 'batch', name: `hung${at}` }, spec };
-    world.api.create(SERVICE_JOBS, job);
-  }
+  for (let at = 0; at < 20; at++)
+    world.make(SERVICE_JOBS, `batch/hung${at}`, { role: 'batch', instances: 1, ...taskOf() });
   await world.pass(1);
   world.service('shop', 'web', 1);
   await world.pass(4);

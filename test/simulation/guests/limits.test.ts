@@ -19,13 +19,10 @@ async function limited(quota: object = TWO_CPUS, role = 'apps'): Promise<GuestWo
   return world;
 }
 
-const budget = { selector: { matchLabels: { app: 'x' } }, minAvailable: 100 };
-const protect = (world: GuestWorld) =>
-  world.apply({ kind: 'create', of: 'budget', name: 'x', spec: budget });
+const protect = (world: GuestWorld) => world.budget('x', { minAvailable: 100 });
 
 async function replaceLeader(world: GuestWorld): Promise<void> {
-  world.leader.clock.kill();
-  world.startOperator();
+  world.replaceLeader();
   await world.pass(30);
 }
 
@@ -97,8 +94,7 @@ describe('a Pod that avoids the gate', () => {
   test('is evicted if a new label moves it to a role that is at its limit', async () => {
     const world = await limited();
     await world.deploy('apps/full', 2);
-    const x = world.run(Buildbot, 'apps/x', 1, { ...ON_NODE, role: 'eng' });
-    await world.until(() => x.running.length === 1);
+    const x = await world.launch(Buildbot, 'apps/x', 1, { ...ON_NODE, role: 'eng' });
     for (const pod of x.pods)
       world.patchPod(pod, { metadata: { labels: { 'mezzo.dev/role': null } } });
     await world.untilEvent(() => x.pods[0], /OverLimit: .*was relabelled and takes role `apps`/);
@@ -144,8 +140,7 @@ describe('a resize in place', () => {
   test('of a task is taken back in spite of a budget, and the job gets a new task', async () => {
     const world = await limited();
     protect(world);
-    world.service('x', 'apps', 2);
-    await world.until(() => world.runningTasks('x').length === 2);
+    await world.serve('x', 'apps', 2);
     const [task] = world.runningTasks('x');
     resize(world.api, task, '4');
     await world.untilEvent(

@@ -2,12 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Buildbot, Deployment } from './controllers.ts';
 import { isEvicted } from './guestFacts.ts';
-import type { GuestPlan } from './guestPlan.ts';
+import { type GuestPlan, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const sharing = { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
 const GANG = { annotations: { 'mezzo.dev/gang-size': '4' } };
-const on = (node: string) => ({ podSpec: { nodeSelector: { 'kubernetes.io/hostname': node } } });
 
 describe('a waiting Pod is told', () => {
   test('which resource its gang lacks, if some members fit', async () => {
@@ -27,9 +26,9 @@ describe('a waiting Pod is told', () => {
       roles: { db: {}, web: {}, batch: {} },
       config: { sharing: { ...sharing, afterMs: 300_000 } },
     });
-    await world.deploy('db/db', 2, { tier: 'production', ...on('node-1') });
-    await world.deploy('batch/sum', 10, on('node-2'));
-    const shop = world.run(Deployment, 'web/shop', 2, on(node));
+    await world.deploy('db/db', 2, { tier: 'production', ...onHost('node-1') });
+    await world.deploy('batch/sum', 10, onHost('node-2'));
+    const shop = world.run(Deployment, 'web/shop', 2, onHost(node));
     await world.pass(20);
     const summary = world.podSets('web')[0]?.pending?.summary ?? '';
     expect([shop.gated.length, summary]).toEqual([2, expect.stringContaining('too little cpus')]);
@@ -46,8 +45,7 @@ describe('a waiting Pod is told', () => {
       world.namespace('apps', 'batch', 'admitted');
       const cache = world.run(Deployment, 'apps/cache', 6);
       await world.until(() => cache.running.length === 4);
-      const spec = { selector: { matchLabels: { app: 'cache' } }, minAvailable };
-      world.apply({ kind: 'create', of: 'budget', name: 'cache', spec });
+      world.budget('cache', { minAvailable });
       const urgent = world.run(BatchJob, 'web/urgent', 1, { tier: 'production' });
       await world.untilEvent(() => urgent.gated[0], RegExp(`no eviction now${cause}; relax`), 20);
     },
@@ -57,8 +55,7 @@ describe('a waiting Pod is told', () => {
     const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
     world.namespace('apps', 'batch', 'admitted');
     await world.deploy('apps/cache', 4);
-    const spec = { selector: { matchLabels: { app: 'cache' } }, minAvailable: 4 };
-    world.apply({ kind: 'create', of: 'budget', name: 'cache', spec });
+    world.budget('cache', { minAvailable: 4 });
     const shop = world.run(Deployment, 'web/shop', 1);
     await world.untilEvent(() => shop.gated[0], /no eviction now.*role batch borrows capacity/, 30);
     expect(world.podSets('web')[0]?.pending?.summary).toMatch(/borrows capacity$/);

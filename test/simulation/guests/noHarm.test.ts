@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
-import { keyOf } from '../jobs.ts';
 import { BatchJob, Buildbot, Deployment, SparkApplication } from './controllers.ts';
 import { isTracked } from './guestFacts.ts';
 import { guestTemplate } from './guestPlan.ts';
@@ -21,11 +20,6 @@ const sharing = (cpus: number): Promise<GuestWorld> =>
       'team/b': {},
     },
   });
-
-function crash({ api }: GuestWorld, pod: Pod | undefined): void {
-  const patch = { status: { phase: 'Failed' } };
-  api.patch(PODS, keyOf(pod as Pod), 'merge', patch, { subresource: 'status', by: 'kubelet' });
-}
 
 describe('a Job', () => {
   test('counts no failure when half of its Pods are reclaimed', async () => {
@@ -62,8 +56,7 @@ describe('a Job', () => {
 
   test('counts its Pod again if the operator is killed just before the eviction', async () => {
     const world = await GuestWorld.start({ nodes: [1] });
-    const report = world.run(BatchJob, 'batch/report', 1);
-    await world.until(() => report.running.length === 1);
+    const report = await world.launch(BatchJob, 'batch/report', 1);
     const urgent = world.run(Deployment, 'web/urgent', 1, { tier: 'production' });
     await world.killAfter(({ object }) => object.metadata.name === 'report-0');
     urgent.remove();
@@ -82,26 +75,27 @@ describe('a gang', () => {
     await world.until(() => train.running.length === 4);
     const other = world.run(BatchJob, 'web/other', 1);
     await world.pass(5);
-    return { world, train, other };
+    const { metadata } = train.running[0] as Pod;
+    const crash = () => world.setStatus(PODS, metadata, { phase: 'Failed' });
+    return { world, train, other, crash };
   }
 
   test.each([false, true])(
     "keeps the room of a crashed member during its Job's back-off (new leader: %s)",
     async (changesLeader) => {
-      const { world, train, other } = await training();
-      crash(world, train.running[0]);
+      const { world, train, other, crash } = await training();
+      crash();
       await world.pass(5);
-      if (changesLeader) world.leader.clock.kill();
-      if (changesLeader) world.startOperator();
+      if (changesLeader) world.replaceLeader();
       await world.until(() => train.running.length === 4, 90);
       expect([train.created, other.gated.length]).toEqual([5, 1]);
     },
   );
 
   test('keeps no room once its Job has failed', async () => {
-    const { world, train } = await training();
+    const { world, train, crash } = await training();
     train.backoffLimit = 0;
-    crash(world, train.running[0]);
+    crash();
     await world.deploy('web/next', 3);
     expect(train.hasFailed).toBe(true);
   });
@@ -120,10 +114,9 @@ describe('a gang', () => {
   test('waits while a ResourceQuota refuses one of its Pods, and starts when that ends', async () => {
     const world = await GuestWorld.start({ nodes: [8] });
     let most = 3;
-    world.api.admissions.add((object, { ref, old }) => {
-      if (ref.plural === PODS.plural && old === undefined && world.pods.length >= most)
-        throw kubeError('forbidden', 'exceeded quota');
-      return object;
+    world.admitPods((pod) => {
+      if (world.pods.length >= most) throw kubeError('forbidden', 'exceeded quota');
+      return pod;
     });
     const train = world.run(BatchJob, 'batch/train', 4, gangOf(4));
     await world.pass(30);

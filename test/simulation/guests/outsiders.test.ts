@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { keyOf } from '../../../common/model/keys.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import {
   DISRUPTION_BUDGETS,
@@ -12,7 +11,7 @@ import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
 import { isReleased, isStandIn } from './guestFacts.ts';
-import type { GuestPlan } from './guestPlan.ts';
+import { type GuestPlan, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const AT_ONCE = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 0 };
@@ -91,7 +90,7 @@ describe('beside a backlog outside Mezzo', () => {
 
   test('preemption goes on in a cluster that refuses stand-ins', async () => {
     const { world, first } = await contested();
-    world.api.admissions.add((object) => {
+    world.admitPods((object) => {
       if (object.metadata.name.startsWith('stand-in-')) throw kubeError('forbidden', 'not here');
       return object;
     });
@@ -122,7 +121,7 @@ describe('Pods that were pending before their namespace was admitted', () => {
     const world = await sharing(4, 0.5);
     const first = await world.deploy('team-a/first', 4);
     const backlog = world.run(Deployment, 'plain/backlog', 2);
-    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+    const podSpec = onHost('node-2');
     const churn = world.run(Deployment, 'plain/churn', 1, { cpus: 0.1, podSpec });
     await world.pass(2);
     world.namespace('early', undefined, 'counted');
@@ -142,7 +141,7 @@ describe('Pods that were pending before their namespace was admitted', () => {
     world.network.delayMs = 300;
     world.namespace('early', 'team/b', 'admitted');
     for (let round = 0; round < 300; round += 1) {
-      for (const pod of churn.pods) world.api.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+      for (const pod of churn.pods) world.deletePod(pod, { gracePeriodSeconds: 0 });
       await world.pass(0.2);
     }
     return { counts: counts(first, early, backlog), victims: first.created - 4, binders };
@@ -190,9 +189,7 @@ test('a Pod that was pending before the label is replaced if it is bound above a
 describe('a released Pod that is not bound', () => {
   test('gets other room if another Pod has taken its own', async () => {
     const world = await sharing(2, 1);
-    await world.deploy('team-a/first', 2, {
-      podSpec: { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } },
-    });
+    await world.deploy('team-a/first', 2, onHost('node-1'));
     world.scheduler.isPaused = true;
     const second = world.run(Deployment, 'team-b/second', 1);
     await world.until(() => second.pods.some(isReleased));
@@ -236,11 +233,7 @@ describe('a guarantee', () => {
     const world = await sharing(8);
     world.quota('team', { guarantees: { cpus: 8 } });
     world.quota('team/b', { guarantees: { cpus: 6 } });
-    const spec = { selector: { matchLabels: { app: 'web' } }, ...budget };
-    for (const namespace of ['team-a', 'apps']) {
-      const object = { metadata: { namespace, name: 'web' }, spec };
-      world.api.create(DISRUPTION_BUDGETS, object);
-    }
+    for (const path of ['team-a/web', 'apps/web']) world.budget(path, budget);
     await world.pass(3);
     return world;
   }

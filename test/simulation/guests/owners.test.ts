@@ -21,8 +21,7 @@ describe('controllers with their own clocks and counters', () => {
   test("a Job's deadline does not run out while its Pod waits, and still ends the run", async () => {
     const { world, filler, sum } = await jobWithDeadline();
     await world.pass(100);
-    world.leader.clock.kill();
-    world.startOperator();
+    world.replaceLeader();
     await world.pass(100);
     filler.remove();
     await world.until(() => sum.running.length === 1);
@@ -56,9 +55,7 @@ describe('controllers with their own clocks and counters', () => {
   });
 
   test('a Deployment above its limit keeps its waiting Pods, which start when the limit is raised', async () => {
-    const world = await GuestWorld.start({ nodes: [8, 8] });
-    world.quota('web', { limits: { cpus: 6 } });
-    await world.pass(1);
+    const world = await GuestWorld.start({ nodes: [8, 8], limits: { web: 6 } });
     const shop = world.run(Deployment, 'web/shop', 10);
     await world.pass(610);
     expect([shop.running.length, shop.gated.length]).toEqual([6, 4]);
@@ -72,8 +69,7 @@ describe('controllers with their own clocks and counters', () => {
 
   async function contendedStatefulSet() {
     const world = await GuestWorld.start({ nodes: [2, 1] });
-    const db = world.run(StatefulSet, 'web/db', 3);
-    await world.until(() => db.running.length === 3, 15);
+    const db = await world.launch(StatefulSet, 'web/db', 3);
     const rival = world.run(Deployment, 'batch/rival', 2);
     await world.pass(5);
     return { world, db, rival };
@@ -104,8 +100,7 @@ describe('controllers with their own clocks and counters', () => {
   ])("a new leader keeps the $what of a StatefulSet's Pod that is gone", async (row) => {
     const world = await GuestWorld.start({ nodes: row.what === 'room' ? [1] : [1, 1] });
     world.quota('web', { limits: row.limits });
-    const db = world.run(StatefulSet, 'web/db', 1);
-    await world.until(() => db.running.length === 1);
+    const db = await world.launch(StatefulSet, 'web/db', 1);
     const rival = world.run(Deployment, `${row.rivalIn}/rival`, 1);
     await world.pass(5);
     db.rollOut();
@@ -122,8 +117,7 @@ describe('controllers with their own clocks and counters', () => {
   describe('a StatefulSet above a forced limit', () => {
     async function aboveLimit() {
       const world = await GuestWorld.start({ nodes: [8] });
-      const db = world.run(StatefulSet, 'web/db', 3);
-      await world.until(() => db.running.length === 3, 15);
+      const db = await world.launch(StatefulSet, 'web/db', 3);
       world.quota('web', { limits: { cpus: 1 }, force: true });
       await world.pass(5);
       return { world, db };
@@ -134,8 +128,7 @@ describe('controllers with their own clocks and counters', () => {
       db.rollOut();
       await world.until(() => db.running.length === 2);
       await world.pass(0.1);
-      world.leader.clock.kill();
-      world.startOperator();
+      world.replaceLeader();
       await world.until(() => db.created === 6 && db.running.length === 3, 60);
     });
 
@@ -152,8 +145,7 @@ describe('controllers with their own clocks and counters', () => {
     db.isRemoved = true;
     for (const pod of db.running.slice(-1)) db.deletePod(pod);
     await world.pass(10);
-    world.leader.clock.kill();
-    world.startOperator();
+    world.replaceLeader();
     await world.pass(30);
     expect(rival.running).toEqual([]);
     await world.until(() => rival.running.length === 1, 60);
@@ -224,8 +216,7 @@ describe('gangs', () => {
     expect(
       gangs.map(({ running, gated }) => `${running.length} run, ${gated.length} wait`).toSorted(),
     ).toEqual(['0 run, 10 wait', '10 run, 0 wait']);
-    const singles = world.run(BatchJob, 'batch/single', 5, { runSeconds: 10 });
-    await world.until(() => singles.running.length === 5);
+    await world.launch(BatchJob, 'batch/single', 5, { runSeconds: 10 });
     await world.until(() => gangs.every(({ succeeded }) => succeeded === 10), 130);
     expect(gangs.map(({ created }) => created)).toEqual([10, 10]);
   });
@@ -268,9 +259,7 @@ describe('gangs', () => {
   });
 
   test('runners that each need a child Pod do not fill the role, so all builds finish', async () => {
-    const world = await GuestWorld.start({ nodes: [8, 8] });
-    world.quota('batch', { limits: { cpus: 10 } });
-    await world.pass(1);
+    const world = await GuestWorld.start({ nodes: [8, 8], limits: { batch: 10 } });
     const runners = world.run(Buildbot, 'batch/runner', 10);
     runners.template = parentOf(1);
     const steps = new Map<string, Buildbot>();
@@ -352,4 +341,19 @@ describe('gangs', () => {
       await world.until(() => train.running.length === 2, 15);
     },
   );
+});
+
+test('production roles divide the room of terminating Pods by weight, while other work waits too', async () => {
+  const world = await GuestWorld.start({ nodes: [4, 4], roles: { web: { weight: 3 }, batch: {} } });
+  const batch = world.run(Buildbot, 'batch/build', 30, {});
+  await world.until(() => batch.running.length === 8, 30);
+  const web = world.run(Buildbot, 'web/build', 30, {});
+  world.run(Deployment, 'batch/lower', 3);
+  world.run(Buildbot, 'web/hopeless', 1, { cpus: 5 });
+  await world.pass(5);
+  for (let round = 0; round < 3; round += 1) {
+    for (const pod of [...batch.running, ...web.running]) web.deletePod(pod);
+    await world.pass(40);
+    expect([web.running.length, batch.running.length]).toEqual([6, 2]);
+  }
 });

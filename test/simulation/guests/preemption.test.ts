@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { podKey } from '../podFacts.ts';
 import { Buildbot, DaemonSet, Deployment } from './controllers.ts';
-import { isEvicted } from './guestFacts.ts';
+import { isActive, isEvicted } from './guestFacts.ts';
+import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const sharing = { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
@@ -84,8 +85,7 @@ test('bare, counted and system Pods are never evicted, until a label allows it',
 
 test('a bare Pod that names the tier preemptible is evicted', async () => {
   const world = await GuestWorld.start({ nodes: [1] });
-  const builds = world.run(Buildbot, 'batch/build', 1, { tier: 'preemptible' });
-  await world.until(() => builds.running.length === 1);
+  const builds = await world.launch(Buildbot, 'batch/build', 1, { tier: 'preemptible' });
   await world.deploy('web/shop', 1, { tier: 'production' });
   expect(builds.pods).toEqual([]);
 });
@@ -93,8 +93,7 @@ test('a bare Pod that names the tier preemptible is evicted', async () => {
 test('a disruption budget protects guests, and the waiting Pod names it', async () => {
   const world = await GuestWorld.start({ nodes: [1] });
   world.namespace('apps', 'batch', 'admitted');
-  const spec = { selector: { matchLabels: { app: 'cache' } }, minAvailable: 1 };
-  world.apply({ kind: 'create', of: 'budget', name: 'cache', spec });
+  world.budget('cache', { minAvailable: 1 });
   await world.deploy('apps/cache', 1);
   const shop = world.run(Deployment, 'apps/shop', 1, { tier: 'production' });
   await world.untilEvent(() => shop.gated[0], /blocked by PodDisruptionBudget apps\/cache/, 40);
@@ -120,3 +119,23 @@ test('if the preemptor is deleted, its room is free again', async () => {
   shop.remove();
   await world.until(() => sum.running.length === 1);
 });
+
+const ROLES = { eng: {}, 'eng/web': {}, 'eng/batch': {}, ops: {} };
+
+test.each(['eng', 'eng-web'])(
+  "a hold in a parent's Reservation does not meet the guarantee of its role while a victim of %s stops",
+  async (namespace) => {
+    const world = await GuestWorld.start({ nodes: [2, 2], roles: ROLES });
+    world.reserve('eng', { role: 'eng', resources: { cpus: 2, mem: '1Gi' }, agent: 'node-1' });
+    world.quota('eng/batch', { guarantees: { cpus: 2 }, force: true });
+    await world.pass(3);
+    const plan = { cpus: 2, ...onHost('node-1') };
+    const victims = await world.deploy(`${namespace}/victim`, 1, plan);
+    const outsider = world.run(Deployment, 'ops/outsider', 1);
+    world.kubelets.cutOff('node-1');
+    world.run(Deployment, 'eng-batch/urgent', 1, { ...plan, tier: 'production' });
+    await world.until(() => !victims.pods.every(isActive));
+    await world.pass(10);
+    expect(outsider.gated.length).toBe(1);
+  },
+);

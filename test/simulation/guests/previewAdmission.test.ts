@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { DISRUPTION_BUDGETS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { podKey } from '../podFacts.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -53,8 +52,7 @@ test.each<Story>([
     stops: 3,
     reclaim: 'Never',
     async build(world) {
-      const labels = { 'mezzo.dev/protect-stateful': 'true' };
-      world.api.patch(NAMESPACES, { name: 'shop' }, 'merge', { metadata: { labels } });
+      world.protectStateful('shop');
       await world.deploy('web/holder', 8);
       world.run(StatefulSet, 'shop/db', 1, { cpus: 3 });
     },
@@ -87,11 +85,7 @@ test.each<Story>([
     stops: 1,
     obstacle: /PodDisruptionBudget shop\/keep, which allows only 1 eviction/,
     build(world) {
-      const budget = {
-        metadata: { name: 'keep', namespace: 'shop' },
-        spec: { minAvailable: 7, selector: { matchLabels: { app: 'holder' } } },
-      };
-      world.api.create(DISRUPTION_BUDGETS, budget);
+      world.budget('shop/keep', { minAvailable: 7 }, { app: 'holder' });
       return crowd('shop', 'web')(world);
     },
   },

@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { NODES, PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../common/schema/kubeKinds.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { allowErrors } from '../../support/failures/judgedLog.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission } from '../../support/fakeApiServer.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
+import { keyOf } from '../jobs.ts';
 import { placeOf } from '../podFacts.ts';
 import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
 import { GATE, isReleased } from './guestFacts.ts';
@@ -19,9 +20,7 @@ describe('the two writes', () => {
   test.each([1, 2, 3, 4, 5])(
     'after a kill at write %i each Pod is released once, and keeps unknown fields',
     async (count) => {
-      const world = await GuestWorld.start({ nodes: [2, 2] });
-      world.quota('web', { limits: { cpus: 3 } });
-      await world.pass(1);
+      const world = await GuestWorld.start({ nodes: [2, 2], limits: { web: 3 } });
       const shop = world.run(Deployment, 'web/shop', 4, { podSpec: { futureField: { depth: 1 } } });
       await world.killAfter(({ object }) => object.kind === 'Pod', count);
       world.startOperator();
@@ -130,17 +129,10 @@ describe('between release and binding', () => {
   const fill = (world: GuestWorld, nodeName: string) =>
     world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName } });
 
-  test.each([
+  test.each<{ name: string; disturb: (world: GuestWorld, node: string) => unknown }>([
     { name: 'is filled', disturb: fill },
-    {
-      name: 'dies',
-      disturb: (world: GuestWorld, name: string) => world.apply({ kind: 'nodeDies', name }),
-    },
-    {
-      name: 'is deleted',
-      disturb: (world: GuestWorld, name: string) =>
-        world.apply({ kind: 'delete', of: 'node', name }),
-    },
+    { name: 'dies', disturb: (world, name) => world.apply({ kind: 'nodeDies', name }) },
+    { name: 'is deleted', disturb: ({ api }, name) => api.delete(NODES, { name }) },
   ])(
     'if the nominated node $name, the same Pod runs elsewhere and is charged there',
     async ({ disturb }) => {
@@ -156,8 +148,7 @@ describe('between release and binding', () => {
   );
 
   test('a Pod whose only node is lost keeps its quota, loses its nomination, and runs on a new node', async () => {
-    const world = await GuestWorld.start({ nodes: [1] });
-    world.quota('web', { limits: { cpus: 1 } });
+    const world = await GuestWorld.start({ nodes: [1], limits: { web: 1 } });
     const { builds, node } = await releaseOne(world, { preemptionPolicy: 'Never' });
     world.apply({ kind: 'delete', of: 'node', name: node });
     const shop = world.run(Deployment, 'web/shop', 1);
@@ -182,12 +173,10 @@ describe('between release and binding', () => {
 
   test('a Pod waits for the node of its volume', async () => {
     const world = await GuestWorld.start({ nodes: [4, 1] });
-    const claim = {
-      metadata: { namespace: 'web', name: 'data' },
-      spec: { accessModes: ['ReadWriteOnce'] },
-    };
-    world.api.create(PERSISTENT_VOLUME_CLAIMS, claim);
-    makeVolume(world.api, claim.metadata, 'node-2');
+    const claim = world.make(PERSISTENT_VOLUME_CLAIMS, 'web/data', {
+      accessModes: ['ReadWriteOnce'],
+    });
+    makeVolume(world.api, keyOf(claim), 'node-2');
     occupy(world, 'node-2');
     const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
     const db = world.run(Deployment, 'web/db', 1, { podSpec: { volumes } });
@@ -232,8 +221,7 @@ describe('faults', () => {
     const world = await GuestWorld.start({ nodes: [2] });
     const big = world.run(Buildbot, 'web/big', 1, { cpus: 64 });
     await world.untilEvent(() => big.gated[0], /no agent has 64 cpus even when empty/);
-    const small = world.run(Buildbot, 'web/small', 2);
-    await world.until(() => small.running.length === 2);
+    const small = await world.launch(Buildbot, 'web/small', 2);
     expect(world.events(small.pods[0])).not.toMatch(/64 cpus/);
     world.apply({ kind: 'node', name: 'node-2', cpus: 64 });
     await world.until(() => big.running.length === 1);

@@ -1,16 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { watchFewest } from '../training/moveFixtures.ts';
 import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isReleased } from './guestFacts.ts';
-import { type GuestPlan, guestTemplate } from './guestPlan.ts';
+import { type GuestPlan, guestTemplate, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const DEFAULT_STRATEGY = { maxSurge: '25%', maxUnavailable: '25%' };
 const GANG = { annotations: { 'mezzo.dev/gang-size': '4' } };
-
-const renewed = ({ running }: Deployment): number =>
-  running.filter(({ metadata }) => metadata.labels?.['pod-template-hash'] !== '7d9c1').length;
 
 /** Rolls `web` out, and returns the lowest number of Pods that ran until all were new. */
 async function rollOut(world: GuestWorld, web: Deployment, plan?: GuestPlan): Promise<number> {
@@ -18,7 +16,7 @@ async function rollOut(world: GuestWorld, web: Deployment, plan?: GuestPlan): Pr
   web.rollOut(plan && guestTemplate('web', plan));
   await world.until(() => {
     fewest = Math.min(fewest, web.running.length);
-    return renewed(web) === web.replicas && web.pods.length === web.replicas;
+    return web.renewed.length === web.replicas && web.pods.length === web.replicas;
   }, 90);
   return fewest;
 }
@@ -52,8 +50,8 @@ describe('the rollout of a Deployment on a full cluster', () => {
     world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
     await world.deploy('batch/filler', 2, { tier: 'preemptible' });
     const unschedulable = how === 'cordoned';
-    world.apply({ kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable } });
-    const podSpec = unschedulable ? {} : { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
+    world.cordon('node-1', unschedulable);
+    const podSpec = unschedulable ? {} : onHost('node-2');
     expect(await rollOut(world, web, { tier: 'production', podSpec })).toBe(2);
   });
 
@@ -69,15 +67,14 @@ describe('the rollout of a Deployment on a full cluster', () => {
 
   test('gives the room of an old Pod to a new Pod that has lost other room', async () => {
     const world = await GuestWorld.start({ nodes: [2, 1] });
-    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } };
-    const web = await world.deploy('web/web', 2, { podSpec });
+    const web = await world.deploy('web/web', 2, onHost('node-1'));
     web.strategy = DEFAULT_STRATEGY;
     world.scheduler.isPaused = true;
     web.rollOut(guestTemplate('web', {}));
     await world.until(() => web.pods.filter(isReleased).length === 3);
     world.run(DaemonSet, 'plain/logs', 1, { podSpec: { nodeName: 'node-2' } });
     world.scheduler.isPaused = false;
-    await world.until(() => renewed(web) === 2, 60);
+    await world.until(() => web.renewed.length === 2, 60);
     expect(web.pods.filter(isReleased)).toHaveLength(2);
   });
 
@@ -109,20 +106,13 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(web.running.map(({ metadata }) => metadata.name)).toEqual([kept?.metadata.name]);
   });
 
-  test.each([3, 4])('keeps the room of %i replicas for smaller Pods', async (count) => {
-    const { world, web, rival } = await onFullNode(count);
-    expect(await rollOut(world, web, { tier: 'production', cpus: 0.9 })).toBe(count - 1);
-    expect(rival.gated).toHaveLength(2);
-  });
-
-  test.each([3, 4])(
-    'keeps the room of %i replicas for Pods that need more memory',
-    async (count) => {
+  describe.each([{ cpus: 0.9 }, { memGi: 1 }, { role: 'batch' }])('to %j', (plan) => {
+    test.each([3, 4])('keeps the room of %i replicas', async (count) => {
       const { world, web, rival } = await onFullNode(count);
-      expect(await rollOut(world, web, { tier: 'production', memGi: 1 })).toBe(count - 1);
+      expect(await rollOut(world, web, { tier: 'production', ...plan })).toBe(count - 1);
       expect(rival.gated).toHaveLength(2);
-    },
-  );
+    });
+  });
 
   test.each([
     { what: 'no node accepts', plan: { podSpec: { nodeSelector: { a: 'b' } } } },
@@ -143,12 +133,6 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(rival.gated).toHaveLength(2);
   });
 
-  test.each([3, 4])('keeps the room of %i replicas for another role', async (count) => {
-    const { world, web, rival } = await onFullNode(count);
-    expect(await rollOut(world, web, { tier: 'production', role: 'batch' })).toBe(count - 1);
-    expect(rival.gated).toHaveLength(2);
-  });
-
   test.each([
     { replicas: 1, fewest: 1, renews: 0 },
     { replicas: 3, fewest: 2, renews: 3 },
@@ -159,12 +143,9 @@ describe('the rollout of a Deployment on a full cluster', () => {
       const web = await world.deploy('web/web', replicas);
       web.strategy = DEFAULT_STRATEGY;
       web.rollOut(guestTemplate('web', { tier: 'production' }));
-      const counts: number[] = [];
-      for (let tick = 0; tick < 240; tick += 1) {
-        await world.pass(0.25);
-        counts.push(web.running.length);
-      }
-      expect([Math.min(...counts), renewed(web)]).toEqual([fewest, renews]);
+      const fewestSeen = watchFewest(world.api, 'web');
+      await world.pass(60);
+      expect([fewestSeen(), web.renewed.length]).toEqual([fewest, renews]);
     },
   );
 
@@ -193,9 +174,8 @@ describe('the rollout of a Deployment on a full cluster', () => {
     web.rollOut();
     await world.until(() => web.running.length < replicas);
     await world.pass(2);
-    world.leader.clock.kill();
-    world.startOperator();
-    await world.until(() => renewed(web) === replicas, 90);
+    world.replaceLeader();
+    await world.until(() => web.renewed.length === replicas, 90);
     expect(rival.gated).toHaveLength(2);
   });
 
@@ -206,7 +186,7 @@ describe('the rollout of a Deployment on a full cluster', () => {
       web.rollOut(guestTemplate('web', { tier: 'production', ...plan }));
       await world.killAfter(({ object }) => object.metadata.deletionTimestamp !== undefined);
       world.startOperator();
-      await world.until(() => renewed(web) === 3, 100);
+      await world.until(() => web.renewed.length === 3, 100);
       expect(rival.gated).toHaveLength(2);
     },
   );
@@ -255,14 +235,13 @@ describe("the rollout of a Deployment at its role's limit", () => {
     await world.pass(2);
     web.rollOut(guestTemplate('web', { role: 'batch' }));
     await world.pass(90);
-    expect(renewed(web)).toBe(2);
+    expect(web.renewed.length).toBe(2);
   });
 
   test('moves its Pods to other nodes', async () => {
     const { world, web } = await atLimit(4);
     world.apply({ kind: 'node', name: 'node-2', cpus: 8 });
-    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': 'node-2' } };
-    expect(await rollOut(world, web, { podSpec })).toBe(3);
+    expect(await rollOut(world, web, onHost('node-2'))).toBe(3);
   });
 
   test('uses the extra Pod if the limit allows it', async () => {
@@ -286,8 +265,7 @@ describe("the rollout of a Deployment at its role's limit", () => {
   test('respects a disruption budget, names it, and goes on once it is gone', async () => {
     const { world, web } = await atLimit(3);
     const key = { name: 'web', namespace: 'web' };
-    const spec = { selector: { matchLabels: { app: 'web' } }, maxUnavailable: 0 };
-    world.api.create(DISRUPTION_BUDGETS, { metadata: key, spec } as never);
+    world.budget('web/web', { maxUnavailable: 0 });
     web.rollOut();
     await world.untilEvent(
       () => web.gated[0],
@@ -296,7 +274,7 @@ describe("the rollout of a Deployment at its role's limit", () => {
     );
     expect(web.running).toHaveLength(3);
     world.api.delete(DISRUPTION_BUDGETS, key);
-    await world.until(() => renewed(web) === 3, 60);
+    await world.until(() => web.renewed.length === 3, 60);
   });
 });
 

@@ -1,7 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { keyOf } from '../jobs.ts';
 import {
   BatchJob,
   Buildbot,
@@ -12,17 +10,6 @@ import {
 } from './controllers.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
-
-function release(world: GuestWorld, pod: Pod, nominatedNodeName: string): void {
-  world.api.patch(
-    PODS,
-    keyOf(pod),
-    'merge',
-    { status: { nominatedNodeName } },
-    { subresource: 'status' },
-  );
-  world.patchPod(pod, { spec: { schedulingGates: null } });
-}
 
 describe('the pretend kube-scheduler', () => {
   test.each([
@@ -36,7 +23,8 @@ describe('the pretend kube-scheduler', () => {
       await world.pass(1);
       expect(shop.gated[0]?.status?.conditions).toMatchObject([{ reason: 'SchedulingGated' }]);
       for (const pod of shop.gated) {
-        release(world, pod, 'node-1');
+        world.setStatus(PODS, pod.metadata, { nominatedNodeName: 'node-1' });
+        world.patchPod(pod, { spec: { schedulingGates: null } });
         await world.pass(1);
       }
       expect(shop.pods.map(({ spec }) => spec.nodeName)).toEqual(['node-1', 'node-2', undefined]);
@@ -55,10 +43,8 @@ describe('the pretend kube-scheduler', () => {
 
   test('preempts as few Pods of lower priority as needed', async () => {
     const world = new GuestWorld({ nodes: [2] });
-    const low = world.run(Deployment, 'plain/low', 2);
-    await world.until(() => low.running.length === 2);
-    const high = world.run(DaemonSet, 'web/high', 1, { podSpec: { priority: 10 } });
-    await world.until(() => high.running.length === 1);
+    await world.deploy('plain/low', 2);
+    await world.launch(DaemonSet, 'web/high', 1, { podSpec: { priority: 10 } });
     expect(world.scheduler.victims).toHaveLength(1);
   });
 });

@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { DISRUPTION_BUDGETS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { keyOf } from '../jobs.ts';
 import { Deployment, StatefulSet } from './controllers.ts';
 import type { GuestPlan } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -48,7 +47,7 @@ test.each<Case>([
   await world.pass(60);
   expect([uidsOf(db), app.running.length, rival.running.length]).toEqual([before, 0, 1]);
 
-  world.api.delete(PODS, keyOf(db.running[2] as Pod));
+  world.deletePod(db.running[2]);
   await world.until(() => db.running.length === 3 && !uidsOf(db).includes(before[2]), 60);
   const recreated = uidsOf(db);
   world.run(Deployment, 'web/urgent', 4, { tier: 'production', priority: 9 });
@@ -77,8 +76,7 @@ async function besideFullNode(given: { role?: object; apps?: number; plan?: Gues
   const { role = {}, apps = 0, plan } = given;
   const world = await GuestWorld.start({ nodes: [1], roles: { web: role, batch: {} } });
   protect(world);
-  const db = world.run(StatefulSet, 'web/db', 1, plan);
-  await world.until(() => db.running.length === 1);
+  const db = await world.launch(StatefulSet, 'web/db', 1, plan);
   world.apply({ kind: 'node', name: 'node-2', cpus: 3 });
   const app = await world.deploy('web/app', apps);
   const rival = world.run(Deployment, 'batch/rival', 5);
@@ -114,7 +112,7 @@ test.each([
 ])('after a drain on a full cluster, a database $does', async (row) => {
   const { world, db, running } = await besideFullNode(row);
   if (row.quota) world.quota('web', { ...row.quota, force: true });
-  world.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: true } });
+  world.cordon('node-1');
   await world.pass(5);
   db.evictPod(db.running[0] as Pod);
   await world.pass(60);
@@ -126,7 +124,7 @@ test('a database returns on a full cluster after its node has died', async () =>
   world.apply({ kind: 'nodeDies', name: 'node-1' });
   await world.pass(60);
   // Kubernetes replaces the Pod of a StatefulSet only when the old one is gone.
-  world.api.delete(PODS, keyOf(db.pods[0] as Pod), { gracePeriodSeconds: 0 });
+  world.deletePod(db.pods[0], { gracePeriodSeconds: 0 });
   await world.until(() => db.running[0]?.spec.nodeName === 'node-2', 120);
   expect(running()).toEqual([1, 0, 2]);
 });
@@ -158,8 +156,7 @@ test('a database borrows no guarantee, because it would never give it back', asy
 async function limitedTo(cpus: number, plans: { db?: GuestPlan; app?: GuestPlan } = {}) {
   const world = await GuestWorld.start({ nodes: [16] });
   world.namespace('web', 'web', 'counted');
-  const db = world.run(StatefulSet, 'web/db', 1, plans.db);
-  await world.until(() => db.running.length === 1);
+  const db = await world.launch(StatefulSet, 'web/db', 1, plans.db);
   protect(world);
   const app = await world.deploy('web/app', 3, plans.app);
   const other = await world.deploy('batch/other', 1);
@@ -185,15 +182,13 @@ test.each([
 
 test('a budget delays the return of the room, and the database says so', async () => {
   const { world, db, app } = await limitedTo(4);
-  const spec = { selector: { matchLabels: { app: 'app' } }, minAvailable: 3 };
-  const budget = { metadata: { name: 'app', namespace: 'web' }, spec };
-  world.api.create(DISRUPTION_BUDGETS, budget);
+  world.budget('web/app', { minAvailable: 3 });
   await world.pass(5);
   resize(world.api, db.running[0], '2');
   await world.pass(60);
   expect(world.events(db.running[0])).toMatch(/OverLimit: .* to cpus 5, .* is protected/);
   expect(app.running).toHaveLength(3);
-  world.api.delete(DISRUPTION_BUDGETS, budget.metadata);
+  world.api.delete(DISRUPTION_BUDGETS, { name: 'app', namespace: 'web' });
   await world.pass(60);
   expect([db.created, app.running.length]).toEqual([1, 2]);
 });

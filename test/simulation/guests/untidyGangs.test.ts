@@ -12,10 +12,8 @@ const memberOf = (size: number) => ({
 test('an incomplete gang loses no member while a budget protects one', async () => {
   const world = await GuestWorld.start({ nodes: [4] });
   world.namespace('apps', 'batch', 'admitted');
-  const spec = { selector: { matchLabels: { app: 'train' } }, minAvailable: 1 };
-  world.apply({ kind: 'create', of: 'budget', name: 'train', spec });
-  const train = world.run(Deployment, 'apps/train', 4, memberOf(4));
-  await world.until(() => train.running.length === 4, 15);
+  world.budget('train', { minAvailable: 1 });
+  const train = await world.deploy('apps/train', 4, memberOf(4));
   world.quota('batch', { limits: { cpus: 3 }, force: true });
   await world.pass(2);
   for (const pod of train.running.slice(0, 1)) train.deletePod(pod);
@@ -34,23 +32,12 @@ test('a production member is not evicted together with a preemptible one', async
   expect([head.created, worker.created, shop.gated.length]).toEqual([1, 1, 1]);
 });
 
-test('a gang starts although its members need different nodes', async () => {
-  const world = await GuestWorld.start({ nodes: [2, 2] });
-  const members = ['node-1', 'node-2'].map((node) => {
-    const podSpec = { nodeSelector: { 'kubernetes.io/hostname': node } };
-    return world.run(BatchJob, `batch/on-${node}`, 1, { ...memberOf(2), podSpec });
-  });
-  await world.until(() => members.every(({ running }) => running.length === 1), 15);
-  expect(members.map(({ running }) => running[0]?.spec.nodeName)).toEqual(['node-1', 'node-2']);
-});
-
 test('a gang gives up its room while a released member finds no node, and runs once it does', async () => {
   const world = await GuestWorld.start({ nodes: [3] });
   world.scheduler.isPaused = true;
   const train = world.run(Deployment, 'batch/train', 3, memberOf(3));
   await world.until(() => train.pods.length === 3 && train.gated.length === 0, 15);
-  const intruder = world.run(Deployment, 'web/intruder', 1, { podSpec: { nodeName: 'node-1' } });
-  await world.until(() => intruder.running.length === 1);
+  const intruder = await world.deploy('web/intruder', 1, { podSpec: { nodeName: 'node-1' } });
   world.scheduler.isPaused = false;
   await world.until(() => train.created >= 5, 75);
   intruder.remove();
@@ -60,15 +47,13 @@ test('a gang gives up its room while a released member finds no node, and runs o
 
 test('production takes the room that a preemptible parent holds for children, and equals do not', async () => {
   const world = await GuestWorld.start({ nodes: [3] });
-  const runner = world.run(Deployment, 'batch/runner', 1, {
+  const runner = await world.deploy('batch/runner', 1, {
     annotations: { 'mezzo.dev/children': '2' },
   });
-  await world.until(() => runner.running.length === 1, 15);
   const rival = world.run(Deployment, 'web/rival', 1);
   await world.pass(45);
   expect(world.podSets('batch')).toMatchObject([{ conditions: [{ reason: 'ExpectingMembers' }] }]);
-  const shop = world.run(Deployment, 'web/shop', 1, { tier: 'production', cpus: 2 });
-  await world.until(() => shop.running.length === 1, 10);
+  await world.deploy('web/shop', 1, { tier: 'production', cpus: 2 });
   expect([runner.created, rival.created, rival.gated.length]).toEqual([1, 1, 1]);
 });
 
@@ -88,13 +73,11 @@ test.each([
 ])(
   '$name above the whole limit is told so, and starts when it is raised',
   async ({ count, plan, event }) => {
-    const world = await GuestWorld.start({ nodes: [3] });
-    world.quota('batch', { limits: { cpus: 1 } });
-    await world.pass(1);
+    const world = await GuestWorld.start({ nodes: [3], limits: { batch: 1 } });
     const train = world.run(BatchJob, 'batch/train', count, plan);
     await world.untilEvent(() => train.gated[0], event, 10);
     await world.pass(20);
-    const role = world.api.get(ROLES, { name: 'batch' }) as RoleObject;
+    const role = world.get(ROLES, 'batch') as RoleObject;
     expect(parseResources(role.status?.entitlement)).toEqual({});
     world.quota('batch', { limits: { cpus: 2 } });
     await world.until(() => train.running.length === count, 15);
@@ -114,8 +97,7 @@ test('a gang whose members need more nodes than exist is told so, and a smaller 
   });
   const large = world.run(Deployment, 'batch/train', 3, plan(3));
   await world.untilEvent(() => large.gated[0], /GangTooLarge: .* at most 2 /, 10);
-  const small = world.run(Deployment, 'web/train', 2, plan(2));
-  await world.until(() => small.running.length === 2, 15);
+  await world.deploy('web/train', 2, plan(2));
   expect(large.gated).toHaveLength(3);
 });
 

@@ -8,10 +8,9 @@ import {
   type ReservationObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
+import { onNode } from '../jobs.ts';
 import {
-  editService,
   type LimitKind,
-  onNode,
   PRODUCTION,
   runningCpus,
   setLimit,
@@ -23,7 +22,7 @@ import {
 } from './limitFixtures.ts';
 
 async function cordon(world: GuestWorld, unschedulable: boolean): Promise<void> {
-  world.apply({ kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable } });
+  world.cordon('node-1', unschedulable);
   await world.pass(2);
 }
 
@@ -35,12 +34,10 @@ async function startCordoned(
   plan: object = PRODUCTION,
 ): Promise<GuestWorld> {
   const world = await startWithLimit(kind, limit, { nodes: [4, 8] });
-  const spec = { role: WEB, agent: 'node-1', resources: { cpus: 4 } };
-  world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
+  world.reserve('kept', { role: WEB, agent: 'node-1', resources: { cpus: 4 } });
   await world.pass(2);
   await cordon(world, true);
-  world.service('away', WEB, away, { ...plan, spec: onNode('node-2') });
-  await untilCpus(world, 'away', away);
+  await world.serve('away', WEB, away, { ...plan, spec: onNode('node-2') });
   return world;
 }
 
@@ -70,18 +67,16 @@ describe('the Reservation of a reopened node', () => {
     world.service('here', WEB, 4, HERE);
     world.service('stranger', 'batch', 1, HERE);
     await world.pass(20);
-    expect([runningCpus(world, 'here'), runningCpus(world, 'stranger'), seen.stopped]).toEqual([
-      1,
-      0,
-      [],
-    ]);
+    expect(runningCpus(world, 'here')).toEqual(1);
+    expect(runningCpus(world, 'stranger')).toEqual(0);
+    expect(seen.stopped).toEqual([]);
     expect(statuses(world)).toEqual({
       reason: 'AwaitingQuota',
       suspended: ['node-1'],
       consumed: '4',
     });
 
-    editService(world, 'away', { instances: 0 });
+    world.editService('away', { instances: 0 });
     await untilCpus(world, 'here', 4);
     await world.pass(2);
     expect(statuses(world)).toEqual({ reason: 'Bound', consumed: '4' });
@@ -91,7 +86,7 @@ describe('the Reservation of a reopened node', () => {
   test('leaves the quota of a successor on another node', async () => {
     const world = await startCordoned('role', 4, 3);
     await cordon(world, false);
-    editService(world, 'away', { template: { resources: { mem: '100Mi' } } });
+    world.editService('away', { template: { resources: { mem: '100Mi' } } });
     const seen = watchPods(world);
     await world.until(() => seen.stopped.length === 3, 200);
     await untilCpus(world, 'away', 3);
@@ -121,8 +116,7 @@ describe('the Reservation of a reopened node', () => {
   test('returns in full if an administrator has reserved past the limit', async () => {
     const world = await startCordoned('role', 2, 0);
     await cordon(world, false);
-    world.service('here', WEB, 4, HERE);
-    await untilCpus(world, 'here', 4);
+    await world.serve('here', WEB, 4, HERE);
   });
 });
 
@@ -138,7 +132,7 @@ describe('a task that tolerates the cordon', () => {
     expect([runningCpus(world, 'here'), runningCpus(world, 'stranger')]).toEqual([2, 0]);
     setLimit(world, 'role', 6);
     await untilCpus(world, 'here', 3);
-    editService(world, 'away', { instances: 3 });
+    world.editService('away', { instances: 3 });
     await untilCpus(world, 'away', 3);
   });
 
@@ -151,10 +145,9 @@ describe('a task that tolerates the cordon', () => {
 
   test('grows in the reserved room by an update', async () => {
     const world = await startCordoned('role', 4, 2);
-    world.service('here', WEB, 1, TOLERANT);
-    await untilCpus(world, 'here', 1);
+    await world.serve('here', WEB, 1, TOLERANT);
     const containers = [{ name: 'main', image: 'app:1', resources: { requests: { cpu: '2' } } }];
-    editService(world, 'here', { podTemplate: { spec: { containers } } });
+    world.editService('here', { podTemplate: { spec: { containers } } });
     await untilCpus(world, 'here', 2);
   });
 
@@ -162,7 +155,7 @@ describe('a task that tolerates the cordon', () => {
     const world = await startCordoned('role', 4, 2);
     world.service('here', WEB, 1, { ...TOLERANT, cpus: 3 });
     await world.pass(5);
-    editService(world, 'away', { instances: 4 });
+    world.editService('away', { instances: 4 });
     await untilCpus(world, 'away', 4);
   });
 });

@@ -40,16 +40,8 @@ export async function startWithLimit(
   return world;
 }
 
-/** Returns the fields of a job's spec that keep it on one node. */
-export const onNode = (name: string) => ({
-  constraints: [{ attribute: 'hostname', operator: 'In', values: [name] }],
-});
-
-export const editService = (world: GuestWorld, name: string, spec: object): void =>
-  world.apply({ kind: 'edit', of: 'service', name, spec });
-
 export const setCpus = (world: GuestWorld, name: string, cpus: number): void =>
-  editService(world, name, { template: { resources: { cpus } } });
+  world.editService(name, { template: { resources: { cpus } } });
 
 const totalCpus = (pods: readonly Pod[]): number =>
   pods.reduce((sum, pod) => sum + requestsOf(pod).cpuMillis / 1000, 0);

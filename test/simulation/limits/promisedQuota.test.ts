@@ -7,12 +7,13 @@
 
 import { describe, expect, test } from '@jest/globals';
 import { QUOTAS, type QuotaObject } from '../../../common/schema/mezzoKinds.ts';
+import { onNode } from '../jobs.ts';
 import {
   type LimitKind,
-  onNode,
   PRODUCTION,
   runningCpus,
   SIBLING,
+  setCpus,
   setLimit,
   startWithLimit,
   untilCpus,
@@ -48,11 +49,9 @@ async function startContest(row: Row, { limitCpus, changesLeader, isReserved }: 
   const config = row.promise === 'move' ? MOVES : {};
   const world = await startWithLimit(row.limit, limitCpus, { nodes: [2, 16], config });
   const rivalRole = row.limit === 'parent' ? SIBLING : WEB;
-  world.service('other', rivalRole, 1, { ...PRODUCTION, spec: onNode('node-2') });
-  await untilCpus(world, 'other', 1);
+  await world.serve('other', rivalRole, 1, { ...PRODUCTION, spec: onNode('node-2') });
   if (isReserved) {
-    const spec = { role: WEB, agent: 'node-1', resources: { cpus: 2 } };
-    world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
+    world.reserve('kept', { role: WEB, agent: 'node-1', resources: { cpus: 2 } });
     await world.pass(2);
   }
   const seen = watchPods(world);
@@ -61,8 +60,7 @@ async function startContest(row: Row, { limitCpus, changesLeader, isReserved }: 
   await promise.open(world, { stopSeconds, victimRole: isReserved ? WEB : 'batch' });
   await world.pass(2);
   if (changesLeader) {
-    world.leader.clock.kill();
-    world.startOperator();
+    world.replaceLeader();
   }
   const rival: Rival = await RIVALS[row.rival](world, rivalRole);
   await untilLeader(world);
@@ -146,6 +144,7 @@ describe('a rival waits until the limit is raised', () => {
     { limit: 'parent', promise: 'preemption', rival: 'resize' },
     { limit: 'parent', promise: 'rollback', rival: 'job' },
     { limit: 'role', promise: 'preempting growth', rival: 'job' },
+    { limit: 'role', promise: 'preempting growth', rival: 'update' },
     { limit: 'tier', promise: 'preempting growth', rival: 'Deployment' },
     { limit: 'pool', promise: 'preempting growth', rival: 'framework' },
     { limit: 'parent', promise: 'preempting growth', rival: 'update' },
@@ -243,3 +242,49 @@ describe('a new Reservation takes effect only after the promised task has starte
     await world.until(rival.hasCpu, 15);
   });
 });
+
+const NAMES = ['cart', 'shop'];
+
+describe.each(['role', 'tier', 'pool'] as const)(
+  'a %s limit lets only one of two services grow',
+  (limit) => {
+    test.each([
+      { when: 'they are edited in turn', apartSeconds: 10, stopSeconds: 0, limitBefore: 3 },
+      { when: 'they are edited together', apartSeconds: 0, stopSeconds: 0, limitBefore: 3 },
+      {
+        when: 'they are edited together and stop slowly',
+        apartSeconds: 0,
+        stopSeconds: 5,
+        limitBefore: 3,
+      },
+      { when: 'both wait for it', apartSeconds: 7, stopSeconds: 0, limitBefore: 2 },
+      { when: 'both wait for it and stop slowly', apartSeconds: 7, stopSeconds: 5, limitBefore: 2 },
+    ])('if $when', async ({ apartSeconds, stopSeconds, limitBefore }) => {
+      const world = await startWithLimit(limit, limitBefore, { nodes: [16] });
+      // The second update decides while the first one's call to the API server is in flight.
+      world.network.delayMs = 10;
+      for (const name of NAMES) world.service(name, WEB, 1, { ...PRODUCTION, stopSeconds });
+      await world.pass(10.3);
+      const seen = watchPods(world);
+      const sizes = () =>
+        NAMES.map((name) => runningCpus(world, name)).toSorted((left, right) => left - right);
+
+      setCpus(world, 'cart', 2);
+      if (apartSeconds > 0) await world.pass(apartSeconds);
+      setCpus(world, 'shop', 2);
+      await world.pass(5);
+      setLimit(world, limit, 3);
+      await world.until(() => sizes().includes(2), 60);
+      await world.pass(5);
+      expect({ sizes: sizes(), peakCpus: seen.peakCpus, stops: seen.stopped.length }).toEqual({
+        sizes: [1, 2],
+        peakCpus: 3,
+        stops: 1,
+      });
+
+      setLimit(world, limit, 4);
+      await world.until(() => sizes().every((cpus) => cpus === 2), 60);
+      expect(seen.stopped.toSorted()).toEqual(NAMES);
+    });
+  },
+);

@@ -1,15 +1,8 @@
 import type { GuestWorld } from '../guests/guestWorld.ts';
+import { onNode } from '../jobs.ts';
 import { ALLOWS_EXTRA } from '../training/moveFixtures.ts';
 import type { JobPlan } from '../untidy/changes.ts';
-import {
-  editService,
-  onNode,
-  PRODUCTION,
-  setCpus,
-  untilCpus,
-  untilStopping,
-  WEB,
-} from './limitFixtures.ts';
+import { PRODUCTION, setCpus, untilCpus, untilStopping, WEB } from './limitFixtures.ts';
 
 export interface PromiseOptions {
   /** The time that victims and old tasks need to stop. The promise is open for this long. */
@@ -42,9 +35,6 @@ async function runVictim(world: GuestWorld, cpus: number, options: PromiseOption
   await untilCpus(world, 'victim', cpus);
 }
 
-const cordon = (world: GuestWorld, unschedulable: boolean): void =>
-  world.apply({ kind: 'edit', of: 'node', name: 'node-2', spec: { unschedulable } });
-
 export const PROMISES = {
   growth: {
     async open(world, { stopSeconds }) {
@@ -66,7 +56,7 @@ export const PROMISES = {
     async open(world) {
       await runFirst(world, 2);
       const template = { resources: { cpus: 1 } };
-      editService(world, 'first', { update: { watchSeconds: 40 }, template });
+      world.editService('first', { update: { watchSeconds: 40 }, template });
       await untilCpus(world, 'first', 1);
     },
     claim: (world) => setCpus(world, 'first', 2),
@@ -92,11 +82,10 @@ export const PROMISES = {
   /** A production task cannot be preempted, so it moves to node-2. */
   move: {
     async open(world, { stopSeconds, victimRole }) {
-      cordon(world, true);
+      world.cordon('node-2', true);
       await world.pass(1);
-      world.service('moved', victimRole, 1, { ...PRODUCTION, stopSeconds, spec: ALLOWS_EXTRA });
-      await untilCpus(world, 'moved', 1);
-      cordon(world, false);
+      await world.serve('moved', victimRole, 1, { ...PRODUCTION, stopSeconds, spec: ALLOWS_EXTRA });
+      world.cordon('node-2', false);
       createFirst(world, { cpus: 2 });
       await untilStopping(world, 'moved');
     },

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { MAINTENANCE_WINDOWS } from '../../../common/schema/mezzoKinds.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import { placeOf } from '../podFacts.ts';
 import { livePods } from '../training/moveFixtures.ts';
@@ -9,8 +8,7 @@ import { untilCpus } from './limitFixtures.ts';
 async function reserve(world: GuestWorld, last: number): Promise<string[]> {
   const agents = [`node-${last - 1}`, `node-${last}`];
   for (const agent of agents) {
-    const spec = { role: 'web', agent, resources: { cpus: 2 } };
-    world.apply({ kind: 'create', of: 'reservation', name: agent, spec });
+    world.reserve(agent, { role: 'web', agent, resources: { cpus: 2 } });
   }
   await world.pass(2);
   return agents;
@@ -36,19 +34,14 @@ test.each([
 test('a gang takes the domain that has reserved room', async () => {
   const world = await GuestWorld.start({ nodes: [3, 4, 4] });
   await reserve(world, 3);
-  world.service('app', 'web', 2, gang({ topologyKey: 'hostname' }));
-  await untilCpus(world, 'app', 2);
+  await world.serve('app', 'web', 2, gang({ topologyKey: 'hostname' }));
   expect(nodesOf(world)).toEqual(['node-2', 'node-2']);
 });
 
 test('a drained task starts again in reserved room', async () => {
   const world = await GuestWorld.start({ nodes: [2, 3, 4, 4] });
-  world.service('app', 'web', 1);
-  await untilCpus(world, 'app', 1);
+  await world.serve('app', 'web', 1);
   await reserve(world, 4);
-  const start = new Date(world.clock.nowMs()).toISOString();
-  const spec = { agents: ['node-1'], start, durationSeconds: 600, mode: 'Drain' };
-  const window = { metadata: { name: 'repair' }, spec };
-  world.api.create(MAINTENANCE_WINDOWS, window);
+  world.drain(['node-1']);
   await world.until(() => nodesOf(world).join() === 'node-3', 60);
 });

@@ -2,11 +2,13 @@ import { RESERVATIONS, type ReservationObject } from '../../../common/schema/mez
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
 import { isReleased } from '../guests/guestFacts.ts';
+import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { resize } from '../guests/resize.ts';
+import { onNode } from '../jobs.ts';
 import { objectName } from '../storyAuthor.ts';
 import { TOPOLOGY } from '../untidy/changes.ts';
-import { onNode, PRODUCTION, runningCpus, setCpus, untilLeader } from './limitFixtures.ts';
+import { PRODUCTION, runningCpus, setCpus, untilLeader } from './limitFixtures.ts';
 
 export interface Rival {
   readonly hasCpu: () => boolean;
@@ -19,7 +21,7 @@ export interface Rival {
 type StartRival = (world: GuestWorld, role: string) => Rival | Promise<Rival>;
 
 const spec = onNode('node-2');
-const guest = { ...PRODUCTION, nodeSelector: { [TOPOLOGY.host]: 'node-2' } };
+const guest = { ...PRODUCTION, ...onHost('node-2') };
 
 /** The ways to ask for one more CPU. No rival uses node-1, so it competes only for quota. */
 export const RIVALS = {
@@ -68,9 +70,8 @@ export const RIVALS = {
   Reservation(world, role) {
     const name = 'rival';
     world.apply({ kind: 'node', name: 'node-3', cpus: 1 });
-    const wanted = { role, resources: { cpus: 1 }, selector: { [TOPOLOGY.host]: 'node-3' } };
-    world.apply({ kind: 'create', of: 'reservation', name, spec: wanted });
-    const status = () => (world.api.get(RESERVATIONS, { name }) as ReservationObject).status;
+    world.reserve(name, { role, resources: { cpus: 1 }, selector: { [TOPOLOGY.host]: 'node-3' } });
+    const status = () => (world.get(RESERVATIONS, name) as ReservationObject).status;
     return { hasCpu: () => status()?.agents?.length === 1 };
   },
 } as const satisfies Record<string, StartRival>;

@@ -1,17 +1,15 @@
 /** Rare orders of events in which two tasks count on the same quota. */
 
 import { describe, expect, test } from '@jest/globals';
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
-import type { Admission } from '../../support/fakeApiServer.ts';
+import { StoryFramework } from '../everything/framework.ts';
 import { setNodeReady } from '../fleet.ts';
 import { StatefulSet } from '../guests/controllers.ts';
+import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
-import { keyOf } from '../jobs.ts';
+import { onNode } from '../jobs.ts';
 import { livePods } from '../training/moveFixtures.ts';
-import { TOPOLOGY } from '../untidy/changes.ts';
 import {
-  onNode,
   PRODUCTION,
   runningCpus,
   setCpus,
@@ -26,21 +24,7 @@ import {
 } from './limitFixtures.ts';
 
 const runDatabase = (world: GuestWorld, name: string, replicas: number, node: string) =>
-  world.run(StatefulSet, `eng-web/${name}`, replicas, {
-    ...PRODUCTION,
-    nodeSelector: { [TOPOLOGY.host]: node },
-  });
-
-/** Makes the API server refuse the new Pods of one owner. Returns a function that ends this. */
-function refusePods({ api }: GuestWorld, app: string): () => void {
-  const refuse: Admission = (object, { ref, old }) => {
-    if (ref.plural === PODS.plural && old === undefined && object.metadata.labels?.['app'] === app)
-      throw kubeError('forbidden', 'a webhook refuses the Pod');
-    return object;
-  };
-  api.admissions.add(refuse);
-  return () => void api.admissions.delete(refuse);
-}
+  world.run(StatefulSet, `eng-web/${name}`, replicas, { ...PRODUCTION, ...onHost(node) });
 
 describe('the successor of a guest', () => {
   /**
@@ -90,12 +74,16 @@ describe('the successor of a guest', () => {
 
   test('passes no limit if its Pod is created after another hold has used the quota', async () => {
     const { world, taker, seen } = await quotaHasChangedOwner();
-    const allowPods = refusePods(world, 'taker');
+    let isRefused = true;
+    world.admitPods((pod) => {
+      if (!isRefused || pod.metadata.labels?.['app'] !== 'taker') return pod;
+      throw kubeError('forbidden', 'a webhook refuses the Pod');
+    });
     for (const pod of taker.running) taker.deletePod(pod);
     await world.until(() => taker.pods.length === 1);
     await untilLeader(world);
     await world.pass(4);
-    allowPods();
+    isRefused = false;
     await world.pass(15);
     expect([seen.peakCpus, usedCpus(world)]).toEqual([2, 2]);
   });
@@ -109,8 +97,7 @@ describe('the successor of a guest', () => {
     db.rollOut();
     await untilStopping(world, 'db');
     world.apply({ kind: 'nodeDies', name });
-    world.service('rival', WEB, 1, PRODUCTION);
-    await untilCpus(world, 'rival', 1);
+    await world.serve('rival', WEB, 1, PRODUCTION);
     // The node returns without a reboot, so the old Pod is still stopping.
     setNodeReady(world.api, name, 'True', world.clock.nowMs());
     world.kubelets.comeBack(name, false);
@@ -122,25 +109,13 @@ describe('the successor of a guest', () => {
   });
 });
 
-/** Role `eng/web` uses 1 of its 3 CPUs for `other`. A slow victim runs on node-1, which has 2. */
-async function besideVictim(cpus: number): Promise<GuestWorld> {
-  const world = await startWithLimit('role', 3, { nodes: [2, 4] });
-  await world.deploy('batch/victim', 1, {
-    cpus,
-    stopSeconds: 15,
-    nodeSelector: { [TOPOLOGY.host]: 'node-1' },
-  });
-  world.service('other', WEB, 1, { ...PRODUCTION, spec: onNode('node-2') });
-  await untilCpus(world, 'other', 1);
-  return world;
-}
-
-const FIRST = { ...PRODUCTION, spec: onNode('node-1') };
-
 test('a pending instance that grows just before its victim ends passes no limit', async () => {
-  const world = await besideVictim(2);
+  // Role `eng/web` uses 1 of its 3 CPUs for `other`. A slow victim runs on node-1, which has 2.
+  const world = await startWithLimit('role', 3, { nodes: [2, 4] });
+  await world.deploy('batch/victim', 1, { cpus: 2, stopSeconds: 15, ...onHost('node-1') });
+  await world.serve('other', WEB, 1, { ...PRODUCTION, spec: onNode('node-2') });
   const seen = watchPods(world);
-  world.service('first', WEB, 1, { ...FIRST, cpus: 2 });
+  world.service('first', WEB, 1, { ...PRODUCTION, spec: onNode('node-1'), cpus: 2 });
   await untilStopping(world, 'victim');
   // The room for 2 CPUs stays held, and the next passes see an instance that fits the new limit.
   setCpus(world, 'first', 1);
@@ -149,41 +124,41 @@ test('a pending instance that grows just before its victim ends passes no limit'
   await world.pass(2.2);
   setCpus(world, 'first', 2);
   await world.pass(0.2);
-  for (const pod of livePods(world.api, 'victim'))
-    world.api.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 });
+  for (const pod of livePods(world.api, 'victim')) world.deletePod(pod, { gracePeriodSeconds: 0 });
   await world.pass(10);
   expect(seen.peakCpus).toBeLessThanOrEqual(2);
   setLimit(world, 'role', 3);
   await untilCpus(world, 'first', 2);
 });
 
-describe('an update to a larger size keeps its instance running', () => {
-  async function expectOtherWaits(world: GuestWorld): Promise<void> {
+/** Each owner keeps two preemptible tasks of 1 CPU, and replaces those that end. */
+const OWNERS = {
+  job: (world: GuestWorld) => world.service('job', WEB, 2),
+  framework(world: GuestWorld) {
+    const framework = new StoryFramework(world.api, { role: WEB, tier: 'preemptible', cpus: 1 });
+    const poll = (): void => {
+      framework.poll(world.leader.operator);
+      world.clock.setTimer(1000, poll);
+    };
+    framework.addTasks(2);
+    poll();
+  },
+};
+
+test.each(['job', 'framework'] as const)(
+  'a %s that is preempted for its quota does not take it back while a slower victim stops',
+  async (owner) => {
+    const world = await startWithLimit('role', 4, { nodes: [4, 4] });
+    world.service('slow', 'batch', 2, { cpus: 3, stopSeconds: 25 });
+    await untilCpus(world, 'slow', 6);
+    OWNERS[owner](world);
+    await world.pass(8);
+    expect(usedCpus(world)).toBe(2);
+
     const seen = watchPods(world);
-    await world.pass(2);
-    setCpus(world, 'other', 2);
-    await world.until(
-      () => runningCpus(world, 'first') === 2 || seen.stopped.includes('other'),
-      60,
-    );
-    expect(seen.stopped).not.toContain('other');
-    expect(seen.peakCpus).toBe(3);
-  }
-
-  test('if the preemption of another job awaits the quota', async () => {
-    const world = await besideVictim(2);
-    world.service('first', WEB, 1, { ...FIRST, cpus: 2 });
-    await untilStopping(world, 'victim');
-    await expectOtherWaits(world);
-  });
-
-  test('if another update needs the quota and a victim', async () => {
-    const world = await besideVictim(1);
-    world.service('first', WEB, 1, { ...FIRST, stopSeconds: 15 });
-    await untilCpus(world, 'first', 1);
-    await world.pass(2);
-    setCpus(world, 'first', 2);
-    await untilStopping(world, 'first', 'victim');
-    await expectOtherWaits(world);
-  });
-});
+    world.service('urgent', WEB, 1, { ...PRODUCTION, cpus: 4 });
+    await untilCpus(world, 'urgent', 4);
+    expect(seen.stopped.toSorted()).toEqual([owner, owner, 'slow']);
+    expect(seen.peakCpus).toBe(4);
+  },
+);

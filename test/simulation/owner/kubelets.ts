@@ -8,7 +8,7 @@ import { openGates } from '../../support/kubelets/openGates.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { setNodeReady } from '../fleet.ts';
 import { keyOf } from '../jobs.ts';
-import { isTerminal } from '../podFacts.ts';
+import { isTerminal, podsIn } from '../podFacts.ts';
 import type { Behaviour } from './story.ts';
 
 /** How long a bad version stays ready. It is shorter than every watch. */
@@ -72,8 +72,7 @@ export class VersionKubelets extends Kubelets {
   /** A node dies and another one joins. The node controller marks the Pods as not ready. */
   loseNode(name: string): void {
     const api = this.#api;
-    const podsThere = () =>
-      ([...api.all(PODS)] as Pod[]).filter(({ spec }) => spec.nodeName === name);
+    const podsThere = () => podsIn(api).filter(({ spec }) => spec.nodeName === name);
     const patch = (pod: Pod, status: object, by: string): void => {
       if (!isTerminal(pod))
         api.patch(PODS, keyOf(pod), 'merge', { status }, { subresource: 'status', by });

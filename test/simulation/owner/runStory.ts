@@ -1,12 +1,11 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
 import { LEASES, PODS, SECRETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { API_VERSION, ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { directClient } from '../../support/fakeApi/directTransport.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
-import { BUILT_IN_KINDS } from '../../support/fakeApi/kinds.ts';
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
 import { type Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
@@ -112,14 +111,19 @@ class StoryRun {
     const onFatal = (pod: Pod) => this.#killNodeOf(pod);
     const kubelets = new VersionKubelets({ api, rng, watchMs, behaviourOf, onFatal });
     this.#owner = new Owner({ api, kubelets, story });
-    refusePods(api, (pod) => behaviourOf(pod) === 'invalid');
+    api.admissions.add((object, { ref, old }) => {
+      if (ref.plural !== PODS.plural || old || behaviourOf(object as Pod) !== 'invalid')
+        return object;
+      throw kubeError('invalid', 'no such volume');
+    });
     kubelets.addNode();
     kubelets.addNode();
-    const create = (ref: ResourceRef, object: KubeObject & { spec: object }) =>
-      api.create(ref, { apiVersion: API_VERSION, kind: ref.kind, ...object });
     api.create(SECRETS, { metadata: SECRET, data: { password: 'b2xk' } } as KubeObject);
-    create(ROLES, { metadata: { name: 'eng' }, spec: { path: 'eng' } });
-    create(SERVICE_JOBS, { metadata: JOB, spec: specOf(settings, first, instances) });
+    api.create(ROLES, { metadata: { name: 'eng' }, spec: { path: 'eng' } } as KubeObject);
+    api.create(SERVICE_JOBS, {
+      metadata: JOB,
+      spec: specOf(settings, first, instances),
+    } as KubeObject);
     this.history.record('==>', describeJob(story));
     api.onCommit((commit) => this.#onCommit(commit));
     this.#startOperator();
@@ -362,15 +366,3 @@ const OPERATOR_CONFIG = {
   safetyNetMs: 60_000,
   lostAfterMs: 5000,
 };
-
-/** Makes the API server find some Pods invalid, also in a dry run. */
-function refusePods(api: FakeApiServer, isInvalid: (pod: Pod) => boolean): void {
-  for (const kind of BUILT_IN_KINDS.filter(({ ref }) => ref === PODS))
-    api.register({
-      ...kind,
-      onCreate: (pod) => {
-        if (isInvalid(pod as Pod)) throw kubeError('invalid', 'no such volume');
-        return kind.onCreate?.(pod) ?? pod;
-      },
-    });
-}

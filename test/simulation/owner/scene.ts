@@ -4,7 +4,7 @@ import { PODS, SERVICES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, Service } from '../../../common/schema/kubeObjects.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { isLost, isTerminal } from '../podFacts.ts';
+import { isLost, isTerminal, podsIn } from '../podFacts.ts';
 import { allSteps, JOB, type Story, type Version } from './story.ts';
 
 // The job and its Pods as the owner sees them with kubectl.
@@ -111,7 +111,7 @@ export class Observer {
       message: ready?.message ?? '',
       stalled: stalled?.status === 'True' ? stalled.reason : undefined,
       approval: status.update?.approval,
-      instances: ([...api.all(PODS)] as Pod[])
+      instances: podsIn(api)
         .flatMap((pod) => this.instanceOf(pod) ?? [])
         .toSorted((left, right) => left.number - right.number),
       service: api.peek(SERVICES, JOB) as Service | undefined,

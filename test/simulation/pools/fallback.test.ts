@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { isoTime, parseTime } from '../../../common/model/timestamps.ts';
 import { Deployment } from '../guests/controllers.ts';
+import { onHost } from '../guests/guestPlan.ts';
 import type { JobPlan } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
 
@@ -47,8 +48,7 @@ test('a new leader continues the wait of jobs and guests', async () => {
   const guests = world.run(Deployment, 'a/cart', 1);
   await world.pass(16);
   expect(world.events(world.pods[0])).toContain('it waits for pool spot until');
-  world.leader.clock.kill();
-  world.startOperator();
+  world.replaceLeader();
   await expectAfter(world, 12, {});
   expect(guests.running).toHaveLength(0);
   await expectAfter(world, 5, { dear: 1 });
@@ -73,7 +73,7 @@ test.each<[string, readonly number[], Partial<JobPlan>]>([
   ['its selector excludes', [], { nodeSelector: { kind: 'dear' } }],
   ['its list puts last', [], { pools: ['dear', 'spot'] }],
   ['has only smaller nodes', [1], { cpus: 2 }],
-  ['lacks the node that it names', [], { nodeSelector: { 'kubernetes.io/hostname': 'dear-1' } }],
+  ['lacks the node that it names', [], onHost('dear-1')],
 ])('a task does not wait for a pool that %s', async (_name, nodes, plan) => {
   const world = await start(nodes);
   world.service('shop', 'a', 1, plan);
@@ -96,8 +96,7 @@ test("the tasks beyond a pool's limit do not wait for it", async () => {
 
 test('a role whose whole limit is reserved in a later pool does not wait', async () => {
   const world = await start();
-  const spec = { role: 'a', agent: 'dear-1', resources: { cpus: 4 } };
-  world.apply({ kind: 'create', of: 'reservation', name: 'kept', spec });
+  world.reserve('kept', { role: 'a', agent: 'dear-1', resources: { cpus: 4 } });
   world.quota('a', { limits: { cpus: '4' } });
   await world.pass(3);
   world.service('shop', 'a', 2);
@@ -117,23 +116,20 @@ test('the successor of an update starts in its held room at once', async () => {
 test.each([2, 4])('a rollout of %i replicas uses the room of its old Pods', async (replicas) => {
   const world = await start([replicas]);
   const cart = await world.deploy('a/cart', replicas, { pools: ['spot', 'dear'], stopSeconds: 2 });
-  const old = new Set(cart.running.map(({ metadata }) => metadata.uid));
   cart.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
   cart.rollOut();
   await world.pass(28);
-  const renewed = cart.running.filter(({ metadata }) => !old.has(metadata.uid));
-  expect(renewed.map(({ spec }) => spec.nodeName)).toEqual(Array(replicas).fill('spot-1'));
+  expect(cart.renewed.map(({ spec }) => spec.nodeName)).toEqual(Array(replicas).fill('spot-1'));
 });
 
 test('a rollout in a full later pool does not wait for the first pool', async () => {
   const world = await start();
   const cart = world.run(Deployment, 'a/cart', 2, { cpus: 2, stopSeconds: 2 });
   await world.until(() => cart.running.length === 2, 40);
-  const old = new Set(cart.running.map(({ metadata }) => metadata.uid));
   cart.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
   cart.rollOut();
   await world.pass(28);
-  expect(cart.running.filter(({ metadata }) => !old.has(metadata.uid))).toHaveLength(2);
+  expect(cart.renewed).toHaveLength(2);
 });
 
 test('a changed fallback time holds for the tasks that already wait', async () => {

@@ -1,12 +1,11 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { LABEL } from '../../../common/model/labels.ts';
 import { POOL_ATTRIBUTE } from '../../../common/model/pools.ts';
-import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { POOLS, QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
-import { type ConfigChanges, startOperatorIn } from '../../support/testOperator.ts';
+import type { ConfigChanges } from '../../support/testOperator.ts';
+import { offersOnly } from '../jobs.ts';
+import { roleOf } from '../podFacts.ts';
 import { QueueWorld, taskOf } from '../queueWorld.ts';
 
 /** The pool `slow` has 8 CPUs, and comes before `fast`. Each test adds the fast nodes, of one CPU. */
@@ -16,21 +15,18 @@ let operator: Operator;
 
 beforeEach(() => {
   world = new QueueWorld({ a: {}, b: {} });
-  world.all.make(POOLS, 'slow', { selector: { speed: 'slow' }, order: 1 });
-  world.all.make(POOLS, 'fast', { selector: { speed: 'fast' }, order: 2 });
+  world.make(POOLS, 'slow', { selector: { speed: 'slow' }, order: 1 });
+  world.make(POOLS, 'fast', { selector: { speed: 'fast' }, order: 2 });
   addNodes('slow', 2, '4');
 });
 
-const relabel = (name: string, speed: string) =>
-  world.all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { speed } } });
-
 function addNodes(speed: string, count: number, cpu = '1'): void {
   world.nodes(speed, count, { cpu });
-  for (let number = 1; number <= count; number++) relabel(`${speed}-${number}`, speed);
+  for (let number = 1; number <= count; number++) world.labelNode(`${speed}-${number}`, { speed });
 }
 
 async function start(config: ConfigChanges = {}): Promise<void> {
-  operator = await startOperatorIn(world.all.api, world.clock, { config });
+  operator = await world.startLeader({ config });
   await world.clock.advance(2_000);
 }
 
@@ -38,22 +34,16 @@ async function start(config: ConfigChanges = {}): Promise<void> {
 async function subscribe(role: string, wanted: number, pool?: string): Promise<PretendFramework> {
   const framework = new PretendFramework(world.clock, role);
   [framework.wanted, framework.isSilent] = [wanted, wanted === 0];
-  const selector = { attribute_name: POOL_ATTRIBUTE };
-  const attribute_constraints = [{ selector, predicate: { text_equals: { value: pool } } }];
-  const role_constraints = { [role]: { groups: [{ attribute_constraints }] } };
-  await framework.subscribe(operator, pool ? { offer_constraints: { role_constraints } } : {});
+  await framework.subscribe(operator, pool ? offersOnly(role, POOL_ATTRIBUTE, pool) : {});
   await world.clock.advance(2_000);
   return framework;
 }
 
 const tasksOf = (role: string, prefix: string): number =>
-  ([...world.all.api.all(PODS)] as Pod[]).filter(
-    ({ metadata, spec }) =>
-      metadata.labels?.[LABEL.role] === role && spec.nodeName?.startsWith(prefix),
-  ).length;
+  world.pods.filter((pod) => roleOf(pod) === role && pod.spec.nodeName?.startsWith(prefix)).length;
 
 const quotaInFast = (role: string, quota: object) =>
-  world.all.make(QUOTAS, role, { role, pools: [{ name: 'fast', ...quota }] });
+  world.quota(role, { pools: [{ name: 'fast', ...quota }] });
 
 /** Returns the pool that each outstanding offer of CPU names. */
 function offeredPools({ events }: PretendFramework) {
@@ -104,7 +94,7 @@ test.each([
   await start();
   await subscribe('a', 20);
   expect([tasksOf('a', 'slow'), tasksOf('a', 'fast')]).toEqual([5, 1]);
-  world.all.api.delete(QUOTAS, { name: role });
+  world.api.delete(QUOTAS, { name: role });
   await world.clock.advance(2_000);
   expect(tasksOf('a', 'fast')).toBe(4);
 });
@@ -119,7 +109,11 @@ test('a framework fills the first pool first', async () => {
 test.each<[string, () => unknown, string]>([
   ['a limit', () => quotaInFast('a', { limits: { cpus: '1' } }), 'slow slow fast'],
   ['a guarantee', () => quotaInFast('b', { guarantees: { cpus: '1' } }), 'slow slow fast fast'],
-  ["a node's new pool", () => relabel('slow-1', 'fast'), 'slow fast fast fast fast'],
+  [
+    "a node's new pool",
+    () => world.labelNode('slow-1', { speed: 'fast' }),
+    'slow fast fast fast fast',
+  ],
 ])('%s rescinds only the offers that conflict with it', async (_, change, left) => {
   addNodes('fast', 3);
   await start();

@@ -16,7 +16,7 @@ interface Gang extends Partial<PodPlan> {
 const KINDS = {
   job(world: ModelWorld, { size, instances = size, ...plan }: Gang) {
     world.service('ring', 'web', instances, { ...plan, spec: { gang: { minCount: size } } });
-    return () => `${world.ready('ring')} ${world.serviceStatus('ring').pending?.summary}`;
+    return () => `${world.reportOf('ring')} ${world.why('ring')}`;
   },
   guests(world: ModelWorld, { size, instances = size, ...plan }: Gang) {
     const annotations = { 'mezzo.dev/gang-size': String(size) };

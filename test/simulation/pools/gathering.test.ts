@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { onHost } from '../guests/guestPlan.ts';
 import { ModelWorld } from './modelWorld.ts';
 
 /** Fills a pool of 2 CPUs with an endless series of tasks that never end together. */
@@ -46,7 +47,7 @@ test('a guarantee for the pool may use the room that another role gathers there'
   const world = await ModelWorld.of({ t4: [1], h100: [2, 1] });
   world.role('lab');
   // The second node keeps the guarantee free, so that the guarantee does not end the gathering.
-  const inH100 = { nodeSelector: { 'kubernetes.io/hostname': 'h100-1' } };
+  const inH100 = onHost('h100-1');
   world.service('long', 'batch', 1, { ...inH100, isAdhoc: true, spec: { maxRunSeconds: 900 } });
   await world.pass(2);
   world.service('large', 'web', 1, { ...inH100, cpus: 2 });

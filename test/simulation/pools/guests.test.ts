@@ -1,5 +1,4 @@
 import { describe, expect, test } from '@jest/globals';
-import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { guestRulesOf } from '../../../operator/src/placement/guestRules.ts';
 import { provisionAndBind } from '../../support/pretendScheduler.ts';
@@ -101,12 +100,8 @@ describe('at the limit of a pool', () => {
   test('a rollout goes on', async () => {
     const { world, shop } = await start();
     shop.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
-    const old = new Set(shop.pods.map(({ metadata }) => metadata.uid));
     shop.rollOut();
-    await world.until(
-      () => shop.running.filter(({ metadata }) => !old.has(metadata.uid)).length === 2,
-      90,
-    );
+    await world.until(() => shop.renewed.length === 2, 90);
   });
 
   test('a Pod that avoids the gate is evicted from that pool only', async () => {
@@ -146,8 +141,7 @@ describe('at the limit of a pool', () => {
 
 test('only Pods in its pool make up for a database that grows past the limit there', async () => {
   const world = await ModelWorld.of({ t4: [8], h100: [8] });
-  const labels = { 'mezzo.dev/protect-stateful': 'true' };
-  world.api.patch(NAMESPACES, { name: 'web' }, 'merge', { metadata: { labels } });
+  world.protectStateful('web');
   await world.limit('h100', 2);
   const db = world.run(StatefulSet, 'web/db', 1, ON_H100);
   await world.deploy('web/near', 1, ON_H100);

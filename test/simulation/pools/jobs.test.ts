@@ -2,8 +2,7 @@ import { expect, test } from '@jest/globals';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { ModelWorld } from './modelWorld.ts';
 
-const edit = (world: ModelWorld, spec: object) =>
-  world.apply({ kind: 'edit', of: 'service', name: 'shop', spec });
+const edit = (world: ModelWorld, spec: object) => world.editService('shop', spec);
 const NEW_TEMPLATE = { podTemplate: { metadata: { labels: { version: '2' } } } };
 
 test.each([
@@ -46,10 +45,10 @@ test('a job reports a missing pool, then a limit below one instance, and then st
   await world.limit('h100', 0);
   world.service('shop', 'web', 1, { pools: ['h100'] });
   await world.pass(3);
-  expect(world.serviceStatus('shop').pending?.summary).toContain('pool h100 does not exist');
+  expect(world.why('shop')).toContain('pool h100 does not exist');
   world.pool('h100');
   await world.pass(3);
-  expect(world.ready('shop')).toMatch(/^QuotaExceeded: .*is 0 in pool h100;/);
+  expect(world.reportOf('shop')).toMatch(/^QuotaExceeded: .*is 0 in pool h100;/);
   await world.limit('h100', 1);
   await world.untilOn('shop', 'h100');
 });

@@ -1,18 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { QueueWorld, taskOf } from '../queueWorld.ts';
-import { guaranteeIn, limitIn, makePools, makeQuota } from './quotaFixtures.ts';
+import { taskOf } from '../queueWorld.ts';
+import { guaranteeIn, limitIn, startTwoPools } from './quotaFixtures.ts';
 
 const IN_FAST = { pools: [guaranteeIn('fast', '4')] };
 const FOUR = { cpus: '4' };
 
-/** The pools `fast` and `slow` have one node of 4 CPUs each. `quotas` has the specs by role. */
 async function twoPools(quotas: Record<string, object>, parent = {}) {
-  const world = new QueueWorld({ p: parent, 'p/a': {}, 'p/b': {}, 'p/c': {} });
-  world.nodes('fast', 1, { cpu: '4' }).nodes('slow', 1, { cpu: '4' });
-  makePools(world.all, { fast: ['fast-1'], slow: ['slow-1'] });
-  for (const [role, spec] of Object.entries(quotas)) makeQuota(world.all, role, spec);
-  await world.start();
-  await world.clock.advance(3_000);
+  const world = await startTwoPools('4', { p: parent, 'p/a': {}, 'p/b': {}, 'p/c': {} }, quotas);
   /** Creates a job of 4 tasks, and returns how many of them run after a while. */
   const run = async (name: string, pool: string, more = {}) => {
     world.batch(`${name}-${pool}`, `p/${name}`, 4, { ...taskOf(), pools: [pool], ...more });

@@ -40,10 +40,6 @@ export class KindsWorld extends GuestWorld {
   kindsOf(job: string): Record<string, number> {
     return countBy(this.runningTasks(job), ({ spec }) => spec.nodeName?.split('-')[0] ?? '');
   }
-
-  why(job: string): string {
-    return this.serviceStatus(job).pending?.summary ?? '';
-  }
 }
 
 export const countBy = (pods: readonly Pod[], keyOf: (pod: Pod) => string) =>

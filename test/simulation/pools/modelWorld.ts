@@ -1,8 +1,6 @@
-import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isRunning } from '../guests/guestFacts.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
-import { keyOf } from '../jobs.ts';
 
 /** Test fixture: nodes such as `t4-1`, whose label `model` and whose Pool have the name `t4`. */
 export class ModelWorld extends GuestWorld {
@@ -55,14 +53,7 @@ export class ModelWorld extends GuestWorld {
 
   /** Deletes one running Pod, as a user does. */
   async deleteOne(app: string, model: string): Promise<void> {
-    this.api.delete(PODS, keyOf(this.running(app, model)[0] as Pod), { by: 'user' });
+    this.deletePod(this.running(app, model)[0]);
     await this.pass(5);
-  }
-
-  /** Returns the condition Ready of a ServiceJob as `Reason: message`. */
-  ready(name: string): string {
-    const { reason, message } =
-      this.serviceStatus(name).conditions?.find(({ type }) => type === 'Ready') ?? {};
-    return `${reason}: ${message}`;
   }
 }

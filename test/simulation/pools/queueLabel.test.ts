@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { BATCH_JOBS, DEPLOYMENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { BatchJob, Deployment } from '../guests/controllers.ts';
+import { BatchJob } from '../guests/controllers.ts';
 import type { GuestPlan } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 
@@ -98,13 +98,10 @@ test("a Deployment at its queue's limit keeps its quota in a rollout", async () 
   world.api.create(DEPLOYMENTS, {
     metadata: { name: 'shop', namespace: 'team', ...inQueue('fast') },
   });
-  const shop = world.run(Deployment, 'team/shop', 2);
-  await world.until(() => shop.running.length === 2);
+  const shop = await world.deploy('team/shop', 2);
   const rival = runJob(world, 'rival', 'fast');
-  const old = shop.running.map(({ metadata }) => metadata.uid);
   await world.pass(2);
   shop.rollOut();
-  const renewed = () => shop.running.filter(({ metadata }) => !old.includes(metadata.uid));
-  await world.until(() => renewed().length === 2, 120);
-  expect([renewed().map(releasedAs), rival.running]).toEqual([['web', 'web'], []]);
+  await world.until(() => shop.renewed.length === 2, 120);
+  expect([shop.renewed.map(releasedAs), rival.running]).toEqual([['web', 'web'], []]);
 });

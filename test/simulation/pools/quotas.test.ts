@@ -1,21 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
 import { POOLS, RESERVATIONS, type ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import { waitFor } from '../../support/waitFor.ts';
-import { QueueWorld, taskOf } from '../queueWorld.ts';
-import { guaranteeIn, limitIn, makePools, makeQuota, peakOn, relabel } from './quotaFixtures.ts';
+import { podWith, QueueWorld, taskOf } from '../queueWorld.ts';
+import { guaranteeIn, limitIn, peakOn, startTwoPools } from './quotaFixtures.ts';
 
-/** The pools `fast` and `slow` have one node of 8 CPUs each. `quotas` has the specs by role. */
-async function twoPools(quotas: Record<string, object>): Promise<QueueWorld> {
-  const world = new QueueWorld({ a: {}, 'a/x': {}, 'a/y': {}, b: {} });
-  world.nodes('fast', 1, { cpu: '8' }).nodes('slow', 1, { cpu: '8' });
-  makePools(world.all, { fast: ['fast-1'], slow: ['slow-1'] });
-  for (const [role, spec] of Object.entries(quotas)) makeQuota(world.all, role, spec);
-  await world.start();
-  await world.clock.advance(3_000);
-  return world;
-}
-
+const twoPools = (quotas: Record<string, object>) =>
+  startTwoPools('8', { a: {}, 'a/x': {}, 'a/y': {}, b: {} }, quotas);
 const onlyIn = (...pools: string[]) => ({ ...taskOf(), pools });
 
 const tasksOf = (world: QueueWorld, job: string) =>
@@ -28,16 +19,10 @@ async function run(world: QueueWorld, ...job: Parameters<QueueWorld['batch']>) {
   return tasksOf(world, job[0]);
 }
 
-const isStopping = ({ all }: QueueWorld): boolean =>
-  [...all.api.all(PODS)].some(({ metadata }) => metadata.deletionTimestamp !== undefined);
+const isStopping = (world: QueueWorld): boolean =>
+  world.pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined);
 
-const untilEviction = (world: QueueWorld) =>
-  waitFor(
-    world.clock,
-    () => isStopping(world),
-    120_000,
-    () => 'no task is evicted',
-  );
+const untilEviction = (world: QueueWorld) => waitFor(world.clock, () => isStopping(world), 120_000);
 
 describe('limits', () => {
   test('a job fills the limit of its first pool and then that of the cluster, and both are named', async () => {
@@ -65,14 +50,14 @@ describe('limits', () => {
 
   test('a limit for the default pool holds in a cluster without Pools', async () => {
     const world = new QueueWorld({ a: {} }).nodes('fast', 1);
-    makeQuota(world.all, 'a', { pools: [limitIn('default', '1')] });
+    world.quota('a', { pools: [limitIn('default', '1')] });
     expect(await run(await world.start(), 'train', 'a', 2)).toEqual([1, 0]);
     expect(world.pendingOf('train')?.summary).toMatch(/^role a is at its limit in pool default/);
   });
 
   test("a task at a pool's limit preempts a task of its role there, and delays no task elsewhere", async () => {
     const world = await twoPools({ a: { pools: [limitIn('fast', '2')] } });
-    const peak = peakOn(world.all, 'fast-1');
+    const peak = peakOn(world, 'fast-1');
     world.stopMs.set('low', 5_000);
     await run(world, 'low', 'a', 4, onlyIn('fast'));
     await run(world, 'other', 'a', 2, onlyIn('slow'));
@@ -80,11 +65,9 @@ describe('limits', () => {
     await untilEviction(world);
     world.batch('late', 'a', 1);
     await world.untilStarts(6, 20_000);
-    expect([world.starts.slice(4), peak(), tasksOf(world, 'other')]).toEqual([
-      ['late', 'urgent'],
-      2,
-      [0, 2],
-    ]);
+    expect(world.starts.slice(4)).toEqual(['late', 'urgent']);
+    expect(peak()).toEqual(2);
+    expect(tasksOf(world, 'other')).toEqual([0, 2]);
   });
 
   test('no task starts in held room whose node has just joined a pool with a limit of 0', async () => {
@@ -95,7 +78,7 @@ describe('limits', () => {
     await untilEviction(world);
     await world.clock.advance(3_300);
     expect(isStopping(world)).toBe(true);
-    relabel(world.all, 'fast-1', 'slow');
+    world.labelNode('fast-1', { kind: 'slow' });
     await world.clock.advance(15_000);
     expect(world.starts).not.toContain('urgent');
   });
@@ -105,12 +88,9 @@ describe('guarantees', () => {
   test('use in another pool does not count towards the guarantee in a tainted pool', async () => {
     const world = await twoPools({ b: { pools: [guaranteeIn('fast', '3')] } });
     const taints = [{ key: 'fast', effect: 'NoSchedule' }];
-    world.all.api.patch(NODES, { name: 'fast-1' }, 'merge', { spec: { taints } });
-    const containers = [
-      { name: 'main', image: 'runs:0', resources: { requests: { cpu: '1', memory: '16Mi' } } },
-    ];
+    world.edit(NODES, 'fast-1', { taints });
     const tolerations = [{ key: 'fast', operator: 'Exists' }];
-    const tolerant = { podTemplate: { spec: { containers, tolerations } }, pools: ['fast'] };
+    const tolerant = { ...podWith({ tolerations }), pools: ['fast'] };
     expect(await run(world, 'plain', 'b', 8)).toEqual([0, 8]);
     expect(await run(world, 'rival', 'a', 8, tolerant)).toEqual([5, 0]);
     expect(world.pendingOf('rival')?.summary).toContain('guaranteed to role b in pool fast');
@@ -119,7 +99,7 @@ describe('guarantees', () => {
 
   test("another role's guarantee in the cluster does not block a claim in a pool", async () => {
     const world = await twoPools({ b: { pools: [guaranteeIn('fast', '3')] } });
-    makeQuota(world.all, 'a', { guarantees: { cpus: '16' }, force: true });
+    world.quota('a', { guarantees: { cpus: '16' }, force: true });
     await world.clock.advance(3_000);
     expect(await run(world, 'owed', 'b', 3, { ...taskOf(), gang: { minCount: 3 } })).toEqual([
       3, 0,
@@ -131,9 +111,9 @@ describe('guarantees', () => {
 test('the report names the listed pools that do not exist or have no nodes', async () => {
   const world = await twoPools({});
   world.nodes('arm', 1);
-  world.all.make(POOLS, 'spot', { selector: { kind: 'spot' } });
-  world.all.make(POOLS, 'other', { byLabel: 'kind' });
-  relabel(world.all, 'arm-1', 'arm');
+  world.make(POOLS, 'spot', { selector: { kind: 'spot' } });
+  world.make(POOLS, 'other', { byLabel: 'kind' });
+  world.labelNode('arm-1', { kind: 'arm' });
   await run(world, 'train', 'a', 1, onlyIn('fsat', 'spot', 'other/amr'));
   expect(world.pendingOf('train')?.summary?.split('; ').slice(1, 5)).toEqual([
     '3 agents are outside the pools that the job lists (fsat, spot, other/amr)',
@@ -144,8 +124,8 @@ test('the report names the listed pools that do not exist or have no nodes', asy
 });
 
 describe('Reservations', () => {
-  const statusOf = ({ all }: QueueWorld, name: string) =>
-    (all.api.get(RESERVATIONS, { name }) as ReservationObject).status;
+  const statusOf = (world: QueueWorld, name: string) =>
+    (world.get(RESERVATIONS, name) as ReservationObject).status;
   const messageOf = (world: QueueWorld, name: string) =>
     statusOf(world, name)?.conditions?.[0]?.message;
   const THREE_CPUS = { role: 'a/x', agent: 'fast-1', resources: { cpus: '3' } };
@@ -155,13 +135,11 @@ describe('Reservations', () => {
     ['take cpus guaranteed to role b in pool fast', { b: { pools: [guaranteeIn('fast', '4')] } }],
   ])('a second or a larger one is not bound if it would %s', async (why, quotas) => {
     const world = await twoPools(quotas);
-    for (const name of ['first', 'second']) world.all.make(RESERVATIONS, name, THREE_CPUS);
+    for (const name of ['first', 'second']) world.reserve(name, THREE_CPUS);
     await world.clock.advance(6_000);
     expect(statusOf(world, 'second')?.agents).toEqual([]);
     expect(messageOf(world, 'second')).toContain(why);
-    world.all.api.patch(RESERVATIONS, { name: 'first' }, 'merge', {
-      spec: { resources: { cpus: '5' } },
-    });
+    world.edit(RESERVATIONS, 'first', { resources: { cpus: '5' } });
     expect(await run(world, 'train', 'a/x', 8, onlyIn('fast'))).toEqual([4, 0]);
     expect(statusOf(world, 'first')).toMatchObject({
       agents: ['fast-1'],
@@ -171,10 +149,10 @@ describe('Reservations', () => {
 
   test('a bound one stays when its node joins a pool with a lower limit, and can be refined', async () => {
     const world = await twoPools({ a: { pools: [limitIn('slow', '1')] } });
-    world.all.make(RESERVATIONS, 'first', { ...THREE_CPUS, role: 'a' });
+    world.reserve('first', { ...THREE_CPUS, role: 'a' });
     await world.clock.advance(2_000);
-    relabel(world.all, 'fast-1', 'slow');
-    world.all.make(RESERVATIONS, 'finer', { ...THREE_CPUS, parent: 'first' });
+    world.labelNode('fast-1', { kind: 'slow' });
+    world.reserve('finer', { ...THREE_CPUS, parent: 'first' });
     await world.clock.advance(20_000);
     expect(messageOf(world, 'finer')).toMatch(
       /^bound on fast-1; .* in pool slow .*above its limit/,

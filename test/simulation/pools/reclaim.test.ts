@@ -4,6 +4,8 @@ import { suggestedPoolIn } from '../../../common/model/pools.ts';
 import type { ReclaimPolicy } from '../../../common/model/sharing.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { Deployment } from '../guests/controllers.ts';
+import { offersOnly } from '../jobs.ts';
+import { placeOf, roleOf } from '../podFacts.ts';
 import type { JobPlan } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
 
@@ -56,31 +58,16 @@ describe('two roles that need the same pool get half of it each', () => {
     expect([first.running.length, second.running.length]).toEqual([2, 2]);
   });
 
-  test('a framework', async () => {
+  test.each([
+    ['has constraints', {}, offersOnly('b', 'kind', 'dear')],
+    ['declines the offers of the other pool', { agents: /^dear/ }, {}],
+  ])('a framework that %s', async (_how, habits, subscription) => {
     const world = await World.with([12]);
     await world.add('a', 4, DEAR);
-    const framework = new PretendFramework(world.clock, 'b');
-    framework.wanted = 4;
-    const rule = {
-      selector: { attribute_name: 'kind' },
-      predicate: { text_equals: { value: 'dear' } },
-    };
-    const role_constraints = { b: { groups: [{ attribute_constraints: [rule] }] } };
-    await framework.subscribe(world.leader.operator, { offer_constraints: { role_constraints } });
+    const framework = Object.assign(new PretendFramework(world.clock, 'b'), { wanted: 4 }, habits);
+    await framework.subscribe(world.leader.operator, subscription);
     await world.pass(60);
-    expect(world.pods.filter(({ metadata }) => metadata.labels?.[LABEL.role] === 'b')).toHaveLength(
-      2,
-    );
-    expect(world.outcome('a')).toEqual([{ dear: 2 }, 2]);
-  });
-
-  test('a framework that declines the offers of the other pool', async () => {
-    const world = await World.with([12]);
-    await world.add('a', 4, DEAR);
-    const framework = new PretendFramework(world.clock, 'b');
-    Object.assign(framework, { wanted: 4, agents: /^dear/ });
-    await framework.subscribe(world.leader.operator);
-    await world.pass(60);
+    expect(world.pods.filter((pod) => roleOf(pod) === 'b')).toHaveLength(2);
     expect([framework.wanted, ...world.outcome('a')]).toEqual([2, { dear: 2 }, 2]);
   });
 });
@@ -272,12 +259,7 @@ test('a job gets its guarantee although some of its tasks run on a node that it 
   await world.add('a', 4, DEAR);
   world.apply({ kind: 'label', of: 'node', name: 'dear-2', labels: { kind: 'cheap' } });
   await world.pass(30);
-  expect(
-    world
-      .runningTasks('a')
-      .map(({ spec }) => spec.nodeName)
-      .sort(),
-  ).toEqual(['dear-2', 'dear-3', 'dear-3']);
+  expect(world.runningTasks('a').map(placeOf).sort()).toEqual(['dear-2', 'dear-3', 'dear-3']);
 });
 
 test('the tasks of a relabelled node count in its new pool', async () => {

@@ -9,7 +9,7 @@ type Step = keyof typeof TWO_POOLS;
 /** Runs the operator through steps of `TWO_POOLS`, and returns readers of what users see. */
 export async function shownPools(steps = Object.keys(TWO_POOLS) as readonly Step[]) {
   const world = new QueueWorld({});
-  const [{ api }, { clock }] = [world.all, world];
+  const { api, clock } = world;
   const operator = await startOperatorIn(api, clock, {});
   for (const step of steps) {
     TWO_POOLS[step](api);

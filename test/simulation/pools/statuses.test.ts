@@ -1,19 +1,11 @@
 import { expect, test } from '@jest/globals';
-import {
-  POOLS,
-  type PoolObject,
-  QUOTAS,
-  type QuotaObject,
-} from '../../../common/schema/mezzoKinds.ts';
+import { POOLS, type PoolObject, QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { taskOf } from '../queueWorld.ts';
 import { shownPools } from './shownPools.ts';
 
 type Shown = Awaited<ReturnType<typeof shownPools>>;
 
-const conditionOf = ({ api }: Shown, type: string) =>
-  (api.get(QUOTAS, { name: 'b' }) as QuotaObject).status?.conditions?.find(
-    (each) => each.type === type,
-  );
+const conditionOf = ({ world }: Shown, type: string) => world.conditionOf(QUOTAS, 'b', type);
 const secondTable = (text: string) => text.split('\n\n')[1]?.replaceAll(/ +/g, ' ').split('\n');
 
 test('statuses, commands and metrics show each pool', async () => {
@@ -75,7 +67,7 @@ test('deleting a Pool stops no task, and leaves only the report PoolNotFound', a
 
 test("a cluster guarantee is not owed to tasks that a pool's limit holds back", async () => {
   const shown = await shownPools(['roles', 'nodes', 'pool', 'quota', 'jobsOfB']);
-  shown.api.patch(QUOTAS, { name: 'b' }, 'merge', { spec: { guarantees: { gpus: '12' } } });
+  shown.world.quota('b', { guarantees: { gpus: '12' } });
   await shown.clock.advance(10_000);
   expect(await shown.scrape()).toContain('mezzo_role_owed_tasks{role="b"} 0');
   expect(conditionOf(shown, 'GuaranteeOccupied')).toBeUndefined();
@@ -83,7 +75,7 @@ test("a cluster guarantee is not owed to tasks that a pool's limit holds back", 
 
 test('a cluster guarantee that is met in another pool is not called occupied', async () => {
   const shown = await shownPools(['roles', 'nodes', 'pool', 'jobsOfA']);
-  shown.world.all.make(QUOTAS, 'b', { role: 'b', guarantees: { gpus: '8' } });
+  shown.world.quota('b', { guarantees: { gpus: '8' } });
   shown.world.batch('any', 'b', 12, taskOf(0, { gpus: '1' }));
   await shown.clock.advance(20_000);
   expect(shown.world.agentsOf('any', 't4')).toHaveLength(8);

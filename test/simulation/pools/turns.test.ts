@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Change } from '../untidy/changes.ts';
 import { KindsWorld } from './kindsWorld.ts';
+import { limitIn } from './quotaFixtures.ts';
 
 const start = () => new KindsWorld({ t4: { nodes: [8] }, h100: { nodes: [4] } }).lead();
 
@@ -18,17 +18,6 @@ test('work for any node starts in the first pool, and leaves the later one to wo
   world.service('dear', 'b', 4, { nodeSelector: { kind: 'h100' } });
   await world.pass(3);
   expect([world.kindsOf('any'), world.kindsOf('dear')]).toEqual([{ t4: 4 }, { h100: 4 }]);
-});
-
-test("a job follows its own list up to the pool's limit, and then up to the cluster's", async () => {
-  const world = await new KindsWorld({ t4: { nodes: [48] }, h100: { nodes: [16] } }).lead();
-  world.quota('a', { limits: { cpus: '10' }, pools: [{ name: 'h100', limits: { cpus: '4' } }] });
-  await world.pass(1);
-  world.service('train', 'a', 20, { pools: ['h100', 't4'] });
-  await world.pass(15);
-  expect(world.kindsOf('train')).toEqual({ h100: 4, t4: 6 });
-  expect(world.why('train')).toMatch(/cpus limit 10/);
-  expect(world.why('train')).toMatch(/h100.*cpus limit 4/);
 });
 
 test('a line that fills its first pool gets half of the next', async () => {
@@ -91,26 +80,15 @@ test('a hard spread rule takes only the tasks that it needs to a later pool', as
   expect(world.kindsOf('shop')).toEqual({ t4: 4, h100: 2 });
 });
 
-test.each<[string, Change]>([
-  ['a task ends on another agent', { kind: 'delete', of: 'service', name: 'first' }],
+test.each<[string, (world: KindsWorld) => unknown]>([
   [
-    'the limit rises',
-    {
-      kind: 'edit',
-      of: 'quota',
-      name: 'a',
-      spec: { pools: [{ name: 'x', limits: { cpus: '3' } }] },
-    },
+    'a task ends elsewhere',
+    (world) => world.apply({ kind: 'delete', of: 'service', name: 'first' }),
   ],
-  ['the Pool is deleted', { kind: 'delete', of: 'pool', name: 'x' }],
-  [
-    'a used node leaves the pool',
-    { kind: 'label', of: 'node', name: 'x-1', labels: { kind: 'z' } },
-  ],
-  [
-    'a free node leaves the pool',
-    { kind: 'label', of: 'node', name: 'x-2', labels: { kind: 'z' } },
-  ],
+  ['the limit rises', (world) => world.quota('a', { pools: [limitIn('x', '3')] })],
+  ['the Pool is deleted', (world) => world.apply({ kind: 'delete', of: 'pool', name: 'x' })],
+  ['a used node leaves the pool', (world) => world.labelNode('x-1', { kind: 'z' })],
+  ['a free node leaves the pool', (world) => world.labelNode('x-2', { kind: 'z' })],
 ])("a task at a pool's limit starts when %s", async (_name, change) => {
   const world = await new KindsWorld({ x: { nodes: [1, 4] }, y: { nodes: [1] } }).lead();
   world.quota('a', { pools: [{ name: 'x', limits: { cpus: '2' } }] });
@@ -119,6 +97,6 @@ test.each<[string, Change]>([
   world.service('second', 'a', 1, { cpus: 2 });
   await world.pass(4);
   expect(world.kindsOf('second')).toEqual({});
-  world.apply(change);
+  change(world);
   await world.until(() => world.runningTasks('second').length === 1, 6);
 });

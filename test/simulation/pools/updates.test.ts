@@ -1,10 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
-import { KEY, Shop } from '../shop.ts';
-import { limitIn, makePools, makeQuota, peakOn } from './quotaFixtures.ts';
+import { Shop } from '../shop.ts';
+import { limitIn, makePools, peakOn } from './quotaFixtures.ts';
 
 const template = (cpus: string, image = 'good:2') => ({ image, resources: { cpus, mem: '64Mi' } });
 
@@ -14,18 +13,14 @@ const template = (cpus: string, image = 'good:2') => ({ image, resources: { cpus
  */
 async function shopWithLimits(fast: string, slow: string): Promise<Shop> {
   const shop = new Shop({ pools: ['fast'], update: { watchSeconds: 2 } });
-  makePools(shop.all, { fast: ['node-1'], slow: ['node-2'] });
+  makePools(shop, { fast: ['node-1'], slow: ['node-2'] });
   await shop.untilRolledOut('good:1');
-  makeQuota(shop.all, 'eng', {
+  shop.quota('eng', {
     pools: [limitIn('fast', fast), limitIn('slow', slow)],
     force: true,
   });
   await shop.clock.advance(5_000);
-  shop.all.make(SERVICE_JOBS, 'rival', {
-    role: 'eng',
-    pools: ['fast'],
-    template: template('1', 'good:rival'),
-  });
+  shop.addService('rival', { pools: ['fast'], template: template('1', 'good:rival') });
   return shop;
 }
 
@@ -35,7 +30,7 @@ test.each(['4', '2'])(
   'with a limit of %s, an update of equal size goes on under a new leader',
   async (limit) => {
     const shop = await shopWithLimits(limit, '0');
-    const peak = peakOn(shop.all, 'node-1');
+    const peak = peakOn(shop, 'node-1');
     shop.stopMs.set('good:1', 3_000);
     shop.change({ image: 'good:2' });
     await shop.until('one stops', () => shop.ready().length === 3);
@@ -62,7 +57,7 @@ test.each([
 
 test('an update moves as many instances as the new pool allows, and keeps the quota to go back', async () => {
   const shop = await shopWithLimits('4', '2');
-  const peak = peakOn(shop.all, 'node-2');
+  const peak = peakOn(shop, 'node-2');
   shop.stopMs.set('good:1', 3_000);
   shop.change({ image: 'good:2', pools: ['slow'], update: { batchSize: 4 } });
   await shop.until('some stop', () => shop.ready().length < 4);
@@ -83,7 +78,7 @@ test('the quota that smaller instances free is kept until the update has ended',
 
 test('larger successors use the next pool, and neither limit is ever exceeded', async () => {
   const shop = await shopWithLimits('4', '4');
-  const peaks = ['node-1', 'node-2'].map((node) => peakOn(shop.all, node));
+  const peaks = ['node-1', 'node-2'].map((node) => peakOn(shop, node));
   shop.stopMs.set('good:1', 3_000);
   shop.change({ template: template('2'), pools: ['fast', 'slow'], update: { batchSize: 4 } });
   await shop.untilRolledOut('good:2');
@@ -93,11 +88,10 @@ test('larger successors use the next pool, and neither limit is ever exceeded', 
 test("of two updates that begin together, only one takes the last of a pool's limit", async () => {
   const shop = await shopWithLimits('5', '1');
   await shop.clock.advance(20_000);
-  const peak = peakOn(shop.all, 'node-2');
+  const peak = peakOn(shop, 'node-2');
   shop.callMs = 50;
   const spec = { template: template('1'), pools: ['slow'] };
-  for (const name of ['shop', 'rival'])
-    shop.all.api.patch(SERVICE_JOBS, { ...KEY, name }, 'merge', { spec });
+  for (const name of ['shop', 'rival']) shop.editService(name, spec);
   await shop.clock.advance(30_000);
   expect([peak(), shop.fewestReady, shop.ready().length]).toEqual([1, 4, 5]);
 });
@@ -117,13 +111,11 @@ test.each([
     world.quota('web', { pools: [limitIn('fast', '3'), limitIn('slow', '1')] });
     await world.pass(10);
     const web = await world.deploy('web/web', 3, onlyIn('fast'));
-    const old = new Set(web.pods.map(({ metadata }) => metadata.uid));
     web.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
     world.run(BatchJob, 'web/rival', 1, onlyIn('fast'));
     web.rollOut(guestTemplate('web', onlyIn(pool)));
     await world.pass(90);
-    const added = web.running.filter(({ metadata }) => !old.has(metadata.uid));
     expect(web.running).toHaveLength(3);
-    expect(added.map(({ spec }) => spec.nodeName)).toEqual(four(pool).slice(0, renewed));
+    expect(web.renewed.map(({ spec }) => spec.nodeName)).toEqual(four(pool).slice(0, renewed));
   },
 );

@@ -17,23 +17,13 @@ import type {
   StageManifest,
 } from '../../../common/model/stages/types.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
-import {
-  CONFIG_MAPS,
-  NAMESPACES,
-  NODES,
-  SECRETS,
-  SERVICES,
-} from '../../../common/schema/kubeKinds.ts';
+import { CONFIG_MAPS, NAMESPACES, SECRETS, SERVICES } from '../../../common/schema/kubeKinds.ts';
 import type { Service } from '../../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS, STAGES } from '../../../common/schema/mezzoKinds.ts';
 import { directClient } from '../../support/fakeApi/directTransport.ts';
-import { GarbageCollector } from '../../support/fakeApi/garbageCollector.ts';
 import { MEZZO_KINDS } from '../../support/fakeApi/mezzoKinds.ts';
-import { FakeApiServer } from '../../support/fakeApiServer.ts';
-import { FakeClock } from '../../support/fakeClock.ts';
-import { nodeOf } from '../../support/operatorWorld.ts';
-import { pretendKubelet } from '../../support/pretendKubelet.ts';
 import { createTestOperator } from '../../support/testOperator.ts';
+import { plainWorld } from '../exampleWorld.ts';
 
 const REFS = [...MEZZO_KINDS.map(({ ref }) => ref), CONFIG_MAPS, SECRETS, SERVICES];
 const refOf = (kind: StageKind) => REFS.find((ref) => ref.kind === kind) as ResourceRef;
@@ -59,17 +49,15 @@ export const serviceSpec = (template: object = {}) => ({
 
 /** The whole operator with the stage `shared`. Objects are addressed as `namespace/name`. */
 export class StageCluster {
-  readonly clock = new FakeClock();
-  readonly api = new FakeApiServer({ clock: this.clock, kinds: MEZZO_KINDS });
+  readonly #world = plainWorld([4], { startMs: 100 });
+  readonly clock = this.#world.clock;
+  readonly api = this.#world.api;
   /** The operator's requests that match are forbidden. */
   forbidden: RegExp | undefined;
   killOperator: () => void = () => undefined;
   #operators = 0;
 
   constructor() {
-    void new GarbageCollector(this.api, this.clock, () => 100);
-    pretendKubelet({ api: this.api, startMs: 100 });
-    this.api.create(NODES, nodeOf('node-1', { cpu: '4', memory: '8Gi', pods: '110' }));
     this.add(NAMESPACES, 'shared');
     this.add(ROLES, 'dev', { path: 'dev', namespaces: ['shared', 'team', 'stage-*'] });
     this.add(STAGES, 'shared', { role: 'dev', parameters: { CURRENCY: 'EUR', LEVEL: 'info' } });

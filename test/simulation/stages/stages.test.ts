@@ -8,7 +8,13 @@ import {
   SECRETS,
   SERVICES,
 } from '../../../common/schema/kubeKinds.ts';
-import { API_VERSION, ROLES, SERVICE_JOBS, STAGES } from '../../../common/schema/mezzoKinds.ts';
+import {
+  API_VERSION,
+  ROLES,
+  SERVICE_JOBS,
+  type ServiceJobObject,
+  STAGES,
+} from '../../../common/schema/mezzoKinds.ts';
 import { waitFor } from '../../support/waitFor.ts';
 import { StageCluster, serviceSpec } from './stageCluster.ts';
 
@@ -24,6 +30,7 @@ beforeEach(async () => {
 afterEach(() => cluster.killOperator());
 
 const reason = (name = 'stage-ann') => cluster.ready(name)?.reason;
+const jobAt = (path: string) => cluster.find(SERVICE_JOBS, path) as ServiceJobObject;
 const inSeconds = (seconds: number) => ({
   expiresAt: isoTime(cluster.clock.nowMs() + seconds * 1000),
 });
@@ -77,10 +84,7 @@ describe('creation', () => {
       expect(reason()).toBe(state);
       expect(cluster.leadsTo('stage-ann/cart')).not.toBe('shared');
       await cluster.create({ images: { cart: 'shop:3' } });
-      expect(cluster.find(SERVICE_JOBS, 'stage-ann/cart')).toHaveProperty(
-        'spec.template.image',
-        'shop:3',
-      );
+      expect(jobAt('stage-ann/cart').spec.template?.image).toBe('shop:3');
       expect(cluster.find(STAGES, 'stage-ann')).not.toHaveProperty('spec.overrides');
     },
   );
@@ -94,11 +98,9 @@ describe('creation', () => {
     });
     cluster.add(STAGES, 'stage-ann', ANN);
     await waitFor(cluster.clock, () => reason() === 'Ready', 300_000);
-    expect([killAfter.size, reason(), cluster.leadsTo('stage-ann/db')]).toEqual([
-      0,
-      'Ready',
-      'shared',
-    ]);
+    expect(killAfter.size).toEqual(0);
+    expect(reason()).toEqual('Ready');
+    expect(cluster.leadsTo('stage-ann/db')).toEqual('shared');
   });
 });
 
@@ -141,15 +143,10 @@ describe('aliases', () => {
   test('in a chain, names and copies come from the nearest stage', async () => {
     await cluster.create(CART);
     await cluster.create({ name: 'bob', from: 'ann' });
-    expect([cluster.leadsTo('stage-bob/cart'), cluster.leadsTo('stage-bob/db')]).toEqual([
-      'stage-ann',
-      'shared',
-    ]);
+    expect(cluster.leadsTo('stage-bob/cart')).toEqual('stage-ann');
+    expect(cluster.leadsTo('stage-bob/db')).toEqual('shared');
     await cluster.create({ name: 'eve', from: 'bob', copies: ['cart'] });
-    expect(cluster.find(SERVICE_JOBS, 'stage-eve/cart')).toHaveProperty(
-      'spec.template.image',
-      'shop:2',
-    );
+    expect(jobAt('stage-eve/cart').spec.template?.image).toBe('shop:2');
   });
 
   test("a Service that is applied over an alias becomes the user's", async () => {
@@ -192,10 +189,8 @@ describe('expiry', () => {
     await cluster.create(CART);
     await cluster.create({ name: 'bob', from: 'ann' });
     await cluster.edit(STAGES, 'stage-ann', inSeconds(1));
-    expect([reason('stage-bob'), cluster.leadsTo('stage-bob/cart')]).toEqual([
-      'BaseExpired',
-      'stage-ann',
-    ]);
+    expect(reason('stage-bob')).toEqual('BaseExpired');
+    expect(cluster.leadsTo('stage-bob/cart')).toEqual('stage-ann');
     await cluster.edit(STAGES, 'stage-bob', { base: 'shared' });
     expect([reason('stage-bob'), cluster.leadsTo('stage-bob/cart')]).toEqual(['Ready', 'shared']);
     expect(cluster.find(STAGES, 'stage-ann')).toBeUndefined();
@@ -261,11 +256,11 @@ describe('bad input', () => {
     cluster.add(SERVICE_JOBS, 'team/cart', serviceSpec());
     const team = { ...CART, name: 'team', owner: undefined };
     await expect(cluster.create(team)).rejects.toThrow('is not a copy');
-    expect(cluster.find(SERVICE_JOBS, 'team/cart')).toHaveProperty('spec.template.image', 'shop:1');
+    expect(jobAt('team/cart').spec.template?.image).toBe('shop:1');
     await cluster.remove(SERVICE_JOBS, 'team/cart');
     await cluster.create(team);
     await cluster.create({ ...team, images: { cart: 'shop:3' } });
-    expect(cluster.find(SERVICE_JOBS, 'team/cart')).toHaveProperty('spec.template.image', 'shop:3');
+    expect(jobAt('team/cart').spec.template?.image).toBe('shop:3');
   });
 
   test('reports a missing parameter until it is set', async () => {
@@ -285,11 +280,9 @@ describe('bad input', () => {
   test('reports a cycle on each member, and keeps the aliases', async () => {
     await cluster.create();
     await cluster.edit(STAGES, 'shared', { base: 'stage-ann' });
-    expect([reason(), reason('shared'), cluster.leadsTo('stage-ann/db')]).toEqual([
-      'BaseCycle',
-      'BaseCycle',
-      'shared',
-    ]);
+    expect(reason()).toEqual('BaseCycle');
+    expect(reason('shared')).toEqual('BaseCycle');
+    expect(cluster.leadsTo('stage-ann/db')).toEqual('shared');
     await cluster.edit(STAGES, 'shared', { base: null });
     expect(reason()).toBe('Ready');
   });

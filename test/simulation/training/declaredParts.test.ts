@@ -69,8 +69,7 @@ test('the room of later workers outlasts a slow leader and a new operator', asyn
   set.hasLoaded = false;
   await world.until(() => set.running.length === 1, 20);
   world.run(Deployment, 'batch/rival', 1, PREEMPTIBLE);
-  world.leader.clock.kill();
-  world.startOperator();
+  world.replaceLeader();
   await world.pass(80);
   set.hasLoaded = true;
   set.scale(1);

@@ -92,16 +92,9 @@ test('an updated group keeps its room while its leader takes minutes to become r
 
 test('a gang that starts again does not wait for the Pods of a Job that has succeeded', async () => {
   const world = await start([3]);
-  const set = world.run(JobSet, 'batch/a', 3);
-  await world.until(() => set.running.length === 3);
+  const set = await world.launch(JobSet, 'batch/a', 3);
   const key = { name: 'a-train-0-0', namespace: 'batch' };
-  world.api.patch(
-    PODS,
-    key,
-    'merge',
-    { status: { phase: 'Succeeded' } },
-    { subresource: 'status' },
-  );
+  world.setStatus(PODS, key, { phase: 'Succeeded' });
   await world.pass(5);
   for (const pod of set.running) set.evictPod(pod);
   await world.until(() => set.created === 5 && set.running.length === 2, 40);
@@ -124,8 +117,7 @@ test('a restart keeps its room in a pool and a domain', async () => {
 
 test('a gang whose workers are protected keeps its head, and its room in a restart', async () => {
   const world = await start([3]);
-  const labels = { 'mezzo.dev/protect-stateful': 'true' };
-  world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { labels } });
+  world.protectStateful('batch');
   const containers = [{ name: 'main', image: 'redis', resources: { requests: { cpu: '1' } } }];
   const ray = world.run(RayCluster, 'batch/a', 2, { podSpec: { containers } });
   await world.until(() => ray.running.length === 3);
@@ -154,11 +146,9 @@ test('a RayCluster starts with its minimum, and loses its elastic workers first'
   await world.until(() => ray.running.length === 5, 20);
   const urgent = world.run(Deployment, 'web/urgent', 4, { tier: 'production' });
   await world.until(() => urgent.running.length === 4, 90);
-  expect([ray.running.length, ray.running[0]?.metadata.name, ray.created]).toEqual([
-    3,
-    'a-head',
-    13,
-  ]);
+  expect(ray.running.length).toEqual(3);
+  expect(ray.running[0]?.metadata.name).toEqual('a-head');
+  expect(ray.created).toEqual(13);
 });
 
 test('a new leader releases no member before it has read the owner', async () => {
@@ -177,8 +167,7 @@ test('a new leader releases no member before it has read the owner', async () =>
 test('the replacement of a Pod that started outside a gang does not wait for one', async () => {
   const world = await start([4]);
   world.namespace('batch', 'batch', 'counted');
-  const set = world.run(JobSet, 'batch/a', 4);
-  await world.until(() => set.running.length === 4);
+  const set = await world.launch(JobSet, 'batch/a', 4);
   world.namespace('batch', 'batch', 'admitted');
   for (const pod of set.pods.slice(0, 1)) set.deletePod(pod);
   await world.until(() => set.created === 5 && set.running.length === 4, 40);
@@ -206,8 +195,7 @@ test("the Pods of a parent's StatefulSet get the room that is held for its child
   world.api.create(STATEFUL_SETS, {
     metadata: { name: 'worker', namespace: 'batch', ownerReferences },
   });
-  const workers = world.run(StatefulSet, 'batch/worker', 1);
-  await world.until(() => workers.running.length === 1);
+  await world.launch(StatefulSet, 'batch/worker', 1);
 });
 
 test('Pods whose gang has no clear size start, and get a warning', async () => {

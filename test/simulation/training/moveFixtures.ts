@@ -4,7 +4,7 @@ import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isRunning } from '../guests/guestFacts.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
-import { isTerminal } from '../podFacts.ts';
+import { isTerminal, podsIn } from '../podFacts.ts';
 
 const sharing = { reclaim: 'Never', afterMs: 5_000, minRunMs: 0 } as const;
 
@@ -16,9 +16,7 @@ export const startWithMoves = (nodes = [4, 4, 4], move = true) =>
 
 /** Returns the Pods of a job or an owner that have not ended. */
 export const livePods = (api: FakeApiServer, app: string): readonly Pod[] =>
-  ([...api.all(PODS)] as Pod[]).filter(
-    (pod) => pod.metadata.labels?.['app'] === app && !isTerminal(pod),
-  );
+  podsIn(api).filter((pod) => pod.metadata.labels?.['app'] === app && !isTerminal(pod));
 
 export const uidsOf = (api: FakeApiServer, app: string) =>
   livePods(api, app)

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { PERSISTENT_VOLUME_CLAIMS, PERSISTENT_VOLUMES } from '../../../common/schema/kubeKinds.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
 import type { GuestPlan } from '../guests/guestPlan.ts';
 import type { OwnerOptions, PodOwner } from '../guests/podOwner.ts';
@@ -34,20 +33,11 @@ async function inTheWay({ Owner = Deployment, replicas = 2, plan, isCounted, vol
   const world = await startWithMoves([4]);
   if (isCounted) world.namespace('web', 'web', 'counted');
   if (volumeOn) {
-    const accessModes = [replicas === 1 ? 'ReadWriteOnce' : 'ReadWriteMany'];
     const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: volumeOn }];
-    const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
-    const volume = { metadata: { name: 'disk' }, spec: { accessModes, nodeAffinity } };
-    const claim = {
-      metadata: { namespace: 'web', name: 'data' },
-      spec: { accessModes, volumeName: 'disk' },
-      status: { phase: 'Bound' },
-    };
-    world.api.create(PERSISTENT_VOLUMES, volume);
-    world.api.create(PERSISTENT_VOLUME_CLAIMS, claim);
+    const accessMode = replicas === 1 ? 'ReadWriteOnce' : 'ReadWriteMany';
+    world.boundClaim('web/data', accessMode, { matchExpressions });
   }
-  const owner = world.run(Owner, 'web/web', replicas, plan);
-  await world.until(() => owner.running.length === replicas, 30);
+  const owner = await world.launch(Owner, 'web/web', replicas, plan);
   world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
   world.quota('web', { limits: { cpus: replicas } });
   world.service('big', 'batch', 1, { cpus: 4 });
@@ -73,11 +63,9 @@ test.each<Scene>([
   await untilRuns(world, 'big');
   await world.pass(20);
   expect(owner.running.map(({ spec }) => spec.nodeName)).toEqual(before.map(() => 'node-2'));
-  expect([fewest(), recordsOf(world), heldRoom(world)]).toEqual([
-    before.length - 1,
-    ['Move Completed'],
-    [],
-  ]);
+  expect(fewest()).toEqual(before.length - 1);
+  expect(recordsOf(world)).toEqual(['Move Completed']);
+  expect(heldRoom(world)).toEqual([]);
 });
 
 test.each<Scene>([
@@ -96,7 +84,7 @@ test.each<Scene>([
   const { world, before } = await inTheWay(scene);
   await world.pass(25);
   expect(uidsOf(world.api, 'web')).toEqual(before);
-  expect(world.serviceStatus('big').pending?.summary).toContain('moving tasks would not help');
+  expect(world.why('big')).toContain('moving tasks would not help');
 });
 
 test('the second Pod stays if the replacement of the first does not start', async () => {
@@ -109,7 +97,7 @@ test('the second Pod stays if the replacement of the first does not start', asyn
 test('the new place stays held if the waiting job is scaled to 0 after the eviction', async () => {
   const { world, owner, fewest } = await inTheWay({ plan: { stopSeconds: 10 } });
   await world.until(() => fewest() === 1, 20);
-  world.apply({ kind: 'edit', of: 'service', name: 'big', spec: { instances: 0 } });
+  world.editService('big', { instances: 0 });
   await world.pass(5);
   expect(heldRoom(world).map(({ agent }) => agent)).toContain('node-2');
   await world.pass(25);
@@ -135,7 +123,7 @@ test('a Deployment on two nodes is not moved onto one', async () => {
   world.service('big', 'batch', 1, { cpus: 4 });
   await world.pass(25);
   expect(recordsOf(world)).toEqual([]);
-  expect(world.serviceStatus('big').pending?.summary).toContain('on a single agent');
+  expect(world.why('big')).toContain('on a single agent');
 });
 
 test.each([

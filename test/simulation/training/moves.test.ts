@@ -1,15 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { isoTime } from '../../../common/model/timestamps.ts';
 import { describeAnswer } from '../../../common/model/whatIfText.ts';
-import {
-  API_VERSION,
-  MAINTENANCE_WINDOWS,
-  SERVICE_JOBS,
-  type ServiceJobObject,
-} from '../../../common/schema/mezzoKinds.ts';
+import { POOLS, SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { onHost } from '../guests/guestPlan.ts';
 import type { GuestWorld } from '../guests/guestWorld.ts';
 import { NAMESPACE } from '../jobs.ts';
-import type { Change, JobPlan } from '../untidy/changes.ts';
+import { type Change, cordon, editService, type JobPlan } from '../untidy/changes.ts';
 import {
   ALLOWS_EXTRA,
   breakNewPods,
@@ -24,14 +19,11 @@ import {
 
 const jobOf = ({ api }: GuestWorld, name: string) =>
   api.get(SERVICE_JOBS, { namespace: NAMESPACE, name }) as ServiceJobObject;
-const whyOf = (world: GuestWorld, name = 'big') => world.serviceStatus(name).pending?.summary;
-const edit = (name: string, spec: object): Change => ({ kind: 'edit', of: 'service', name, spec });
 
 /** Three instances of `web` are spread over the nodes. */
 async function fragmented(plan: Partial<JobPlan> = {}, move = true, nodes = [4, 4, 4]) {
   const world = await startWithMoves(nodes, move);
-  world.service('web', 'web', 3, { ...plan, spec: { ...ALLOWS_EXTRA, ...plan.spec } });
-  await untilRuns(world, 'web', 3);
+  await world.serve('web', 'web', 3, { ...plan, spec: { ...ALLOWS_EXTRA, ...plan.spec } });
   await world.pass(15);
   const submit = (more: Partial<JobPlan> = {}) =>
     world.service('big', 'batch', 1, { cpus: 4, ...more });
@@ -55,7 +47,7 @@ test.each(['production', 'preemptible'] as const)(
     submit();
     await untilExtra();
     await world.pass(6);
-    expect(whyOf(world)).toContain('1 task is being moved to make room on node-1');
+    expect(world.why('big')).toContain('1 task is being moved to make room on node-1');
     expect(JSON.stringify(world.serviceStatus('web').conditions)).toContain('1 extra for a move');
     await untilRuns(world, 'big');
     await world.pass(5);
@@ -85,30 +77,16 @@ test('a gang gets two nodes by two moves', async () => {
   expect([fewest(), world.serviceStatus('web').moves?.length]).toEqual([3, 2]);
 });
 
-const limit = (role: string): Change => ({
-  kind: 'create',
-  of: 'quota',
-  name: role,
-  spec: { role, limits: { cpus: 3 } },
-});
-const BUDGET: Change = {
-  kind: 'create',
-  of: 'budget',
-  name: 'web',
-  spec: { maxUnavailable: 0, selector: { matchLabels: { app: 'web' } } },
-};
-const POOLS: Change = {
-  kind: 'create',
-  of: 'pool',
-  name: 'host',
-  spec: { byLabel: 'kubernetes.io/hostname' },
-};
+type Act = (world: GuestWorld) => unknown;
+const limit = (role: string) => (world: GuestWorld) => world.quota(role, { limits: { cpus: 3 } });
+const protect: Act = (world) => world.budget('web', { maxUnavailable: 0 });
+const split: Act = (world) => world.make(POOLS, 'host', { byLabel: 'kubernetes.io/hostname' });
 
 test.each<{
   name: string;
   web?: Partial<JobPlan>;
   big?: Partial<JobPlan>;
-  change?: Change;
+  change?: Act;
   move?: boolean;
   nodes?: number[];
   why: RegExp;
@@ -127,9 +105,9 @@ test.each<{
     change: limit('web'),
     why: /web-\S+ has room only beyond the cpus limit of role web/,
   },
-  { name: 'the other nodes are in other pools', change: POOLS, why: /no other agent/ },
+  { name: 'the other nodes are in other pools', change: split, why: /no other agent/ },
   { name: 'the waiting job has no quota', change: limit('batch'), why: /^(?!.*moving)/ },
-  { name: 'a budget forbids it', change: BUDGET, why: /blocked by PodDisruptionBudget \w+\/web/ },
+  { name: 'a budget forbids it', change: protect, why: /blocked by PodDisruptionBudget \w+\/web/ },
   {
     name: 'the service is not movable',
     web: { spec: { movable: false } },
@@ -152,33 +130,32 @@ test.each<{
   },
 ])('nothing moves if $name', async ({ web, big, change, move, nodes, why }) => {
   const { world, submit, before } = await fragmented(web, move, nodes);
-  if (change) world.apply(change);
+  change?.(world);
   submit(big);
   await world.pass(25);
   expect([uidsOf(world.api, 'web'), recordsOf(world)]).toEqual([before, []]);
-  expect(whyOf(world) ?? '').toMatch(why);
+  expect(world.why('big')).toMatch(why);
 });
 
 test('a service that does not spread may end up on one node', async () => {
   const { world, submit } = await fragmented({}, true, [4, 4]);
-  world.apply(edit('web', { spread: false }));
+  world.editService('web', { spread: false });
   submit();
   await untilRuns(world, 'big');
 });
 
 test('a service that shrinks during a move keeps two nodes', async () => {
   const { world, submit, untilExtra } = await fragmented();
-  submit({ nodeSelector: { 'kubernetes.io/hostname': 'node-1' } });
+  submit(onHost('node-1'));
   await untilExtra();
-  world.apply(edit('web', { instances: 2 }));
+  world.editService('web', { instances: 2 });
   await world.pass(50);
   expect(new Set(livePods(world.api, 'web').map(({ spec }) => spec.nodeName)).size).toBe(2);
 });
 
 test('the extra instance satisfies a budget that needs all instances', async () => {
   const { world, submit, fewest } = await fragmented();
-  const spec = { minAvailable: 3, selector: { matchLabels: { app: 'web' } } };
-  world.apply({ kind: 'create', of: 'budget', name: 'web', spec });
+  world.budget('web', { minAvailable: 3 });
   submit();
   await untilRuns(world, 'big');
   expect(fewest()).toBe(3);
@@ -190,7 +167,7 @@ test('a new leader stops the extra instance of a service that may no longer move
   await untilExtra();
   await world.pass(4);
   world.leader.clock.kill();
-  world.apply(edit('web', { movable: false }));
+  world.editService('web', { movable: false });
   world.startOperator();
   await world.until(() => recordsOf(world).includes('Move Abandoned'), 60);
   await world.pass(10);
@@ -209,12 +186,11 @@ test('a member of a movable gang stops first, and the others stay', async () => 
 
 test('a batch task moves once it is movable, and not again within an hour', async () => {
   const world = await startWithMoves([4]);
-  world.service('work', 'web', 1, { isAdhoc: true, spec: { maxRetries: 0 } });
-  await untilRuns(world, 'work');
+  await world.serve('work', 'web', 1, { isAdhoc: true, spec: { maxRetries: 0 } });
   world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
   world.service('big', 'batch', 1, { cpus: 4 });
   await world.pass(20);
-  expect(whyOf(world)).toContain('may not move');
+  expect(world.why('big')).toContain('may not move');
   world.apply({ kind: 'edit', of: 'adhoc', name: 'work', spec: { movable: true } });
   await untilRuns(world, 'big');
   await untilRuns(world, 'work');
@@ -222,7 +198,7 @@ test('a batch task moves once it is movable, and not again within an hour', asyn
   await world.pass(3_500);
   world.service('next', 'batch', 1, { cpus: 2 });
   await world.pass(20);
-  expect(whyOf(world, 'next')).toMatch(/may not move again before \d{4}-/);
+  expect(world.why('next')).toMatch(/may not move again before \d{4}-/);
   await untilRuns(world, 'next', 1, 400);
 });
 
@@ -247,13 +223,12 @@ describe('a production task', () => {
   test('tries a second move if it finds nothing to preempt', async () => {
     const { world, submit, untilExtra } = await fragmented({ tier: 'production' });
     world.apply({ kind: 'node', name: 'node-4', cpus: 1 });
-    world.service('small', 'web', 1, { nodeSelector: { 'kubernetes.io/hostname': 'node-4' } });
-    await untilRuns(world, 'small');
+    await world.serve('small', 'web', 1, onHost('node-4'));
     submit({ tier: 'production' });
     await untilExtra();
-    world.apply(edit('web', { movable: false }));
+    world.editService('web', { movable: false });
     await world.until(() => recordsOf(world).includes('Move Abandoned'));
-    world.apply(edit('web', { movable: true }));
+    world.editService('web', { movable: true });
     await untilRuns(world, 'big', 1, 170);
   });
 
@@ -262,11 +237,7 @@ describe('a production task', () => {
     breakNewPods(world, 'web');
     submit();
     await untilExtra();
-    world.service('urgent', 'batch', 1, {
-      tier: 'production',
-      cpus: 3,
-      nodeSelector: { 'kubernetes.io/hostname': 'node-1' },
-    });
+    world.service('urgent', 'batch', 1, { tier: 'production', cpus: 3, ...onHost('node-1') });
     await untilRuns(world, 'urgent', 1, 10);
     expect(recordsOf(world)).toEqual(['Move Abandoned']);
   });
@@ -275,18 +246,10 @@ describe('a production task', () => {
 test('a task gets a second move if the node of its replacement is drained', async () => {
   const { world, submit, untilExtra } = await fragmented({ stopSeconds: 5 });
   world.apply({ kind: 'node', name: 'node-4', cpus: 4 });
-  submit({ nodeSelector: { 'kubernetes.io/hostname': 'node-1' } });
+  submit(onHost('node-1'));
   await untilExtra();
   await world.pass(4);
-  const agents = world.serviceStatus('web').moves?.map(({ to }) => to);
-  const spec = { agents, start: isoTime(world.clock.nowMs()), durationSeconds: 900, mode: 'Drain' };
-  const window = {
-    apiVersion: API_VERSION,
-    kind: 'MaintenanceWindow',
-    metadata: { name: 'repair' },
-    spec,
-  };
-  world.api.create(MAINTENANCE_WINDOWS, window);
+  world.drain(world.serviceStatus('web').moves?.map(({ to }) => to) ?? []);
   await world.pass(150);
   expect(recordsOf(world)).toEqual(['Move Abandoned', 'Move Completed']);
 });
@@ -294,8 +257,7 @@ test('a task gets a second move if the node of its replacement is drained', asyn
 test('tasks move for a role whose whole limit is reserved', async () => {
   const world = await startWithMoves();
   for (const agent of ['node-1', 'node-2', 'node-3']) {
-    const spec = { role: 'web', agent, resources: { cpus: 4 } };
-    world.apply({ kind: 'create', of: 'reservation', name: agent, spec });
+    world.reserve(agent, { role: 'web', agent, resources: { cpus: 4 } });
   }
   world.quota('web', { limits: { cpus: 12 } });
   await world.pass(3);
@@ -321,13 +283,10 @@ test.each<{ name: string; change: Change; instances?: number; keepsAll?: true }>
     keepsAll: true,
   },
   { name: 'a node joins', change: { kind: 'node', name: 'node-4', cpus: 4 }, keepsAll: true },
-  {
-    name: 'the node is cordoned',
-    change: { kind: 'edit', of: 'node', name: 'node-1', spec: { unschedulable: true } },
-  },
+  { name: 'the node is cordoned', change: cordon('node-1') },
   { name: 'the service is restarted', change: { kind: 'restart', name: 'web' } },
-  { name: 'the service grows', change: edit('web', { instances: 5 }), instances: 5 },
-  { name: 'the service shrinks', change: edit('web', { instances: 1 }), instances: 1 },
+  { name: 'the service grows', change: editService('web', { instances: 5 }), instances: 5 },
+  { name: 'the service shrinks', change: editService('web', { instances: 1 }), instances: 1 },
 ])(
   'no extra instance or hold remains if $name during a move',
   async ({ change, instances = 3, keepsAll }) => {
@@ -338,11 +297,9 @@ test.each<{ name: string; change: Change; instances?: number; keepsAll?: true }>
     world.apply(change);
     await world.pass(150);
     const after = uidsOf(world.api, 'web');
-    expect([after.length, fewest(), heldRoom(world)]).toEqual([
-      instances,
-      Math.min(3, instances),
-      [],
-    ]);
+    expect(after.length).toEqual(instances);
+    expect(fewest()).toEqual(Math.min(3, instances));
+    expect(heldRoom(world)).toEqual([]);
     if (!keepsAll) return;
     expect(after).toEqual(before);
     expect(world.events(jobOf(world, 'web'))).toMatch(/MoveAbandoned.*stays on node-1/);
@@ -364,12 +321,10 @@ test.each([
   await world.until(() => clock.state === 'killed', 90);
   world.startOperator();
   await world.pass(90);
-  expect([recordsOf(world), livePods(world.api, 'web').length, fewest(), heldRoom(world)]).toEqual([
-    ['Move Completed'],
-    3,
-    3,
-    [],
-  ]);
+  expect(recordsOf(world)).toEqual(['Move Completed']);
+  expect(livePods(world.api, 'web').length).toEqual(3);
+  expect(fewest()).toEqual(3);
+  expect(heldRoom(world)).toEqual([]);
 });
 
 test('what-if predicts the move that the job then causes', async () => {
@@ -381,7 +336,7 @@ test('what-if predicts the move that the job then causes', async () => {
     world.leader.operator.whatIf({ kind: 'ServiceJob', job, mayReadClaims: true }),
     world.pass(1),
   ]);
-  world.apply(edit('big', { instances: 1 }));
+  world.editService('big', { instances: 1 });
   await untilRuns(world, 'big');
   const { pod, from, to } = world.serviceStatus('web').moves?.[0] ?? {};
   expect(describeAnswer('big', answer)).toContain(

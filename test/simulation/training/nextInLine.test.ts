@@ -18,7 +18,6 @@ test.each([
   await queueUp(trial, jobs);
   await trial.play([], 150);
   expect([...new Set(trial.starts)]).toEqual(['first', ...jobs.map(({ name }) => name)]);
-  trial.close([]);
 });
 
 test('a short job uses the room that is held for the next in line within seconds', async () => {
@@ -27,7 +26,6 @@ test('a short job uses the room that is held for the next in line within seconds
   await trial.until(() => trial.started('small') === 1);
   await trial.play([], 4);
   expect([trial.started('short'), trial.started('long')]).toEqual([3, 0]);
-  trial.close([]);
 });
 
 test('jobs that all fit start without a pause', async () => {
@@ -36,7 +34,6 @@ test('jobs that all fit start without a pause', async () => {
   await trial.clock.runUntil(() => trial.running('first') === 0, 90_000);
   await trial.play([], 0.2);
   expect(trial.started('long')).toBe(1);
-  trial.close([]);
 });
 
 test('the next in line of a pool is not overtaken, and delays no job of another pool', async () => {
@@ -55,5 +52,4 @@ test('the next in line of a pool is not overtaken, and delays no job of another 
   expect(trial.started('edge')).toBe(1);
   await trial.play([], 15);
   expect([trial.started('pair'), trial.started('long')]).toEqual([2, 0]);
-  trial.close([]);
 });

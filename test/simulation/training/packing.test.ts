@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { gpuNodes, nodesOf, PACKING_ROWS } from '../../../bench/fairness/packingRows.ts';
 import { job, nodes, role, Trial } from '../../../bench/fairness/trial.ts';
-import type { JobPlan } from '../untidy/changes.ts';
+import { onHost } from '../guests/guestPlan.ts';
+import { cordon, type JobPlan } from '../untidy/changes.ts';
 
 test.each([...PACKING_ROWS])('$situation', async ({ config, hasGuests, measure }) => {
   const trial = new Trial(config, hasGuests);
   const { seen, isRight } = await measure(trial);
   expect({ seen, isRight }).toEqual({ seen, isRight: true });
-  trial.close([]);
 });
 
 test.each<{ name: string; plan: Partial<JobPlan>; count: number }>([
@@ -18,7 +18,6 @@ test.each<{ name: string; plan: Partial<JobPlan>; count: number }>([
   const trial = new Trial();
   await trial.play([...gpuNodes(4), role('a'), job('a', 4, { gpus: 1, ...plan })], 15);
   expect(nodesOf(trial, 'a')).toHaveLength(count);
-  trial.close([]);
 });
 
 test('the second node of a GPU service is in another zone', async () => {
@@ -26,7 +25,6 @@ test('the second node of a GPU service is in another zone', async () => {
   const zones = ['east', 'west'].flatMap((zone) => nodes(2, { name: zone, zone, gpus: 8 }));
   await trial.play([...zones, role('a'), job('a', 4, { gpus: 1 })]);
   expect(nodesOf(trial, 'a').toSorted()).toEqual(['east-1', 'west-1']);
-  trial.close([]);
 });
 
 test.each([0, 1])(
@@ -39,14 +37,12 @@ test.each([0, 1])(
     await trial.play([{ kind: 'edit', of: 'service', name: 'a', spec: { podTemplate } }], 90);
     expect(trial.started('a')).toBeGreaterThanOrEqual(4);
     expect([trial.running('a'), nodesOf(trial, 'a').length]).toEqual([2, 2]);
-    trial.close([]);
   },
 );
 
 test('a task leaves the CPUs that the common size needs beside free GPUs', async () => {
   const trial = new Trial();
-  const common = (node: string) =>
-    job(node, 1, { role: 'a', gpus: 1, cpus: 8, nodeSelector: { 'kubernetes.io/hostname': node } });
+  const common = (node: string) => job(node, 1, { role: 'a', gpus: 1, cpus: 8, ...onHost(node) });
   await trial.play([
     ...nodes(1, { name: 'tight', cpus: 40, gpus: 5 }),
     ...nodes(1, { name: 'wide', cpus: 96, gpus: 8 }),
@@ -55,7 +51,6 @@ test('a task leaves the CPUs that the common size needs beside free GPUs', async
   ]);
   await trial.play([job('a', 1, { gpus: 1, cpus: 24 })]);
   expect(nodesOf(trial, 'a')).toEqual(['wide-1']);
-  trial.close([]);
 });
 
 test('a Deployment with GPUs stays on two nodes in a rollout', async () => {
@@ -63,17 +58,12 @@ test('a Deployment with GPUs stays on two nodes in a rollout', async () => {
   await trial.play([...gpuNodes(4), role('a'), job('a', 2, { gpus: 1, isGuest: true })]);
   await trial.play([{ kind: 'restart', name: 'a' }], 40);
   expect([trial.starts.length, trial.running('a'), nodesOf(trial, 'a').length]).toEqual([4, 2, 2]);
-  trial.close([]);
 });
 
 test('a cordoned node is not one of the two nodes of a GPU service', async () => {
   const trial = new Trial();
   await trial.play([...gpuNodes(3), role('a'), job('a', 2, { gpus: 1 })]);
-  await trial.play(
-    [{ kind: 'edit', of: 'node', name: 'node-2', spec: { unschedulable: true } }],
-    1,
-  );
+  await trial.play([cordon('node-2')], 1);
   await trial.play([{ kind: 'edit', of: 'service', name: 'a', spec: { instances: 3 } }]);
   expect(nodesOf(trial, 'a')).toContain('node-3');
-  trial.close([]);
 });

@@ -105,8 +105,7 @@ test('room is gathered in the size of each part, also by a new leader', async ()
   const gang = gangOf(world, [1, {}], [2, { cpus: 3 }]);
   await world.until(() => world.podSets('web')[0]?.gathering !== undefined, 45);
   const late = world.run(Deployment, 'batch/late', 1, { tier: 'preemptible' });
-  world.leader.clock.kill();
-  world.startOperator();
+  world.replaceLeader();
   await gang.starts(60);
   expect(late.running).toEqual([]);
 });

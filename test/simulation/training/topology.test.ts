@@ -28,8 +28,7 @@ test.each([
   ['the fewest blocks', { a1: 1, b1: 2, b2: 2, c1: 2 }, 6, 'b1 b2 c1'],
 ])('a gang takes %s', async (_where, racks, minCount, expected) => {
   const world = await start(racks);
-  world.service('ring', 'web', minCount, { spec: { gang: { minCount } } });
-  await world.until(() => world.runningTasks('ring').length === minCount);
+  await world.serve('ring', 'web', minCount, { spec: { gang: { minCount } } });
   expect(racksOf(world.runningTasks('ring'))).toBe(expected);
 });
 

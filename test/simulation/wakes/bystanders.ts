@@ -1,6 +1,7 @@
 import type { ControllerSet } from '../../../operator/src/manager/controllerSet.ts';
 import { PretendFramework } from '../../support/pretendFramework.ts';
 import { waitFor } from '../../support/waitFor.ts';
+import { offersOnly, onNode } from '../jobs.ts';
 import type { Stage } from '../stage.ts';
 import type { Change, JobPlan } from '../untidy/changes.ts';
 import { job, role, START_MS } from './plans.ts';
@@ -9,10 +10,8 @@ import { job, role, START_MS } from './plans.ts';
 const SIDE = 'side';
 const CPUS = 0.5;
 
-const onSide = (name: string, more?: Partial<JobPlan>): Change => {
-  const constraints = [{ attribute: 'hostname', operator: 'In', values: [SIDE] }];
-  return job(name, CPUS, { role: SIDE, spec: { constraints }, ...more });
-};
+const onSide = (name: string, more?: Partial<JobPlan>): Change =>
+  job(name, CPUS, { role: SIDE, spec: onNode(SIDE), ...more });
 
 /** Adds a small node and a guarantee that is in no task's way. Then waits until `begin` has a claim. */
 const claiming =
@@ -33,13 +32,7 @@ const claiming =
 
 async function leaveOfferUnanswered({ clock, operator }: Stage): Promise<void> {
   const framework = Object.assign(new PretendFramework(clock, SIDE), { isSilent: true });
-  const rule = {
-    selector: { pseudoattribute_type: 'HOSTNAME' },
-    predicate: { text_equals: { value: SIDE } },
-  };
-  const role_constraints = { [SIDE]: { groups: [{ attribute_constraints: [rule] }] } };
-  const subscribed =
-    operator && framework.subscribe(operator, { offer_constraints: { role_constraints } });
+  const subscribed = operator && framework.subscribe(operator, offersOnly(SIDE, 'HOSTNAME', SIDE));
   await Promise.all([subscribed, clock.advance(1_000)]);
 }
 

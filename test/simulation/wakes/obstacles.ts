@@ -1,7 +1,7 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
-import { type Change, type JobPlan, TOPOLOGY } from '../untidy/changes.ts';
+import { type Change, cordon, type JobPlan, TOPOLOGY } from '../untidy/changes.ts';
 import { BYSTANDERS, type Bystander } from './bystanders.ts';
 import { failure, isWaiting, job, role, START_MS } from './plans.ts';
 
@@ -13,26 +13,20 @@ interface Wake {
   readonly event: Change;
 }
 
-const cordon = (unschedulable: boolean): Change => ({
-  kind: 'edit',
-  of: 'node',
-  name: 'node-1',
-  spec: { unschedulable },
-});
 const quota = (spec: object): Change => ({ kind: 'create', of: 'quota', name: 'quota', spec });
 const NO_QUOTA: Change = { kind: 'delete', of: 'quota', name: 'quota' };
 const NO_FILLER: Change = { kind: 'delete', of: 'service', name: 'filler' };
 
 export const WAKES: readonly Wake[] = [
-  { name: 'an agent opens', obstacle: [cordon(true)], event: cordon(false) },
+  { name: 'an agent opens', obstacle: [cordon('node-1')], event: cordon('node-1', false) },
   { name: 'room becomes free', obstacle: [job('filler', 2)], event: NO_FILLER },
   {
     name: 'a task under the same limit ends on another agent',
     obstacle: [
-      cordon(true),
+      cordon('node-1'),
       quota({ role: 'team', limits: { cpus: 4 } }),
       job('filler', 1),
-      cordon(false),
+      cordon('node-1', false),
     ],
     event: NO_FILLER,
   },

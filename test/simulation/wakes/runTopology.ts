@@ -5,7 +5,7 @@ import type { HandNode, HandPod } from '../../support/placement/handCluster.ts';
 import { mayRun } from '../../support/placement/slowPlacement.ts';
 import { isGated } from '../guests/guestFacts.ts';
 import { isLaunch } from '../guests/guestJobs.ts';
-import { isTerminal, placeOf } from '../podFacts.ts';
+import { isTerminal, placeOf, podsIn } from '../podFacts.ts';
 import type { RunResult } from '../runResult.ts';
 import { Stage, type StoryOptions } from '../stage.ts';
 import { buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
@@ -54,7 +54,7 @@ const readTopology = (api: FakeApiServer) => ({
   nodes: ([...api.all(NODES)] as Node[]).map(
     ({ metadata: { name, labels }, spec }) => ({ name, labels, taints: spec?.taints }) as HandNode,
   ),
-  pods: ([...api.all(PODS)] as Pod[])
+  pods: podsIn(api)
     .filter((pod) => !isTerminal(pod) && !isGated(pod))
     .map(readPod),
   namespaces: {},
