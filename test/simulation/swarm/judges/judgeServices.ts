@@ -51,7 +51,12 @@ export const hangs = ({ scene }: Rest, { name }: Job): boolean =>
 /** Mezzo evicts an old Pod for a blocked rollout, within the budgets, unless it is the last one. */
 export function judgeRollout(rest: Rest, job: SharedJob): Verdict {
   const { scene } = rest;
-  const old = replaceable(rest, job).find((pod) => refusingBudgets(scene, [pod]).length === 0);
+  // The newest Pod that waits may be a replacement from the old template.
+  const revisions = Map.groupBy(historyOf(rest.facts, job), revisionOf);
+  const { amounts } = [...revisions.values()].at(-1)?.[0] ?? job;
+  const old = replaceable(rest, { ...job, amounts }).find(
+    (pod) => refusingBudgets(scene, [pod]).length === 0,
+  );
   const isDue = old && activeTasks(scene, job).length > 1 && !hangs(rest, job);
   return {
     subject: `${job.name} ("${job.status.pending?.summary}") fits in place of ${old?.name}`,
