@@ -49,7 +49,7 @@ export function findDisturbance(
         )
       );
     if (plural !== 'poddisruptionbudgets' || type === 'deleted') return false;
-    const { matchLabels = {} } = (object as BudgetObject).spec.selector;
+    const matchLabels = { ...(object as BudgetObject).spec.selector.matchLabels };
     return pods.some(({ pod }) => matches(matchLabels, pod.metadata.labels ?? {}));
   };
   // The first operator reads the settings that exist before it places anything.

@@ -23,8 +23,7 @@ import { NAMESPACE, TOLERANT_UPDATE, task } from '../jobs.ts';
 import { isMezzo } from '../podFacts.ts';
 import type { Replica } from '../replica.ts';
 import type { Stage } from '../stage.ts';
-import { editService } from '../untidy/changes.ts';
-import type { Run } from './run.ts';
+import { editService, type JobPlan } from '../untidy/changes.ts';
 
 /** kube-controller-manager marks a silent node as unreachable after this time. */
 const MONITOR_GRACE_MS = 40_000;
@@ -41,6 +40,13 @@ const TENANT_NAMESPACES = {
   stores: { annotations: { 'mezzo.dev/role': 'stores' }, labels: { ...ADMIT, 'mezzo.dev/protect-stateful': 'true' } },
   'kube-system': {},
 };
+
+/** The parts of a run that these events change. */
+interface Run {
+  readonly stage: Stage;
+  readonly plans: Map<string, JobPlan>;
+  readonly tenants: Map<string, PodOwner>;
+}
 
 type Strike = (replica: Replica, forMs: number, stage: Stage) => void;
 

@@ -125,3 +125,6 @@ export class Run {
     for (const { onTick } of this.judges) onTick?.(hasLeader);
   }
 }
+
+/** Returns no judge if the story has nothing for it. */
+export type JudgeOf = (run: Run) => Judge | undefined;

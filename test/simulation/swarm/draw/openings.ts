@@ -90,7 +90,8 @@ function fragments(author: Author): Action[] {
         [author.unit]: units,
         stopSeconds: 0,
       };
-      return { kind: 'foreignPod', ...plan } as Change & PodPlan;
+      const blocker: Change & PodPlan = { kind: 'foreignPod', ...plan };
+      return blocker;
     });
   actions.splice(author.nodes.length, 0, ...blockers);
   const gaps = author.capacity - sum(blockers, (blocker) => blocker[author.unit]);

@@ -1,5 +1,5 @@
+import type { Stage } from '../../stage.ts';
 import type { Finding } from '../../untidy/finding.ts';
-import type { Run } from '../run.ts';
 import type { Event } from '../story.ts';
 
 /** Judges one run. It may also listen to the API server, and add to `Run.findings` at any time. */
@@ -19,9 +19,6 @@ export interface Judge {
   readonly onEnd?: () => Promise<void>;
 }
 
-/** Returns no judge if the story has nothing for it. */
-export type JudgeOf = (run: Run) => Judge | undefined;
-
 /** One case that a judge has looked at. Without a fault or an excuse, all is right. */
 export interface Verdict {
   readonly subject: string;
@@ -35,7 +32,7 @@ export const isGuilty = ({ fault, excuse }: Verdict): boolean => Boolean(fault) 
 
 /** Counts the case, and reports its fault unless that is excused. */
 export function pronounce(
-  { stage, findings }: Run,
+  { stage, findings }: { readonly stage: Stage; readonly findings: Finding[] },
   judge: string,
   oracle: Finding['oracle'],
   { subject, fault, excuse }: Verdict,

@@ -1,4 +1,4 @@
-import type { JudgeOf } from './judge.ts';
+import type { JudgeOf } from '../run.ts';
 import { judgeProgress } from './judgeProgress.ts';
 import { judgeRest } from './judgeRest.ts';
 import { judgeStops } from './judgeStops.ts';

@@ -14,7 +14,7 @@ import type { Oracle } from '../../oracles.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
 import { type Facts, isOpen } from '../../safety/facts/facts.ts';
 import { isActive, type PodRecord } from '../../safety/facts/podRecord.ts';
-import type { JudgeOf } from './judge.ts';
+import type { JudgeOf } from '../run.ts';
 
 /** Longer than the operator remembers a write whose outcome it does not know. */
 const PATIENCE_MS = 150_000;

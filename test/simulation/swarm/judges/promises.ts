@@ -8,7 +8,8 @@ import {
 import { isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { instanceOf, isActive, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { refusingBudgets } from '../../untidy/reference.ts';
-import { type JudgeOf, pronounce } from './judge.ts';
+import type { JudgeOf } from '../run.ts';
+import { pronounce } from './judge.ts';
 import { recordOf } from './restScene.ts';
 
 const agentsOf = (object: unknown) =>
@@ -45,7 +46,8 @@ const judgeAttempts: JudgeOf = (run) => {
     const next = type === 'added' && facts.recordOf(object);
     if (!next || !isBroken(next)) return;
     const { owner = '' } = next;
-    const { update } = (facts.jobs.get(owner)?.latest as ServiceJobObject | undefined)?.spec ?? {};
+    const job: ServiceJobObject | undefined = facts.jobs.get(owner)?.latest;
+    const { update } = job?.spec ?? {};
     const failed = facts
       .podsOf(owner)
       .filter((old) => isBroken(old) && instanceOf(old) === instanceOf(next))

@@ -2,7 +2,7 @@ import { judgePools } from '../../pools/judgeStory.ts';
 import { judgeSharing } from '../../sharing/judgeStory.ts';
 import { judgeUntidy } from '../../untidy/judgeStory.ts';
 import { NoticeLog } from '../../untidy/noticeLog.ts';
-import type { JudgeOf } from './judge.ts';
+import type { JudgeOf } from '../run.ts';
 
 const REFERENCES = { untidy: judgeUntidy, sharing: judgeSharing, pools: judgePools };
 

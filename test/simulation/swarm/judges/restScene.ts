@@ -35,7 +35,10 @@ import {
 } from '../../sharing/scene.ts';
 import type { Job, LivePod } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
-import type { Chronicle } from './chronicle.ts';
+
+interface Chronicle {
+  awaitedParents(job: string): readonly string[];
+}
 
 /** A cluster in which no Pod starts, stops or runs to an end. */
 export interface Rest {
@@ -96,7 +99,7 @@ function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
     instances: wanted.length,
     finished: history.filter(hasFinished).length,
     amounts: next?.amounts ?? job.amounts,
-    gang: size ? ({ minCount: Number(size) } as SharedJob['gang']) : undefined,
+    gang: size ? { minCount: Number(size) } : undefined,
   };
 }
 

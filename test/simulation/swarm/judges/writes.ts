@@ -24,8 +24,8 @@ import {
   type PodRecord,
   stopIntent,
 } from '../../safety/facts/podRecord.ts';
-import type { Run } from '../run.ts';
-import { type JudgeOf, pronounce } from './judge.ts';
+import type { JudgeOf, Run } from '../run.ts';
+import { pronounce } from './judge.ts';
 import { leavesRoom } from './leftovers.ts';
 
 /** A leader creates a scheduled run within this time. */
