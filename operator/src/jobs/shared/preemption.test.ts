@@ -388,7 +388,9 @@ describe('instances that cannot run', () => {
     all.api.patch(SERVICE_JOBS, { name: 'first', namespace: 'apps' }, 'merge', {
       spec: { priority: 1 },
     });
-    expect(await decisionsOfPass()).toBe(1);
+    // A second search tries the room that is held for `vip`, which ranks below the victim.
+    expect(records('vip')).toHaveLength(1);
+    expect(await decisionsOfPass()).toBe(2);
     expect(records('stuck-1')).toHaveLength(1);
   });
 
