@@ -63,6 +63,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^Pod ((extract|orders|report)-\S+|pages-pysl4-0-0) is gone$/,
   ...WITHOUT_MEZZOS_PODS,
   /^ServiceJob giant: status\.\S+: .* became .*the largest has 1630m/,
+  // A job whose victim is stopping gets no advice to raise its Quota.
+  /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: (status\.subscribedAt|spec\.suppressedRoles): /,
   /^Role (eng|eng-batch|research): status\.entitlement\./,
