@@ -32,7 +32,7 @@ export const preemptionHolds = ({ world, workloads }: Options): HoldSource => ({
       for (const record of workload.records.preemptions.filter(isOpen)) {
         const { key: jobKey, role, tier, priority } = workload;
         // Only the phase of an open record changes, but an update may change its task.
-        const mayShrink = record.phase === 'Evicting' && workload.object.kind === 'ServiceJob';
+        const mayShrink = record.phase === 'Evicting' && workload.isUpdating;
         const pending = mayShrink ? pendingGroupOf(workloads, { ...record, jobKey }) : undefined;
         const inputs = [record.phase, role, tier, priority, successorIn(workload, record), pending];
         const request = book.table.row(recordKey(workload, record), inputs, ({ topics }) => {
