@@ -217,7 +217,7 @@ function placeWhole(
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
   const isForGuarantee =
     obstacle && keepsRoomForGuarantee({ ...obstacle.veto, limitOf: obstacle.limitOf });
-  // A guarantee yields only the room that is held. An instance may have grown since.
+  // The hold goes before a guarantee only at its recorded size. The instance may have grown since.
   const isFirm = request.purpose.yieldsTo === 'nothing' && fits(group.resources, request.resources);
   if (obstacle !== undefined && !(isForGuarantee && isFirm))
     return broken(

@@ -14,7 +14,7 @@ export interface MovePause {
   readonly why?: string | undefined;
   /** The workloads whose replacements have failed. */
   readonly spared: readonly string[];
-  /** The uids of the Pods in abandoned moves. One that still runs has not moved, and needs no rest. */
+  /** The uids of the Pods in abandoned moves. One that still runs has not moved, and may move now. */
   readonly tried: readonly string[];
 }
 

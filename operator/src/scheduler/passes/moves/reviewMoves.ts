@@ -24,7 +24,7 @@ import { hasSpare, isReady, mayStopOne, recentMovesOf } from './gatherMovers.ts'
 /** An extra instance must have been ready for this long, so that a crash at its start is seen. */
 const STEADY_MS = 10_000;
 
-/** The ends that another replacement would probably meet too. */
+/** The ways in which a task ends that another replacement would probably repeat. */
 const OWN_FAILURES: ReadonlySet<EndCause | undefined> = new Set([
   'finished',
   'failed',
