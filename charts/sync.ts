@@ -2,8 +2,8 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { dump, load } from 'js-yaml';
+import type { StructuralSchema } from '../common/schema/structuralSchema.ts';
 import { keepLaterFields } from '../tools/generate/keepLaterFields.ts';
-import type { StructuralSchema } from '../tools/generate/structuralSchema.ts';
 
 /**
  * The chart's CRD template replaces this text in order to add labels and annotations. Each CRD must

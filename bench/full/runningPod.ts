@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { frozenCopy } from '../../test/support/fakeApi/json.ts';
+import { frozenCopy } from '../../sandbox/fakeApi/json.ts';
 
 export const DAY_MS = 86_400_000;
 const CONDITIONS = [

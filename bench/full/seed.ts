@@ -24,7 +24,7 @@ import { templateHashOf } from '../../operator/src/jobs/shared/revision.ts';
 import { frameworkObjectName } from '../../operator/src/mesos/frameworks/names.ts';
 import { buildTaskPod, type JobTaskInput } from '../../operator/src/tasks/buildTaskPod.ts';
 import { launchTemplateOf } from '../../operator/src/tasks/podTemplateOf.ts';
-import { frozenCopy } from '../../test/support/fakeApi/json.ts';
+import { frozenCopy } from '../../sandbox/fakeApi/json.ts';
 import type { FakeApiServer } from '../../test/support/fakeApiServer.ts';
 import { nodeOf } from '../../test/support/operatorWorld.ts';
 import { POD_CONTEXT, translatedPod } from '../../test/support/taskPods.ts';

@@ -1,7 +1,7 @@
 import { isoTime } from '../../common/model/timestamps.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import type { Change } from '../../test/support/fakeApi/kindStore.ts';
+import type { Change } from '../../sandbox/fakeApi/kindStore.ts';
 import { bindPod } from '../../test/support/fakeApi/podSubresources.ts';
 import { type FakeApiServer, tolerant } from '../../test/support/fakeApiServer.ts';
 import { pretendKubelet } from '../../test/support/pretendKubelet.ts';

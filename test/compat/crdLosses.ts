@@ -1,4 +1,4 @@
-import type { StructuralSchema } from '../../tools/generate/structuralSchema.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 
 /** As much of a CustomResourceDefinition as its users can notice. */
 export interface Crd {

@@ -48,6 +48,7 @@ const SOURCES = [
   'operator/src',
   'agent-daemonset/src',
   'local-cluster',
+  'sandbox',
   'images',
   'package',
   'charts',

@@ -1,6 +1,6 @@
 import { NODES, PODS } from '../../common/schema/kubeKinds.ts';
 import type { Node } from '../../common/schema/kubeObjects.ts';
-import { timestamp } from '../support/fakeApi/objectRules.ts';
+import { timestamp } from '../../sandbox/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../support/fakeApiServer.ts';
 import { tolerant } from '../support/fakeApiServer.ts';
 import { podsIn } from './podFacts.ts';

@@ -4,7 +4,7 @@ import type { RelayCommand, RelayReply } from '../../common/schema/http/executor
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { WireResource } from '../../common/schema/mesos/resource.ts';
-import { timestamp } from './fakeApi/objectRules.ts';
+import { timestamp } from '../../sandbox/fakeApi/objectRules.ts';
 import type { FakeClock } from './fakeClock.ts';
 import { FrameworkHarness, launchOf, type Subscription, taskInfo } from './frameworkHarness.ts';
 import type { HandOffer } from './handScheduling.ts';

@@ -28,10 +28,10 @@ import type {
 } from '../../operator/src/mesos/frameworks/types.ts';
 import { Cache } from '../../operator/src/runtime/cache.ts';
 import type { World } from '../../operator/src/runtime/world.ts';
+import { timestamp } from '../../sandbox/fakeApi/objectRules.ts';
 import { judgedLog } from './failures/judgedLog.ts';
 import { directClient } from './fakeApi/directTransport.ts';
 import { MEZZO_KINDS } from './fakeApi/mezzoKinds.ts';
-import { timestamp } from './fakeApi/objectRules.ts';
 import { FakeApiServer } from './fakeApiServer.ts';
 import { HandScheduling } from './handScheduling.ts';
 

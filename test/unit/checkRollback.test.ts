@@ -9,14 +9,14 @@ import {
 } from '../../cli/src/rollback/decideHarms.ts';
 import type { ReleasedFields } from '../../cli/src/rollback/releasedFields.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
-import { applyDefaults } from '../../tools/generate/applyDefaults.ts';
+import { applyDefaults } from '../../sandbox/fakeApi/applyDefaults.ts';
 import {
   customResourceDefinitionOf,
   rootSchemaOf,
 } from '../../tools/generate/customResourceDefinition.ts';
 import { fieldsOfCrds } from '../../tools/generate/releasedFields.ts';
-import type { StructuralSchema } from '../../tools/generate/structuralSchema.ts';
 import { RELEASES, storedObjects } from '../compat/release.ts';
 
 const CRDS = KIND_TABLE.map(customResourceDefinitionOf) as unknown as InstalledCrd[];

@@ -1,5 +1,5 @@
 import { CATEGORY, type KindEntry, type PrinterColumn } from '../../common/schema/kindTable.ts';
-import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
+import { type StructuralSchema, structuralSchemaOf } from '../../common/schema/structuralSchema.ts';
 
 /** A `CustomResourceDefinition` as JSON, limited to the fields that Mezzo sets. */
 export interface CustomResourceDefinition {

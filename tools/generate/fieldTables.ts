@@ -1,6 +1,6 @@
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 import { cell, code } from './markdown.ts';
 import { linkOf } from './sharedFields.ts';
-import type { StructuralSchema } from './structuralSchema.ts';
 
 export interface FieldRow {
   readonly path: string;

@@ -4,12 +4,12 @@ import { describe, expect, test } from '@jest/globals';
 import { z } from 'zod';
 import { kube } from '../../common/schema/crd/kubeMeta.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
-import { applyDefaults } from './applyDefaults.ts';
+import { type StructuralSchema, structuralSchemaOf } from '../../common/schema/structuralSchema.ts';
+import { applyDefaults } from '../../sandbox/fakeApi/applyDefaults.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
 import { generatedFiles } from './files.ts';
 import { leftovers } from './leftovers.ts';
 import { structuralFaults } from './structuralRules.ts';
-import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 

@@ -1,4 +1,4 @@
-import type { StructuralSchema } from './structuralSchema.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 
 const OPEN = 'x-kubernetes-preserve-unknown-fields';
 

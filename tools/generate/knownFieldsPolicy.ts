@@ -1,7 +1,7 @@
 import { GROUP } from '../../common/schema/apiGroup.ts';
 import { KIND_TABLE, type KindEntry } from '../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
-import type { StructuralSchema } from './structuralSchema.ts';
 
 /**
  * The spec of a ValidatingAdmissionPolicy that refuses unknown fields in the spec of Mezzo's kinds,

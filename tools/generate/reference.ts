@@ -1,10 +1,10 @@
 import type { KindEntry } from '../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
 import { type FieldRow, meaningOf, rowsOf, specTable, statusTable } from './fieldTables.ts';
 import { cell, code, codeBlock, generatedMark, pageOf } from './markdown.ts';
 import { MANIFESTS, outlineOf } from './outlines.ts';
 import { linkOf, type SharedPage } from './sharedFields.ts';
-import type { StructuralSchema } from './structuralSchema.ts';
 import { usualFirst } from './usualFirst.ts';
 
 /** The field path at which a rule is reported, and the rule's message. */

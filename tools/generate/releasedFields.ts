@@ -4,8 +4,8 @@ import { basename, dirname, join } from 'node:path';
 import { load } from 'js-yaml';
 import type { ReleasedField, ReleasedFields } from '../../cli/src/rollback/releasedFields.ts';
 import { KIND_TABLE } from '../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from './customResourceDefinition.ts';
-import type { StructuralSchema } from './structuralSchema.ts';
 
 const COMPAT = join(import.meta.dirname, '../../test/compat');
 const OPEN = 'x-kubernetes-preserve-unknown-fields';

@@ -1,6 +1,6 @@
 import { AdhocJob } from '../../common/schema/crd/adhocJob.ts';
 import { ServiceJob } from '../../common/schema/crd/serviceJob.ts';
-import { type StructuralSchema, structuralSchemaOf } from './structuralSchema.ts';
+import { type StructuralSchema, structuralSchemaOf } from '../../common/schema/structuralSchema.ts';
 
 /** A field that several kinds share. */
 interface SharedField {

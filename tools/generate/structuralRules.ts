@@ -1,4 +1,4 @@
-import type { StructuralSchema } from './structuralSchema.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 
 /**
  * Checks Mezzo's own schema conventions, which are stricter than the API server's: every field has

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { LIMITS, PARTS, withinLimits } from './limits.ts';
 
 const JOBS = ['servicejobs', 'adhocjobs', 'cronjobs'];

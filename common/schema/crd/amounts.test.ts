@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { MAX_POOLS } from '../../model/pools.ts';
 import { KIND_TABLE, type KindEntry } from '../kindTable.ts';
+import type { StructuralSchema } from '../structuralSchema.ts';
 
 const POLICY = join(import.meta.dirname, '../../../charts/mezzo/files/fractions.yaml');
 

@@ -9,8 +9,8 @@ import { adhocGangRules, serviceGangRules } from '../../../common/schema/crd/gan
 import { PULLABLE } from '../../../common/schema/crd/image.ts';
 import { templateRules } from '../../../common/schema/crd/jobFields.ts';
 import { processRules } from '../../../common/schema/crd/processes.ts';
+import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import type { StructuralSchema } from '../../../tools/generate/structuralSchema.ts';
 import { type Crd, crdLosses } from '../crdLosses.ts';
 import { KIND_COUNTS, RELEASES, type Release, releasedChartFiles } from '../release.ts';
 

@@ -13,8 +13,8 @@ import {
   SERVICE_JOBS,
   STAGES,
 } from '../../../common/schema/mezzoKinds.ts';
+import { timestamp } from '../../../sandbox/fakeApi/objectRules.ts';
 import { BARE_METAL_PATHS, bareMetalNode } from '../../support/agent/bareMetalNode.ts';
-import { timestamp } from '../../support/fakeApi/objectRules.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { TWO_POOLS } from '../../support/twoPools.ts';

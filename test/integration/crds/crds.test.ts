@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
-import { applyDefaults } from '../../../tools/generate/applyDefaults.ts';
+import { applyDefaults } from '../../../sandbox/fakeApi/applyDefaults.ts';
 import { rootSchemaOf } from '../../../tools/generate/customResourceDefinition.ts';
 import { type CrdCluster, startCrdCluster } from './crdCluster.ts';
 import {

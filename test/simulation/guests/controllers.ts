@@ -7,7 +7,7 @@ import {
   STATEFUL_SETS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
-import { timestamp } from '../../support/fakeApi/objectRules.ts';
+import { timestamp } from '../../../sandbox/fakeApi/objectRules.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { KubeScheduler } from '../../support/kubeScheduler/kubeScheduler.ts';
 import { keyOf } from '../jobs.ts';

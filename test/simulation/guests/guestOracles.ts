@@ -1,8 +1,8 @@
 import { EVENTS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isPlaceholder } from '../../../operator/src/scheduler/placeholders/rules/placeholderPod.ts';
-import { withoutNarrowing } from '../../support/fakeApi/gatedSpec.ts';
-import { equalJson } from '../../support/fakeApi/json.ts';
+import { withoutNarrowing } from '../../../sandbox/fakeApi/gatedSpec.ts';
+import { equalJson } from '../../../sandbox/fakeApi/json.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { isMezzo, isTerminal, placeOf, podKey } from '../podFacts.ts';
 import type { Books } from '../safety/check.ts';

@@ -1,7 +1,7 @@
 import type { Rng } from '../../../common/ports/rng.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { timestamp } from '../../support/fakeApi/objectRules.ts';
+import { timestamp } from '../../../sandbox/fakeApi/objectRules.ts';
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { Kubelets, type PodStep } from '../../support/kubelets/kubelets.ts';
 import { openGates } from '../../support/kubelets/openGates.ts';

@@ -1,8 +1,8 @@
 import { keyOf } from '../../../common/model/keys.ts';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { gatesOf, isTrue } from '../../../sandbox/kubelets/podRun.ts';
 import type { FakeApiServer } from '../fakeApiServer.ts';
-import { gatesOf, isTrue } from './podRun.ts';
 
 const REGISTRATION_MS = 300;
 

@@ -1,7 +1,7 @@
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
 import { RESERVATIONS, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
+import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from '../customResourceDefinition.ts';
-import type { StructuralSchema } from '../structuralSchema.ts';
 
 /** A field as kustomize names it. Its path passes through lists without naming them. */
 interface FieldSpec {

@@ -1,6 +1,6 @@
 import { KIND_TABLE, type KindEntry } from '../../../common/schema/kindTable.ts';
+import type { StructuralSchema } from '../../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from '../customResourceDefinition.ts';
-import type { StructuralSchema } from '../structuralSchema.ts';
 
 /** Definitions in kustomize's built-in schema. */
 const POD_TEMPLATE = { $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec' };

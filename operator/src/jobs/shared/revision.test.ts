@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { KIND_TABLE } from '../../../../common/schema/kindTable.ts';
 import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { StructuralSchema } from '../../../../common/schema/structuralSchema.ts';
 import { rootSchemaOf } from '../../../../tools/generate/customResourceDefinition.ts';
-import type { StructuralSchema } from '../../../../tools/generate/structuralSchema.ts';
 import { isSameTemplate, LATER_DEFAULTS, templateHashOf } from './revision.ts';
 import { shortestForm } from './templateForm.ts';
 

@@ -8,7 +8,7 @@ import {
   CRON_JOBS,
   type CronJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
-import { timestamp } from '../../../support/fakeApi/objectRules.ts';
+import { timestamp } from '../../../../sandbox/fakeApi/objectRules.ts';
 import { isRunning } from '../../guests/guestFacts.ts';
 import { cronTargetOf, type Oracle } from '../../oracles.ts';
 import { slotOf } from '../../podFacts.ts';

@@ -6,6 +6,7 @@ import type { RelayReply } from '../../../../../common/schema/http/executorRelay
 import { PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
+import { timestamp } from '../../../../../sandbox/fakeApi/objectRules.ts';
 import {
   EXECUTOR,
   ExecutorHarness,
@@ -13,7 +14,6 @@ import {
   statusOf,
   uuidOf,
 } from '../../../../../test/support/executorHarness.ts';
-import { timestamp } from '../../../../../test/support/fakeApi/objectRules.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import { type FrameworkHarness, launchOf } from '../../../../../test/support/frameworkHarness.ts';
 import { taskViewOf } from '../../../tasks/taskView.ts';

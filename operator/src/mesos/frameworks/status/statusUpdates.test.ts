@@ -5,7 +5,7 @@ import { NODES, PODS } from '../../../../../common/schema/kubeKinds.ts';
 import type { ContainerStatus, Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { WireTaskStatus } from '../../../../../common/schema/mesos/event.ts';
 import { ExecutorInfo } from '../../../../../common/schema/mesos/task.ts';
-import { timestamp } from '../../../../../test/support/fakeApi/objectRules.ts';
+import { timestamp } from '../../../../../sandbox/fakeApi/objectRules.ts';
 import { FakeClock } from '../../../../../test/support/fakeClock.ts';
 import {
   FrameworkHarness,

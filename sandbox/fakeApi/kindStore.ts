@@ -1,4 +1,4 @@
-import type { KubeObject, WatchEvent } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject, WatchEvent } from '../../common/ports/kubeApi.ts';
 import type { KindOptions } from './kinds.ts';
 import { fieldMatcher, labelMatcher, type Matches } from './selectors.ts';
 

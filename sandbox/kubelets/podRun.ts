@@ -1,7 +1,7 @@
-import { PODS } from '../../../common/schema/kubeKinds.ts';
-import type { ContainerState, Pod } from '../../../common/schema/kubeObjects.ts';
+import { PODS } from '../../common/schema/kubeKinds.ts';
+import type { ContainerState, Pod } from '../../common/schema/kubeObjects.ts';
+import { type MemoryApiServer, tolerant } from '../fakeApi/memoryApiServer.ts';
 import { timestamp } from '../fakeApi/objectRules.ts';
-import { type FakeApiServer, tolerant } from '../fakeApiServer.ts';
 
 export interface Exit {
   readonly exitCode: number;
@@ -49,7 +49,7 @@ export class PodRun {
   readonly node: string;
   /** The number of times that the containers have crashed and were left to restart in place. */
   crashes = 0;
-  readonly #api: FakeApiServer;
+  readonly #api: MemoryApiServer;
   readonly #key: { readonly name: string; readonly namespace: string };
   readonly #uid: string;
   readonly #skewMs: number;
@@ -62,7 +62,7 @@ export class PodRun {
   #first: ContainerState | undefined;
 
   /** `skewMs` is the offset of the node's clock. */
-  constructor(api: FakeApiServer, { metadata, spec }: Pod, skewMs: number) {
+  constructor(api: MemoryApiServer, { metadata, spec }: Pod, skewMs: number) {
     this.#api = api;
     this.#key = { name: metadata.name, namespace: metadata.namespace ?? '' };
     this.#uid = metadata.uid ?? '';

@@ -1,5 +1,5 @@
-import type { DeleteOptions, KubeObject, ObjectMeta } from '../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { DeleteOptions, KubeObject, ObjectMeta } from '../../common/ports/kubeApi.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 import { kubeError } from './errors.ts';
 import { equalJson, isMap } from './json.ts';
 import type { KindOptions } from './kinds.ts';

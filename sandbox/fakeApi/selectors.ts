@@ -1,4 +1,4 @@
-import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
 import { kubeError } from './errors.ts';
 
 export type Matches = (object: KubeObject) => boolean;

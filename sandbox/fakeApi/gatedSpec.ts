@@ -1,5 +1,5 @@
-import { equalJson } from '../../../common/model/hash.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { equalJson } from '../../common/model/hash.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
 
 type Spec = Pod['spec'];
 

@@ -1,4 +1,4 @@
-import type { StructuralSchema } from './structuralSchema.ts';
+import type { StructuralSchema } from '../../common/schema/structuralSchema.ts';
 
 /**
  * Fills in defaults as the API server does. An absent field gets its default, and absent fields

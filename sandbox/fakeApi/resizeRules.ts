@@ -1,6 +1,6 @@
-import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { parseQuantity } from '../../../common/schema/quantity.ts';
+import type { KubeObject } from '../../common/ports/kubeApi.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import { parseQuantity } from '../../common/schema/quantity.ts';
 import { kubeError } from './errors.ts';
 
 /** Source: Kubernetes 1.33 `pkg/apis/core/validation/validation.go`, validateContainerResize. */
