@@ -160,6 +160,7 @@ describe('the import rules between layers', () => {
     'examples/a.ts': 'export const a = 1;\n',
     'package/a.ts': 'export const a = 1;\n',
     'bench/a.ts': 'export const a = 1;\n',
+    'sandbox/a.ts': 'export const a = 1;\n',
   };
   const layers = STEPS.find((step) => step.name === 'layers')?.command ?? [];
   const cruise = (root: string, ...more: readonly string[]): Ran => {
