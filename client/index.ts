@@ -6,7 +6,17 @@ export { type Codec, jsonCodec } from './src/codec.ts';
 export type { SchedulerHandlers } from './src/eventHandling.ts';
 export { createFileIdStore, type FrameworkIdStore } from './src/idStore.ts';
 export { protobufCodec } from './src/protobufCodec.ts';
-export { fits, rangesOf, reserved, scalar, scalarOf, take } from './src/resources.ts';
+export {
+  fits,
+  rangesOf,
+  reserved,
+  scalar,
+  scalarOf,
+  take,
+  takeRevocable,
+} from './src/resources.ts';
+export { TaskRunner, type TaskRunnerOptions } from './src/runner/taskRunner.ts';
+export type { Agent, TaskSpec, TaskUpdate } from './src/runner/taskSpec.ts';
 export { SchedulerClient, type SchedulerClientOptions } from './src/schedulerClient.ts';
 export { SchedulerError, type SchedulerErrorCode } from './src/schedulerError.ts';
 export { isTerminal, shellTask, TERMINAL_STATES } from './src/tasks.ts';
@@ -15,9 +25,11 @@ export type {
   FrameworkInfo,
   InverseOffer,
   Offer,
+  OfferConstraints,
   Operation,
   OperationStatus,
   Resource,
+  ResourceRequest,
   SchedulerEvent,
   TaskInfo,
   TaskRef,

@@ -1,3 +1,4 @@
+import { format } from 'node:util';
 import type { SchedulerError } from './schedulerError.ts';
 import type {
   EventOf,
@@ -19,6 +20,7 @@ export interface SchedulerHandlers {
    * invalid.
    */
   onSubscribed?(frameworkId: string): unknown;
+  /** A connection ended or failed. By default, each new reason for a retry goes to stderr. */
   onDisconnected?(reason: SchedulerError): unknown;
   onOffers?(offers: readonly Offer[]): unknown;
   onRescind?(offerId: string): unknown;
@@ -33,7 +35,7 @@ export interface SchedulerHandlers {
   onMessage?(message: EventOf<'MESSAGE'>['message']): unknown;
   /** An agent was lost. If `executor_id` is set, only that executor was lost. */
   onFailure?(failure: EventOf<'FAILURE'>['failure']): unknown;
-  /** A handler threw, or an acknowledgement could not be sent. */
+  /** A handler threw, or an acknowledgement could not be sent. Default: print to stderr. */
   onFault?(error: unknown): unknown;
 }
 
@@ -53,6 +55,7 @@ interface EventHandlingOptions {
  */
 export class EventHandling {
   readonly #options: EventHandlingOptions;
+  #printedReason: string | undefined;
 
   constructor(options: EventHandlingOptions) {
     this.#options = options;
@@ -87,6 +90,19 @@ export class EventHandling {
         // An event of a later version of the API.
         return undefined;
     }
+  }
+
+  async onSubscribed(frameworkId: string): Promise<void> {
+    this.#printedReason = undefined;
+    await this.guarded(() => this.#options.handlers.onSubscribed?.(frameworkId));
+  }
+
+  async onDisconnected(reason: SchedulerError): Promise<void> {
+    const { handlers } = this.#options;
+    if (handlers.onDisconnected !== undefined)
+      await this.guarded(() => handlers.onDisconnected?.(reason));
+    else if (reason.retryable && reason.message !== this.#printedReason) print(reason.message);
+    this.#printedReason = reason.message;
   }
 
   async #onUpdate(status: TaskStatus): Promise<void> {
@@ -128,12 +144,26 @@ export class EventHandling {
       await work();
       return true;
     } catch (error) {
-      try {
-        await this.#options.handlers.onFault?.(error);
-      } catch {
-        // Errors of `onFault` itself are ignored.
-      }
+      await reportFault(this.#options.handlers, error);
       return false;
     }
   }
+}
+
+/** Passes an error to `onFault`. Prints it if there is no such handler, or if the handler fails. */
+export async function reportFault(
+  handlers: Pick<SchedulerHandlers, 'onFault'>,
+  error: unknown,
+): Promise<void> {
+  try {
+    if (handlers.onFault === undefined) print(error);
+    else await handlers.onFault(error);
+  } catch (second) {
+    print(error);
+    if (second !== error) print(second);
+  }
+}
+
+function print(what: unknown): void {
+  process.stderr.write(`${format('mezzo/client:', what)}\n`);
 }

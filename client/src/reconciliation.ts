@@ -1,5 +1,5 @@
 import { Backoff, type ClientClock, pause } from './clientClock.ts';
-import { SchedulerError } from './schedulerError.ts';
+import { isBadCall, isRetryable } from './schedulerError.ts';
 import type { TaskRef, TaskStatus } from './wire.ts';
 
 /**
@@ -8,6 +8,12 @@ import type { TaskRef, TaskStatus } from './wire.ts';
  */
 const FIRST_MS = 1_000;
 const MAX_MS = 60_000;
+
+interface Launch {
+  readonly send: () => Promise<void>;
+  readonly fence: () => Promise<void>;
+  readonly stopped: AbortSignal;
+}
 
 interface Question {
   readonly pending: Map<string, TaskRef>;
@@ -51,21 +57,57 @@ export class Reconciliation {
     tasks: Iterable<TaskRef>,
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, TaskStatus>> {
+    const question = this.#open(tasks);
+    await this.#repeat(question, signal, () => this.#askOnce([...question.pending.values()]));
+    return question.answered;
+  }
+
+  #open(tasks: Iterable<TaskRef>): Question {
     const pending = new Map<string, TaskRef>();
     for (const task of tasks) pending.set(task.task_id.value, task);
     const question: Question = { pending, answered: new Map(), done: new AbortController() };
+    this.#questions.add(question);
+    return question;
+  }
+
+  async #repeat(question: Question, signal: AbortSignal, ask: () => Promise<void>): Promise<void> {
+    const { pending } = question;
     const over = AbortSignal.any([signal, question.done.signal]);
     const backoff = new Backoff(FIRST_MS, MAX_MS, this.#random);
-    this.#questions.add(question);
     try {
       while (pending.size > 0 && !over.aborted) {
-        await this.#askOnce([...pending.values()]);
+        await ask();
         if (pending.size > 0) await pause(this.#clock, backoff.nextMs(), over);
       }
     } finally {
       this.#questions.delete(question);
     }
-    return question.answered;
+  }
+
+  /**
+   * Sends a launch. If the call fails with an unknown outcome, reconciles in the background those
+   * of its tasks that have had no update. `fence` must succeed first: it invalidates the offers, so
+   * that a delayed call cannot start a task that was reported as unknown.
+   */
+  async launch(tasks: readonly TaskRef[], launch: Launch): Promise<void> {
+    const question = this.#open(tasks);
+    try {
+      await launch.send();
+      this.#questions.delete(question);
+    } catch (error) {
+      if (isBadCall(error)) this.#questions.delete(question);
+      else void this.#repeat(question, launch.stopped, () => this.#askFenced(question, launch));
+      throw error;
+    }
+  }
+
+  async #askFenced({ pending }: Question, { fence }: Launch): Promise<void> {
+    try {
+      await fence();
+      if (pending.size > 0) await this.#ask([...pending.values()]);
+    } catch {
+      // The caller already has the launch's error, and both calls are repeated.
+    }
   }
 
   /**
@@ -76,7 +118,7 @@ export class Reconciliation {
     try {
       await this.#ask(tasks);
     } catch (error) {
-      if (!(error instanceof SchedulerError && error.retryable)) throw error;
+      if (!isRetryable(error)) throw error;
     }
   }
 }

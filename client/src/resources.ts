@@ -58,10 +58,25 @@ export function fits(wanted: Wanted, offer: Pick<Offer, 'resources'>): boolean {
  * taken resource retains the fields that it had in the offer. Returns the taken and the remaining
  * resources, or undefined if there are not enough.
  */
-export function take(
+export function take(wanted: Wanted, left: readonly Resource[]): Split | undefined {
+  return split(wanted, left, isPlain);
+}
+
+/** Like `take`, but takes only revocable resources, which need REVOCABLE_RESOURCES. */
+export function takeRevocable(wanted: Wanted, left: readonly Resource[]): Split | undefined {
+  return split(wanted, left, (resource) => resource.revocable !== undefined);
+}
+
+export interface Split {
+  readonly taken: readonly Resource[];
+  readonly left: readonly Resource[];
+}
+
+function split(
   wanted: Wanted,
   left: readonly Resource[],
-): { readonly taken: readonly Resource[]; readonly left: readonly Resource[] } | undefined {
+  isUsable: (resource: Resource) => boolean,
+): Split | undefined {
   const taken: Resource[] = [];
   const rest = [...left];
   for (const [name, value] of Object.entries(wanted)) {
@@ -70,7 +85,7 @@ export function take(
       .map((resource, index) => ({ one: resource, index }))
       .filter(
         ({ one: resource }) =>
-          resource.name === name && resource.type === 'SCALAR' && isPlain(resource),
+          resource.name === name && resource.type === 'SCALAR' && isUsable(resource),
       )
       .toSorted((a, b) => Number(isReserved(b.one)) - Number(isReserved(a.one)));
     for (const { one: resource, index } of order) {

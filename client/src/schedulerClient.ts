@@ -5,6 +5,8 @@ import { EventHandling, type SchedulerHandlers } from './eventHandling.ts';
 import { createMemoryIdStore, type FrameworkIdStore } from './idStore.ts';
 import { Reconciliation } from './reconciliation.ts';
 import { errorOfEvent, SchedulerError } from './schedulerError.ts';
+import { Subscription } from './subscription.ts';
+import { tasksOf } from './tasks.ts';
 import { type Credentials, Transport } from './transport.ts';
 import { Watchdog } from './watchdog.ts';
 import type {
@@ -15,8 +17,10 @@ import type {
   InverseOffer,
   KillPolicy,
   Offer,
+  OfferConstraints,
   Operation,
   Resource,
+  ResourceRequest,
   TaskInfo,
   TaskRef,
   TaskStatus,
@@ -32,7 +36,13 @@ export interface SchedulerClientOptions {
   readonly idStore?: FrameworkIdStore;
   /** Tasks that the framework expects to run; reconciled after each subscription. */
   readonly knownTasks?: () => Iterable<TaskRef>;
+  /**
+   * Roles that start suppressed. With this option, even if empty, `suppress` and `revive` last over
+   * reconnections. Without it, each subscription starts with offers for all roles.
+   */
   readonly suppressedRoles?: readonly string[];
+  /** Restricts the agents that are offered, and on which Mezzo makes room. */
+  readonly offerConstraints?: OfferConstraints;
   /** Default: `jsonCodec`. */
   readonly codec?: Codec;
   readonly clock?: ClientClock;
@@ -61,8 +71,11 @@ export class SchedulerClient {
   readonly #transport: Transport;
   readonly #ids: FrameworkIdStore;
   readonly #reconciliation: Reconciliation;
+  readonly #subscription: Subscription;
   readonly #events: EventHandling;
   readonly #stopped = new AbortController();
+  /** Aborted when `run` ends, so that no background work keeps the process alive. */
+  #running = new AbortController();
   #session: Session | undefined;
 
   constructor(options: SchedulerClientOptions) {
@@ -76,6 +89,7 @@ export class SchedulerClient {
       credentials: options.credentials,
       clock: this.#clock,
     });
+    this.#subscription = new Subscription(options);
     this.#ids = options.idStore ?? createMemoryIdStore();
     this.#reconciliation = new Reconciliation({
       clock: this.#clock,
@@ -101,11 +115,15 @@ export class SchedulerClient {
    */
   async run(): Promise<void> {
     const backoff = new Backoff(FIRST_RETRY_MS, MAX_RETRY_MS, this.#random);
+    if (!this.#stopped.signal.aborted) this.#running = new AbortController();
     while (!this.#stopped.signal.aborted) {
       const reason = await this.#connectOnce(backoff);
       if (this.#stopped.signal.aborted) return;
-      await this.#events.guarded(() => this.#options.handlers.onDisconnected?.(reason));
-      if (!reason.retryable) throw reason;
+      await this.#events.onDisconnected(reason);
+      if (!reason.retryable) {
+        this.#running.abort();
+        throw reason;
+      }
       await pause(this.#clock, backoff.nextMs(), this.#stopped.signal);
     }
   }
@@ -113,6 +131,7 @@ export class SchedulerClient {
   /** Disconnects. The tasks keep running for the framework's failover time-out. */
   stop(): void {
     this.#stopped.abort();
+    this.#running.abort();
   }
 
   /** Ends the framework with all of its tasks, and deletes its id. */
@@ -124,14 +143,23 @@ export class SchedulerClient {
 
   /**
    * Accepts offers, which must all be for the same agent and role. Unused resources are offered
-   * again, by default after 5 s.
+   * again, by default after 5 s. If the call fails other than with `badCall`, it may still have
+   * arrived: the client then reconciles its tasks, so that each gets an update.
    */
   async accept(
     offers: readonly (Offer | Id)[],
     operations: readonly Operation[],
     filters?: Filters,
   ): Promise<void> {
-    await this.#call('ACCEPT', { offer_ids: idsOf(offers), operations, ...withFilters(filters) });
+    const tasks = operations
+      .flatMap(tasksOf)
+      .map(({ task_id, agent_id }) => ({ task_id, agent_id }));
+    await this.#reconciliation.launch(tasks, {
+      send: () =>
+        this.#call('ACCEPT', { offer_ids: idsOf(offers), operations, ...withFilters(filters) }),
+      fence: () => this.decline(offers, { refuse_seconds: 1 }),
+      stopped: this.#running.signal,
+    });
   }
 
   /** ACCEPT with one LAUNCH. */
@@ -187,12 +215,22 @@ export class SchedulerClient {
 
   /** Clears filters and requests offers. Applies to all roles if `roles` is empty. */
   async revive(roles: readonly string[] = []): Promise<void> {
+    this.#subscription.revive(roles);
     await this.#call('REVIVE', { roles });
   }
 
   /** Stops offers until `revive` is called. Applies to all roles if `roles` is empty. */
   async suppress(roles: readonly string[] = []): Promise<void> {
+    this.#subscription.suppress(roles);
     await this.#call('SUPPRESS', { roles });
+  }
+
+  /**
+   * States the demand: one entry per waiting task, at most 1,000. Each call replaces the last.
+   * Repeat it after each subscription and within ten minutes, or it expires.
+   */
+  async request(requests: readonly ResourceRequest[]): Promise<void> {
+    await this.#call('REQUEST', { requests });
   }
 
   /**
@@ -236,11 +274,12 @@ export class SchedulerClient {
 
   /**
    * Updates the FrameworkInfo. Rejects with `badCall` if the update changes immutable fields; the
-   * message names those fields.
+   * message names those fields. The update lasts over reconnections.
    */
   async updateFramework(
     framework: FrameworkInfo,
     suppressedRoles: readonly string[] = [],
+    offerConstraints: OfferConstraints | undefined = this.#subscription.offerConstraints,
   ): Promise<void> {
     await this.#call('UPDATE_FRAMEWORK', {
       framework_info: {
@@ -248,7 +287,9 @@ export class SchedulerClient {
         id: { value: this.#current('UPDATE_FRAMEWORK').frameworkId },
       },
       suppressed_roles: suppressedRoles,
+      ...(offerConstraints && { offer_constraints: offerConstraints }),
     });
+    this.#subscription.update(framework, suppressedRoles, offerConstraints);
   }
 
   #current(type: string): Session {
@@ -283,7 +324,7 @@ export class SchedulerClient {
     const signal = AbortSignal.any([broken.signal, this.#stopped.signal]);
     try {
       const known = await this.#ids.load();
-      const stream = await this.#transport.subscribe(this.#subscribeCall(known), signal);
+      const stream = await this.#transport.subscribe(this.#subscription.call(known), signal);
       await this.#readStream(stream, { broken, signal, backoff });
       return new SchedulerError('unreachable', 'the master ended the event stream');
     } catch (error) {
@@ -296,19 +337,6 @@ export class SchedulerClient {
       this.#session = undefined;
       broken.abort();
     }
-  }
-
-  #subscribeCall(known: string | undefined): object {
-    const id = known === undefined ? undefined : { value: known };
-    const { framework, suppressedRoles } = this.#options;
-    return {
-      type: 'SUBSCRIBE',
-      ...(id === undefined ? {} : { framework_id: id }),
-      subscribe: {
-        framework_info: { ...framework, ...(id === undefined ? {} : { id }) },
-        ...(suppressedRoles === undefined ? {} : { suppressed_roles: suppressedRoles }),
-      },
-    };
   }
 
   async #readStream(
@@ -352,7 +380,7 @@ export class SchedulerClient {
     const frameworkId = event.subscribed.framework_id.value;
     await this.#ids.save(frameworkId);
     this.#session = { streamId, frameworkId, broken };
-    await this.#events.guarded(() => this.#options.handlers.onSubscribed?.(frameworkId));
+    await this.#events.onSubscribed(frameworkId);
     const tasks = [...(this.#options.knownTasks?.() ?? [])];
     if (tasks.length === 0) return;
     // Reconciliation is not awaited, because its answers arrive on the stream. It stops when this

@@ -71,6 +71,13 @@ export class SchedulerError extends Error {
   }
 }
 
+export const isRetryable = (error: unknown): boolean =>
+  error instanceof SchedulerError && error.retryable;
+
+/** Whether the call was refused as invalid, and so had no effect. */
+export const isBadCall = (error: unknown): error is SchedulerError =>
+  error instanceof SchedulerError && error.code === 'badCall';
+
 /**
  * Builds the error for a response other than 2xx. `subscribing` is true if the call was SUBSCRIBE.
  */

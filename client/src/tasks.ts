@@ -1,5 +1,5 @@
 import type { MesosTaskState } from '../../common/schema/mesos/words.ts';
-import type { Offer, Resource, TaskInfo } from './wire.ts';
+import type { Offer, Operation, Resource, TaskInfo } from './wire.ts';
 
 /**
  * Whether each state is terminal. The table is exhaustive: a new state without an entry is a
@@ -29,6 +29,12 @@ export const isTerminal = (state: MesosTaskState): boolean => IS_TERMINAL[state]
 export const TERMINAL_STATES: readonly MesosTaskState[] = (
   Object.keys(IS_TERMINAL) as MesosTaskState[]
 ).filter(isTerminal);
+
+/** The tasks that an operation launches. */
+export function tasksOf(operation: Operation): readonly TaskInfo[] {
+  if (operation.type === 'LAUNCH') return operation.launch.task_infos;
+  return operation.type === 'LAUNCH_GROUP' ? operation.launch_group.task_group.tasks : [];
+}
 
 /** A task that runs a shell command in the framework's default image, or in `image`. */
 export function shellTask(task: {

@@ -1,6 +1,7 @@
 import { messageIn, reasonOf } from '../../common/http/reasons.ts';
 import { type ClientClock, machineClock } from './clientClock.ts';
 import type { Codec } from './codec.ts';
+import { LeaderConnection, type Post } from './leaderConnection.ts';
 import { errorOfStatus, SchedulerError } from './schedulerError.ts';
 
 export type Credentials =
@@ -30,11 +31,13 @@ const CALL_TIMEOUT_MS = 30_000;
 export class Transport {
   readonly #options: TransportOptions;
   readonly #home: URL;
+  readonly #redirected: LeaderConnection;
   #leader: URL;
 
   constructor(options: TransportOptions) {
     this.#options = options;
     this.#home = new URL(options.url);
+    this.#redirected = new LeaderConnection(this.#home);
     this.#leader = this.#home;
   }
 
@@ -86,8 +89,6 @@ export class Transport {
     const body = codec.encodeCall(call);
     for (let hop = 0; hop <= MAX_REDIRECTS; hop += 1) {
       const response = await this.#fetch(new URL(PATH, this.#leader), {
-        method: 'POST',
-        redirect: 'manual',
         signal,
         headers: {
           'content-type': codec.contentType,
@@ -108,9 +109,13 @@ export class Transport {
     throw new SchedulerError('unreachable', `more than ${MAX_REDIRECTS} redirects to a leader`);
   }
 
-  async #fetch(url: URL, init: RequestInit): Promise<Response> {
+  async #fetch(url: URL, post: Post): Promise<Response> {
     try {
-      return await fetch(url, init);
+      if (this.#home.protocol === 'https:' && url.protocol !== 'https:')
+        throw new Error('a redirect from https to http would expose the credentials');
+      return url.protocol === 'https:' && url.hostname !== this.#home.hostname
+        ? await this.#redirected.post(url, post)
+        : await fetch(url, { ...post, method: 'POST', redirect: 'manual' });
     } catch (cause) {
       this.#leader = this.#home;
       throw new SchedulerError(

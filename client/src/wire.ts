@@ -159,6 +159,36 @@ export interface Filters {
   readonly refuse_seconds?: number;
 }
 
+/** One waiting task in a REQUEST call. */
+export interface ResourceRequest {
+  readonly agent_id?: Id;
+  readonly resources: readonly Resource[];
+}
+
+/** A role is offered an agent only if the agent meets all constraints of at least one group. */
+export interface OfferConstraints {
+  readonly role_constraints: {
+    readonly [role: string]: {
+      readonly groups: readonly {
+        readonly attribute_constraints: readonly AttributeConstraint[];
+      }[];
+    };
+  };
+}
+
+export interface AttributeConstraint {
+  readonly selector:
+    | { readonly attribute_name: string }
+    | { readonly pseudoattribute_type: 'HOSTNAME' | 'REGION' | 'ZONE' };
+  readonly predicate:
+    | { readonly exists: object }
+    | { readonly not_exists: object }
+    | { readonly text_equals: { readonly value: string } }
+    | { readonly text_not_equals: { readonly value: string } }
+    | { readonly text_matches: { readonly regex: string } }
+    | { readonly text_not_matches: { readonly regex: string } };
+}
+
 export interface TaskRef {
   readonly task_id: Id;
   readonly agent_id?: Id;

@@ -46,7 +46,8 @@ export class Pool {
   #reading: Reading | undefined;
   #idleSinceMs: SizePlan['idleSinceMs'] = new Map();
   #backoff = { delayMs: 0, untilMs: 0 };
-  #isSuppressed = true;
+  /** Undefined after a call that failed. */
+  #isSuppressed: boolean | undefined = true;
   #reconcileAtMs = 0;
   #lastReport = '';
   #lastTurn: Promise<unknown> = Promise.resolve();
@@ -133,10 +134,9 @@ export class Pool {
   }
 
   async #onSubscribed(id: string): Promise<void> {
-    this.#isSuppressed = true;
     // A KILL may have been lost with the old leader, so these workers are judged again.
     this.#stopping.clear();
-    // The answers include tasks that the store lacks, and arrive before any offer.
+    // The answers include tasks that the store lacks. At the start, they arrive before any offer.
     await this.client.reconcile();
     this.#options.log(`subscribed as ${id}; known workers: ${this.#workers.all.length}`);
   }
@@ -197,6 +197,7 @@ export class Pool {
   async #adjustOffers(): Promise<void> {
     const needsNone = this.#decide().start === 0;
     if (needsNone === this.#isSuppressed) return;
+    this.#isSuppressed = undefined;
     await (needsNone ? this.client.suppress() : this.client.revive());
     this.#isSuppressed = needsNone;
     this.#options.log(needsNone ? 'offers are suppressed' : 'waiting for offers');

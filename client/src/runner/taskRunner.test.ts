@@ -1,0 +1,127 @@
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { until } from '../../../test/support/apiHarness.ts';
+import { ReplicatedOperator } from '../../../test/support/replicatedOperator.ts';
+import { protobufCodec, TaskRunner, type TaskRunnerOptions } from '../../index.ts';
+import { machineClock } from '../clientClock.ts';
+import { createMemoryIdStore } from '../idStore.ts';
+
+const SHORT = { resources: { cpus: 1, mem: 32 }, command: 'short' };
+const LONG = { ...SHORT, command: 'long' };
+
+let mezzo: ReplicatedOperator;
+const runners: TaskRunner[] = [];
+beforeEach(async () => {
+  mezzo = await ReplicatedOperator.start({
+    stepsOf: ({ spec }) =>
+      JSON.stringify(spec).includes('"short"') ? [{ afterMs: 50, exitCode: 0 }] : [],
+  });
+});
+afterEach(async () => {
+  for (const runner of runners.splice(0)) runner.stop();
+  await mezzo.stop();
+});
+
+function start(options: Partial<TaskRunnerOptions> = {}) {
+  const ends: string[] = [];
+  const faults: unknown[] = [];
+  const runner = new TaskRunner({
+    url: mezzo.url,
+    framework: { name: 'runner' },
+    // Ticks and retries are quick, and time-outs keep their length.
+    clock: { setTimer: (ms, fire) => machineClock.setTimer(ms > 1_000 ? ms : ms / 10, fire) },
+    onDisconnected: () => {},
+    onFault: (error) => faults.push(error),
+    ...options,
+    async onEnd(end) {
+      await options.onEnd?.(end);
+      ends.push(`${end.id}.${end.attempt} ${end.state}`);
+    },
+  });
+  runners.push(runner);
+  void runner.run();
+  const ended = async (count: number) => {
+    await until(`${count} ends`, () => ends.length >= count);
+    return ends.toSorted();
+  };
+  return { runner, ended, faults };
+}
+
+test.each([
+  ['JSON', {}],
+  ['protobuf', { codec: protobufCodec }],
+])('runs an id once, and again if onEnd wants it (%s)', async (_name, options) => {
+  const { runner, ended, faults } = start({
+    ...options,
+    onUpdate: ({ id, state }): unknown => state === 'TASK_RUNNING' && runner.want(id, SHORT),
+    onEnd: ({ id, attempt }): unknown => attempt === 1 && runner.want(id, SHORT),
+  });
+  runner.want('a.b', SHORT);
+  expect(await ended(2)).toEqual(['a.b.1 TASK_FINISHED', 'a.b.2 TASK_FINISHED']);
+  expect([mezzo.started.length, runner.size, faults]).toEqual([2, 0, []]);
+});
+
+test('requests what waits, also from a new leader, and suppresses when nothing waits', async () => {
+  const { runner } = start();
+  runner.want('large', { resources: { cpus: 64 } });
+  const isRequested = () => mezzo.callsOf('REQUEST').some((call) => call.includes('"value":64'));
+  await until('the request', isRequested);
+  mezzo.calls.length = 0;
+  await mezzo.killLeader();
+  await until('the second request', isRequested);
+  mezzo.calls.length = 0;
+  runner.cancel('large');
+  await until('SUPPRESS', () => mezzo.callsOf('SUPPRESS').length > 0);
+  expect(mezzo.callsOf('REQUEST').at(-1)).toContain('"requests":[]');
+});
+
+test.each(['lost', 'unanswered', 'delayed'] as const)(
+  'runs a task once although its ACCEPT is %s',
+  async (fate) => {
+    mezzo.failNext('ACCEPT', fate);
+    const { runner, ended } = start();
+    runner.want('a', SHORT);
+    await ended(1);
+    await mezzo.deliverDelayed();
+    runner.want('b', SHORT);
+    expect(await ended(2)).toEqual(['a.1 TASK_FINISHED', 'b.1 TASK_FINISHED']);
+    expect(mezzo.started).toHaveLength(2);
+  },
+);
+
+test('a restarted program adopts its running task, and gets the end that it failed to store', async () => {
+  const idStore = createMemoryIdStore();
+  let isRunning = false;
+  const first = start({
+    idStore,
+    onUpdate: ({ id, state }) => (isRunning ||= id === 'a' && state === 'TASK_RUNNING'),
+    onEnd: () => Promise.reject(new Error('the disk is full')),
+  });
+  first.runner.want('a', LONG);
+  await until('RUNNING', () => isRunning);
+  first.runner.want('b', SHORT);
+  await until('onEnd is repeated', () => first.faults.length > 1);
+  first.runner.stop();
+  const { runner, ended } = start({ idStore });
+  for (const id of ['a', 'b', 'c']) runner.want(id, SHORT);
+  expect(await ended(2)).toEqual(['b.1 TASK_FINISHED', 'c.1 TASK_FINISHED']);
+  expect([mezzo.started.length, runner.size]).toEqual([3, 1]);
+});
+
+test('an id that is cancelled and wanted again starts after its task has ended, although a KILL is lost', async () => {
+  const startedAtEnds: number[] = [];
+  const { runner, ended } = start({ onEnd: () => startedAtEnds.push(mezzo.started.length) });
+  runner.want('a', LONG);
+  await until('the start', () => mezzo.started.length > 0);
+  mezzo.failNext('KILL', 'lost');
+  runner.cancel('a');
+  runner.want('a', SHORT);
+  expect(await ended(2)).toEqual(['a.1 TASK_KILLED', 'a.2 TASK_FINISHED']);
+  expect(startedAtEnds).toEqual([1, 2]);
+});
+
+test('a task that makes its ACCEPT invalid ends with an error, and the others run', async () => {
+  const { runner, ended } = start();
+  runner.want('bad', { ...SHORT, info: { health_check: { delay_seconds: 'soon' } } });
+  runner.want('good', SHORT);
+  expect(await ended(2)).toEqual(['bad.1 TASK_ERROR', 'good.1 TASK_FINISHED']);
+});

@@ -1,0 +1,58 @@
+import type { FrameworkInfo, OfferConstraints } from './wire.ts';
+
+/** The framework's current settings, which each SUBSCRIBE sends again. */
+export class Subscription {
+  #framework: FrameworkInfo;
+  /** Undefined for a program that expects offers after each subscription. */
+  #suppressed: readonly string[] | undefined;
+  #constraints: OfferConstraints | undefined;
+
+  constructor(first: {
+    readonly framework: FrameworkInfo;
+    readonly suppressedRoles?: readonly string[];
+    readonly offerConstraints?: OfferConstraints;
+  }) {
+    this.#framework = first.framework;
+    this.#suppressed = first.suppressedRoles;
+    this.#constraints = first.offerConstraints;
+  }
+
+  get offerConstraints(): OfferConstraints | undefined {
+    return this.#constraints;
+  }
+
+  suppress(roles: readonly string[]): void {
+    const own = this.#framework.roles ?? [this.#framework.role ?? '*'];
+    const named = new Set([...(this.#suppressed ?? []), ...roles]);
+    this.#suppressed &&= own.filter((role) => roles.length === 0 || named.has(role));
+  }
+
+  revive(roles: readonly string[]): void {
+    this.#suppressed &&= this.#suppressed.filter(
+      (role) => roles.length > 0 && !roles.includes(role),
+    );
+  }
+
+  update(
+    framework: FrameworkInfo,
+    suppressed: readonly string[],
+    constraints: OfferConstraints | undefined,
+  ): void {
+    this.#framework = framework;
+    this.#suppressed &&= suppressed;
+    this.#constraints = constraints;
+  }
+
+  call(frameworkId: string | undefined): object {
+    const id = frameworkId === undefined ? undefined : { value: frameworkId };
+    return {
+      type: 'SUBSCRIBE',
+      ...(id && { framework_id: id }),
+      subscribe: {
+        framework_info: { ...this.#framework, ...(id && { id }) },
+        ...(this.#suppressed && { suppressed_roles: this.#suppressed }),
+        ...(this.#constraints && { offer_constraints: this.#constraints }),
+      },
+    };
+  }
+}
