@@ -234,6 +234,412 @@ spec:
                               'Exists'
                             message: value may not be set when operator is Exists
                       x-kubernetes-list-type: atomic
+                templates:
+                  description: Pod templates. A task picks one with its label mezzo.dev/template.
+                  type: array
+                  maxItems: 16
+                  items:
+                    description: A Pod template for tasks.
+                    type: object
+                    required:
+                      - name
+                      - podTemplate
+                    properties:
+                      name:
+                        description: Name of the template.
+                        type: string
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must consist of lower-case letters, digits and dashes
+                      podTemplate:
+                        description: The Pod, as in a job. The task runs in its only container.
+                        type: object
+                        required:
+                          - spec
+                        properties:
+                          metadata:
+                            description: Labels, annotations and finalizers of the Pods; other fields have no effect.
+                            type: object
+                            nullable: true
+                            properties:
+                              labels:
+                                description: Labels of the Pods.
+                                type: object
+                                nullable: true
+                                maxProperties: 256
+                                additionalProperties:
+                                  description: Value of the label.
+                                  type: string
+                                  maxLength: 63
+                              annotations:
+                                description: Annotations of the Pods.
+                                type: object
+                                nullable: true
+                                maxProperties: 256
+                                additionalProperties:
+                                  description: Value of the annotation.
+                                  type: string
+                                  maxLength: 262144
+                              finalizers:
+                                description: Finalizers of the Pods.
+                                type: array
+                                nullable: true
+                                maxItems: 1024
+                                items:
+                                  description: Name of a finalizer.
+                                  type: string
+                                  maxLength: 317
+                                x-kubernetes-list-type: atomic
+                            x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-validations:
+                              - rule: >-
+                                  !has(self.labels) || !self.labels.exists(k, k.startsWith('mezzo.dev/') ||
+                                  k.startsWith('executor-task.mezzo.dev/'))
+                                message: mezzo.dev labels are set by Mezzo; choose another prefix
+                                fieldPath: .labels
+                              - rule: >-
+                                  !has(self.annotations) || !self.annotations.exists(k,
+                                  k.startsWith('mezzo.dev/') || k.startsWith('executor-task.mezzo.dev/'))
+                                message: mezzo.dev annotations are set by Mezzo; choose another prefix
+                                fieldPath: .annotations
+                          spec:
+                            description: Any field of a PodSpec, as in a Deployment.
+                            type: object
+                            required:
+                              - containers
+                            properties:
+                              containers:
+                                description: Containers of the Pod.
+                                type: array
+                                minItems: 1
+                                maxItems: 64
+                                items:
+                                  description: A container.
+                                  type: object
+                                  required:
+                                    - name
+                                  properties:
+                                    name:
+                                      description: Name of the container.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                    image:
+                                      description: Image of the container.
+                                      type: string
+                                      nullable: true
+                                      maxLength: 1024
+                                    env:
+                                      description: >-
+                                        Environment; MEZZO_INSTANCE, MEZZO_JOB and the parameters of the job
+                                        come first, so values can refer to them as $(NAME).
+                                      type: array
+                                      nullable: true
+                                      maxItems: 1024
+                                      items:
+                                        description: A variable.
+                                        type: object
+                                        required:
+                                          - name
+                                        properties:
+                                          name:
+                                            description: Name of the variable.
+                                            type: string
+                                            maxLength: 1024
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-list-type: atomic
+                                    ports:
+                                      description: Ports the program listens on.
+                                      type: array
+                                      nullable: true
+                                      maxItems: 128
+                                      items:
+                                        description: A port.
+                                        type: object
+                                        required:
+                                          - containerPort
+                                        properties:
+                                          name:
+                                            description: Name of the port.
+                                            type: string
+                                            nullable: true
+                                            maxLength: 15
+                                          containerPort:
+                                            description: Port the program listens on.
+                                            type: integer
+                                            minimum: 1
+                                            maximum: 65535
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-list-type: atomic
+                                    resources:
+                                      description: Requests and limits.
+                                      type: object
+                                      nullable: true
+                                      properties:
+                                        requests:
+                                          description: Resource requests, by Kubernetes resource name.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        limits:
+                                          description: Resource limits, by Kubernetes resource name.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    lifecycle:
+                                      description: Hooks that run after the container starts and before it stops.
+                                      type: object
+                                      nullable: true
+                                      properties:
+                                        preStop:
+                                          description: Hook that runs before the stop signal is sent.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                              initContainers:
+                                description: >-
+                                  Containers that run before the others, and sidecars: those with
+                                  restartPolicy Always.
+                                type: array
+                                nullable: true
+                                maxItems: 64
+                                items:
+                                  description: A container.
+                                  type: object
+                                  required:
+                                    - name
+                                  properties:
+                                    name:
+                                      description: Name of the container.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                    image:
+                                      description: Image of the container.
+                                      type: string
+                                      nullable: true
+                                      maxLength: 1024
+                                    env:
+                                      description: >-
+                                        Environment; MEZZO_INSTANCE, MEZZO_JOB and the parameters of the job
+                                        come first, so values can refer to them as $(NAME).
+                                      type: array
+                                      nullable: true
+                                      maxItems: 1024
+                                      items:
+                                        description: A variable.
+                                        type: object
+                                        required:
+                                          - name
+                                        properties:
+                                          name:
+                                            description: Name of the variable.
+                                            type: string
+                                            maxLength: 1024
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-list-type: atomic
+                                    ports:
+                                      description: Ports the program listens on.
+                                      type: array
+                                      nullable: true
+                                      maxItems: 128
+                                      items:
+                                        description: A port.
+                                        type: object
+                                        required:
+                                          - containerPort
+                                        properties:
+                                          name:
+                                            description: Name of the port.
+                                            type: string
+                                            nullable: true
+                                            maxLength: 15
+                                          containerPort:
+                                            description: Port the program listens on.
+                                            type: integer
+                                            minimum: 1
+                                            maximum: 65535
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-list-type: atomic
+                                    resources:
+                                      description: Requests and limits.
+                                      type: object
+                                      nullable: true
+                                      properties:
+                                        requests:
+                                          description: Resource requests, by Kubernetes resource name.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                        limits:
+                                          description: Resource limits, by Kubernetes resource name.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    lifecycle:
+                                      description: Hooks that run after the container starts and before it stops.
+                                      type: object
+                                      nullable: true
+                                      properties:
+                                        preStop:
+                                          description: Hook that runs before the stop signal is sent.
+                                          type: object
+                                          nullable: true
+                                          properties: {}
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                              volumes:
+                                description: Volumes of the Pod.
+                                type: array
+                                nullable: true
+                                maxItems: 1024
+                                items:
+                                  description: A volume.
+                                  type: object
+                                  required:
+                                    - name
+                                  properties:
+                                    name:
+                                      description: Name of the volume.
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 63
+                                    persistentVolumeClaim:
+                                      description: An existing PersistentVolumeClaim.
+                                      type: object
+                                      nullable: true
+                                      required:
+                                        - claimName
+                                      properties:
+                                        claimName:
+                                          description: Name of the claim, in the namespace of the job.
+                                          type: string
+                                          maxLength: 253
+                                      x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: map
+                                x-kubernetes-list-map-keys:
+                                  - name
+                              resources:
+                                description: Requests and limits.
+                                type: object
+                                nullable: true
+                                properties:
+                                  requests:
+                                    description: Resource requests, by Kubernetes resource name.
+                                    type: object
+                                    nullable: true
+                                    properties: {}
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  limits:
+                                    description: Resource limits, by Kubernetes resource name.
+                                    type: object
+                                    nullable: true
+                                    properties: {}
+                                    x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-preserve-unknown-fields: true
+                              overhead:
+                                description: Overhead of the container runtime, by Kubernetes resource name.
+                                type: object
+                                nullable: true
+                                properties: {}
+                                x-kubernetes-preserve-unknown-fields: true
+                              restartPolicy:
+                                description: >-
+                                  Whether the node restarts containers that end: Always, OnFailure or Never.
+                                  An AdhocJob runs each Pod once; use its maxRetries instead.
+                                type: string
+                                nullable: true
+                                maxLength: 16
+                              terminationGracePeriodSeconds:
+                                description: Time between SIGTERM and SIGKILL.
+                                type: integer
+                                nullable: true
+                                minimum: 0
+                                maximum: 9007199254740991
+                              nodeName:
+                                description: 'Must be left out: Mezzo chooses the agent.'
+                                type: string
+                                nullable: true
+                                maxLength: 253
+                              schedulerName:
+                                description: May only be default-scheduler.
+                                type: string
+                                nullable: true
+                                maxLength: 253
+                              ephemeralContainers:
+                                description: 'Must be left out: ephemeral containers can only be added to running Pods.'
+                                type: array
+                                nullable: true
+                                maxItems: 1024
+                                items:
+                                  description: A container.
+                                  type: object
+                                  properties: {}
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                              schedulingGates:
+                                description: 'Must be left out: Mezzo assigns each Pod to a node at creation.'
+                                type: array
+                                nullable: true
+                                maxItems: 1024
+                                items:
+                                  description: A gate.
+                                  type: object
+                                  properties: {}
+                                  x-kubernetes-preserve-unknown-fields: true
+                                x-kubernetes-list-type: atomic
+                            x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-validations:
+                              - rule: '!has(self.nodeName) || self.nodeName == '''''
+                                message: >-
+                                  Mezzo chooses the agent; leave it out, and use constraints of the job, such
+                                  as {attribute: hostname, operator: In, values: [a]}
+                                fieldPath: .nodeName
+                              - rule: '!has(self.schedulerName) || self.schedulerName in ['''', ''default-scheduler'']'
+                                message: Mezzo places the Pods of its jobs itself; leave it out
+                                fieldPath: .schedulerName
+                              - rule: '!has(self.ephemeralContainers) || self.ephemeralContainers.size() == 0'
+                                message: >-
+                                  can only be added to a running Pod, as kubectl debug does; leave them out,
+                                  or make them containers
+                                fieldPath: .ephemeralContainers
+                              - rule: '!has(self.schedulingGates) || self.schedulingGates.size() == 0'
+                                message: >-
+                                  have no effect, as Mezzo assigns each Pod to a node at creation; leave them
+                                  out
+                                fieldPath: .schedulingGates
+                        x-kubernetes-preserve-unknown-fields: true
+                    x-kubernetes-validations:
+                      - rule: self.podTemplate.spec.containers.size() == 1
+                        message: >-
+                          must have one container, in which the task runs; list sidecars in initContainers,
+                          with restartPolicy Always
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+              x-kubernetes-validations:
+                - rule: '!has(self.templates) || has(self.principal)'
+                  message: must name who may use the templates, such as system:serviceaccount:NAMESPACE:NAME
+                  fieldPath: .principal
             status:
               description: Observed state. Only the operator writes it.
               type: object

@@ -14,6 +14,8 @@ export const LABEL = {
   jobUid: 'mezzo.dev/job-uid',
   instance: 'mezzo.dev/instance',
   generation: 'mezzo.dev/generation',
+  /** On a framework's TaskInfo and its Pod: the name of an entry in the Framework's `templates`. */
+  template: 'mezzo.dev/template',
   templateHash: 'mezzo.dev/template-hash',
   tier: 'mezzo.dev/tier',
   cronJob: 'mezzo.dev/cron-job',

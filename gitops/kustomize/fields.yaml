@@ -39,6 +39,15 @@ images:
   - group: mezzo.dev
     kind: Framework
     path: spec/podTemplate/image
+  - group: mezzo.dev
+    kind: Framework
+    path: spec/templates/podTemplate/spec/containers/image
+  - group: mezzo.dev
+    kind: Framework
+    path: spec/templates/podTemplate/spec/initContainers/image
+  - group: mezzo.dev
+    kind: Framework
+    path: spec/templates/podTemplate/spec/volumes/image/reference
 replicas:
   - group: mezzo.dev
     kind: ServiceJob
@@ -71,6 +80,9 @@ commonLabels:
   - group: mezzo.dev
     kind: AdhocJob
     path: spec/template/labels
+  - group: mezzo.dev
+    kind: Framework
+    path: spec/templates/podTemplate/metadata/labels
 templateLabels:
   - group: mezzo.dev
     kind: ServiceJob
@@ -90,6 +102,9 @@ templateLabels:
   - group: mezzo.dev
     kind: AdhocJob
     path: spec/template/labels
+  - group: mezzo.dev
+    kind: Framework
+    path: spec/templates/podTemplate/metadata/labels
 nameReference:
   - version: v1
     kind: ConfigMap
@@ -175,6 +190,24 @@ nameReference:
       - group: mezzo.dev
         kind: AdhocJob
         path: spec/podTemplate/spec/volumes/projected/sources/configMap/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/containers/env/valueFrom/configMapKeyRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/containers/envFrom/configMapRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/initContainers/env/valueFrom/configMapKeyRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/initContainers/envFrom/configMapRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/volumes/configMap/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/volumes/projected/sources/configMap/name
   - version: v1
     kind: Secret
     fieldSpecs:
@@ -277,6 +310,27 @@ nameReference:
       - group: mezzo.dev
         kind: AdhocJob
         path: spec/podTemplate/spec/imagePullSecrets/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/containers/env/valueFrom/secretKeyRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/containers/envFrom/secretRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/initContainers/env/valueFrom/secretKeyRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/initContainers/envFrom/secretRef/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/volumes/secret/secretName
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/volumes/projected/sources/secret/name
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/imagePullSecrets/name
   - version: v1
     kind: PersistentVolumeClaim
     fieldSpecs:
@@ -298,6 +352,9 @@ nameReference:
       - group: mezzo.dev
         kind: AdhocJob
         path: spec/podTemplate/spec/volumes/persistentVolumeClaim/claimName
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/volumes/persistentVolumeClaim/claimName
   - version: v1
     kind: ServiceAccount
     fieldSpecs:
@@ -322,6 +379,9 @@ nameReference:
       - group: mezzo.dev
         kind: Framework
         path: spec/podTemplate/serviceAccountName
+      - group: mezzo.dev
+        kind: Framework
+        path: spec/templates/podTemplate/spec/serviceAccountName
   - group: storage.k8s.io
     kind: StorageClass
     fieldSpecs:

@@ -49,11 +49,11 @@ export const OUTLINES: { readonly [page: string]: Outline } = {
   },
   framework: {
     reading: {
-      note: 'Mezzo creates a Framework when its scheduler subscribes.',
+      note: 'Mezzo creates a Framework when its scheduler subscribes, unless you have [applied one](framework-settings.md).',
       commands: 'kubectl get mfw -A\nmezzo framework why spark',
     },
     usual: [
-      ...under('spec', 'roles tier failoverTimeoutSeconds'),
+      ...under('spec', 'principal roles tier failoverTimeoutSeconds'),
       ...under('status', 'id connected tasks allocated'),
     ],
     bookkeeping: under('status', 'askedFailoverTimeoutSeconds failedOperations'),

@@ -76,6 +76,16 @@ export const givenTime = (description: string) =>
 
 const DNS_LABEL = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 
+export const dnsLabel = (description: string) =>
+  patterned(
+    {
+      maxLength: 63,
+      pattern: new RegExp(`^${DNS_LABEL}$`),
+      must: 'must consist of lower-case letters, digits and dashes',
+    },
+    description,
+  );
+
 /** Name of another Kubernetes object. */
 export const objectName = (description: string) =>
   patterned(

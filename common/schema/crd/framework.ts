@@ -3,10 +3,11 @@ import { FRAMEWORK_TIERS } from '../../model/job.ts';
 import { Allowance } from './allowance.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase } from './common.ts';
-import { count, objectName, RolePathField, seconds, text, time } from './fields.ts';
+import { count, dnsLabel, objectName, RolePathField, seconds, text, time } from './fields.ts';
 import { FrameworkReclaim } from './frameworkReclaim.ts';
 import { imageReference } from './image.ts';
 import { kube } from './kubeMeta.ts';
+import { PodTemplate } from './podTemplate.ts';
 
 const Toleration = z
   .object({
@@ -37,7 +38,7 @@ const Toleration = z
     }),
   );
 
-const PodTemplate = z
+const TaskDefaults = z
   .object({
     image: imageReference('Default image for tasks that do not specify one.').optional(),
     serviceAccountName: objectName(
@@ -60,6 +61,24 @@ const PodTemplate = z
       ),
   })
   .describe("Defaults for the framework's tasks.");
+
+const NamedTemplate = z
+  .object({
+    name: dnsLabel('Name of the template.'),
+    podTemplate: PodTemplate.describe('The Pod, as in a job. The task runs in its only container.'),
+  })
+  .meta(
+    kube({
+      description: 'A Pod template for tasks.',
+      rules: [
+        {
+          rule: 'self.podTemplate.spec.containers.size() == 1',
+          message:
+            'must have one container, in which the task runs; list sidecars in initContainers, with restartPolicy Always',
+        },
+      ],
+    }),
+  );
 
 export const FrameworkSpec = z
   .object({
@@ -98,9 +117,31 @@ export const FrameworkSpec = z
       .describe(
         'Tier of the tasks that are launched from now on; production when left out. Preemptible tasks may use lent guarantees, and may be preempted or reclaimed.',
       ),
-    podTemplate: PodTemplate.optional(),
+    podTemplate: TaskDefaults.optional(),
+    templates: z
+      .array(NamedTemplate)
+      .max(16)
+      .optional()
+      .meta(
+        kube({
+          description: 'Pod templates. A task picks one with its label mezzo.dev/template.',
+          list: { keys: ['name'] },
+        }),
+      ),
   })
-  .describe('Identity and settings of the framework.');
+  .meta(
+    kube({
+      description: 'Identity and settings of the framework.',
+      rules: [
+        {
+          rule: '!has(self.templates) || has(self.principal)',
+          message:
+            'must name who may use the templates, such as system:serviceaccount:NAMESPACE:NAME',
+          fieldPath: '.principal',
+        },
+      ],
+    }),
+  );
 
 export const FrameworkStatus = StatusBase.extend({
   id: text(255, 'Framework id.').optional(),

@@ -370,6 +370,17 @@ definitions:
         $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta'
       spec:
         type: object
+        properties:
+          templates:
+            type: array
+            items:
+              type: object
+              properties:
+                podTemplate:
+                  $ref: '#/definitions/io.k8s.api.core.v1.PodTemplateSpec'
+            x-kubernetes-patch-strategy: merge
+            x-kubernetes-list-map-keys:
+              - name
   mezzo.dev.v1alpha1.Agent:
     type: object
     x-kubernetes-group-version-kind:

@@ -196,6 +196,11 @@ const POOL_RULES: Findings = {
   ),
 };
 
+const SINCE_ALL_RELEASES: Findings = {
+  'frameworks.mezzo.dev: spec: there is a new rule, !has(self.templates) || has(self.principal)':
+    'it concerns only a new field',
+};
+
 const HARMLESS: Readonly<Record<Release, Findings>> = {
   '2b77a2c': {
     ...HARMLESS_SINCE_2B77A2C,
@@ -243,7 +248,9 @@ test.each(RELEASES)(
         ...crdLosses(load(text) as Crd, today === undefined ? undefined : (load(today) as Crd)),
       );
     }
-    expect(losses.toSorted()).toEqual(Object.keys(HARMLESS[release]).toSorted());
+    expect(losses.toSorted()).toEqual(
+      Object.keys({ ...HARMLESS[release], ...SINCE_ALL_RELEASES }).toSorted(),
+    );
   },
 );
 

@@ -348,6 +348,19 @@ describe('a podTemplate', () => {
     await patch(FRAMEWORKS, 'spark', { podTemplate }, BOB);
     await patch(FRAMEWORKS, 'spark', { failoverTimeoutSeconds: 60 }, ANN);
   });
+
+  test("in a Framework's templates requires that permission, and so does naming another principal", async () => {
+    const templates = [{ name: 'worker', podTemplate: anyPod() }];
+    const metadata = { name: 'workers', namespace };
+    const framework = { metadata, spec: { principal: 'bob', templates } };
+    await expect(kube.create<KubeObject>(FRAMEWORKS, framework, ANN)).rejects.toThrow(REFUSED);
+    await kube.create<KubeObject>(FRAMEWORKS, framework, BOB);
+    const renamed = [{ ...templates[0], name: 'other' }];
+    for (const change of [{ principal: 'ann' }, { templates: renamed }])
+      await expect(patch(FRAMEWORKS, 'workers', change, ANN)).rejects.toThrow(REFUSED);
+    await patch(FRAMEWORKS, 'workers', { failoverTimeoutSeconds: 60 }, ANN);
+    await patch(FRAMEWORKS, 'workers', { frameworkId: 'f-1' }, OPERATOR);
+  });
 });
 
 test('a receiver of a Role takes the permission to list the workloads of all namespaces', async () => {

@@ -76,12 +76,12 @@ function templateFields({ container = [], pod = [] }: PodFields): readonly Field
   ]);
 }
 
-/** Returns the given paths that a kind has below its spec, or below the spec of its runs. */
+/** Returns the given paths that a kind has below its spec, the spec of its runs, or its templates. */
 function jobFields(paths: readonly string[]): readonly FieldSpec[] {
   return KIND_TABLE.flatMap((entry: KindEntry) => {
     const { group, kind } = entry.ref;
     const schema = rootSchemaOf(entry);
-    return ['spec', 'spec/jobTemplate/spec']
+    return ['spec', 'spec/jobTemplate/spec', 'spec/templates']
       .flatMap((spec) => paths.map((path) => `${spec}/${path}`))
       .filter((path) => hasField(schema, path.split('/')))
       .map((path) => ({ group, kind, path }));

@@ -95,6 +95,16 @@ spec:
       messageExpression: >-
         'a podTemplate takes the permission to create pods: ' +
         request.userInfo.username + ' does not have it in namespace ' + request.namespace
+    # The templates of a Framework take the defaults in its podTemplate, and its principal chooses their commands.
+    - expression: >-
+        !has(variables.spec.templates) ||
+        (variables.isUnchanged && oldObject.spec.?templates == variables.spec.?templates &&
+        oldObject.spec.?principal == variables.spec.?principal) ||
+        {{ $mayCreatePods }}
+      reason: Forbidden
+      messageExpression: >-
+        'templates and their principal take the permission to create pods: ' +
+        request.userInfo.username + ' does not have it in namespace ' + request.namespace
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -250,6 +250,7 @@ describe('offers', () => {
     world.addNode('node-2', {
       rack: 'r1',
       'kubernetes.io/arch': 'amd64',
+      'node.kubernetes.io/instance-type': 'm7i.large',
       'topology.kubernetes.io/region': 'eu',
       'topology.kubernetes.io/zone': 'eu-1',
     });
@@ -264,7 +265,11 @@ describe('offers', () => {
       offers: {
         offers: [
           {
-            attributes: [{ name: 'rack', type: 'TEXT', text: { value: 'r1' } }],
+            attributes: [
+              { name: 'kubernetes.io/arch', text: { value: 'amd64' } },
+              { name: 'node.kubernetes.io/instance-type', text: { value: 'm7i.large' } },
+              { name: 'rack', type: 'TEXT', text: { value: 'r1' } },
+            ],
             domain: { fault_domain: { region: { name: 'eu' }, zone: { name: 'eu-1' } } },
             unavailability: {
               start: { nanoseconds: 1_700_000_000_000_000_000 },

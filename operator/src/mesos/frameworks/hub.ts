@@ -195,6 +195,9 @@ function callsOf(options: FrameworkHubOptions, parts: HubParts): Calls {
 function follow({ world }: FrameworkHubOptions, parts: HubParts): () => void {
   const { recorded, registration, registry, work } = parts;
   const { lifecycle, saves, openRoles } = registration;
+  // Users can copy an id into the spec of another object, but only the operator writes a status.
+  for (const object of world.frameworks.list())
+    if (object.status?.id === object.spec.frameworkId) lifecycle.recover(object);
   // Frameworks first: a Pod of an unknown framework would be treated as an orphan.
   const stops = [world.frameworks.subscribe((event) => lifecycle.observe(event))];
   recorded.start();

@@ -51,7 +51,13 @@ export function wireRegistration(
     completed,
     openRoles,
   });
-  const places = new Places({ epoch: config.epoch, registry, objects, lifecycle });
+  const places = new Places({
+    epoch: config.epoch,
+    pods: world.pods,
+    registry,
+    objects,
+    lifecycle,
+  });
   const stop = (): void => {
     openRoles.stop();
     saves.stop();

@@ -143,10 +143,12 @@ function wireUnavailability({ startMs, durationMs }: Unavailability): WireUnavai
  * the domain.
  */
 const KUBERNETES_OWN = /(^|\.)(kubernetes|k8s)\.io\//;
+/** The exceptions: a framework needs them to choose an image or a size. */
+const SHOWN = new Set(['kubernetes.io/arch', 'node.kubernetes.io/instance-type']);
 
 function attributesOf(node: Node | undefined): Pick<WireOffer, 'attributes'> {
   const labels = Object.entries(node?.metadata.labels ?? {}).filter(
-    ([name]) => !KUBERNETES_OWN.test(name) && name !== POOL_ATTRIBUTE,
+    ([name]) => SHOWN.has(name) || (!KUBERNETES_OWN.test(name) && name !== POOL_ATTRIBUTE),
   );
   if (node?.status?.pool !== undefined) labels.push([POOL_ATTRIBUTE, node.status.pool.name]);
   if (labels.length === 0) return {};

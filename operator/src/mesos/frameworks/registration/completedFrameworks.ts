@@ -2,7 +2,7 @@ import type { FrameworkId } from '../../../../../common/model/ids.ts';
 import type { Logger } from '../../../../../common/ports/logger.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import type { CacheReader } from '../../../runtime/cache.ts';
-import { type FrameworkObjects, MANAGED_BY, placeOf } from './frameworkObjects.ts';
+import { type FrameworkObjects, isManaged, placeOf } from './frameworkObjects.ts';
 
 export interface CompletedFrameworksOptions {
   readonly frameworks: CacheReader<FrameworkObject>;
@@ -75,11 +75,5 @@ function latestFirst(
   return objects.toSorted(
     (left, right) =>
       rank(right) - rank(left) || subscribedAt(right).localeCompare(subscribedAt(left)),
-  );
-}
-
-function isManaged(object: FrameworkObject): boolean {
-  return Object.entries(MANAGED_BY).every(
-    ([label, value]) => object.metadata.labels?.[label] === value,
   );
 }

@@ -62,7 +62,7 @@ const MAX_FAILOVER_SECONDS = 31_536_000;
  * Label on the objects that the operator created. The operator only deletes objects with this
  * label.
  */
-export const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'mezzo' } as const;
+const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'mezzo' } as const;
 
 /** Stores registrations in Framework objects, so that they survive a restart of the operator. */
 export class FrameworkObjects {
@@ -93,13 +93,10 @@ export class FrameworkObjects {
    */
   assertReadable(id: FrameworkId | undefined, profile: FrameworkProfile, namespace: string): void {
     for (const { raw, message } of this.#options.frameworks.unreadable()) {
-      const { metadata, spec, status } = raw as Partial<FrameworkObject> & KubeObject;
-      const ownId = status?.id ?? spec?.frameworkId;
-      const isPremade =
-        (ownId === undefined || status?.completed === true) &&
-        metadata.namespace === namespace &&
-        (spec?.frameworkName ?? metadata.name) === profile.name;
-      if (isPremade || (id !== undefined && ownId === id))
+      const object = raw as Partial<FrameworkObject> & KubeObject;
+      const { metadata, spec, status } = object;
+      const hasId = id !== undefined && (status?.id ?? spec?.frameworkId) === id;
+      if (hasId || isAppliedFor(object, { ...profile, namespace }))
         throw new OperatorError(
           'invalidObject',
           `This version of Mezzo cannot read the Framework object ${metadata.name}: ${message}`,
@@ -107,19 +104,9 @@ export class FrameworkObjects {
     }
   }
 
-  /**
-   * Finds an object that the framework can claim: an object created for it in advance, or a
-   * hand-made object whose framework has completed.
-   */
-  findPremade(profile: FrameworkProfile, namespace: string): FrameworkObject | undefined {
-    return this.#options.frameworks
-      .list()
-      .filter((object) => object.metadata.namespace === namespace && isClaimable(object))
-      .filter((object) => (object.spec.frameworkName ?? object.metadata.name) === profile.name)
-      .find(
-        (object) =>
-          object.spec.principal === undefined || object.spec.principal === profile.principal,
-      );
+  /** Lists the objects that users have applied for a subscriber. */
+  appliedFor(subscriber: Subscriber): readonly FrameworkObject[] {
+    return this.#options.frameworks.list().filter((object) => isAppliedFor(object, subscriber));
   }
 
   async claim(
@@ -127,6 +114,8 @@ export class FrameworkObjects {
     id: FrameworkId,
     profile: FrameworkProfile,
   ): Promise<FrameworkObject> {
+    // A pending write of the former framework would restore its id.
+    this.#desired.delete(`${object.metadata.namespace}/${object.metadata.name}`);
     const kept = isFailoverEdited(object) ? failoverIn(object) : {};
     const claimed = await this.#options.kube.update<FrameworkObject>(FRAMEWORKS, {
       ...object,
@@ -298,12 +287,29 @@ function readyOf(status: StatusFields): ConditionValue {
       };
 }
 
-function isClaimable(object: FrameworkObject): boolean {
-  if (object.metadata.deletionTimestamp !== undefined) return false;
-  if (object.spec.frameworkId === undefined) return true;
-  const managed = object.metadata.labels?.['app.kubernetes.io/managed-by'] === 'mezzo';
-  return object.status?.completed === true && !managed;
+/** What identifies a program that has no framework id. */
+export interface Subscriber extends Pick<FrameworkProfile, 'name' | 'principal'> {
+  readonly namespace: string;
 }
+
+function isAppliedFor(
+  object: Partial<FrameworkObject> & KubeObject,
+  { name, namespace, principal }: Subscriber,
+): boolean {
+  const { metadata, spec = {} } = object;
+  // Templates are only for the principal that their author has named.
+  const isForAnybody = spec.principal === undefined && spec.templates === undefined;
+  return (
+    metadata.namespace === namespace &&
+    (spec.frameworkName ?? metadata.name) === name &&
+    (isForAnybody || spec.principal === principal) &&
+    metadata.deletionTimestamp === undefined &&
+    (spec.frameworkId === undefined || !isManaged(object))
+  );
+}
+
+export const isManaged = ({ metadata }: KubeObject): boolean =>
+  Object.entries(MANAGED_BY).every(([label, value]) => metadata.labels?.[label] === value);
 
 /** Converts a failover timeout to the seconds that a Framework object stores. */
 export const failoverSeconds = (ms: number): number =>

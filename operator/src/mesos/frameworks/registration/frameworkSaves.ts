@@ -67,7 +67,7 @@ export class FrameworkSaves {
   now(id: FrameworkId, onDurable?: () => void): void {
     const { registry, objects, scheduling, operations } = this.#options;
     const registration = registry.find(id);
-    if (registration === undefined) return;
+    if (registration === undefined || registration.isReplaced) return;
     const tasks: { [state: string]: number } = {};
     for (const { state } of this.#options.tasks.statusesOf(id))
       tasks[state] = (tasks[state] ?? 0) + 1;

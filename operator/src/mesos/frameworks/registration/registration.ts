@@ -46,6 +46,8 @@ export interface Registration {
   /** Set if the framework has the role `*`, and its namespace has roles of its own. */
   closure: Closure | undefined;
   presence: Presence;
+  /** True if the framework has completed, and its object now belongs to another id. */
+  isReplaced?: boolean;
   subscribedAtMs: number | undefined;
   readonly offers: OfferCounts;
 }

@@ -60,7 +60,7 @@ export interface SubscriptionsOptions
   > {
   readonly registry: Pick<Registry, 'find' | 'live'>;
   readonly openRoles: Pick<OpenRoles, 'rules' | 'givenRoles' | 'apply'>;
-  readonly places: Pick<Places, 'placeFor'>;
+  readonly places: Pick<Places, 'placeFor' | 'resumedBy'>;
   readonly saves: Pick<FrameworkSaves, 'now'>;
   /** Sends all unacknowledged updates. */
   readonly resume: (id: FrameworkId) => void;
@@ -85,8 +85,14 @@ export class Subscriptions {
     const streamId = this.#options.ids.uuid();
     const { framework_info: info, suppressed_roles: suppressedRoles } = call.body;
     const id = call.frameworkId === undefined ? undefined : frameworkId(call.frameworkId);
-    const known = id === undefined ? undefined : this.#options.registry.find(id);
-    const namespace = known?.place.namespace ?? this.#namespaceOf(principal);
+    const { places, registry } = this.#options;
+    const subscriber = {
+      name: info.name,
+      principal: principal.name,
+      namespace: this.#namespaceOf(principal),
+    };
+    const known = id === undefined ? places.resumedBy(subscriber) : registry.find(id);
+    const { namespace } = known?.place ?? subscriber;
     const verdict = decideSubscription({
       info,
       suppressedRoles,
@@ -99,7 +105,7 @@ export class Subscriptions {
       formerRoles: known?.profile.roles,
       known: known && {
         principal: known.profile.principal,
-        completed: this.#options.registry.live(known.place.id) === undefined,
+        completed: registry.live(known.place.id) === undefined,
       },
     });
     if (verdict.kind === 'refused') return { ...verdict, streamId };
@@ -108,12 +114,11 @@ export class Subscriptions {
     if (denied !== undefined) return denied;
     const suppressed = suppressedRoles.map(rolePath);
     try {
-      const place = await this.#options.places.placeFor(id, verdict.profile, namespace);
-      if (place === undefined) {
-        const message = `A Framework object with the same name already exists in namespace '${namespace}' and belongs to another framework`;
-        return { kind: 'refused', streamId, message };
-      }
-      return this.#accepted(streamId, place.id, verdict.profile, suppressed);
+      // The resumed framework may have completed during the check of permissions.
+      const resumed = known && registry.live(known.place.id)?.place.id;
+      const place = await places.placeFor(id ?? resumed, verdict.profile, namespace);
+      if (!place.ok) return { kind: 'refused', streamId, message: place.refusal };
+      return this.#accepted(streamId, place.value.id, verdict.profile, suppressed);
     } catch (error) {
       return this.#failure(error, streamId);
     }
