@@ -4,7 +4,7 @@ import { BucketKind } from './engine/agentTable.ts';
 import type { Core } from './engine/core.ts';
 import { NONE } from './engine/roleTree.ts';
 import type { Shares } from './engine/shareTable.ts';
-import type { AgentFacts, Allocation } from './types.ts';
+import type { AgentFacts } from './types.ts';
 
 /**
  * Compares the ledger's sums for an agent with the input facts. Describes the first mismatch, or
@@ -30,9 +30,9 @@ export function faultOnAgent(core: Core, { agent, allocations }: AgentFacts): st
     }
     bucket = buckets.next[bucket] as number;
   }
-  const isTaken = (allocation: Allocation): boolean => allocation.kind !== 'hold';
-  const taken = sumOf(allocations.filter(isTaken).map((allocation) => allocation.resources));
-  const lent = sumOf(allocations.map((allocation) => allocation.revocable));
+  const taking = allocations.filter(({ kind }) => kind !== 'hold');
+  const taken = sumOf(taking.map((allocation) => allocation.resources));
+  const lent = sumOf(taking.map((allocation) => allocation.revocable));
   return (
     difference(`agent ${agent.id}: its total`, sums.total, agent.total) ??
     difference(`agent ${agent.id}: what is taken`, sums.taken, taken) ??
