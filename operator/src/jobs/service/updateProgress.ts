@@ -3,7 +3,7 @@ import type { PendingSlot } from '../../../../common/model/job.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import { strictNumbersField } from '../../../../common/schema/instanceClaims.ts';
 import type { Replaceable, ReplaceableInput } from '../../placement/decideReplaceable.ts';
-import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
+import { isOpen, isReplacedBy } from '../../scheduler/records/preemptionRecords.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareWithState, WAITS_FOR_OTHERS } from '../state/replaceableWithState.ts';
 import { hasWorked, isReturning, isRollback, ownUpdate, watchMsOf } from './currentUpdate.ts';
@@ -35,7 +35,7 @@ export interface UpdateProgress {
   readonly successors: SuccessorRoom;
   /** True if the update can go on only in the room of its extra instances. */
   readonly endsSurge: boolean;
-  /** Set if the update can end only by keeping its extra instances: the job's new own numbers. */
+  /** Set if the update needs to keep an extra instance or a substitute: the job's new own numbers. */
   readonly renumbered: readonly number[] | undefined;
 }
 
@@ -58,14 +58,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
   let isStuck = false;
   const decision = decideJobUpdate({
     wanted: instances,
-    instances: live.map((task) => ({
-      instance: task.instance,
-      state: task.state.state,
-      templateHash: task.templateHash,
-      ready: task.readySinceMs !== undefined,
-      isRestored: isRestored(facts, task),
-      ...facts.readinessOf(task),
-    })),
+    instances: live.map((task) => instanceOf(facts, task)),
     targetHash: facts.templateHash,
     batchSize: facts.spec.update?.batchSize ?? 1,
     waitForBatch: facts.spec.update?.waitForBatch,
@@ -95,7 +88,7 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
       const owed = stopped.length - leaving.length;
       const candidates = withSuccessors(facts, pending, liveAmong(inTurn));
       const wish = { candidates, count: Math.min(count, spare), leaving, owed };
-      const found = facts.replaceable(wish);
+      const found = withoutStarting(facts, working, facts.replaceable(wish));
       isStuck = !goesOn(found) && isSettled(facts, job);
       endsSurge = isStuck && needsRoomOfExtras(facts, job, wish);
       const isInVain = wouldPreemptInVain(facts, job, working, found);
@@ -117,10 +110,22 @@ export function updateProgressOf(facts: ServiceJobFacts, job: JobInstances): Upd
     decision,
     successors,
     endsSurge,
-    renumbered: isStuck && !endsSurge ? completeNumbers(facts, job, working) : undefined,
+    renumbered:
+      isStuck && !endsSurge
+        ? completeNumbers(facts, job, working)
+        : numbersWithSubstitute(job, successors),
     held: held ?? (isBound ? whyBound(facts, working.length, job.surge) : undefined),
   };
 }
+
+const instanceOf = (facts: ServiceJobFacts, task: TaskView) => ({
+  instance: task.instance,
+  state: task.state.state,
+  templateHash: task.templateHash,
+  ready: task.readySinceMs !== undefined,
+  isRestored: isRestored(facts, task),
+  ...facts.readinessOf(task),
+});
 
 /**
  * True while old instances stay after a scale-down, until the own ones have passed their watch.
@@ -180,6 +185,32 @@ const wouldPreemptInVain = (
   preempting !== undefined &&
   !status.preemptions?.some(isOpen) &&
   working.filter((task) => task.templateHash === templateHash).length >= own.size;
+
+/**
+ * Below `sla.minAvailable`, an old instance may not be stopped once it is ready. So nothing is
+ * evicted for its successor until it has had time to start.
+ */
+function withoutStarting(
+  { spec, status, nowMs }: ServiceJobFacts,
+  working: readonly TaskView[],
+  found: Replaceable<TaskView>,
+): Replaceable<TaskView> {
+  const isShort = working.length < (spec.sla?.minAvailable ?? 0);
+  if (!isShort || !found.preempting || status.preemptions?.some(isOpen)) return found;
+  const preempting = found.preempting.filter((old) => nowMs - old.createdAtMs >= LONG_WAIT_MS);
+  return preempting.length > 0
+    ? { ...found, preempting }
+    : { tasks: [], held: 'nothing is preempted for an instance that is still starting' };
+}
+
+/** Only own numbers get a successor. So a substitute that preempts takes the place of a missing instance. */
+function numbersWithSubstitute({ own, pending }: JobInstances, { preempting }: SuccessorRoom) {
+  const substitute = preempting.find(({ instance }) => !own.has(instance));
+  const missing = substitute && pending.find(({ instance }) => own.has(instance));
+  return (
+    missing && [...own].map((each) => (each === missing.instance ? substitute.instance : each))
+  );
+}
 
 const isSettled = ({ nowMs }: ServiceJobFacts, { live }: JobInstances): boolean =>
   live.every((task) => !task.deleting && nowMs - task.createdAtMs >= LONG_WAIT_MS);
@@ -256,10 +287,18 @@ function limitOf(
 const preempts = ({ status }: ServiceJobFacts, { instance }: PendingSlot): boolean =>
   status.preemptions?.some((record) => record.instance === instance && isOpen(record)) === true;
 
+/** True if room is held for the successor of a live task. A pending report counts it as free. */
+const holdsForSuccessor = ({ status, tasks }: ServiceJobFacts): boolean =>
+  status.preemptions?.some(
+    (record) => isOpen(record) && tasks.some((task) => isReplacedBy(task, record)),
+  ) === true;
+
 /** True if an instance has long been waiting for room, and not for its back-off, turn or victims. */
 const hasWaitedLong = (facts: ServiceJobFacts, pending: readonly PendingSlot[]): boolean =>
   pending.some((slot) => slot.notBeforeMs === undefined && !preempts(facts, slot)) &&
-  (facts.pendingReport?.fits !== true || facts.rejection !== undefined) &&
+  (facts.pendingReport?.fits !== true ||
+    facts.rejection !== undefined ||
+    holdsForSuccessor(facts)) &&
   facts.nowMs - facts.pendingSinceMs >= LONG_WAIT_MS;
 
 /**
