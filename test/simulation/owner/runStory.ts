@@ -1,5 +1,5 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
-import type { KubeApi, KubeObject } from '../../../common/ports/kubeApi.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { LEASES, PODS, SECRETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { ROLES, SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
@@ -293,7 +293,7 @@ class StoryRun {
   #startOperator(): void {
     this.#operators += 1;
     const identity = `operator-${this.#operators}`;
-    const { seed, sabotage = (kube: KubeApi) => kube } = this.#options;
+    const { seed } = this.#options;
     const clock = this.clock.forProcess();
     const refusal = (what: string): string | undefined => {
       this.#calls += 1;
@@ -302,7 +302,7 @@ class StoryRun {
     };
     this.#stopOperator = () => clock.kill();
     void createTestOperator({
-      kube: sabotage(directClient(this.#api, identity, refusal), identity),
+      kube: directClient(this.#api, identity, refusal),
       clock,
       rng: createSeededRng(`${seed}/${identity}`),
       config: { identity, ...OPERATOR_CONFIG, ...this.#lease, ...statusDelayOf(seed) },
