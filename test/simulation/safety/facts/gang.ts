@@ -1,5 +1,6 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { POD_SETS, type PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import { sum } from './amounts.ts';
 import { countFinished } from './demand.ts';
@@ -24,7 +25,7 @@ export interface Gang {
   readonly isWanted: boolean;
   /** Whether the members are guests of which one may not be evicted. All of them then stay. */
   readonly isProtected: boolean;
-  /** Until when a guest that its controller has deleted keeps a place for its replacement. */
+  /** Until when a missing guest has a place: that of a deleted Pod, or one that is being made. */
   readonly coveredUntilMs: number;
   readonly timeoutMs: number;
   readonly topologyKey?: string | undefined;
@@ -69,6 +70,13 @@ function quorumOfParts(facts: Facts, record: PodRecord, members: readonly PodRec
   return missing > 0 ? members.length + missing : sum(counts, ({ needed }) => needed);
 }
 
+/** Returns until when each preemption or move has made room for the gang of a guest. */
+const roomMadeUntilMs = ({ api, nowMs }: Facts, { metadata }: Pod): readonly number[] =>
+  ([...api.all(POD_SETS)] as PodSetObject[])
+    .filter(({ spec }) => metadata.name.startsWith(`${spec.owner.name}-`))
+    .flatMap(({ status }) => status?.preemptions ?? [])
+    .map(({ finishedAt }) => nowMs + (finishedAt ? Date.parse(finishedAt) - api.clock.nowMs() : 0));
+
 /** Returns the gang that a Pod belongs to, if any. The Pods in `stopping` count as members. */
 export function readGang(
   facts: Facts,
@@ -106,6 +114,7 @@ export function readGang(
       isProtected: !mayEvictAll(facts, members),
       coveredUntilMs: Math.max(
         0,
+        ...roomMadeUntilMs(facts, pod),
         ...pods
           .filter(({ stopped }) => stopped !== undefined && !isOperator(stopped.by))
           .map((record) => Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record))),

@@ -142,7 +142,9 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
   const owner = ownerOf(rest.scene, pod);
   const isAlone = owner !== undefined && !owner.gang && !isPart(rest, owner);
   const hasBudget = rest.scene.budgets.some(({ labels }) => matches(labels, pod.labels));
-  return isAlone && !hasBudget && owner.tier === 'preemptible' && pod.state === 'running';
+  // A task keeps the tier that its framework had at the launch.
+  const isPreemptible = [owner, pod.task].every((each) => each?.tier === 'preemptible');
+  return isAlone && !hasBudget && isPreemptible && pod.state === 'running';
 }
 
 /** Says how the demand gets room in `scene`, if it certainly does. */

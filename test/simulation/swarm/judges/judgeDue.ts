@@ -135,7 +135,13 @@ function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
   return rest.scene.pods.find(
     (pod) =>
       !pod.name.startsWith(demand.name) &&
-      afterMoves(rest, pod).some((next) => canStart(rest, demand, next)),
+      afterMoves(rest, pod).some((next) => canStart(rest, demand, next)) &&
+      // A task moves to make room, and not to attract a task with an affinity for it.
+      canStart(
+        rest,
+        demand,
+        dropping(rest.scene, (other) => other === pod),
+      ),
   );
 }
 

@@ -1,8 +1,10 @@
-import { copiesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
+import { copiesIn, namesIn, perResource, readAmounts, sum } from '../../safety/facts/amounts.ts';
 import { waitersSince } from '../../safety/facts/demand.ts';
 import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
 import type { GangController } from '../../training/story/gangController.ts';
+import { consumed } from '../../untidy/books.ts';
+import { isWithin } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 
@@ -36,7 +38,7 @@ function judgePlan({ stage: { facts }, editedMs }: Run, { waiter, tasks }: MoveC
 
 /** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
 function judgeStart(
-  { stage: { facts }, editedMs }: Run,
+  { stage: { facts }, editedMs, observer: { cluster } }: Run,
   gang: GangController,
   first: PodRecord,
 ): Verdict {
@@ -50,6 +52,15 @@ function judgeStart(
   const isOutranked =
     first.tier !== 'production' &&
     facts.pods.some(({ tier, placed }) => tier === 'production' && (placed?.atMs ?? -1) >= startMs);
+  const isGuaranteed = ({ role = '', amounts }: PodRecord): boolean =>
+    cluster.quotas.some(
+      ({ role: path, guarantees }) =>
+        isWithin(role, path) &&
+        !isWithin(gang.plan.role, path) &&
+        namesIn(amounts).some((name) => consumed(cluster, path, name) <= (guarantees[name] ?? 0)),
+    );
+  const later = facts.live.filter(({ placed }) => (placed?.atMs ?? -1) >= startMs);
+  const yields = gang.missing.every(({ isLate }) => isLate) && later.some(isGuaranteed);
   const hasLostRoom = facts.edits.some(
     ({ atMs, plural }) =>
       atMs >= startMs - facts.lagMs && atMs <= editedMs && !plural.endsWith('jobs'),
@@ -59,6 +70,7 @@ function judgeStart(
     fault: gang.missing.length > 0 && !hasLostAMember && 'a part of a gang does not follow',
     excuse:
       (isOutranked && 'production work has started') ||
+      (yields && 'work within a guarantee has started') ||
       (hasLostRoom && 'a node or a setting has changed'),
   };
 }

@@ -87,6 +87,9 @@ function marginOf(rest: Rest, job: SharedJob) {
 function roomOfUpdate(rest: Rest, job: SharedJob, old: readonly LivePod[]): string | undefined {
   const { scene } = rest;
   const { spare, canSurge } = marginOf(rest, job);
+  // A template is refused if its gang would not fit on empty nodes.
+  const empty = { ...scene, pods: [], pools: [] };
+  if (job.gang && !canStart(rest, demandOf(empty, job), empty)) return undefined;
   if (spare <= 0) return canSurge ? 'free room' : undefined;
   const extra = activeTasks(scene, job)
     .filter((pod) => spare > 1 && !old.includes(pod))

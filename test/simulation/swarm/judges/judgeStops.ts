@@ -1,7 +1,7 @@
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
-import { Facts, REACTION_MS } from '../../safety/facts/facts.ts';
+import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
 import { isOperator, isServing, type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts';
@@ -104,11 +104,15 @@ function judgeOutcome(
   const firstMs = Math.min(...own.filter(stopIntent).map(({ stopped }) => stopped?.atMs ?? 0));
   if (firstMs === Infinity) return;
   const sinceMs = unseenSinceMs(facts, firstMs);
+  const clocks = [run.stage, ...run.stage.replicas].map(({ clock }) => clock.nowMs());
+  const soonMs = facts.nowMs + REACTION_MS + Math.max(...clocks) - facts.api.clock.nowMs();
   const excuses = {
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
-      (record) => neverStarts(record) || facts.stuckMs(record) <= facts.nowMs + REACTION_MS,
+      (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
     ),
+    'its node has failed since':
+      !isReady(facts.node(agent)) && facts.nodeVersions(agent, sinceMs).some(isReady),
     'its gang has timed out': facts.live.some(
       (member) =>
         preemptor.endsWith(`/${jobNameOf(member.pod)}`) &&

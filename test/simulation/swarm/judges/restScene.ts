@@ -96,6 +96,9 @@ function readGuest(facts: Facts, job: Job): Partial<SharedJob> {
   const next = wanted.findLast(({ node }) => node === '') ?? wanted.at(-1);
   const size = next && writtenGangSize(next.pod);
   return {
+    // A Pod without a controller is production, so it borrows no guarantee. It preempts only if it says so.
+    ...(next?.tier === 'production' &&
+      job.tier !== next.tier && { tier: next.tier, mayPreempt: false }),
     instances: wanted.length,
     finished: history.filter(hasFinished).length,
     amounts: next?.amounts ?? job.amounts,

@@ -67,10 +67,12 @@ function hasCause(facts: Facts, record: PodRecord): boolean {
   const versions = facts.jobs.get(owner)?.since(createdMs - facts.lagMs - REACTION_MS) ?? [];
   const wanted = Math.min(...versions.map(({ spec }) => spec.instances ?? 1));
   const gang = readGang(facts, record, [record]);
+  // A victim is marked just before its eviction, which the stop of its gang may overtake.
+  const isSpared = ({ pod }: PodRecord) => !pod.metadata.annotations?.['mezzo.dev/preempted-by'];
   return (
     new Set(versions.map(revisionOf)).size > 1 ||
     facts.podsOf(owner).filter(isActive).length >= wanted ||
-    (gang !== undefined && gang.members.length < gang.quorum)
+    (gang !== undefined && gang.members.filter(isSpared).length < gang.quorum)
   );
 }
 
