@@ -9,7 +9,11 @@ import { nodeFaultFor } from '../podRules/placementRules.ts';
 import { seenNodeOf } from './seenCluster.ts';
 
 /** True if the group's selectors, tolerations and constraints allow the node. */
-export const allowsNode = ({ agents }: World, group: TaskGroup, node: Node): boolean =>
+export const allowsNode = (
+  { agents }: Pick<World, 'agents'>,
+  group: TaskGroup,
+  node: Node,
+): boolean =>
   !nodeFaultFor(groupPlacement(group), seenNodeOf(node)) &&
   !brokenConstraint(
     group.constraints,

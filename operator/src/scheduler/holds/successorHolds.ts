@@ -2,6 +2,7 @@ import { memoize } from '../../../../common/model/memo.ts';
 import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
@@ -10,6 +11,8 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
+import { allowsNode } from '../../placement/gather/openNodes.ts';
+import { guestRulesOf } from '../../placement/guestRules.ts';
 import { replacedBy } from '../../placement/quotaChecks.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
@@ -108,7 +111,7 @@ export interface Vacancy
 }
 
 interface Options {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'quotas' | 'budgets'>;
+  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'unspent'>;
@@ -408,7 +411,10 @@ export class SuccessorHolds implements HoldSource {
   ): boolean {
     const { old, successor, endedMs, dueMs, hasFailed } = replacement;
     const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
-    if (old.pod.guest !== undefined) return this.#isOverForGuest(replacement, vacantMs);
+    if (old.pod.guest !== undefined)
+      return (
+        this.#isOverForGuest(replacement, vacantMs) || this.#servesNobody(replacement, pending)
+      );
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
     if (pending === undefined && !workload.needs(old.instance)) return true;
@@ -435,6 +441,17 @@ export class SuccessorHolds implements HoldSource {
     // and the guest's gang must learn soon whether it will stay incomplete.
     if (isUnusable && !isService) return true;
     return vacantMs >= (isForRollout === true ? MAX_ROLLOUT_MS : holdMs);
+  }
+
+  /** True if the node suits neither the successor nor the Pod that a rollback would bring back. */
+  #servesNobody({ old, isUnusable }: Replacement, pending: Demand | undefined): boolean {
+    const { world } = this.#options;
+    const node = world.nodes.get({ name: old.agent });
+    // A stored record lacks the rules of the old Pod.
+    if (!isUnusable || !pending || !node || !('spec' in old.pod)) return false;
+    const { group } = pending.task;
+    const former = { ...group, ...guestRulesOf(old.pod as Pod) };
+    return !allowsNode(world, group, node) && !allowsNode(world, former, node);
   }
 
   /** True if the successor has room on the agent. A hold without room would only waste quota. */

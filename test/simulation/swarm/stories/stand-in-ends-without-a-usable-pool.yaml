@@ -1,6 +1,5 @@
 name: no stand-in stays for a successor whose pool no longer exists
 seed: '223'
-failsWith: 'release: a stand-in outlasts its hold'
 strays: [fill13, rival15]
 reference: pools
 actions:
