@@ -63,6 +63,11 @@ export interface HoldsOptions {
 
 export interface Verdict extends Decided {
   readonly target: HoldTarget;
+  /**
+   * Why the held room will never become usable, if so. The text follows the instance's name in a
+   * message, as in "cannot start on node-1, which no longer exists".
+   */
+  readonly whyBroken?: string;
 }
 
 const MAX_ENDED = 10_000;
@@ -95,6 +100,8 @@ export class Holds {
   /** Increases with each change of `#ended` or `#verdicts`. */
   #version = 0;
   #verdicts = new Map<string, Decided>();
+  /** The `waiterKey` of each hold that is broken, or that this leader could not check yet. */
+  #doubted = new Set<string>();
 
   /**
    * `laterSources` request holds for particular kinds of jobs, such as jobs with local volumes.
@@ -125,6 +132,7 @@ export class Holds {
     for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, true);
     this.#version += 1;
     successors.inherit();
+    this.#doubted = new Set(this.requests().map(waiterKey));
     const awayFromMs = timeOf(formerRenewal);
     if (awayFromMs === undefined) return;
     const known = { holds: this.list(), vacancies: successors.vacancies() };
@@ -142,6 +150,11 @@ export class Holds {
 
   hasEnded(id: string): boolean {
     return this.#ended.has(id);
+  }
+
+  /** True while no task may be stopped for the instance, because it might not start in its room. */
+  isInDoubt({ preemptor: jobKey, instance }: { preemptor: string; instance: number }): boolean {
+    return this.#doubted.has(holdKey({ jobKey, instance }));
   }
 
   /** Returns the room that is held now. */
@@ -172,6 +185,12 @@ export class Holds {
     this.#verdicts = new Map(
       verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
     );
+    const doubted = verdicts.filter(
+      ({ target, whyBroken }) =>
+        whyBroken !== undefined ||
+        this.#options.workloads.get(target.jobKey)?.isPendingKnown === false,
+    );
+    this.#doubted = new Set(doubted.map(({ target }) => waiterKey(target)));
     return new Set(changed.map(({ target }) => target.role));
   }
 
@@ -181,7 +200,10 @@ export class Holds {
    */
   expect(verdicts: readonly Verdict[]): void {
     this.#version += 1;
-    for (const { target, state } of verdicts) this.#verdicts.set(verdictKey(target), { state });
+    for (const { target, state } of verdicts) {
+      this.#verdicts.set(verdictKey(target), { state });
+      this.#doubted.delete(waiterKey(target));
+    }
   }
 
   /** If the table is current, returns its lists and the same lists derived from nothing. */
@@ -249,6 +271,9 @@ export class Holds {
 
 const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>
   former && isSameList(former, list) ? former : list;
+
+/** Names the instance for which tasks are stopped. */
+const waiterKey = (target: HoldTarget): string => holdKey(target.movesFor ?? target);
 
 const verdictKeys = attached<HoldTarget, string>();
 

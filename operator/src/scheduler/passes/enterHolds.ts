@@ -35,11 +35,6 @@ export interface CheckedHold extends Verdict {
   /** True if the held room is already free, so that no task has to end first. */
   readonly isFree?: boolean;
   readonly placed?: Placed | undefined;
-  /**
-   * Why the held room will never become usable, if so. The text follows the instance's name in a
-   * message, as in "cannot start on node-1, which no longer exists".
-   */
-  readonly whyBroken?: string;
   /** The reason code for a broken hold, if it has one. The preemption record stores this code. */
   readonly reason?: string;
 }

@@ -218,14 +218,14 @@ async function drive(
         ...instanceFacts(tools, workload, record, placedOn),
         // The victims in the set `first` must end before other victims are evicted. A Pending Pod
         // is evicted without this wait: once it runs, its disruption budget could forbid the
-        // eviction. If the node is gone, the next pass abandons the preemption.
+        // eviction.
         isDue: (task) =>
-          world.nodes.get({ name: record.agent }) !== undefined &&
           !tools.frameworks?.warnings.protects(record, task) &&
           (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
         isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
         victims: liveVictims(world, record),
       });
+      if (evict.length > 0 && tools.holds.isInDoubt(record)) return;
       if (evict.length > 0) await tools.protectHolds?.(record.agent);
       const refusal = await evictAll(tools, workload, record, evict);
       steps.push(

@@ -68,7 +68,7 @@ async function advance(
   const awaitsReplacement =
     moves.some(isUnreplaced) && nowMs < parseTime(kept.graceDeadline) + REPLACEMENT_MS;
   if (next.phase === 'Held' || (!isOpen(next) && awaitsReplacement)) return kept;
-  for (const move of isOpen(next) ? moves : []) {
+  for (const move of isOpen(next) && !tools.holds.isInDoubt(record) ? moves : []) {
     const old = oldTaskOf(world, move);
     if (old && !isLeaving(old) && hasTurn(tools, waiter, move) && maySafelyStop(tools, move))
       await stopTask(tools, { waiter, record, move }, old);
