@@ -34,11 +34,13 @@ export interface PlacementConstraint {
   readonly isPoolList?: true;
   /** True for the rule that closes the later pools during a Pool's `fallbackSeconds`. */
   readonly isPoolWait?: true;
+  /** True for the rule that excludes the agents that kube-scheduler has passed over. */
+  readonly isMissed?: true;
 }
 
-/** True for a rule that a user wrote; false for a rule derived from claims. */
-export const isWritten = ({ claim, devices }: PlacementConstraint): boolean =>
-  claim === undefined && devices === undefined;
+/** True for a rule that a user wrote; false for a rule derived from claims or bindings. */
+export const isWritten = ({ claim, devices, isMissed }: PlacementConstraint): boolean =>
+  claim === undefined && devices === undefined && isMissed === undefined;
 
 /** The common properties of a job's pending instances. */
 export interface TaskGroup {

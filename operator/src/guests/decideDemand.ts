@@ -1,4 +1,4 @@
-import type { JobFault, TaskGroup } from '../../../common/model/job.ts';
+import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -28,6 +28,8 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly mayStartOn: (node: string, group: TaskGroup) => boolean;
   /** By shape. */
   readonly claims: ReadonlyMap<string, ClaimsVerdict | undefined>;
+  /** See `MissedAgents`. */
+  readonly missed?: PlacementConstraint | undefined;
   readonly policy: JobPolicy;
   /** Set for a gang. */
   readonly bounds: GangBounds | undefined;
@@ -73,7 +75,14 @@ export function decideDemand(facts: DemandFacts): PodSetDemand {
   return fault === undefined ? { pending: members, blocked } : blockAll(fault);
 }
 
-function ofSinglePods({ tickets, gang, claims, policy, bounds }: DemandFacts): PodSetDemand {
+function ofSinglePods({
+  tickets,
+  gang,
+  claims,
+  missed,
+  policy,
+  bounds,
+}: DemandFacts): PodSetDemand {
   const blocked = new Map<GuestPod, JobFault>();
   const pending: GuestDemand[] = [];
   const keyOf = ({ pod }: Ticket) =>
@@ -82,7 +91,8 @@ function ofSinglePods({ tickets, gang, claims, policy, bounds }: DemandFacts): P
     const { pod } = alike[0] as Ticket;
     const { shape, group: needs } = needsOf(pod);
     const verdict = claims.get(shape);
-    const own = withClaims(needs, verdict);
+    const allowed = missed ? { ...needs, constraints: [...needs.constraints, missed] } : needs;
+    const own = withClaims(allowed, verdict);
     const member = gang?.gang ? { ...own, gang: gangOfMember(gang.gang, pod) } : own;
     const group = bounds?.confine(member) ?? member;
     const excess = podExcess(group, policy) ?? uncheckedLimit(group, verdict, policy);

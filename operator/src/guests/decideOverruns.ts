@@ -121,10 +121,11 @@ type Part = ReturnType<typeof addedParts>[number];
 
 /** Returns what a growth adds to each resource of each limit. */
 function addedParts(use: Consumption['use'], growth: Growth) {
-  const [before, after] = [
-    growth.before && use.chargeOf(growth.before),
-    use.chargeOf(growth.after),
-  ];
+  const { before: former } = growth;
+  // Other tasks may since have taken the reserved room of an agent that the Pod has left.
+  const left = former?.agent !== growth.after.agent && { reserved: former?.reserved };
+  const before = former && { ...use.chargeOf(former), ...left };
+  const after = use.chargeOf(growth.after);
   return limitsOn(use.roles, after).flatMap((limit) => {
     const more = subtract(chargeOf(after, limit), chargeOf(before, limit));
     return Object.entries(limit.amounts).flatMap(([resource, amount]) => {

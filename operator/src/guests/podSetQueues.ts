@@ -21,6 +21,7 @@ import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
+import type { MissedAgents } from './missedAgents.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
@@ -30,6 +31,7 @@ import { applySuccession, gatherOwner, type SuccessionOptions } from './successi
 export interface QueueOptions extends SuccessionOptions {
   readonly clock: Clock;
   readonly workloads: PodSetWorkloads;
+  readonly missed: MissedAgents;
   /** The workloads of all kinds that have an unfinished preemption. */
   readonly preempting: Workloads['preempting'];
   /** Returns the Pods that are being created or released. */
@@ -119,6 +121,7 @@ export class PodSetQueues {
       succession,
       mayStartOn: gatherOpenNodes(world, this.#options.inMaintenance),
       claims,
+      missed: this.#options.missed.ruleFor(key),
       policy: gatherJobPolicy(world),
       bounds: gang && gatherGangBounds(world, gang, { key, staying, gathering: status.gathering }),
       staying,

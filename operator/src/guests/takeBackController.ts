@@ -21,6 +21,7 @@ import type { TaskView } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
 import { type Consumption, decideOverruns, fitsLimits } from './decideOverruns.ts';
 import { isInAdmittedNamespace, isInProtectingNamespace } from './guestBook.ts';
+import type { MissedAgents } from './missedAgents.ts';
 import { blockedPodOf, isRefusal, Refusals, refusalFor } from './refusals.ts';
 import { Repayment } from './repayment.ts';
 import { type GuestPod, isGuestPod } from './rules/members.ts';
@@ -42,6 +43,7 @@ interface Options {
   readonly log: Logger;
   readonly recorder: Recorder;
   readonly ownNamespace: string;
+  readonly missed: MissedAgents;
   readonly consumption: () => Consumption;
   /** The Pods whose launch has no result yet. `consumption` counts them. */
   readonly coming: () => readonly Pod[];
@@ -78,7 +80,7 @@ const REFUSAL_MS = 600_000;
 const WITHOUT_POLICY = { afterMs: 2_000, pauseMs: 60_000 };
 
 /**
- * Stops the Pods that pass a limit by avoiding the gate, by being bound in another pool, or by
+ * Stops the Pods that pass a limit by avoiding the gate, by being bound to another node, or by
  * growing in place. For a protected Pod it stops others of the same role.
  */
 export class TakeBackController implements Controller {
@@ -142,7 +144,7 @@ export class TakeBackController implements Controller {
       return this.#suspect({ pod, before: undefined, cause: BOUND_LATE });
     const before = liveTaskOf(previous);
     if (before === undefined) return [];
-    const agent = this.#options.world.pools.size > 0 ? ignoredAgentOf(previous, pod) : undefined;
+    const agent = ignoredAgentOf(previous, pod);
     if (agent !== undefined)
       return this.#suspect({ pod, before: { ...before, agent }, cause: BOUND_ELSEWHERE });
     if (hasGrown(previous, pod)) return this.#suspect({ pod, before, cause: RESIZED });
@@ -194,6 +196,8 @@ export class TakeBackController implements Controller {
     const { pod } = task;
     if (!hasNode(pod)) return;
     const why = `${suspect.cause} and ${overrun}`;
+    if (suspect.dueMs === undefined && suspect.cause === BOUND_ELSEWHERE && suspect.before)
+      this.#options.missed.add(suspect.before);
     suspect.dueMs ??= isGuestPod(pod) ? await this.#refuseReplacements(pod, task, why) : 0;
     if (clock.nowMs() < suspect.dueMs) return;
     const graceSeconds = Math.min(pod.spec.terminationGracePeriodSeconds ?? 30, MAX_GRACE_SECONDS);

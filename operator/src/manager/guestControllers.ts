@@ -1,4 +1,5 @@
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
@@ -36,6 +37,7 @@ export function guestControllers(
   workloads: Workloads,
 ): readonly Controller[] {
   const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
+  const missed = new MissedAgents(options.clock);
   return [
     new PodSetController({
       ...options,
@@ -44,6 +46,7 @@ export function guestControllers(
       scheduler,
       preemption,
       consumption,
+      missed,
       workloads: podSets,
       preempting: () => workloads.preempting(),
       successors: holds.successors,
@@ -55,6 +58,7 @@ export function guestControllers(
     createSchedulerVictimRecorder({ ...options, workloads }),
     new TakeBackController({
       ...options,
+      missed,
       ownNamespace: options.config.namespace,
       consumption,
       coming: () => launcher.assumed(),

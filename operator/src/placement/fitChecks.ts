@@ -162,6 +162,8 @@ function constraintVeto(rule: PlacementConstraint): Veto {
   if (rule.ofGang === true)
     return { code: 'GangDomain', detail: `${attribute}=${rule.values?.join()}` };
   if (rule.isPoolWait === true) return { code: 'PoolNotOpenYet' };
+  if (rule.isMissed === true)
+    return { code: 'TaskRefused', detail: 'passed over by kube-scheduler' };
   if (perAgent === true) return { code: 'HasInstance' };
   if (rule.isPoolList === true)
     return { code: 'PoolNotListed', detail: rule.values?.join(', ') ?? '' };

@@ -2,7 +2,7 @@ import { isGated } from '../../guests/guestFacts.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { namesIn } from '../../safety/facts/amounts.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
-import { isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
+import { isOperator, isServing, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { isMovable } from '../../safety/moves.ts';
 import { mayBorrow, placing } from '../../sharing/room.ts';
 import {
@@ -162,6 +162,23 @@ const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
       pod.spec.affinity?.nodeAffinity,
   );
 
+/** Closes the nodes for which two guests of the job were released, bound elsewhere and evicted of late. */
+function withoutMissed({ facts, scene }: Rest, { job }: Demand): Scene {
+  const missed = (job.isGuest ? historyOf(facts, job) : []).filter(
+    ({ node, firstNode, stopped }) =>
+      node !== firstNode &&
+      stopped &&
+      isOperator(stopped.by) &&
+      stopped.atMs > facts.nowMs - 610_000,
+  );
+  const agents = scene.agents.map((agent) =>
+    missed.filter(({ firstNode }) => firstNode === agent.name).length > 1
+      ? { ...agent, isCordoned: true }
+      : agent,
+  );
+  return { ...scene, agents };
+}
+
 /** Work starts if it has free room, plain victims, a guarantee or one simple move. */
 export const judgeDue = (rest: Rest): readonly Verdict[] =>
   demandsOf(rest).map((demand) => {
@@ -170,14 +187,18 @@ export const judgeDue = (rest: Rest): readonly Verdict[] =>
     if (job.isGuest && replaceable(rest, job).length > 0 && !canStart(rest, demand))
       return judgeRollout(rest, job);
     const helper = helperOf(rest, demand);
+    const plain = roomFor(rest, demand);
+    const isMissed = plain !== undefined && !roomFor(rest, demand, withoutMissed(rest, demand));
     const room =
-      roomFor(rest, demand) ??
+      plain ??
       (isOwedGuarantee(rest, demand) ? 'its guarantee back' : helper && 'the room of one move');
     const { status } = workloads(rest.facts).find((workload) => isFor(workload, demand)) ?? {};
     return {
       subject: `${name} ("${status?.pending?.summary ?? ''}")${helper ? `; ${helper.name} can move` : ''}`,
       fault: room && `a ${kindOf(rest, demand)} does not get ${room}`,
-      excuse: isPinned(rest, demand) && 'a released Pod is pinned',
+      excuse: isPinned(rest, demand)
+        ? 'a released Pod is pinned'
+        : isMissed && 'kube-scheduler passes over its only room',
     };
   });
 

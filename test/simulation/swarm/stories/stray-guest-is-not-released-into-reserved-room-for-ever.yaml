@@ -1,5 +1,4 @@
 name: a guest that is always bound outside its reserved room is not released and evicted for ever
-failsWith: 'loops: a job is stopped again and again'
 seed: '192'
 strays: [fill18]
 actions:

@@ -1,0 +1,37 @@
+import type { PlacementConstraint } from '../../../common/model/job.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import type { TaskView } from '../tasks/taskView.ts';
+
+const MISS_MS = 600_000;
+const MAX_SETS = 1_000;
+const MAX_AGENTS = 10_000;
+
+/**
+ * A guest *misses* its agent if kube-scheduler binds it to another one, where it passes a limit and
+ * is evicted. One miss may be a race. After a second one the PodSet avoids that agent for `MISS_MS`.
+ */
+export class MissedAgents {
+  readonly #clock: Clock;
+  readonly #bySet: ExpiringCache<ExpiringCache<{ agent: string; isRepeated: boolean }>>;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#bySet = new ExpiringCache(clock, MAX_SETS);
+  }
+
+  /** Input: the task as Mezzo had placed it. */
+  add({ jobKey = '', agent }: TaskView): void {
+    const misses = this.#bySet.get(jobKey) ?? new ExpiringCache(this.#clock, MAX_AGENTS);
+    misses.set(agent, { agent, isRepeated: misses.get(agent) !== undefined }, MISS_MS);
+    this.#bySet.set(jobKey, misses, MISS_MS);
+  }
+
+  /** Returns the rule that keeps a PodSet from the agents that it avoids, if there are any. */
+  ruleFor(key: string): PlacementConstraint | undefined {
+    const misses = this.#bySet.get(key)?.values() ?? [];
+    const values = misses.flatMap(({ agent, isRepeated }) => (isRepeated ? agent : []));
+    if (values.length === 0) return undefined;
+    return { attribute: 'hostname', operator: 'NotIn', values, isMissed: true };
+  }
+}
