@@ -118,13 +118,13 @@ const structureRules = [
   rule(
     'product-imports-no-tests-or-tools',
     'Tests, benchmarks and generators are not shipped.',
-    { path: `^(common|${PROGRAMS})/` },
+    { path: `^(common|sandbox|${PROGRAMS})/` },
     { path: '^(test|bench|tools)/' },
   ),
   rule(
     'programs-declare-their-dependencies',
     "Add the package to `dependencies` in the package.json of the program's folder.",
-    { path: `^(common|${PROGRAMS})/`, pathNot: '^console/web/build\\.mjs$' },
+    { path: `^(common|sandbox|${PROGRAMS})/`, pathNot: '^console/web/build\\.mjs$' },
     { path: 'node_modules/', dependencyTypesNot: ['npm', 'type-only'] },
   ),
   rule(
@@ -134,6 +134,34 @@ const structureRules = [
     { path: '^operator/' },
   ),
   { name: 'no-cycles', severity: 'error', from: {}, to: { circular: true } },
+];
+
+/** The sandbox is the operator with other adapters. */
+const sandboxRules = [
+  rule(
+    'sandbox-is-the-last-room',
+    'No program contains the Kubernetes in memory. The command starts the sandbox by its path.',
+    { path: `^(common|${PROGRAMS})/` },
+    { path: '^sandbox/' },
+  ),
+  rule(
+    'sandbox-runs-only-the-operator',
+    'Move shared code to common/.',
+    { path: '^sandbox/' },
+    { path: `^(${PROGRAMS})/`, pathNot: '^operator/' },
+  ),
+  rule(
+    'sandbox-composes-the-operator-in-one-file',
+    'Use the operator through Leader.',
+    { path: '^sandbox/', pathNot: '^sandbox/leader\\.ts$' },
+    { path: '^operator/' },
+  ),
+  rule(
+    'simulated-kubernetes-stands-alone',
+    'Oracles trust it, so it imports only common/ and the API server.',
+    { path: '^sandbox/([^/]+)/' },
+    { pathNot: '^(common|sandbox/fakeApi|sandbox/$1)/' },
+  ),
 ];
 
 const purityRules = [
@@ -230,7 +258,14 @@ const sizeRules = [
 
 // biome-ignore lint/style/noDefaultExport: dependency-cruiser loads its configuration from the default export
 export default {
-  forbidden: [...roomRules, ...schedulerRules, ...structureRules, ...purityRules, ...sizeRules],
+  forbidden: [
+    ...roomRules,
+    ...schedulerRules,
+    ...structureRules,
+    ...sandboxRules,
+    ...purityRules,
+    ...sizeRules,
+  ],
   options: {
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,

@@ -7,13 +7,14 @@ import { manifestsOf, packagesOf, writeLicences } from '../images/npmPackages.mj
 import { CLUSTER_FILES, COMPILED, PROGRAMS, publishedManifest } from './manifest.mjs';
 
 /**
- * Entry points for a local cluster: its commands, and the processes that those commands start on
- * this machine.
+ * Entry points for the sandbox and a local cluster: the commands, and the processes that they start
+ * on this machine.
  */
 const SOURCES = {
   up: 'local-cluster/up.ts',
   status: 'local-cluster/status.ts',
   down: 'local-cluster/down.ts',
+  sandbox: 'sandbox/main.ts',
   framework: 'local-cluster/examples/framework.ts',
   operator: 'operator/src/main.ts',
   journal: 'operator/src/journal/store/thread.ts',

@@ -15,7 +15,7 @@ export const READERS: { readonly [heading: string]: readonly string[] } = {
     'check-rollback',
   ],
   'For framework authors': ['framework', 'offers'],
-  'On this machine': ['up', 'status', 'down', 'completion'],
+  'On this machine': ['up', 'status', 'down', 'sandbox', 'completion'],
 };
 
 /** The line of each group or command in the overview. A command's own help has the long text. */
@@ -31,6 +31,7 @@ export const SUMMARIES: { readonly [word: string]: string } = {
   up: 'starts a local cluster with Mezzo and example jobs',
   status: 'shows the status of the local cluster',
   down: 'removes the local cluster',
+  sandbox: 'runs the operator in memory, to test frameworks',
   completion: 'prints a completion script for bash, zsh or fish',
 };
 

@@ -5,7 +5,6 @@ import { type AccessReviewer, createAccessReview } from '../../common/access/acc
 import { ListenError, type ServerOptions, startServer } from '../../common/http/server.ts';
 import { createKubeApi } from '../../common/kube/createKubeApi.ts';
 import { errorMessage } from '../../common/model/errorMessage.ts';
-import type { FrameworkAuthorizer } from '../../common/ports/access.ts';
 import { type CancelTimer, type Clock, repeat } from '../../common/ports/clock.ts';
 import type { Journal } from '../../common/ports/journal.ts';
 import type { KubeApi } from '../../common/ports/kubeApi.ts';
@@ -21,6 +20,7 @@ import { createSystemClock } from '../../common/system/systemClock.ts';
 import { createSystemIds } from '../../common/system/systemIds.ts';
 import { createSystemRng } from '../../common/system/systemRng.ts';
 import { createApp, createProbeApp } from './api/app.ts';
+import { ALLOW_ALL } from './api/auth/allowAll.ts';
 import { createAuthenticator } from './api/auth/authenticator.ts';
 import { createBasicCheck } from './api/auth/basic.ts';
 import { createTokenReview } from './api/auth/tokenReview.ts';
@@ -31,6 +31,7 @@ import { journalCommand } from './commands/journal/command.ts';
 import { serveJournal } from './commands/journal/serve.ts';
 import type { CommandTools } from './commands/tools.ts';
 import { uninstallCommand } from './commands/uninstall/command.ts';
+import { configOf } from './configOf.ts';
 import { type Flags, OPERATOR_COMMAND, parseFlags, shownFlags } from './flags.ts';
 import { GATE_PROBE_INTERVAL_MS, GateProbe } from './guests/gateProbe.ts';
 import { JournalBuffer } from './journal/journalBuffer.ts';
@@ -39,11 +40,6 @@ import { tlsWarningOf } from './journal/store/postgresTls.ts';
 import { createThreadJournal } from './journal/store/threadJournal.ts';
 import { appOptions } from './manager/appOptions.ts';
 import { createOperator, type Operator } from './manager/operator.ts';
-import { DEFAULT_CONFIG, leaseOf, type OperatorConfig } from './manager/operatorConfig.ts';
-import { placeholderConfigOf } from './manager/placeholderFlags.ts';
-import { stageConfigOf } from './manager/stageFlags.ts';
-import type { FetcherConfig } from './mesos/frameworks/pod/podConfig.ts';
-import { DEFAULT_USER } from './tasks/shortTemplate.ts';
 import { createMetrics, type PromMetrics } from './views/metrics.ts';
 
 /**
@@ -177,84 +173,6 @@ function startJournal(
     },
   };
 }
-
-/**
- * Authorizer for the loopback listener of a local cluster. Anyone who can reach it already controls
- * the machine.
- */
-const ALLOW_ALL: FrameworkAuthorizer & AccessReviewer = {
-  may: () => Promise.resolve({ kind: 'allowed' }),
-  mayOffer: () => Promise.resolve({ kind: 'allowed' }),
-  mayCreatePods: () => Promise.resolve({ kind: 'allowed' }),
-  // Privileges are denied: a local user who needs them can use kubectl instead.
-  mayUse: () => Promise.resolve({ kind: 'denied', missing: 'no privileges in a local cluster' }),
-};
-
-function configOf(flags: Flags, identity: string): OperatorConfig {
-  return {
-    ...DEFAULT_CONFIG,
-    identity,
-    workSliceMs: DEFAULT_CONFIG.sliceMs,
-    namespace: flags.namespace,
-    offerTimeoutMs: flags.offerTimeoutSeconds * 1000,
-    retentionMs: flags.retentionSeconds * 1000,
-    sharing: {
-      reclaim: flags.reclaim,
-      afterMs: flags.reclaimAfterSeconds * 1000,
-      minRunMs: flags.reclaimMinRunSeconds * 1000,
-    },
-    move: flags.move,
-    lostAfterMs: flags.lostAfterSeconds * 1000,
-    labelNodes: flags.labelNodes,
-    expectsReports: !flags.withoutAgents,
-    ...leaseOf(flags.leaseSeconds * 1000),
-    quarantineMs: flags.quarantineSeconds * 1000,
-    sizingWindowMs: flags.sizingWindowSeconds * 1000,
-    updateWebhooks: flags.updateWebhooks,
-    noticeWebhooks: flags.noticeWebhooks,
-    topologyLevels: flags.topologyLevels,
-    fairnessExclude: flags.fairnessExclude,
-    deviceResources: flags.deviceResources,
-    gangsOf: flags.gangsOf,
-    placeholders: placeholderConfigOf(flags, flags.defaultTaskImage),
-    stages: stageConfigOf(flags),
-    priorityClasses: flags.priorityClasses,
-    runner: runnerOf(flags),
-    clusterPicksUser: flags.clusterPicksUser,
-    volumes: { root: flags.volumeRoot, image: flags.volumeImage ?? flags.defaultTaskImage },
-    frameworks: {
-      defaultNamespace: flags.frameworkNamespace,
-      forbiddenNamespaces: [flags.namespace, 'kube-system', 'kube-public', 'kube-node-lease'],
-      defaultImage: flags.defaultTaskImage,
-      ...(flags.fetcherImage === undefined
-        ? {}
-        : { fetcher: fetcherOf(flags.fetcherImage, flags) }),
-      agentPorts: flags.agentPorts,
-      agentPort: flags.agentMesosPort,
-      runAsUser: flags.clusterPicksUser ? undefined : DEFAULT_USER,
-      impersonate: flags.impersonate,
-      advertised: { hostname: flags.advertiseIp, ip: flags.advertiseIp, port: flags.httpPort },
-      heartbeatMs: 5_000,
-      recoveryGraceMs: 60_000,
-      reconcileQuietMs: 10_000,
-    },
-  };
-}
-
-const runnerOf = ({ fetcherImage: image, ...flags }: Flags): OperatorConfig['runner'] =>
-  image === undefined
-    ? undefined
-    : { image, pullSecrets: flags.fetcherPullSecrets, volume: flags.runnerVolume };
-
-const fetcherOf = (
-  image: string,
-  { fetcherPullSecrets, fetchMaxBytes, fetchHosts }: Flags,
-): FetcherConfig => ({
-  image,
-  pullSecrets: fetcherPullSecrets,
-  maxBytes: fetchMaxBytes,
-  ...(fetchHosts === undefined ? {} : { allowedHosts: fetchHosts }),
-});
 
 interface ServerDependencies {
   readonly operator: Operator;

@@ -1,7 +1,7 @@
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { MemoryApiServer } from '../fakeApi/memoryApiServer.ts';
-import { type PodEvent, PodRun } from './podRun.ts';
+import { type Exit, type PodEvent, PodRun } from './podRun.ts';
 
 /** A scripted event in a Pod's life, some time after its containers started. */
 export type PodStep = { readonly afterMs: number } & (
@@ -102,6 +102,11 @@ export class Kubelets {
   remove(node: string): void {
     this.cutOff(node);
     this.#removed.add(node);
+  }
+
+  /** Lets the containers of a Pod exit now. */
+  end(podUid: string, exit: Exit): void {
+    this.#tasks.get(podUid)?.run.take(exit);
   }
 
   #tasksOn(node: string): readonly Task[] {

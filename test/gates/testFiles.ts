@@ -12,7 +12,7 @@ const GROUP_BY_PATH: readonly (readonly [RegExp, Group])[] = [
   [/^test\/e2e\//, 'e2e'],
   [/^test\/integration\/chart\//, 'chart'],
   [/^test\/(integration|contract|compat\/integration)\//, 'integration'],
-  [/^test\/(conformance|compat\/simulation|drill)\//, 'talks'],
+  [/^test\/(conformance|compat\/simulation|drill|sandbox)\//, 'talks'],
   [/^agent-daemonset\/.*\.property\.test\.ts$/, 'talks'],
   [/^test\/simulation\/|\.property\.test\.ts$/, 'simulation'],
   [/^operator\/src\/api\/(mesos\/operatorApi|npmClient|wire)[./]/, 'talks'],
@@ -27,7 +27,7 @@ const GROUP_BY_PATH: readonly (readonly [RegExp, Group])[] = [
  * unit tests, so `npm run check` skips them.
  */
 const STARTS_PROGRAMS =
-  /from '(?:node:(?:child_process|https?|net|worker_threads)|[^']*\/(?:mezzoCommand|fakeKubectl|exec|apiHarness|consoleHarness|httpFront|busyConsole|threadJournal)\.ts)'/;
+  /from '(?:node:(?:child_process|https?|net|worker_threads)|[^']*\/(?:mezzoCommand|fakeKubectl|exec|apiHarness|consoleHarness|httpFront|busyConsole|testSandbox|threadJournal)\.ts)'/;
 
 export interface TestFile {
   /** From the repository root. */

@@ -132,6 +132,14 @@ describe('the import rules between layers', () => {
       to: 'node_modules/undeclared/x.ts',
     },
     { rule: 'client-has-no-dependencies', from: 'client/src/a.ts', to: 'common/kube/x.ts' },
+    { rule: 'sandbox-is-the-last-room', from: 'operator/src/s.ts', to: 'sandbox/x.ts' },
+    { rule: 'sandbox-runs-only-the-operator', from: 'sandbox/a.ts', to: 'client/src/x.ts' },
+    {
+      rule: 'sandbox-composes-the-operator-in-one-file',
+      from: 'sandbox/b.ts',
+      to: 'operator/src/api/x.ts',
+    },
+    { rule: 'simulated-kubernetes-stands-alone', from: 'sandbox/fakeApi/a.ts', to: 'sandbox/x.ts' },
     { rule: 'command-stays-light', from: 'cli/src/a.ts', to: 'common/http/x.ts' },
     { rule: 'pages-know-no-server', from: 'console/web/a.ts', to: 'console/server/x.ts' },
     {
@@ -160,7 +168,6 @@ describe('the import rules between layers', () => {
     'examples/a.ts': 'export const a = 1;\n',
     'package/a.ts': 'export const a = 1;\n',
     'bench/a.ts': 'export const a = 1;\n',
-    'sandbox/a.ts': 'export const a = 1;\n',
   };
   const layers = STEPS.find((step) => step.name === 'layers')?.command ?? [];
   const cruise = (root: string, ...more: readonly string[]): Ran => {
