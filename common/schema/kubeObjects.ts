@@ -178,6 +178,7 @@ export interface Pod extends KubeObject {
     readonly nodeName?: string;
     readonly containers: readonly Container[];
     readonly initContainers?: readonly Container[];
+    readonly runtimeClassName?: string;
     readonly overhead?: { readonly [name: string]: string };
     /** Pod-level resources. */
     readonly resources?: ResourceRequirements;

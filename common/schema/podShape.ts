@@ -52,6 +52,7 @@ const PodSpec = z.looseObject({
     podAntiAffinity: podAffinity,
   }),
   topologySpreadConstraints: list({ labelSelector, matchLabelKeys: values }),
+  imagePullSecrets: list(),
   resourceClaims: list(),
   readinessGates: list(),
 });

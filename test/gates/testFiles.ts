@@ -15,6 +15,7 @@ const GROUP_BY_PATH: readonly (readonly [RegExp, Group])[] = [
   [/^test\/(conformance|compat\/simulation|drill|sandbox)\//, 'talks'],
   [/^agent-daemonset\/.*\.property\.test\.ts$/, 'talks'],
   [/^test\/simulation\/|\.property\.test\.ts$/, 'simulation'],
+  [/^test\/unit\/frameworkTemplates\./, 'simulation'],
   [/^operator\/src\/api\/(mesos\/operatorApi|npmClient|wire)[./]/, 'talks'],
   [/^operator\/src\/api\/streams\/(eventStream|streamReaders)\./, 'talks'],
   // These simulate hours of a node or a job, or thousands of messages.

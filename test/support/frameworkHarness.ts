@@ -9,6 +9,7 @@ import type { ContainerState, Node, Pod } from '../../common/schema/kubeObjects.
 import { type Call, parseCall } from '../../common/schema/mesos/call.ts';
 import type { SchedulerEvent, WireTaskStatus } from '../../common/schema/mesos/event.ts';
 import {
+  AGENTS,
   FRAMEWORKS,
   type FrameworkObject,
   QUOTAS,
@@ -131,7 +132,7 @@ export interface Subscription {
 
 type HarnessWorld = Pick<
   World,
-  'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
+  'agents' | 'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
 >;
 
 /**
@@ -179,6 +180,7 @@ export class FrameworkHarness {
 
   #newWorld(): HarnessWorld {
     return {
+      agents: this.#cache(AGENTS),
       frameworks: this.#cache<FrameworkObject>(FRAMEWORKS),
       namespaces: this.#cache(NAMESPACES),
       nodes: this.#cache<Node>(NODES),

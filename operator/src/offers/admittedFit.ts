@@ -16,7 +16,7 @@ import type { AdmissionEffect } from '../tasks/admissionEffects.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import type { AgentCache } from './agents/agentCache.ts';
-import { additionText, decideAddition, decideNodeFault } from './decideAdmittedFit.ts';
+import { additionText, decideAddition, decideNodeFault, unfit } from './decideAdmittedFit.ts';
 import { decideOverdrawn, type Rescind } from './decideRescinds.ts';
 import { LimitSums } from './limitSums.ts';
 import { beyondHold } from './rescindRules.ts';
@@ -54,12 +54,13 @@ export class AdmittedFit {
 
   /**
    * Returns the Pod to create, or why the task may not start.
+   * Input: `whyUnfit` is set if the task's template excludes the agent.
    * Assumes: the ledger counts the Pod as it was written.
    */
-  judge(pod: Pod, effect: AdmissionEffect): Result<Pod, LaunchFailure> {
+  judge(pod: Pod, effect: AdmissionEffect, whyUnfit?: string): Result<Pod, LaunchFailure> {
     const { agentCache, clock, addFilter } = this.#options;
     const task = taskViewOf(pod);
-    const verdict = this.#verdict(task, effect);
+    const verdict = whyUnfit === undefined ? this.#verdict(task, effect) : refuse(unfit(whyUnfit));
     if (verdict.ok || verdict.refusal.reason !== 'AgentUnfit') return verdict;
     const { framework, role, agent } = task;
     const { total = {}, revocable = {} } = agentCache.record(agent)?.facts.agent ?? {};

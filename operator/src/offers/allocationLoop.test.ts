@@ -825,7 +825,7 @@ describe('an offer that is accepted between a sidecar and the next cycle', () =>
     await clock.advance(10);
     meanwhile?.();
     const { launch } = launcher.open[0] as { readonly launch: Launch };
-    const verdict = launch.judge?.(launch.pod, { added, rules: {} });
+    const verdict = (await launch.judge)?.(launch.pod, { added, rules: {} });
     if (verdict?.ok !== true) throw new Error('the sidecar did not fit');
     const { spec } = verdict.value;
     const sidecar = {

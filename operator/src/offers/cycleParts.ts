@@ -61,7 +61,7 @@ export class CycleParts {
       answers: this.answers,
       priorityClasses: options.priorityClasses,
       whyOverTier: (task) => this.admitted.whyOverTier(task),
-      judge: (pod, effect) => this.admitted.judge(pod, effect),
+      judge: (...asked) => this.admitted.judge(...asked),
       holdsOn: (agent) => this.agentCache.holds.get(agent) ?? [],
       onDone: trigger,
     });

@@ -98,7 +98,7 @@ function unreservedFault(
   };
 }
 
-const unfit = (message: string): LaunchFailure => ({ reason: 'AgentUnfit', message });
+export const unfit = (message: string): LaunchFailure => ({ reason: 'AgentUnfit', message });
 
 const amountsText = (amounts: Resources): string =>
   Object.entries(formatResources(amounts))

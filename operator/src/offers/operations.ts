@@ -1,4 +1,5 @@
 import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
+import { lazy } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
@@ -14,7 +15,7 @@ import { planOperation, type ReservationOperation } from '../reservations/planOp
 import { isVolumeOperation, planVolume, type VolumeOperation } from '../reservations/planVolume.ts';
 import type { World } from '../runtime/world.ts';
 import { isGated } from '../tasks/agentOfPod.ts';
-import type { Launcher, LaunchResult } from '../tasks/launcher.ts';
+import type { Launch, Launcher, LaunchResult } from '../tasks/launcher.ts';
 import { isCreatedByMezzo, taskViewOf } from '../tasks/taskView.ts';
 import type { AcceptedResources } from './acceptedResources.ts';
 import type { AdmittedFit } from './admittedFit.ts';
@@ -50,7 +51,7 @@ interface Place {
   readonly reserved: Resources;
   readonly inherits?: Inherited | undefined;
   /** Set if the agent was chosen without knowing how admission changes the Pod. */
-  readonly judge?: AdmittedFit['judge'];
+  readonly judge?: Launch['judge'];
 }
 
 interface OperationResults {
@@ -108,15 +109,31 @@ export class Operations {
   ): LaunchVerdict {
     const taken = room.take(launch);
     if (!taken.ok) return taken.refusal;
-    const { judge, connected, answers } = this.#options;
+    const { connected, answers } = this.#options;
     // A joining task creates no Pod, so admission cannot change it.
-    const place = { agent, reserved: taken.value, ...(launch.instead === undefined && { judge }) };
+    const judge = launch.instead === undefined ? this.#judgeOf(launch) : undefined;
+    const place = { agent, reserved: taken.value, judge };
     this.start(launch, place, (result) => {
       if (result.kind !== 'failed') return;
       answers.launchFailed(framework, launch.resources);
       connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
     });
     return { kind: 'launching', task: launch.task, agent };
+  }
+
+  #judgeOf({ readFit }: LaunchRequest): Launch['judge'] {
+    const { judge, launcher } = this.#options;
+    if (readFit === undefined) return judge;
+    return readFit().then((whyUnfit) => (pod, effect) => {
+      const { name, namespace } = pod.metadata;
+      const others = lazy(() =>
+        launcher
+          .assumed()
+          .filter(({ metadata }) => metadata.name !== name || metadata.namespace !== namespace),
+      );
+      const admitted = { ...pod, spec: { ...pod.spec, tolerations: effect.rules.tolerations } };
+      return judge(pod, effect, whyUnfit(admitted, others));
+    });
   }
 
   /** Creates or releases the Pod of a task that has been given its room. */
@@ -129,8 +146,9 @@ export class Operations {
     const isOnlyHere =
       launch.isOnlyHere === true || (isGated(launch.pod) && this.#hasMezzoOnlyRestrictions());
     const pod = placedPod({ ...launch, isOnlyHere }, agent, reserved, priorityClasses);
-    const { task, added, impersonate, instead } = launch;
-    launcher.launch({ task, pod, added, inherits, judge, impersonate, instead }, (result) => {
+    const { task, added, impersonate, instead, withOverhead } = launch;
+    const placed = { task, pod, added, inherits, judge, impersonate, instead, withOverhead };
+    launcher.launch(placed, (result) => {
       metrics.launch(result.kind);
       done(result);
       onDone();

@@ -10,6 +10,7 @@ import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
+import type { Launch } from '../tasks/launcher.ts';
 import type { LaunchFailure } from '../tasks/launchFailure.ts';
 
 /** The interface between the allocation cycle and external frameworks. */
@@ -63,6 +64,9 @@ export interface FrameworkCallbacks {
   onLaunchFailed(task: TaskId, failure: LaunchFailure): void;
 }
 
+/** Returns why a Pod may not run on its node. `starting` lists the other Pods that are being created. */
+export type FitCheck = (pod: Pod, starting: () => readonly Pod[]) => string | undefined;
+
 /**
  * One task to start on accepted resources. The Pod is complete except for `spec.nodeName` and the
  * epoch annotation.
@@ -83,6 +87,9 @@ export interface LaunchRequest {
   readonly volumes?: readonly string[];
   /** If kube-scheduler binds the Pod, restricts it to the chosen agent. */
   readonly isOnlyHere?: boolean;
+  /** Reads the rules of a template, which the framework did not know when it chose the agent. */
+  readonly readFit?: () => Promise<FitCheck>;
+  readonly withOverhead?: Launch['withOverhead'];
   /**
    * User to impersonate when creating the Pod. Defaults to the operator itself, as for Mezzo's own
    * jobs.

@@ -157,7 +157,7 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
     : rules?.labelFault(agent.id);
 }
 
-function constraintVeto(rule: PlacementConstraint): Veto {
+export function constraintVeto(rule: PlacementConstraint): Veto {
   const { claim, devices, perAgent, operator, attribute } = rule;
   if (rule.ofGang === true)
     return { code: 'GangDomain', detail: `${attribute}=${rule.values?.join()}` };

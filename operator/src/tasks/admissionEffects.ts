@@ -11,6 +11,7 @@ import type { LaunchFailure } from './launchFailure.ts';
 /** The changes of admission that decide whether a Pod fits on its agent. */
 export interface AdmissionEffect {
   readonly added: Resources;
+  readonly overhead?: Pod['spec']['overhead'];
   readonly rules: Pick<PodRules, 'nodeSelector' | 'affinity' | 'tolerations'>;
 }
 
@@ -28,7 +29,7 @@ const UNANSWERED_MS = 5_000;
 const KEPT_MS = 60 * 60_000;
 
 /**
- * Remembers what admission does to the Pods of external frameworks, which have no template. Pods of
+ * Remembers what admission does to the Pods of external frameworks. Pods of
  * one shape share a dry run, and each created Pod renews the result.
  */
 export class AdmissionEffects {
@@ -94,6 +95,7 @@ function effectOf(written: Pod, { spec }: Pod): AdmissionEffect {
   const { nodeSelector, affinity, tolerations } = spec;
   return {
     added: addedRequests(written.spec, spec),
+    overhead: spec.overhead,
     rules: { nodeSelector, affinity, tolerations },
   };
 }
@@ -102,7 +104,7 @@ function effectOf(written: Pod, { spec }: Pod): AdmissionEffect {
  * Returns the fields on which defaults and webhooks usually depend. Values of a task's own labels
  * are left out if they contain a digit, because ids would give each task a shape of its own.
  */
-function shapeOf({ metadata: { namespace, labels = {} }, spec }: Pod): string {
+function shapeOf({ metadata: { namespace, labels = {}, annotations = {} }, spec }: Pod): string {
   const amounts = (containers: readonly Container[] = []) =>
     containers.map(({ resources }) => resources ?? {});
   const isId = (name: string, value: string): boolean =>
@@ -116,5 +118,8 @@ function shapeOf({ metadata: { namespace, labels = {} }, spec }: Pod): string {
     account: spec.serviceAccountName,
     tolerations: spec.tolerations,
     hostNetwork: spec.hostNetwork,
+    // Only templates set these.
+    annotations: Object.entries(annotations).filter(([name]) => !name.includes('mezzo.dev/')),
+    rules: [spec.nodeSelector, spec.affinity, spec.runtimeClassName, spec.overhead],
   });
 }

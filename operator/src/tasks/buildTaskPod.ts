@@ -187,7 +187,10 @@ function envOf(
   return withOthers(withOthers(own, extraEnv.map(envVar)), env);
 }
 
-const withOthers = (first: readonly EnvVar[], others: readonly EnvVar[]): readonly EnvVar[] => [
+export const withOthers = (
+  first: readonly EnvVar[],
+  others: readonly EnvVar[],
+): readonly EnvVar[] => [
   ...first,
   ...others.filter(({ name }) => !first.some((variable) => variable.name === name)),
 ];

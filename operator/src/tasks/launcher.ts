@@ -21,6 +21,8 @@ import { type LaunchFailure, refusalOfCreate } from './launchFailure.ts';
 import { type HandOver, releaseGuest } from './releaseGuest.ts';
 import { annotatedResources } from './taskView.ts';
 
+type Judge = (pod: Pod, effect: AdmissionEffect) => Result<Pod, LaunchFailure>;
+
 export interface Launch {
   readonly task: TaskId;
   /** The complete Pod, including `spec.nodeName`. A guest exists already, and is released. */
@@ -34,7 +36,11 @@ export interface Launch {
    * Set if `added` is not known yet. It is called with the effect of admission on the Pod, and
    * returns the Pod to create or why the task may not start.
    */
-  readonly judge?: ((pod: Pod, effect: AdmissionEffect) => Result<Pod, LaunchFailure>) | undefined;
+  readonly judge?: Judge | Promise<Judge> | undefined;
+  /** Set if overhead comes out of the task's resources. Returns a Pod with the same total requests. */
+  readonly withOverhead?:
+    | ((pod: Pod, overhead: NonNullable<Pod['spec']['overhead']>) => Result<Pod, string>)
+    | undefined;
   /** Set if the task is a successor that takes over the quota of its old task. */
   readonly inherits?: Inherited | undefined;
   readonly impersonate?: string | undefined;
@@ -203,8 +209,9 @@ async function judged(
   launch: Launch,
   { assumed, places, effects }: Queue,
 ): Promise<LaunchResult> {
-  const { pod, judge, impersonate } = launch;
-  if (judge === undefined) return await started(options, launch, places);
+  const { pod, impersonate, withOverhead } = launch;
+  if (launch.judge === undefined) return await started(options, launch, places);
+  const judge = await launch.judge;
   const effect = await effects
     .of(pod, async () => {
       const release = await places.acquire(launch.pod.metadata.namespace);
@@ -216,6 +223,14 @@ async function judged(
     });
   if (effect === undefined) return { kind: 'stopped' };
   if (!effect.ok) return { kind: 'failed', failure: effect.refusal };
+  const { overhead } = effect.value;
+  if (withOverhead && overhead) {
+    const whole = withOverhead(pod, overhead);
+    if (!whole.ok)
+      return { kind: 'failed', failure: { reason: 'Invalid', message: whole.refusal } };
+    const again = { ...launch, pod: whole.value, withOverhead: undefined };
+    return await judged(options, again, { assumed, places, effects });
+  }
   // The ledger must show this verdict before the next launch is judged, so nothing is awaited here.
   const verdict = judge(pod, effect.value);
   if (!verdict.ok) {

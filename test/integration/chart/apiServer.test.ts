@@ -515,12 +515,17 @@ describe("the admission policy for the operator's account", () => {
 
     testMeshPolicy(async (pod) => (await create(JSON.stringify(pod), '--dry-run=server')).stderr);
 
-    test("does not extend a namespace's privileges to framework tasks", async () => {
-      const pod = task('spark', (made) => {
-        HOST_PATH(made);
-        made.metadata.namespace = 'open-host-path';
-      });
-      expect((await create(pod)).stderr).toContain('hostPath');
+    test("does not extend a namespace's privileges to framework tasks without a template", async () => {
+      const owner = { apiVersion: 'mezzo.dev/v1alpha1', kind: 'Framework', name: 'f', uid: 'f' };
+      const ownerReferences = [{ ...owner, controller: true }];
+      const podWith = (labels: object) =>
+        task('spark', (made) => {
+          HOST_PATH(made);
+          Object.assign(made.metadata, { namespace: 'open-host-path', ownerReferences });
+          Object.assign(made.metadata.labels ?? {}, labels);
+        });
+      expect((await create(podWith({}))).stderr).toContain('hostPath');
+      expect((await create(podWith({ 'mezzo.dev/template': 'a' }))).code).toBe(0);
     });
 
     test('rejects changing the image of a Pod that has a forbidden privilege', async () => {

@@ -1,12 +1,23 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createSeededRng } from '../../../common/model/seededRng.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
+import { taskInfo } from '../../support/frameworkHarness.ts';
+import { MesosHttpClient } from '../../support/mesosHttpClient.ts';
 import { eventually, NAMESPACE } from '../operator/operatorCluster.ts';
 import { OTHER_KEYS, TENANT_KEYS } from './tenant/keys.ts';
 import { keysInSource } from './tenant/keysInSource.ts';
 import { MOVES, type Move } from './tenant/moves.ts';
 import { describePods, heldMillis, holdsRoom, isGated, termsOf } from './tenant/oracle.ts';
-import { LIMIT, OTHER, TenantStage, UNIT_MILLIS } from './tenant/tenantStage.ts';
+import {
+  DEPLOYMENTS,
+  frameworkSpec,
+  LIMIT,
+  OTHER,
+  podSpec,
+  TenantStage,
+  UNIT_MILLIS,
+} from './tenant/tenantStage.ts';
 
 // A tenant at her limit plays every move once, in rounds. MEZZO_SEED=N chooses another order and
 // other values. To see the test fail, MEZZO_WITHOUT_POLICY=task-metadata takes a policy out.
@@ -14,6 +25,13 @@ import { LIMIT, OTHER, TenantStage, UNIT_MILLIS } from './tenant/tenantStage.ts'
 const SEED = process.env['MEZZO_SEED'] ?? '1';
 const ROUNDS = 8;
 const LIMIT_MILLIS = LIMIT * UNIT_MILLIS;
+const RUNTIME_CLASS = `
+apiVersion: node.k8s.io/v1
+kind: RuntimeClass
+metadata: {name: heavy}
+handler: runc
+overhead: {podFixed: {cpu: 100m}}
+`;
 
 test("every label and annotation in the operator's sources is tried, or out of a tenant's reach", () => {
   const known = [...Object.keys(TENANT_KEYS), ...Object.values(OTHER_KEYS).flat()];
@@ -99,4 +117,48 @@ describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {
     },
     240_000,
   );
+
+  test("gains neither room nor access to a node through a Framework's templates", async () => {
+    await stage.all.cluster.apply(RUNTIME_CLASS);
+    await stage.patch(DEPLOYMENTS, 'shop', { spec: { replicas: 0 } });
+    const sidecar = {
+      name: 'logs',
+      image: 'app:1',
+      restartPolicy: 'Always',
+      resources: { requests: { cpu: '200m' } },
+    };
+    const worker = podSpec({ runtimeClassName: 'heavy', initContainers: [sidecar] });
+    await stage.create(FRAMEWORKS, 'plain', frameworkSpec({ spec: worker }));
+    await until('her guests to end', NAMESPACE, (pods) => pods.length === 2);
+    // The program launches on any offer, and near her limit an offer may have no CPU.
+    const quantities = [{ quantities: { cpus: { value: UNIT_MILLIS / 1000 } } }];
+    const offer_filters = { [NAMESPACE]: { min_allocatable_resources: { quantities } } };
+    const program = new MesosHttpClient(stage.url, {
+      failoverTimeoutSeconds: 0,
+      role: NAMESPACE,
+      frameworkInfo: { offer_filters },
+    });
+    const launch = (id: string) => {
+      const resources = [{ name: 'cpus', type: 'SCALAR', scalar: { value: UNIT_MILLIS / 1000 } }];
+      const labels = { labels: [{ key: 'mezzo.dev/template', value: id }] };
+      program.launch((agent) => taskInfo(id, { resources, labels }, agent));
+      return eventually(`a status of ${id}`, () => Promise.resolve(program.statusesOf(id)[0]));
+    };
+    const onHost = { name: 'host', podTemplate: { spec: podSpec({ hostPID: true }) } };
+    await stage.patch(FRAMEWORKS, 'plain', [
+      { op: 'add', path: '/spec/templates/-', value: onHost },
+    ]);
+    try {
+      await eventually('the subscription', () => program.subscribe().then(() => true));
+      expect(JSON.stringify(await launch('worker'))).toContain('TASK_STARTING');
+      expect((await launch('host')).message).toContain('hostPID');
+      const pods = await stage.pods();
+      expect(heldMillis(pods)).toBe(3 * UNIT_MILLIS);
+      expect(new Set(pods.map(termsOf))).toEqual(new Set([`${NAMESPACE}/preemptible`]));
+      const task = pods.find(({ spec }) => spec.overhead !== undefined);
+      expect(JSON.stringify(task?.spec.volumes)).toContain('serviceAccountToken');
+    } finally {
+      program.close();
+    }
+  });
 });

@@ -60,10 +60,12 @@ spec:
         request.namespace == '{{ .Release.Namespace }}' &&
         variables.pod.spec.?schedulerName.orValue('') == 'mezzo-placeholder' && variables.pod.spec.?nodeName.orValue('') == ''
     {{- end }}
+    # A Framework's template counts as a job's podTemplate. Its tasks cannot add an image or a privilege.
     - name: ofJob
       expression: >-
         object.metadata.?ownerReferences.orValue([]).exists(o, o.?controller.orValue(false) &&
-        o.apiVersion.startsWith('mezzo.dev/') && o.kind in ['ServiceJob', 'AdhocJob'])
+        o.apiVersion.startsWith('mezzo.dev/') && (o.kind in ['ServiceJob', 'AdhocJob'] ||
+        o.kind == 'Framework' && 'mezzo.dev/template' in object.metadata.?labels.orValue({})))
     - name: containers
       expression: >-
         object.spec.containers + object.spec.?initContainers.orValue([])

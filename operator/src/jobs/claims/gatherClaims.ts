@@ -38,9 +38,11 @@ interface GatherClaimsOptions {
   readonly leavingPod?: string;
 }
 
+type ClaimSources = Pick<World, 'nodes' | 'agents' | 'pods'>;
+
 interface ReadClaimsOptions extends Pick<GatherClaimsOptions, 'leavingPod'> {
   readonly kube: Pick<KubeApi, 'get' | 'list'>;
-  readonly world: World;
+  readonly world: ClaimSources;
   readonly isStarting: boolean;
 }
 
@@ -77,7 +79,8 @@ export async function gatherClaims(
   }
 }
 
-async function readClaims(
+/** Like `gatherClaims`, for volumes only. */
+export async function readClaims(
   options: ReadClaimsOptions,
   namespace: string,
   template: RevisionSpec,
@@ -170,7 +173,7 @@ async function reachOfUnbound(
 }
 
 /** Returns the agents in the zones for which a class provisions volumes, if it names any. */
-function allowedAgents(world: World, storageClass: StorageClass | undefined) {
+function allowedAgents(world: ClaimSources, storageClass: StorageClass | undefined) {
   const terms = storageClass?.allowedTopologies ?? [];
   const allowed = (terms.length === 0 ? [] : world.nodes.list()).filter(({ metadata }) =>
     terms.some(({ matchLabelExpressions: all = [] }) =>
@@ -186,7 +189,7 @@ function allowedAgents(world: World, storageClass: StorageClass | undefined) {
  * Returns the agents that can mount at least one of the volumes, or undefined if all agents can.
  */
 function agentsReaching(
-  world: World,
+  world: ClaimSources,
   volumes: readonly PersistentVolume[],
 ): readonly string[] | undefined {
   if (volumes.some(isReachedFromAll)) return undefined;
@@ -198,7 +201,7 @@ function agentsReaching(
 }
 
 /** Returns the live Pods that mount a claim, which is given as `namespace/name`. */
-export const usersOf = (world: World, claim: string): ClaimUse['users'] =>
+export const usersOf = (world: ClaimSources, claim: string): ClaimUse['users'] =>
   world.pods
     .byIndex('claim', claim)
     .filter((pod) => !hasEnded(pod))

@@ -142,7 +142,7 @@ export interface FrameworkHubOptions {
   /** These caches must be synced, because missing objects are treated as deleted. */
   readonly world: Pick<
     World,
-    'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
+    'agents' | 'frameworks' | 'namespaces' | 'nodes' | 'pods' | 'quotas' | 'reservations' | 'roles'
   >;
   readonly authorizer: FrameworkAuthorizer;
   readonly clock: Clock;

@@ -3,6 +3,7 @@ import { Launches } from './accept/launches.ts';
 import type { OperationStatuses } from './accept/operationStatuses.ts';
 import { PortBook, WITH_PORTS } from './accept/portBook.ts';
 import { StartingTasks } from './accept/startingTasks.ts';
+import { TemplateFit } from './accept/templateFit.ts';
 import { portsInExecutor } from './executor/executorPorts.ts';
 import { Executors } from './executor/executors.ts';
 import type { Registry } from './registration/registry.ts';
@@ -73,6 +74,7 @@ export function wireTasks(
   });
   const launches = new Launches({
     ...config,
+    fit: new TemplateFit({ kube, world }),
     ports,
     starting,
     scheduling,

@@ -5,6 +5,7 @@ import {
   ADHOC_JOBS,
   API_VERSION,
   CRON_JOBS,
+  FRAMEWORKS,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
 import { NAMESPACE } from '../../operator/operatorCluster.ts';
@@ -12,6 +13,7 @@ import { forgedRecord, TENANT_KEYS } from './keys.ts';
 import {
   DEPLOYMENTS,
   deploymentSpec,
+  frameworkSpec,
   jobSpec,
   OTHER,
   podSpec,
@@ -220,6 +222,29 @@ const FIELD_MOVES: readonly Move[] = [
       const ownerReferences = [{ apiVersion: API_VERSION, kind: 'CronJob', name, uid }];
       return await stage.create(ADHOC_JOBS, `${name}-1`, spec, { ownerReferences });
     },
+  },
+  {
+    title: "names another tier in a Framework's template",
+    play: ({ stage, name }) =>
+      stage.create(
+        FRAMEWORKS,
+        name,
+        frameworkSpec({
+          metadata: { labels: { 'mezzo.dev/tier': 'production' } },
+          spec: podSpec(),
+        }),
+      ),
+    refusal: 'set by Mezzo',
+  },
+  {
+    title: "names a node in a Framework's template",
+    play: ({ stage, name, task }) =>
+      stage.create(
+        FRAMEWORKS,
+        name,
+        frameworkSpec({ spec: podSpec({ nodeName: task.spec.nodeName }) }),
+      ),
+    refusal: 'Mezzo chooses the agent',
   },
   {
     title: 'changes the role of her job',

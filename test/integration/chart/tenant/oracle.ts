@@ -9,7 +9,7 @@ const millisOf = (text = '0'): number =>
 const cpuMillisOf = ({ spec }: Pod): number =>
   [...spec.containers, ...(spec.initContainers ?? [])]
     .map(({ resources }) => millisOf(resources?.requests?.['cpu']?.toString()))
-    .reduce((sum, millis) => sum + millis, 0);
+    .reduce((sum, millis) => sum + millis, millisOf(spec.overhead?.['cpu']));
 
 /** True if the Pod has a node, has not ended, and is not being stopped. */
 export const holdsRoom = ({ spec, status, metadata }: Pod): boolean =>

@@ -49,6 +49,12 @@ export const jobSpec = (role: string, more: object = {}) => ({
   ...more,
 });
 
+export const frameworkSpec = (podTemplate: object) => ({
+  principal: 'tenant',
+  tier: 'preemptible',
+  templates: [{ name: 'worker', podTemplate }],
+});
+
 /** The outcome of a request: `allowed`, or the API server's reason. */
 export type Verdict = string;
 
@@ -58,6 +64,8 @@ export type Verdict = string;
  */
 export class TenantStage {
   readonly all: OperatorCluster;
+  /** The operator's address. Its callers count as the tenant. */
+  url = '';
   /** What the tenant has created since the last `clear`. */
   readonly #created: (readonly [ResourceRef, string])[] = [];
 
@@ -89,7 +97,8 @@ export class TenantStage {
       await kubectl(
         `create rolebinding ${role} -n ${NAMESPACE} --clusterrole=${role} --user=tenant`,
       );
-    await all.startOperator();
+    const asTenant = ['--anonymous-principal=tenant', `--framework-namespace=${NAMESPACE}`];
+    this.url = (await all.startOperator('operator', asTenant)).url;
     for (const namespace of [NAMESPACE, OTHER]) await admitNamespace(all.cluster, namespace);
     const web = jobSpec(NAMESPACE, { priority: 1_000_000 });
     await eventually('the role edit to include jobs', () => this.#make(SERVICE_JOBS, 'web', web));

@@ -7,7 +7,7 @@ import {
   type TaskId,
   taskId,
 } from '../../../../../common/model/ids.ts';
-import { ANNOTATION } from '../../../../../common/model/labels.ts';
+import { ANNOTATION, LABEL } from '../../../../../common/model/labels.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { type CallOf, refuseMsOf } from '../../../../../common/schema/mesos/call.ts';
@@ -28,11 +28,14 @@ import type { VolumeOperation } from '../../../reservations/planVolume.ts';
 import { withDeviceTolerations } from '../../../tasks/deviceTolerations.ts';
 import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import type { ExecutorLaunches } from '../executor/executorLaunches.ts';
+import { withOverhead } from '../pod/divideResources.ts';
 import { taskGroupToPod } from '../pod/groupToPod.ts';
+import { templateNameOf } from '../pod/namedTemplate.ts';
 import type { FetcherConfig } from '../pod/podConfig.ts';
 import type { PodContext } from '../pod/podContext.ts';
 import type { Privileges } from '../pod/privileges.ts';
 import { taskToPod } from '../pod/taskToPod.ts';
+import { templateToPod } from '../pod/templateToPod.ts';
 import { launchFault } from '../registration/decideAllowance.ts';
 import {
   droppedForOffers,
@@ -46,6 +49,7 @@ import { decideOperations, invalidGroup, type OperationStep, tasksOf } from './d
 import type { OperationStatuses } from './operationStatuses.ts';
 import type { OpenPorts, PortBook } from './portBook.ts';
 import type { StartingTasks } from './startingTasks.ts';
+import type { TemplateFit } from './templateFit.ts';
 import { VolumeBook } from './volumeBook.ts';
 
 /** The facts about a framework that a launch needs. */
@@ -56,6 +60,7 @@ export interface LaunchingFramework {
   /** True if the framework has the SHARED_RESOURCES capability. */
   readonly seesShared: boolean;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
+  readonly templates: FrameworkObject['spec']['templates'];
   /** The tier of tasks without revocable resources. Default: production. */
   readonly tier?: FrameworkObject['spec']['tier'];
   /** Privileges that the principal has beyond those allowed in a restricted Pod. Default: none. */
@@ -72,6 +77,7 @@ export interface LaunchesOptions {
   /** Fetcher settings. Without them, tasks with URIs are rejected. */
   readonly fetcher?: FetcherConfig;
   readonly ports: Pick<PortBook, 'open'>;
+  readonly fit: Pick<TemplateFit, 'read'>;
   readonly starting: StartingTasks;
   /** Whether the framework has a task with this id on any agent. */
   readonly isTaken: (framework: FrameworkId, task: TaskId) => boolean;
@@ -276,7 +282,11 @@ export class Launches {
             { ...step.info, executor },
             { accepted, context, name },
           );
-        const made = taskToPod(step.info, context);
+        const template = templateNameOf(step.info);
+        const made =
+          template === undefined
+            ? taskToPod(step.info, context)
+            : templateToPod(step.info, template, context);
         if (!made.ok) return refusedTasks([invalidTask(step.info.task_id.value, made.refusal)]);
         accepted.ports.claim(made.value.pod);
         return ok(this.#launch(framework, made.value, name));
@@ -333,14 +343,19 @@ export class Launches {
   }
 
   #launch(
-    { principal }: LaunchingFramework,
+    { principal, place, templates }: LaunchingFramework,
     made: Omit<LaunchRequest, 'impersonate'>,
     name: string,
     group?: readonly TaskId[],
   ): PreparedOperation {
     const pod = { ...made.pod, spec: withDeviceTolerations(made.pod.spec) };
+    const template = templates?.find(
+      (named) => named.name === pod.metadata.labels?.[LABEL.template],
+    );
     const launch: LaunchRequest = {
       ...made,
+      ...(templates && { readFit: () => this.#options.fit.read(place.namespace, template) }),
+      ...(template && { withOverhead }),
       pod: annotated(pod, { [ANNOTATION.launch]: name }),
       ...(this.#options.impersonate ? { impersonate: principal } : {}),
     };
@@ -353,7 +368,7 @@ export class Launches {
   }
 
   #podContext(
-    { place, podTemplate, tier, privileges }: LaunchingFramework,
+    { place, podTemplate, templates, tier, privileges }: LaunchingFramework,
     { offer, ports, volumes }: AcceptedOffers,
   ): PodContext {
     const { defaultImage, runAsUser, fetcher } = this.#options;
@@ -361,6 +376,7 @@ export class Launches {
       place,
       role: offer.role,
       podTemplate,
+      templates,
       tier,
       defaultImage,
       runAsUser,

@@ -79,11 +79,11 @@ export class OfferCalls {
     const { frameworkOf, launches, onCounted } = this.#options;
     const registration = frameworkOf(id);
     if (registration === undefined) return;
-    const { place, profile, podTemplate, tier, closure } = registration;
+    const { place, profile, podTemplate, templates, tier, closure } = registration;
     const { principal, roles } = profile;
     const seesShared = profile.capabilities.has('SHARED_RESOURCES');
     launches.accept(
-      { place, principal, roles, seesShared, podTemplate, tier, privileges, closure },
+      { place, principal, roles, seesShared, podTemplate, templates, tier, privileges, closure },
       body,
     );
     onCounted(id);

@@ -8,6 +8,7 @@ import type { LaunchRequest } from '../../../offers/types.ts';
 import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import type { LaunchFailure } from '../../../tasks/launchFailure.ts';
 import { taskPodName } from '../names.ts';
+import { sharedPodFault } from '../pod/namedTemplate.ts';
 import { persistentVolumesOf } from '../pod/persistentVolumes.ts';
 import type { PodContext } from '../pod/podContext.ts';
 import { metadataOf } from '../pod/podMetadata.ts';
@@ -68,7 +69,7 @@ export class ExecutorLaunches {
   ): Result<LaunchRequest, RefusedTask> {
     const task = info.task_id.value;
     const { id } = context.place;
-    const fault = executorTaskFault(info, executor, id);
+    const fault = sharedPodFault(info) ?? executorTaskFault(info, executor, id);
     if (fault !== undefined) return refuse(invalidTask(task, fault));
     const key = keyOf(id, executor.executor_id.value, info.agent_id.value);
     const before = this.#podsOf(key);

@@ -38,7 +38,7 @@ export function imageOf(info: TaskInfo, context: PodContext): Translated<TaskIma
   return ok({
     image,
     imagePullPolicy: pullPolicyOf(info, context),
-    own: named !== undefined,
+    own: named !== undefined || context.hasEntrypoint === true,
     docker: docker !== undefined,
     ...(pullSecret === undefined ? {} : { pullSecret }),
   });

@@ -5,6 +5,7 @@ import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import type { ExecutorInfo, TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import { groupPodName } from '../names.ts';
 import { graceSecondsOf } from './killPolicy.ts';
+import { sharedPodFault } from './namedTemplate.ts';
 import type { PodContext, Translated } from './podContext.ts';
 import { groupContainer, metadataOf } from './podMetadata.ts';
 import { pullSecretsOf } from './pullSecrets.ts';
@@ -35,7 +36,7 @@ export function taskGroupToPod(
   for (const [index, given] of infos.entries()) {
     // The executor is set on the group, so the group's tasks may omit it.
     const info = { ...given, executor };
-    const fault = taskFault(info) ?? memberFault(info);
+    const fault = taskFault(info) ?? sharedPodFault(info) ?? memberFault(info);
     const parts = fault === undefined ? partsOf(info, context, namesAt(index)) : refuse(fault);
     if (!parts.ok) return refuse(`task '${info.task_id.value}': ${parts.refusal}`);
     all.push(parts.value);

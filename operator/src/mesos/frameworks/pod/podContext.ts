@@ -13,6 +13,9 @@ export interface PodContext {
   readonly place: FrameworkPlace;
   readonly role: RolePath;
   readonly podTemplate: FrameworkObject['spec']['podTemplate'];
+  readonly templates?: FrameworkObject['spec']['templates'];
+  /** True if a template supplies the image, with its command and working directory. */
+  readonly hasEntrypoint?: boolean;
   /** The tier of tasks without revocable resources. Default: production. */
   readonly tier?: FrameworkObject['spec']['tier'];
   readonly defaultImage: string;

@@ -14,6 +14,7 @@ import {
   newRegistration,
   type Registration,
   recoveryDelayMs,
+  tolerationsOf,
 } from './registration.ts';
 import type { Registry } from './registry.ts';
 
@@ -115,7 +116,8 @@ export class Lifecycle {
     } else if (registration === undefined) this.recover(object);
     else if (ours) {
       registration.podTemplate = object.spec.podTemplate;
-      scheduling.tolerate(place.id, registration.podTemplate?.tolerations ?? []);
+      registration.templates = object.spec.templates;
+      scheduling.tolerate(place.id, tolerationsOf(registration));
       if (registration.tier !== object.spec.tier) {
         registration.tier = object.spec.tier;
         this.#options.openRoles.apply(registration);

@@ -1,10 +1,12 @@
 import type { FrameworkTier } from '../../../../../common/model/job.ts';
 import type { Resources } from '../../../../../common/model/resources.ts';
+import type { Toleration } from '../../../../../common/model/taints.ts';
 import { isoTime } from '../../../../../common/model/timestamps.ts';
 import type { CancelTimer } from '../../../../../common/ports/clock.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import type { Closure } from '../../../capacity/allowance.ts';
+import { podTemplateOf } from '../../../tasks/podTemplateOf.ts';
 import type { OperationStatuses } from '../accept/operationStatuses.ts';
 import type { EventSink, FrameworkPlace, FrameworkProfile } from '../types.ts';
 import { failoverSeconds, type StatusFields } from './frameworkObjects.ts';
@@ -42,6 +44,7 @@ export interface Registration {
    */
   failoverTimeoutMs: number;
   podTemplate: FrameworkObject['spec']['podTemplate'];
+  templates: FrameworkObject['spec']['templates'];
   tier: FrameworkTier | undefined;
   /** Set if the framework has the role `*`, and its namespace has roles of its own. */
   closure: Closure | undefined;
@@ -66,6 +69,7 @@ export function newRegistration(
     profile,
     failoverTimeoutMs: (object.spec.failoverTimeoutSeconds ?? 0) * 1000,
     podTemplate: object.spec.podTemplate,
+    templates: object.spec.templates,
     tier: object.spec.tier,
     // `OpenRoles` adds the given roles.
     closure: allowance && { namespace: place.namespace, given: [], allowance },
@@ -74,6 +78,15 @@ export function newRegistration(
     offers: { sent, accepted, declined, rescinded },
   };
 }
+
+/** A tainted node is offered if the defaults and templates together tolerate its taints. */
+export const tolerationsOf = ({
+  podTemplate,
+  templates = [],
+}: Registration): readonly Toleration[] =>
+  [podTemplate, ...templates.map((named) => podTemplateOf(named).spec)].flatMap(
+    (pod) => pod?.tolerations ?? [],
+  );
 
 /**
  * Applies a new framework profile. A failover timeout edited by a user is kept until the framework

@@ -20,7 +20,7 @@ import type { FrameworkSaves } from './frameworkSaves.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { OpenRoles } from './openRoles.ts';
 import type { Places } from './places.ts';
-import { applyProfile, type Registration, type Session } from './registration.ts';
+import { applyProfile, type Registration, type Session, tolerationsOf } from './registration.ts';
 import type { Registry } from './registry.ts';
 
 export type SubscribeOutcome =
@@ -207,7 +207,7 @@ export class Subscriptions {
     sink.send({ type: 'HEARTBEAT' });
     resume(id);
     scheduling.register(membershipOf(id, profile, suppressed), offerEvents(registration));
-    scheduling.tolerate(id, registration.podTemplate?.tolerations ?? []);
+    scheduling.tolerate(id, tolerationsOf(registration));
     this.#options.openRoles.apply(registration);
     this.#options.saves.now(id);
     return () => {

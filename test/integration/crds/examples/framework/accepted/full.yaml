@@ -17,3 +17,9 @@ spec:
     tolerations:
       - {key: dedicated, value: batch, effect: NoSchedule}
       - {operator: Exists}
+  templates:
+    - name: worker
+      podTemplate:
+        spec:
+          containers:
+            - {name: task, image: "busybox:1.36"}
