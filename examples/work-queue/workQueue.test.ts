@@ -2,8 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { TaskStatus } from '../../client/index.ts';
-import { type Item, WorkQueue } from './workQueue.ts';
+import { attemptOf, type Item, WorkQueue } from './workQueue.ts';
 
 let folder: string;
 beforeEach(async () => {
@@ -12,37 +11,33 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-const status = (id: string, state: TaskStatus['state']): TaskStatus => ({
-  task_id: { value: id },
-  state,
+function open() {
+  const queue = new WorkQueue(folder);
+  const items: Item[] = [];
+  const refresh = () => queue.refresh((item) => items.push(item));
+  refresh();
+  return { queue, items, refresh };
+}
+
+test('a reopened queue continues the running attempt, and ignores a repeated end', () => {
+  open().queue.record('a', 1, 'running');
+  expect(open().items.map(attemptOf)).toEqual([1]);
+  open().queue.record('a', 1, 'failed');
+  expect(open().items.map(attemptOf)).toEqual([2]);
+  expect(open().queue.record('a', 1, 'failed')).toBeUndefined();
+  expect(open().queue.record('a', 2, 'done')).toMatchObject({ state: 'done' });
 });
 
-test('an item is retried after its task is lost, and its state survives reopening the queue', async () => {
-  const queue = await WorkQueue.open(folder);
-  expect(await queue.begin(queue.waiting[0] as Item, 'node-1')).toBe('a.1');
-  const reopened = await WorkQueue.open(folder);
-  expect(reopened.running).toEqual([{ task_id: { value: 'a.1' }, agent_id: { value: 'node-1' } }]);
-  expect(await reopened.record(status('a.1', 'TASK_RUNNING'))).toBeUndefined();
-  expect(await reopened.record(status('a.1', 'TASK_LOST'))).toMatchObject({ state: 'waiting' });
-  expect(await reopened.begin(reopened.waiting[0] as Item, 'node-2')).toBe('a.2');
-  // The update of the previous attempt arrives late, as a duplicate.
-  expect(await reopened.record(status('a.1', 'TASK_FINISHED'))).toBeUndefined();
-  expect(await reopened.record(status('a.2', 'TASK_FINISHED'))).toMatchObject({ state: 'done' });
-  expect((await WorkQueue.open(folder)).isEmpty).toBe(true);
+test('an item fails permanently after three attempts', () => {
+  const { queue } = open();
+  const states = [1, 2, 3].map((attempt) => queue.record('a', attempt, 'failed')?.state);
+  expect(states).toEqual(['waiting', 'waiting', 'failed']);
 });
 
-test('an item fails permanently after three attempts', async () => {
-  const queue = await WorkQueue.open(folder);
-  for (const turn of [1, 2, 3]) {
-    await queue.begin(queue.waiting[0] as Item, 'node-1');
-    await queue.record(status(`a.${turn}`, 'TASK_FAILED'));
-  }
-  expect([queue.count('failed'), queue.isEmpty]).toEqual([1, true]);
-});
-
-test('refresh finds items that were added after the queue was opened', async () => {
-  const queue = await WorkQueue.open(folder);
-  await writeFile(join(folder, 'b.json'), '{"command":"false"}');
-  await queue.refresh();
-  expect(queue.waiting.map((item) => item.id)).toEqual(['a', 'b']);
+test('refresh finds new items, also beside a file that is half written', async () => {
+  const { items, refresh } = open();
+  await writeFile(join(folder, 'b.json'), '{"comm');
+  await writeFile(join(folder, 'c.json'), '{"command":"false"}');
+  expect(refresh()).toEqual([expect.stringContaining('b.json')]);
+  expect(items.map((item) => item.id)).toEqual(['a', 'c']);
 });

@@ -8,9 +8,9 @@ export class ForeignProgram {
   readonly exited: Promise<number | null>;
   readonly #child: ChildProcess;
 
-  constructor(path: string, args: readonly string[]) {
+  constructor(path: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
     this.#child = spawn(path, args, {
-      env: { PATH: process.env['PATH'] },
+      env: { PATH: process.env['PATH'], ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [this.#child.stdout, this.#child.stderr])
