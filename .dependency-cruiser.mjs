@@ -34,6 +34,7 @@ const ROOMS = [
 const SCHEDULER_FOLDERS = [
   'records',
   'holds',
+  'frameworks',
   'queue',
   'obstacles',
   'passes',

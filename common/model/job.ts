@@ -1,4 +1,5 @@
-import type { AgentId, RolePath } from './ids.ts';
+import type { AgentId, FrameworkId, RolePath } from './ids.ts';
+import type { RoleConstraints } from './offerConstraints.ts';
 import type { NodeSelectorTerm, PodPlacement } from './podPlacement.ts';
 import type { Reason } from './reason.ts';
 import type { Resources } from './resources.ts';
@@ -67,8 +68,8 @@ export interface TaskGroup {
   /** True if Mezzo writes the Pods, which it does for Linux only. */
   readonly needsLinux?: boolean;
   /**
-   * True if the group stops no task by tier or priority. That holds for an offer to a framework, and
-   * for a guest that is production only because nothing would replace it.
+   * True if the group stops no task by tier or priority. That holds for work that is
+   * production only by default: a framework that names no tier, and a guest that nothing would replace.
    */
   readonly onlyReclaims?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
@@ -77,6 +78,14 @@ export interface TaskGroup {
   readonly service?: string;
   /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */
   readonly protectedBy?: string | undefined;
+  /** Set for the tasks of an external framework. They start only where it gets an offer. */
+  readonly offer?: {
+    readonly framework: FrameworkId;
+    readonly constraints: RoleConstraints | undefined;
+    readonly seesGpus: boolean;
+    /** True if the framework has not requested the tasks. */
+    readonly isAssumed: boolean;
+  };
   /** Set for the successor of one task that an update stops. */
   readonly replaces?: Replaced | undefined;
   /** Set if `minCount` tasks must be live together. Finished instances are already subtracted. */

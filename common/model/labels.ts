@@ -169,3 +169,6 @@ export const TASK_FINALIZER = 'mezzo.dev/task';
 
 /** All placeholders of one workload or framework have the same value of this label. */
 export const PLACEHOLDER_LABEL = 'mezzo.dev/placeholder';
+
+/** The prefix that the labels of a framework's task get on its Pod. */
+export const TASK_LABEL_PREFIX = 'task.mezzo.dev/';

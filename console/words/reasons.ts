@@ -46,6 +46,7 @@ export const CHECK_TEXTS = {
   KeptForRollback: 'Outside the reservations, and the limit is kept for a rollback',
   PoolLimit: 'At the limit for pool %',
   PoolTooSmall: 'In a pool too small for the gang',
+  NotOffered: 'Hidden from the framework by %',
   PoolNotListed: 'Outside the listed pools (%)',
   HeldForGuarantee: 'Kept for the guarantee of %',
   Constraint: 'Constraint on %',

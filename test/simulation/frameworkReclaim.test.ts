@@ -79,13 +79,13 @@ describe('a framework on a full cluster', () => {
     await framework.subscribe(operator, more);
   }
 
-  test('gets its guarantee after the wait, one agent at a time, though it declines scraps', async () => {
+  test('gets its guarantee after the wait, one task at a time, though it declines scraps', async () => {
     guarantee('spark', '3');
     await arrive('Guarantee', 9);
     await world.clock.advance(4_000);
     expect(counts()).toEqual({ spark: 0, batch: 6 });
     await world.clock.advance(40_000);
-    expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2', 'Completed ReclaimGuarantee 1']);
+    expect(outcomes()).toEqual(Array(3).fill('Completed ReclaimGuarantee 1'));
     expect(counts()).toEqual({ spark: 3, batch: 3 });
   });
 
@@ -140,7 +140,9 @@ describe('a framework on a full cluster', () => {
     guarantee('spark', '4');
     await arrive('Guarantee', 9, offersOnly('spark', 'HOSTNAME', 'node-2'));
     await world.clock.advance(30_000);
-    expect(records().map(({ agent, phase }) => `${phase} ${agent}`)).toEqual(['Completed node-2']);
+    expect(records().map(({ agent, phase }) => `${phase} ${agent}`)).toEqual(
+      Array(2).fill('Completed node-2'),
+    );
   });
 
   test.each(['Intended', 'Evicting'])(
@@ -152,7 +154,7 @@ describe('a framework on a full cluster', () => {
       await waitFor(world.clock, killsAfter, 20_000);
       await restart();
       await world.clock.advance(15_000);
-      expect(outcomes()).toEqual(['Completed ReclaimGuarantee 2']);
+      expect(outcomes()).toEqual(Array(2).fill('Completed ReclaimGuarantee 1'));
       expect(counts()).toEqual({ spark: 2, batch: 4 });
     },
   );
@@ -167,7 +169,7 @@ describe('a framework on a full cluster', () => {
       framework.isSilent = false;
       await restart();
       await world.clock.advance(20_000);
-      expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 2'], 6]);
+      expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 1'], 6]);
       framework.wanted = 2;
       framework.call({ type: 'REVIVE' });
       await world.clock.advance(14_000);
@@ -196,7 +198,7 @@ describe('a framework on a full cluster', () => {
     });
     await arrive('Guarantee', 2);
     await world.clock.advance(30_000);
-    expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 2'], 6]);
+    expect([outcomes(), counts().batch]).toEqual([['Abandoned ReclaimGuarantee 1'], 6]);
   });
 
   test('gets gathered room for its guarantee even without reclaim', async () => {
@@ -209,7 +211,7 @@ describe('a framework on a full cluster', () => {
     Object.assign(framework, { wanted: 1, cpus: 0.8 });
     await framework.subscribe(operator);
     await world.clock.advance(40_000);
-    expect([outcomes(), counts()]).toEqual([['Completed NoVictims 0'], { spark: 1, batch: 5 }]);
+    expect([outcomes(), counts()]).toEqual([[], { spark: 1, batch: 5 }]);
   });
 });
 

@@ -130,7 +130,8 @@ export const PLATFORM_REASONS = [
         'The framework was torn down, or missed its failover timeout. Subscribe without its id.',
       OffersHoarded:
         'Only an event: offers expired unanswered, so none come for a while. Decline them or call SUPPRESS; REVIVE ends the pause.',
-      RequestIgnored: 'Only an event: an entry of a REQUEST brings no node. The message says why.',
+      RequestIgnored:
+        'Only an event: an entry of a REQUEST does not count as a waiting task. The message says why.',
     },
   },
 ] as const;

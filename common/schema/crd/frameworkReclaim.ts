@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
 import { PreemptionRecord } from './common.ts';
 import { count, text, time } from './fields.ts';
+import { GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 
 export const ReclaimBackOff = z.object({
@@ -11,22 +12,36 @@ export const ReclaimBackOff = z.object({
   until: time('When the back-off ends. A REVIVE call shortens it to a sixteenth.'),
 });
 
+/** Earlier releases cannot read a Framework with more entries in `preemptions`. */
+export const MAX_FIRST_RECORDS = 10;
+export const MAX_BACK_OFFS = 64;
+
+const role = text(253, 'Role of the waiting task. Default: `reclaim.role`.').optional();
+
 export const FrameworkReclaim = z
   .object({
     role: text(253, 'Role for which the latest preemption makes room.'),
     tier: z.enum(FRAMEWORK_TIERS).describe('Tier for which the latest preemption makes room.'),
     preemptions: z
-      .array(PreemptionRecord)
-      .max(10)
+      .array(PreemptionRecord.extend({ role }))
+      .max(MAX_FIRST_RECORDS)
       .meta(
         kube({
-          description: 'The latest preemptions, each for one offer. At most one is open.',
+          description: 'The latest preemptions, each for one waiting task.',
           list: 'atomic',
         }),
       ),
+    morePreemptions: z
+      .array(PreemptionRecord.extend({ role }))
+      .max(100)
+      .optional()
+      .meta(kube({ description: 'The preemptions after the first ten.', list: 'atomic' })),
+    gathering: GatheringRecord.extend({ role })
+      .optional()
+      .describe('Room that is held for waiting tasks while other tasks end.'),
     backOffs: z
       .array(ReclaimBackOff)
-      .max(64)
+      .max(MAX_BACK_OFFS)
       .meta(
         kube({
           description: 'Roles in which the framework left such room unused.',
@@ -34,4 +49,4 @@ export const FrameworkReclaim = z
         }),
       ),
   })
-  .describe('Room that is taken back for the framework, and held for its offer.');
+  .describe('Room that is made for the waiting tasks of the framework, and held for its offers.');

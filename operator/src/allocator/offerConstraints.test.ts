@@ -1,12 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import type {
+  ConstraintPredicate,
+  RoleConstraints,
+} from '../../../common/model/offerConstraints.ts';
 import { allocate } from '../../../test/support/snapshotAllocator/allocate.ts';
-import {
-  type ConstraintPredicate,
-  constraintsFault,
-  meetsConstraints,
-  type RoleConstraints,
-} from './offerConstraints.ts';
+import { constraintsFault, meetsConstraints } from './offerConstraints.ts';
 import type { AllocatorFramework } from './types.ts';
 
 const AGENT = {

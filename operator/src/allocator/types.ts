@@ -1,10 +1,10 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
+import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
 import type { Pool } from '../../../common/model/pools.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import type { Taint, Toleration } from '../../../common/model/taints.ts';
-import type { RoleConstraints } from './offerConstraints.ts';
 
 /** Capacity of one agent set aside for one role (and its sub-roles). */
 export interface AgentReservation {
@@ -142,6 +142,8 @@ export interface AllocatorFramework {
    * `revocable` capability.
    */
   readonly tiers?: readonly Tier[];
+  /** The roles in which reclaim might not get its tasks' room back. It borrows no guarantee there. */
+  readonly protectedRoles?: readonly string[];
   /**
    * Replaces `AllocateOptions.minAllocatable` for this framework; an empty list accepts any offer.
    */

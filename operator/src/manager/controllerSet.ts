@@ -43,11 +43,9 @@ import { inSlices } from '../runtime/inSlices.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import { combineWorkloads } from '../scheduler/combineWorkloads.ts';
+import { FrameworkWorkloads } from '../scheduler/frameworks/frameworkWorkloads.ts';
 import { Holds } from '../scheduler/holds/holds.ts';
 import { EvictionWarnings } from '../scheduler/passes/frameworks/evictionWarnings.ts';
-import type { FrameworkParts } from '../scheduler/passes/frameworks/frameworkPasses.ts';
-import { FrameworkWants } from '../scheduler/passes/frameworks/frameworkWants.ts';
-import { FrameworkWorkloads } from '../scheduler/passes/frameworks/frameworkWorkloads.ts';
 import {
   createPreemptionController,
   type PreemptionController,
@@ -108,6 +106,7 @@ export interface ControllerSet {
   readonly scheduler: WorkloadScheduler;
   readonly preemption: PreemptionController;
   readonly holds: Holds;
+  readonly frameworks: FrameworkWorkloads;
   readonly placeholders: PlaceholderController | undefined;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
@@ -158,10 +157,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   };
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
   return {
+    ...allocating,
     ...parts,
-    loop,
-    holds,
-    placeholders,
     scheduling,
     controllers: [
       ...createJobControllers({
@@ -225,11 +222,12 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
-  const { world, kube, clock, log, metrics, recorder, config, epoch, signal } = options;
+  const { world, kube, clock, log, recorder, config, signal } = options;
   const launcher = wireLauncher(options, () => ({ loop, placeholders, standIns }));
   const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
   const allocation = (): AllocationState => loop.state;
-  const frameworks = new FrameworkWorkloads({ world, kube, clock, allocation });
+  const readers = { allocation, holds: (): Holds => holds, readClaims: readMovedClaims(options) };
+  const frameworks = new FrameworkWorkloads({ ...options, ...readers });
   // Frameworks preempt like other workloads, but the scheduler launches no tasks for them.
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings(options, takers);
@@ -237,12 +235,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   const holds = new Holds(sources, [new VolumeHolds(sources)]);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
-    world,
-    clock,
-    log,
-    metrics,
-    epoch,
-    mayAct: options.mayAct,
+    ...options,
     launcher,
     holds: () => holds.list(),
     promisedStarts: () => promisedStarts(holds, scheduler),
@@ -251,6 +244,8 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
     suspects: () => suspects.list(),
     unavailable: () => unavailableAgents(world, clock.nowMs()),
+    demand: frameworks,
+    protectedRoles: frameworks.protectedRoles,
     notices: () => warnings.list(),
     onBackOff: (backOff) => reportBackOff({ world, recorder, log }, backOff),
     sharing: config.sharing,
@@ -281,20 +276,30 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     ...parts,
     rescind: (offers) => loop.rescind(offers),
     scheduler,
-    frameworks: frameworkParts(options, { loop, launcher }, { workloads: frameworks, warnings }),
+    frameworks: { workloads: frameworks, warnings, trigger: () => loop.trigger() },
     watches: [
       ...watchOpenPreemptions(world),
       frameworks.watch(),
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
-    moves: config.move ? { ...config.sharing, readClaims: readMovedClaims(options) } : undefined,
+    moves: config.move ? { ...config.sharing, readClaims: readers.readClaims } : undefined,
     delayMs: config.preemptionDelayMs,
     topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,
   });
-  const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption });
-  return { loop, launcher, suspects, scheduler, preemption, placeholders, holds, standIns };
+  const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption, frameworks });
+  return {
+    frameworks,
+    loop,
+    launcher,
+    suspects,
+    scheduler,
+    preemption,
+    placeholders,
+    holds,
+    standIns,
+  };
 }
 
 const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [
@@ -305,7 +310,7 @@ const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadSched
 
 const wirePlaceholders = (
   { config, ...options }: ControllerSetOptions,
-  parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation' | 'preemption'> & {
+  parts: Pick<ControllerSet, 'scheduler' | 'holds' | 'allocation' | 'preemption' | 'frameworks'> & {
     workloads: Workloads;
   },
 ): PlaceholderController | undefined =>
@@ -314,6 +319,7 @@ const wirePlaceholders = (
     ...options,
     ...parts,
     priorityClasses: config.priorityClasses,
+    demands: parts.frameworks.demands,
     knowsWaiting: options.knowsWaiting ?? options.mayAct,
     settings: { ...config.placeholders, namespace: config.namespace },
   });
@@ -347,18 +353,6 @@ function wireLauncher(
     },
   });
 }
-
-const frameworkParts = (
-  { world, clock }: ControllerSetOptions,
-  { loop, launcher }: Pick<ControllerSet, 'loop' | 'launcher'>,
-  parts: Pick<FrameworkParts, 'workloads' | 'warnings'>,
-): FrameworkParts => ({
-  ...parts,
-  wants: new FrameworkWants({ world, clock, allocation: loop.state }),
-  answers: loop.state.answers,
-  isLaunchingOn: (agent) => [...launcher.assumed(agent)].length > 0,
-  trigger: () => loop.trigger(),
-});
 
 const noticeController = ({ config, ...options }: ControllerSetOptions): Controller =>
   createNoticeController({

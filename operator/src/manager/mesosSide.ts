@@ -11,7 +11,7 @@ import type { OperatorConfig } from './operatorConfig.ts';
 interface MesosSideOptions
   extends Pick<FrameworkHubOptions, 'kube' | 'authorizer' | 'clock' | 'ids' | 'rng' | 'log'> {
   readonly world: World;
-  readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput' | 'placeholders'>;
+  readonly controllers: Pick<ControllerSet, 'loop' | 'launcher' | 'viewInput' | 'frameworks'>;
   readonly config: OperatorConfig['frameworks'];
   readonly onAction: NonNullable<FrameworkHubOptions['onAction']>;
 }
@@ -43,7 +43,7 @@ export class MesosSide {
       log,
       onAction,
       counts,
-      onRequest: (framework, tasks) => controllers.placeholders?.request(framework, tasks),
+      onRequest: (framework, tasks) => controllers.frameworks.request(framework, tasks),
       scheduling: controllers.loop.scheduling,
       config: { ...config, epoch },
       isBusy: () => controllers.launcher.waiting() > 0,

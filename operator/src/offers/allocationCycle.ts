@@ -134,7 +134,13 @@ export class AllocationCycle {
     const { options, outstanding, backOffs, connected } = this.#parts;
     const { offerTimeoutMs: timeoutMs, metrics, onBackOff } = options;
     const expired = outstanding.rescind({ kind: 'expire', nowMs, timeoutMs }, 'expired');
-    for (const offer of expired) this.#parts.answers.note([offer], offer.resources);
+    for (const offer of expired)
+      options.demand?.onAnswer({
+        offers: [offer],
+        launches: [],
+        left: offer.resources,
+        refuseMs: 0,
+      });
     for (const [framework, offers] of Map.groupBy(expired, (offer) => offer.framework)) {
       const oldestMs = Math.min(...offers.map((offer) => offer.issuedAtMs));
       const backOff = backOffs.timedOut(framework, oldestMs, nowMs);

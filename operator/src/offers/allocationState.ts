@@ -26,7 +26,6 @@ import type { AgentCache } from './agents/agentCache.ts';
 import type { CycleParts } from './cycleParts.ts';
 import { decideOfferReasons, ownReasons, type RoleReasons } from './decideOfferReasons.ts';
 import { LimitSums } from './limitSums.ts';
-import type { OfferAnswers } from './offerAnswers.ts';
 import type { Offer } from './types.ts';
 
 /**
@@ -102,10 +101,6 @@ export class AllocationState {
   /** Returns the allocator's view of a framework; undefined if it is not connected. */
   member(framework: FrameworkId): AllocatorFramework | undefined {
     return this.#parts.members([framework])[0];
-  }
-
-  get answers(): Pick<OfferAnswers, 'of' | 'expectHold' | 'unusedIn'> {
-    return this.#parts.answers;
   }
 
   /** The Pod slots that are free as of the last `snapshot`. It reads no Pod. */

@@ -1,9 +1,9 @@
-import type { FrameworkId } from '../../../common/model/ids.ts';
+import { type FrameworkId, frameworkId } from '../../../common/model/ids.ts';
 import type { AllocatorFramework, ClusterTotals, RoleSpec } from '../allocator/types.ts';
 import { PastUse } from '../capacity/pastUse.ts';
-import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { roleTableOf, withTopLevelSharing } from '../capacity/roleTable.ts';
 import type { GatheredSnapshot } from '../capacity/snapshot.ts';
+import { isSpecChange } from '../runtime/controller.ts';
 import { AdmittedFit } from './admittedFit.ts';
 import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
@@ -13,7 +13,6 @@ import { HoldWatch } from './holdWatch.ts';
 import { InverseOffers } from './inverseOffers.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
 import { LimitSums } from './limitSums.ts';
-import { OfferAnswers } from './offerAnswers.ts';
 import { OfferBackOffs } from './offerBackOffs.ts';
 import { Operations } from './operations.ts';
 import { OutstandingOffers } from './outstandingOffers.ts';
@@ -26,7 +25,6 @@ export class CycleParts {
   readonly options: SchedulingOptions;
   readonly connected = new ConnectedFrameworks();
   readonly backOffs: OfferBackOffs;
-  readonly answers: OfferAnswers;
   readonly inverse: InverseOffers;
   readonly operations: Operations;
   readonly limits: LimitSums;
@@ -50,7 +48,7 @@ export class CycleParts {
     const { connected } = this;
     this.options = options;
     this.backOffs = new OfferBackOffs(timeoutMs);
-    this.answers = new OfferAnswers(clock, (agent) => poolOfAgentOrDefault(world.nodes, agent));
+    this.#watchBudgets(trigger);
     this.inverse = new InverseOffers({ clock, epoch, timeoutMs, connected });
     const capacity = { world, launcher, reservations, inMaintenance, suspects };
     this.operations = new Operations({
@@ -58,7 +56,6 @@ export class CycleParts {
       frameworkReservations,
       metrics,
       connected,
-      answers: this.answers,
       priorityClasses: options.priorityClasses,
       whyOverTier: (task) => this.admitted.whyOverTier(task),
       judge: (...asked) => this.admitted.judge(...asked),
@@ -149,7 +146,23 @@ export class CycleParts {
   #member(id: FrameworkId): AllocatorFramework | undefined {
     const isBackedOff = this.backOffs.isBackedOff(id, this.nowMs());
     if (isBackedOff) this.#backedOff.add(id);
-    return this.connected.forAllocator(id, isBackedOff);
+    const member = this.connected.forAllocator(id, isBackedOff);
+    const protectedRoles = member && this.options.protectedRoles?.(member);
+    return member && protectedRoles?.length ? { ...member, protectedRoles } : member;
+  }
+
+  /** Budgets and the labels of Pod templates decide `protectedRoles`. */
+  #watchBudgets(trigger: () => void): void {
+    const { budgets, frameworks } = this.options.world;
+    const touch = (ids: readonly FrameworkId[]): void => {
+      for (const id of ids) this.connected.touch(id);
+      if (ids.length > 0) trigger();
+    };
+    budgets.subscribeToChanges((event) => isSpecChange(event) && touch([...this.connected.ids()]));
+    frameworks.subscribeToChanges((event) => {
+      const id = frameworkId(event.object.spec.frameworkId ?? '');
+      if (budgets.size > 0 && isSpecChange(event) && this.connected.rolesFor(id)) touch([id]);
+    });
   }
 
   #takeFrameworks(): Iterable<FrameworkId> {

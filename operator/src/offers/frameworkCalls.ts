@@ -36,6 +36,7 @@ export class FrameworkCalls implements Scheduling {
   register(registration: FrameworkRegistration, callbacks: FrameworkCallbacks): void {
     this.#parts.connected.add(registration, callbacks);
     this.#parts.backOffs.forget(registration.id);
+    this.#parts.options.demand?.onSubscribe(registration.id);
     this.#loop.trigger();
   }
 
@@ -43,8 +44,7 @@ export class FrameworkCalls implements Scheduling {
     const unsuppressed = this.#parts.connected.replace(registration);
     if (unsuppressed === undefined) return;
     this.#parts.updater.clearRefusals(registration.id, unsuppressed);
-    this.#parts.answers.revived(registration.id, unsuppressed);
-    this.#parts.answers.forget(registration.id, registration.roles);
+    this.#parts.options.demand?.onRevive(registration.id, unsuppressed);
     const dropped = this.outstanding(registration.id).filter(
       (offer) => !registration.roles.includes(offer.role),
     );
@@ -73,7 +73,6 @@ export class FrameworkCalls implements Scheduling {
   unregister(framework: FrameworkId): void {
     this.#parts.outstanding.drop(framework);
     this.#parts.inverse.forget(framework);
-    this.#parts.answers.forget(framework);
     this.#parts.updater.clearRefusals(framework);
     this.#parts.backOffs.forget(framework);
     this.#parts.connected.remove(framework);
@@ -87,7 +86,7 @@ export class FrameworkCalls implements Scheduling {
   revive(framework: FrameworkId, roles: readonly RolePath[]): void {
     const revived = this.#parts.connected.revive(framework, roles);
     this.#parts.updater.clearRefusals(framework, revived);
-    this.#parts.answers.revived(framework, revived);
+    this.#parts.options.demand?.onRevive(framework, revived);
     this.#parts.backOffs.revived(framework);
     this.#loop.trigger();
   }
@@ -96,7 +95,12 @@ export class FrameworkCalls implements Scheduling {
     const ended = this.#answer({ kind: 'decline', framework, ids }, 'declined');
     for (const offer of ended) {
       this.#refuse(offer, offer.resources, offer.revocable, refuseMs);
-      this.#parts.answers.note([offer], offer.resources, refuseMs);
+      this.#parts.options.demand?.onAnswer({
+        offers: [offer],
+        launches: [],
+        left: offer.resources,
+        refuseMs,
+      });
     }
     this.#loop.trigger();
   }
@@ -118,12 +122,23 @@ export class FrameworkCalls implements Scheduling {
     const offers = this.#answer({ kind: 'accept', framework, ids }, 'accepted');
     const first = offers[0] as OutstandingOffer;
     const { agent, role } = first;
-    const { verdicts, left } = this.#parts.operations.carryOut(framework, offers, operations);
+    const { verdicts, launches, left } = this.#parts.operations.carryOut(
+      framework,
+      offers,
+      operations,
+    );
     // A filter matches only amounts, so it would withhold the resources that this call has just
     // reserved. Mesos does not filter newly reserved resources either.
     const hasReserved = verdicts.some((verdict) => verdict.kind === 'reserving');
     this.#refuse(first, left.resources, left.revocable, hasReserved ? 0 : refuseMs);
-    this.#parts.answers.note(offers, hasReserved ? {} : left.resources, refuseMs);
+    // Room that is only reserved is offered again, and the answer to that offer counts.
+    if (!hasReserved || launches.length > 0)
+      this.#parts.options.demand?.onAnswer({
+        offers: [first, ...offers.slice(1)],
+        launches,
+        left: left.resources,
+        refuseMs,
+      });
     return { kind: 'accepted', agent, role, verdicts };
   }
 

@@ -1,6 +1,6 @@
 import { type AgentId, type FrameworkId } from '../../../common/model/ids.ts';
 import { lazy } from '../../../common/model/memo.ts';
-import type { Resources } from '../../../common/model/resources.ts';
+import { NO_RESOURCES, type Resources } from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { Inherited } from '../allocator/types.ts';
@@ -21,10 +21,9 @@ import type { AcceptedResources } from './acceptedResources.ts';
 import type { AdmittedFit } from './admittedFit.ts';
 import type { ConnectedFrameworks } from './connectedFrameworks.ts';
 import { LaunchRoom } from './launchRoom.ts';
-import type { OfferAnswers } from './offerAnswers.ts';
 import { placedPod } from './placedPod.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
-import type { LaunchRequest, LaunchVerdict, OfferOperation, OperationVerdict } from './types.ts';
+import type { AcceptedLaunch, LaunchRequest, OfferOperation, OperationVerdict } from './types.ts';
 
 interface OperationsOptions
   extends Pick<
@@ -40,7 +39,6 @@ interface OperationsOptions
   readonly frameworkReservations: FrameworkReservations;
   readonly metrics: Pick<Metrics, 'launch'>;
   readonly connected: ConnectedFrameworks;
-  readonly answers: Pick<OfferAnswers, 'launchFailed'>;
   /** Called when an operation ends. The resources that the operation did not use are then free. */
   readonly onDone: () => void;
 }
@@ -57,6 +55,7 @@ interface Place {
 interface OperationResults {
   /** One verdict per operation, in the same order. */
   readonly verdicts: readonly OperationVerdict[];
+  readonly launches: readonly AcceptedLaunch[];
   /** Resources that no operation used. */
   readonly left: { readonly resources: Resources; readonly revocable: Resources };
 }
@@ -84,12 +83,19 @@ export class Operations {
     const podSlots = this.#podSlotsFor(framework, agent);
     const room = new LaunchRoom({ offers, whyOverTier, podSlots, reservations });
     const { accepted } = room;
-    const verdicts = operations.map((operation) =>
-      operation.kind === 'launch'
-        ? this.#launch(framework, agent, room, operation.launch)
-        : this.#reserve(framework, agent, accepted, operation),
-    );
-    return { verdicts, left: { resources: accepted.resources, revocable: accepted.revocable } };
+    const launches: AcceptedLaunch[] = [];
+    const verdicts = operations.map((operation): OperationVerdict => {
+      if (operation.kind !== 'launch') return this.#reserve(framework, agent, accepted, operation);
+      const taken = room.take(operation.launch);
+      if (!taken.ok) return taken.refusal;
+      launches.push(this.#launch(framework, { agent, reserved: taken.value }, operation.launch));
+      return { kind: 'launching', task: operation.launch.task, agent };
+    });
+    return {
+      verdicts,
+      launches,
+      left: { resources: accepted.resources, revocable: accepted.revocable },
+    };
   }
 
   /** An external framework does not get the Pod slots that are held for others. */
@@ -101,28 +107,25 @@ export class Operations {
     return podSlots;
   }
 
-  #launch(
-    framework: FrameworkId,
-    agent: AgentId,
-    room: LaunchRoom,
-    launch: LaunchRequest,
-  ): LaunchVerdict {
-    const taken = room.take(launch);
-    if (!taken.ok) return taken.refusal;
-    const { connected, answers } = this.#options;
+  #launch(framework: FrameworkId, place: Place, launch: LaunchRequest): AcceptedLaunch {
+    const { promise, resolve } = Promise.withResolvers<Awaited<AcceptedLaunch['result']>>();
+    let added = NO_RESOURCES;
+    const noteAndJudge: AdmittedFit['judge'] = (pod, effect, whyUnfit) => {
+      added = effect.added;
+      return this.#options.judge(pod, effect, whyUnfit);
+    };
     // A joining task creates no Pod, so admission cannot change it.
-    const judge = launch.instead === undefined ? this.#judgeOf(launch) : undefined;
-    const place = { agent, reserved: taken.value, judge };
-    this.start(launch, place, (result) => {
-      if (result.kind !== 'failed') return;
-      answers.launchFailed(framework, launch.resources);
-      connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
+    const judge = launch.instead === undefined ? this.#judgeOf(launch, noteAndJudge) : undefined;
+    this.start(launch, { ...place, judge }, (result) => {
+      resolve({ isCreated: result.kind !== 'failed', added });
+      if (result.kind === 'failed')
+        this.#options.connected.callbacks(framework)?.onLaunchFailed(launch.task, result.failure);
     });
-    return { kind: 'launching', task: launch.task, agent };
+    return { resources: launch.resources, revocable: launch.revocable, result: promise };
   }
 
-  #judgeOf({ readFit }: LaunchRequest): Launch['judge'] {
-    const { judge, launcher } = this.#options;
+  #judgeOf({ readFit }: LaunchRequest, judge: AdmittedFit['judge']): Launch['judge'] {
+    const { launcher } = this.#options;
     if (readFit === undefined) return judge;
     return readFit().then((whyUnfit) => (pod, effect) => {
       const { name, namespace } = pod.metadata;

@@ -1,3 +1,4 @@
+import type { RolePath } from '../../../common/model/ids.ts';
 import type { PriorityClasses } from '../../../common/model/job.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
@@ -5,13 +6,14 @@ import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { InverseRequest } from '../allocator/inverseOfferBook.ts';
 import type { Unavailability } from '../allocator/offerBook.ts';
-import type { AgentReservation, AllocateOptions } from '../allocator/types.ts';
+import type { AgentReservation, AllocateOptions, AllocatorFramework } from '../allocator/types.ts';
 import type { Hold } from '../capacity/hold.ts';
 import type { PromisedStart } from '../capacity/quotaLedger.ts';
 import type { FrameworkReservations } from '../reservations/frameworkReservations.ts';
 import type { World } from '../runtime/world.ts';
 import type { Launcher } from '../tasks/launcher.ts';
 import type { BackOff } from './offerBackOffs.ts';
+import type { DemandListener } from './types.ts';
 
 /** Dependencies and settings of the allocation cycle. */
 export interface SchedulingOptions {
@@ -36,6 +38,9 @@ export interface SchedulingOptions {
   readonly unavailable: () => ReadonlyMap<string, Unavailability>;
   /** The agents on which tasks of frameworks are about to be reclaimed. Defaults to none. */
   readonly notices?: () => readonly InverseRequest[];
+  readonly demand?: DemandListener;
+  /** Returns `AllocatorFramework.protectedRoles`. Defaults to none. */
+  readonly protectedRoles?: (member: AllocatorFramework) => readonly RolePath[];
   /** Called when a framework enters a back-off because it repeatedly let its offers time out. */
   readonly onBackOff: (backOff: BackOff) => void;
   readonly batchMs: number;

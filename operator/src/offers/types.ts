@@ -1,12 +1,12 @@
 import type { AgentId, FrameworkId, OfferId, RolePath, TaskId } from '../../../common/model/ids.ts';
 import type { FrameworkTier } from '../../../common/model/job.ts';
+import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Toleration } from '../../../common/model/taints.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { ReservationObject } from '../../../common/schema/mezzoKinds.ts';
 import type { InverseOffer } from '../allocator/inverseOfferBook.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
-import type { RoleConstraints } from '../allocator/offerConstraints.ts';
 import type { OperationResult } from '../reservations/frameworkReservations.ts';
 import type { ReservationOperation } from '../reservations/planOperation.ts';
 import type { VolumeOperation } from '../reservations/planVolume.ts';
@@ -203,3 +203,27 @@ export interface Scheduling {
     refuseMs: number,
   ): void;
 }
+
+/** How a framework has answered offers of one agent and role. A time-out counts as a decline. */
+export interface OfferAnswer {
+  readonly offers: readonly [Offer, ...Offer[]];
+  readonly launches: readonly AcceptedLaunch[];
+  /** The non-revocable resources that it left unused. */
+  readonly left: Resources;
+  readonly refuseMs: number;
+}
+
+export interface AcceptedLaunch extends Pick<LaunchRequest, 'resources' | 'revocable'> {
+  /** `added` is what admission adds to the Pod. The promise never rejects. */
+  readonly result: Promise<{ readonly isCreated: boolean; readonly added: Resources }>;
+}
+
+/** Learns from the calls of frameworks what they wait for. */
+export interface DemandListener {
+  onSubscribe(framework: FrameworkId): void;
+  onRevive(framework: FrameworkId, roles: Iterable<RolePath>): void;
+  onAnswer(answer: OfferAnswer): void;
+}
+
+/** How long an offer counts as its framework's turn, so that other work waits for the answer. */
+export const TURN_MS = 15_000;

@@ -2,6 +2,7 @@ import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { amountOf, type Resources, shortfall } from '../../../common/model/resources.ts';
 import { taintText, untolerated } from '../../../common/model/taints.ts';
+import { meetsConstraints } from '../allocator/offerConstraints.ts';
 import type { AllocatorAgent } from '../allocator/types.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { PlacementRules } from './podRules/placementRules.ts';
@@ -13,7 +14,8 @@ export interface Host {
   readonly agent: Pick<
     AllocatorAgent,
     'id' | 'schedulable' | 'unschedulableReason' | 'taints' | 'pool'
-  > & { readonly total?: Resources };
+  > &
+    Partial<Pick<AllocatorAgent, 'total' | 'hasGpus' | 'onlyForJobs' | 'attributes'>>;
   readonly role: RolePath;
   readonly resources: Resources;
   /** The part of `resources` that is reserved. */
@@ -83,6 +85,11 @@ const FIT_CHECKS: readonly FitCheck[] = [
     },
   },
   {
+    name: 'OfferRules',
+    reads: 'agent',
+    veto: ({ agent }, { group }) => whyNotOffered(agent, group),
+  },
+  {
     name: 'NodeRules',
     reads: 'agent',
     veto: ({ agent }, { rules }) => rules?.nodeFault(agent.id),
@@ -140,6 +147,19 @@ function whyClosed(agent: Host['agent'], { placement }: TaskGroup): Veto | undef
   );
 }
 
+/** Returns why a framework is never offered what its task needs on the agent. */
+function whyNotOffered(agent: Host['agent'], { offer, resources }: TaskGroup): Veto | undefined {
+  if (offer === undefined) return undefined;
+  const { attributes = {}, hasGpus, onlyForJobs } = agent;
+  const because = (detail: string) => ({ code: 'NotOffered', detail }) as const;
+  if (offer.constraints && !meetsConstraints({ attributes }, offer.constraints))
+    return because('its offer constraints');
+  if (hasGpus && !offer.seesGpus) return because('its lack of GPU_RESOURCES');
+  return onlyForJobs?.some((name) => name in resources)
+    ? because('devices that need a ResourceClaim')
+    : undefined;
+}
+
 /** Returns how many checks an agent has passed if it fails `check` first, or fails none. */
 export const checksBefore = (check: FitCheck | undefined): number =>
   check === undefined ? FIT_CHECKS.length : FIT_CHECKS.indexOf(check);
@@ -154,7 +174,7 @@ export function whyNotSelected({ agent }: Host, context: FitContext): Veto | und
   const veto = broken && constraintVeto(broken);
   return veto?.code === 'Constraint' || veto?.code === 'PoolNotListed' || veto?.code === 'Claim'
     ? veto
-    : rules?.labelFault(agent.id);
+    : (whyNotOffered(agent, group) ?? rules?.labelFault(agent.id));
 }
 
 export function constraintVeto(rule: PlacementConstraint): Veto {

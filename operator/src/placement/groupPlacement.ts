@@ -17,5 +17,6 @@ function read(group: TaskGroup): PodPlacement {
   const { namespace } = parseJobKey(group.jobKey);
   const placement = group.placement ?? readPlacement({ spec: {} }, namespace);
   const system = group.needsLinux === true ? ({ os: 'linux' } as const) : {};
-  return { ...placement, ...system, labels: { ...placement.labels, ...groupLabels(group) } };
+  const labels = group.offer ? placement.labels : { ...placement.labels, ...groupLabels(group) };
+  return { ...placement, ...system, labels };
 }

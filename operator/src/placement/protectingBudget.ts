@@ -18,14 +18,15 @@ const allowsEverything = ({ spec }: DisruptionBudget): boolean =>
  * waits for a replacement Pod. But that Pod cannot start, because reclaim has taken its room.
  */
 export const protectingBudget = (
-  { budgets }: Sources,
+  sources: Sources,
   namespace: string,
   labels: Readonly<Record<string, string>> = {},
 ): string | undefined =>
-  budgets
-    .byIndex(USER_BUDGETS, namespace)
-    .find((budget) => !allowsEverything(budget) && selects(budget.spec?.selector, labels))?.metadata
+  blockingBudgets(sources, namespace).find(({ spec }) => selects(spec?.selector, labels))?.metadata
     .name;
+
+export const blockingBudgets = ({ budgets }: Sources, namespace: string) =>
+  budgets.byIndex(USER_BUDGETS, namespace).filter((budget) => !allowsEverything(budget));
 
 /**
  * Sets `protectedBy` if a PodDisruptionBudget protects the Pods of a preemptible group. The group

@@ -41,6 +41,7 @@ export const SENTENCES = {
   ...CLOSED,
   AgentUnschedulable: ['is excluded by %', 'are excluded by %'],
   Constraint: ['breaks the constraint on %', 'break the constraint on %'],
+  NotOffered: ['is hidden from the framework by %', 'are hidden from the framework by %'],
   GangDomain: ["is outside the gang's domain %", "are outside the gang's domain %"],
   PoolNotOpenYet: [
     'is in a later pool, which the task may not use yet',

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { PendingTask, TaskGroup, Tier } from '../../../common/model/job.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/crd/common.ts';
@@ -33,7 +33,7 @@ export interface Workload<Task extends Demand = Demand> {
    * Set if the workload represents an external framework. The scheduler launches no task for a
    * framework. When preemption frees room, the framework gets an offer instead.
    */
-  readonly framework?: FrameworkId;
+  readonly framework?: OfferTaker;
   /**
    * The workload's current tier. A change of `tier` or `priority` also applies to the tasks that
    * already run.
@@ -89,6 +89,24 @@ export interface Workload<Task extends Demand = Demand> {
    */
   saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
 }
+
+/** The ways in which an external framework differs from a job. */
+export interface OfferTaker {
+  readonly id: FrameworkId;
+  /** A framework may wait in several roles. Use `roleOfInstance`. */
+  roleOf(instance: number): RolePath;
+  /** The number of unfinished preemptions that it may have now. */
+  maxOpen(): number;
+  /** Its Pods have no instance numbers, so its answer to an offer says how a hold has ended. */
+  outcomeOf(instance: number): OfferOutcome | undefined;
+}
+
+export type OfferOutcome =
+  | { readonly kind: 'launching' | 'unused' }
+  | { readonly kind: 'placed'; readonly agent: AgentId };
+
+export const roleOfInstance = ({ role, framework }: Workload, instance: number): RolePath =>
+  framework?.roleOf(instance) ?? role;
 
 export interface Mobility {
   /** The needs of the task's replacement, apart from its claims. */

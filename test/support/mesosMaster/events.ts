@@ -1,7 +1,7 @@
 import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.ts';
 import type { Tier } from '../../../common/model/job.ts';
+import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
 import type { Resources } from '../../../common/model/resources.ts';
-import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
 import type { TierAmounts } from '../../../operator/src/allocator/types.ts';
 
 /** Port numbers as inclusive ranges: `[first, last]`. */

@@ -1,8 +1,6 @@
 import { linearPattern } from '../../../common/model/linearPattern.ts';
-import {
-  constraintsFault,
-  type RoleConstraints,
-} from '../../../operator/src/allocator/offerConstraints.ts';
+import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
+import { constraintsFault } from '../../../operator/src/allocator/offerConstraints.ts';
 import { amountsFault } from './amounts.ts';
 import type { AgentFields, FrameworkFields } from './events.ts';
 

@@ -1,5 +1,5 @@
 import type { FrameworkId, RolePath } from '../../../common/model/ids.ts';
-import type { RoleConstraints } from '../../../operator/src/allocator/offerConstraints.ts';
+import type { RoleConstraints } from '../../../common/model/offerConstraints.ts';
 import type { AllocatorFramework } from '../../../operator/src/allocator/types.ts';
 import type { EventOf, FrameworkFields } from './events.ts';
 import { frameworkFault } from './faults.ts';

@@ -1,7 +1,7 @@
 import type {
   AttributeConstraint,
   RoleConstraints,
-} from '../../../operator/src/allocator/offerConstraints.ts';
+} from '../../../common/model/offerConstraints.ts';
 
 // In Mesos, a scalar, range or set attribute satisfies every equality and pattern constraint,
 // negated or not. Node attributes are always text. To imitate Mesos, each such attribute gets an

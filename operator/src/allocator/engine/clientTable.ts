@@ -1,6 +1,6 @@
 import type { Tier } from '../../../../common/model/job.ts';
+import type { RoleConstraints } from '../../../../common/model/offerConstraints.ts';
 import type { Toleration } from '../../../../common/model/taints.ts';
-import type { RoleConstraints } from '../offerConstraints.ts';
 import type { AllocatorFramework } from '../types.ts';
 import { grownBytes, grownInts, RowNumbers } from './columns.ts';
 import { OrderedGroup } from './orderedGroup.ts';
@@ -21,6 +21,7 @@ export interface FrameworkRecord {
   capabilities: AllocatorFramework['capabilities'];
   /** Tiers that the framework's tasks may use. */
   tiers: readonly Tier[];
+  protectedRoles?: readonly string[] | undefined;
   readonly clients: Map<string, number>;
 }
 
@@ -76,7 +77,8 @@ export class ClientTable {
 
   /** Whether the client is offered the guarantees that are lent. */
   borrows(client: number): boolean {
-    return ((this.tiers[client] as number) & PREEMPTIBLE_TIER) !== 0;
+    if (((this.tiers[client] as number) & PREEMPTIBLE_TIER) === 0) return false;
+    return this.framework[client]?.protectedRoles?.includes(this.paths[client] as string) !== true;
   }
 
   add(framework: FrameworkRecord, role: number, path: string): number {

@@ -1,4 +1,5 @@
-import { meetsConstraints, type RoleConstraints } from '../offerConstraints.ts';
+import type { RoleConstraints } from '../../../../common/model/offerConstraints.ts';
+import { meetsConstraints } from '../offerConstraints.ts';
 import type { AllocatorAgent } from '../types.ts';
 import type { AgentTable } from './agentTable.ts';
 

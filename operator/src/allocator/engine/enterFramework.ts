@@ -19,6 +19,7 @@ export function putFramework(core: Core, framework: AllocatorFramework): void {
   record.roles = new Set(framework.roles);
   record.suppressed = suppressed;
   record.capabilities = framework.capabilities;
+  record.protectedRoles = framework.protectedRoles;
   record.tiers = framework.tiers ?? TIERS;
   for (const role of framework.roles) joinRole(core, framework, role);
   for (const role of before)

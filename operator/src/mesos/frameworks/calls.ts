@@ -1,9 +1,9 @@
 import type { FrameworkId } from '../../../../common/model/ids.ts';
 import { frameworkId } from '../../../../common/model/ids.ts';
-import { isEmpty } from '../../../../common/model/resources.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { Call } from '../../../../common/schema/mesos/call.ts';
 import { amountsFromMesos } from '../../../../common/schema/mesos/resource.ts';
-import type { RequestedTask } from '../../scheduler/placeholders/frameworkRequests.ts';
+import type { RequestedTask } from '../../scheduler/frameworks/needs.ts';
 import type { OfferCalls } from './accept/offerCalls.ts';
 import type { OperationCalls } from './accept/operationCalls.ts';
 import type { Executors } from './executor/executors.ts';
@@ -42,15 +42,20 @@ const ACCEPTED: CallOutcome = { kind: 'accepted' };
 const isAction = (call: Call): call is ActingCall =>
   call.kind === 'KILL' || call.kind === 'SHUTDOWN' || call.kind === 'TEARDOWN';
 
-/** Returns the entries of a REQUEST that a new node could serve. As in Mesos, none is refused. */
+/** Returns the entries of a REQUEST. As in Mesos, none is refused; an unreadable one is empty. */
 const requestedTasks = ({
   requests,
 }: Extract<PlainCall, { readonly kind: 'REQUEST' }>['body']): readonly RequestedTask[] =>
-  requests.flatMap(({ agent_id, resources }) => {
+  requests.map(({ agent_id, resources }) => {
     const amounts = amountsFromMesos(resources.filter(({ type }) => type === 'SCALAR'));
-    if (agent_id !== undefined || !amounts.ok) return [];
-    if (isEmpty(amounts.value.resources) || !isEmpty(amounts.value.revocable)) return [];
-    return [{ role: resources[0]?.allocation_info?.role, resources: amounts.value.resources }];
+    const template = resources.find(({ name }) => name === LABEL.template);
+    return {
+      role: resources[0]?.allocation_info?.role,
+      resources: amounts.ok ? amounts.value.resources : {},
+      revocable: amounts.ok ? amounts.value.revocable : {},
+      agent: agent_id?.value,
+      template: template?.type === 'SET' ? template.set?.item[0] : undefined,
+    };
   });
 
 /** Checks the caller and dispatches the call. */

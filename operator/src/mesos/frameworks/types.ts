@@ -16,7 +16,7 @@ import type { Scheduling } from '../../offers/types.ts';
 import type { ReservationOperation } from '../../reservations/planOperation.ts';
 import type { VolumeOperation } from '../../reservations/planVolume.ts';
 import type { World } from '../../runtime/world.ts';
-import type { RequestedTask } from '../../scheduler/placeholders/frameworkRequests.ts';
+import type { RequestedTask } from '../../scheduler/frameworks/needs.ts';
 import type { FetcherConfig, PortRange } from './pod/podConfig.ts';
 import type { OfferRules } from './registration/offerRules.ts';
 

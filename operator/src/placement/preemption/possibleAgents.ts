@@ -28,7 +28,12 @@ export const fitKeyOf = (group: TaskGroup): string =>
 export function nodeRulesKey(group: TaskGroup): string {
   const { tolerations, nodeSelector, nodeAffinity, os, labels } = groupPlacement(group);
   const rules = [tolerations, nodeSelector, nodeAffinity, os, labels['kubernetes.io/os']];
-  return JSON.stringify([group.constraints, rules]);
+  return JSON.stringify([
+    group.constraints,
+    rules,
+    group.offer?.constraints,
+    group.offer?.seesGpus,
+  ]);
 }
 
 /**

@@ -8,7 +8,13 @@ import { holdAllocation, taskAllocation } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
-import type { Gathering, PreemptionRecords, Workload, Workloads } from '../workload.ts';
+import {
+  type Gathering,
+  type PreemptionRecords,
+  roleOfInstance,
+  type Workload,
+  type Workloads,
+} from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 
 interface Options {
@@ -140,7 +146,7 @@ const keptRequestsOf = memoize((workload: Workload) =>
 );
 
 function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest[] {
-  const { key: jobKey, role, tier } = workload;
+  const { key: jobKey, tier, framework } = workload;
   const pending = record.phase === 'Starting' ? workload.pending : [];
   const resources = parseResources(record.resources);
   // If a gang member's Pod does not exist yet, the Pod may never be created. So the member's hold
@@ -150,11 +156,12 @@ function requestsOf(workload: Workload, record: Gathering): readonly HoldRequest
     record.phase === 'Starting' && !absent.has(instance)
       ? PURPOSES.startingGang
       : PURPOSES.gathered;
-  const shared = { role, tier, jobKey, victims: [] };
+  const shared = { tier, jobKey, victims: [], ...(framework && { framework: framework.id }) };
   return placesOf(record)
     .filter(({ instance }) => workload.needs(instance))
     .map(({ agent, instance, resources: own }) => ({
       ...shared,
+      role: roleOfInstance(workload, instance),
       agent,
       instance,
       resources: own ? parseResources(own) : resources,

@@ -224,6 +224,9 @@ export class Holds {
     const blocked = new Map<string, readonly unknown[]>();
     const isBlocked = (key: string) =>
       entryOf(blocked, key, () => table.poll(() => [workloads.get(key)?.isBlocked]))[0] === true;
+    // A framework's task leaves its pending tasks in the same step as it is launched.
+    const isAwaited = ({ jobKey, instance }: HoldRequest) =>
+      table.poll(() => [workloads.get(jobKey)?.needs(instance)])[0] === true;
     const starting = lazy(() => this.gathered.startingKeys());
     const book = new HoldBook(table, {
       isStarting: (request) => starting().has(holdKey(request)),
@@ -232,6 +235,7 @@ export class Holds {
         reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
       maybeEnd: (request) => {
         if (request.id !== undefined && this.hasEnded(request.id)) return true;
+        if (request.framework !== undefined) return !isAwaited(request);
         const isOver = isUsed(world, request) || isBlocked(request.jobKey);
         if (isOver) this.end(request);
         return isOver;

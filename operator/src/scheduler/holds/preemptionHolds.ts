@@ -9,6 +9,7 @@ import { isOpen, liveVictims, ranOn, replacedTaskOf } from '../records/preemptio
 import {
   type Preemption,
   pendingGroupOf,
+  roleOfInstance,
   successorIn,
   type Workload,
   type Workloads,
@@ -60,7 +61,8 @@ function shrunkTo(pending: TaskGroup | undefined, request: HoldRequest): HoldReq
 }
 
 function requestOf(world: World, workload: Workload, record: Preemption): HoldRequest {
-  const { key, role, tier, framework } = workload;
+  const { key, tier, priority, framework } = workload;
+  const role = roleOfInstance(workload, record.instance);
   const old = replacedTaskOf(world, workload, record);
   return {
     id: recordKey(workload, record),
@@ -69,10 +71,10 @@ function requestOf(world: World, workload: Workload, record: Preemption): HoldRe
     role,
     tier,
     jobKey: key,
-    ...(framework && { framework }),
+    ...(framework && { framework: framework.id }),
     instance: record.instance,
     resources: parseResources(record.resources),
-    guard: guardOf(world, workload, record),
+    guard: guardOf(world, { role, priority }, record),
     victims: liveVictims(world, record).concat(old ?? []),
     ...(old && {
       movedPod: old.pod.metadata.uid ?? '',

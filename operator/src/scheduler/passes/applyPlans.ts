@@ -13,6 +13,7 @@ import { type PreemptionState } from '../../placement/preemption/state.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { evictionRefusal } from '../../tasks/taskWrites.ts';
+import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Obstacles } from '../obstacles/obstacles.ts';
@@ -44,6 +45,8 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     | 'admittedCount'
     | 'rejectionOf'
   >;
+  /** What each external framework waits for. */
+  readonly demands: FrameworkWorkloads['demands'];
   readonly refusedEvictions: RefusedEvictions;
   readonly obstacles: Obstacles;
   readonly pace: ReclaimPace;
@@ -189,11 +192,12 @@ function requestFor(
   { world }: PlanTools,
   { task: { group, instance }, plan }: PlannedTask,
 ): HoldRequest {
-  const { role, tier, jobKey, resources } = group;
+  const { role, tier, jobKey, resources, offer } = group;
   const guard = guardOf(world, group, { agent: plan.agent.id, quotaRole: plan.quotaRole });
   const victims = plan.victims;
   const purpose = victims.length > 0 ? PURPOSES.plannedPreemption : PURPOSES.comingRoom;
-  return { purpose, agent: plan.agent.id, role, tier, jobKey, instance, resources, guard, victims };
+  const holder = { role, tier, jobKey, instance, ...(offer && { framework: offer.framework }) };
+  return { ...holder, purpose, agent: plan.agent.id, resources, guard, victims };
 }
 
 /** Returns the time by which a task will have ended if it is evicted now. */
@@ -212,7 +216,9 @@ export async function record(
   forecast: Forecast,
 ) {
   const held = tools.index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
-  const shareBefore = taskShareOf(workload.role, held, [...forecast.agents.values()]);
+  const shareBefore = taskShareOf(planned[0]?.task.group.role ?? workload.role, held, [
+    ...forecast.agents.values(),
+  ]);
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
     ...newRecord(workload, entry, forecast, nowMs),

@@ -45,6 +45,8 @@ export class VersionWatch {
         workloads.get(request.jobKey)?.isPendingKnown,
         !isWhole(request) && pendingGroupOf(workloads, request) === undefined,
       ]),
+      // A framework may preempt again once a record is finished.
+      ...workloads.preempting().flatMap(({ framework, object }) => (framework ? object : [])),
       refusedEvictions,
       hasReclaim(snapshot.roles) && shares.now().entitlements,
       ...workloads.gathering().flatMap(({ object, pending }) => [object, pending.length]),

@@ -28,9 +28,9 @@ export type LastTurns = ReadonlyMap<string, number>;
  * one queue per tier, per role, per set of requirements, and per job.
  */
 export const queuesOf = memoize((group: TaskGroup): readonly string[] => {
-  const { tier, role, priority, resources, constraints, placement, gang, jobKey } = group;
+  const { tier, role, priority, resources, constraints, placement, gang, offer, jobKey } = group;
   const requirements = shortHash(
-    JSON.stringify([priority, resources, constraints, placement, gang]),
+    JSON.stringify([priority, resources, constraints, placement, gang ?? offer]),
     8,
   );
   const path = [tier, role, requirements, jobKey];

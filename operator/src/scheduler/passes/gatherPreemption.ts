@@ -1,24 +1,30 @@
 import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
+import type { Offer } from '../../offers/types.ts';
 import { ledgerWithoutHolds } from '../../placement/clusterFigures.ts';
 import { Budgets, type EvictionRefusals } from '../../placement/preemption/budgets.ts';
 import { isReachable } from '../../placement/preemption/candidates.ts';
-import { Forecast } from '../../placement/preemption/forecast.ts';
+import {
+  Forecast,
+  type ForecastInput,
+  type RescindableOffer,
+} from '../../placement/preemption/forecast.ts';
 import type { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
 import { expectEnd, type PreemptionState } from '../../placement/preemption/state.ts';
 import { MAX_WAIT_MS, VictimOrder } from '../../placement/preemption/victimOrder.ts';
 import { type QuotaUse, quotaUseOf } from '../../placement/quotaChecks.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import type { World } from '../../runtime/world.ts';
-import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isReplaced, successorOf } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
 import { type EnteredHolds, enterHolds } from './enterHolds.ts';
 import type { Shares } from './shares.ts';
@@ -53,12 +59,12 @@ export function gatherPreemption(
   const shares = hasReclaim(roles)
     ? () => sources.shares.read(current, imagined, roles)
     : undefined;
-  const forecast = forecastOf(sources, roles, shares);
+  const requests = allocation.unspent(holds.requests());
+  const forecast = forecastOf(sources, roles, { shares, requests });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
   const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);
   const state = { forecast, order, budgets };
-  const requests = allocation.unspent(holds.requests());
   const victims = requests.flatMap((request) => request.victims);
   // A successor that must preempt needs the quota of its old task, even if that task's agent is
   // closed and so has no hold for it.
@@ -92,7 +98,10 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
 function forecastOf(
   { world, allocation, clock, index, possibleAgents }: Omit<PreemptionSources, 'holds'>,
   roles: readonly RoleSpec[],
-  shares: (() => ShareBooks) | undefined,
+  {
+    shares,
+    requests,
+  }: Pick<ForecastInput, 'shares'> & { readonly requests: readonly HoldRequest[] },
 ): Forecast {
   const gathered = allocation.snapshot();
   const { snapshot } = gathered;
@@ -106,8 +115,23 @@ function forecastOf(
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
-    offers: allocation.offers().map((offer) => ({ ...offer, kind: 'offer' })),
+    offers: allocation.offers().map((offer) => besideHolds(offer, requests)),
   });
+}
+
+/** The forecast has a task for each hold, so an offer of held room must not count it again. */
+function besideHolds(offer: Offer, requests: readonly HoldRequest[]): RescindableOffer {
+  if (isEmpty(offer.fromHold)) return { ...offer, kind: 'offer' };
+  const own = requests.filter(
+    ({ framework, agent }) => framework === offer.framework && agent === offer.agent,
+  );
+  const held = min(offer.fromHold, sumOf(own.map(({ resources }) => resources)));
+  return {
+    ...offer,
+    kind: 'offer',
+    resources: subtract(offer.resources, held),
+    reserved: subtract(offer.reserved, held),
+  };
 }
 
 /**

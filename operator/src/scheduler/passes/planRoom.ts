@@ -10,6 +10,7 @@ import { NO_HELP, type NoPlan } from '../../placement/preemption/searchAgents.ts
 import { MAX_OPEN, MAX_OPEN_VICTIMS, openPreemptions } from '../records/preemptionRecords.ts';
 import type { PlannedTask, PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
+import { gatherTurns, NO_TURNS } from './frameworks/offerTurns.ts';
 import { byGroup, membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
@@ -96,7 +97,11 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   // If `needsHold` is true, the group gets a hold even on free room. A successor (`hasWaited`)
   // cannot rely on its turn: its partial hold uses quota, so too little may be left for other agents.
   const needsHold = isWhole || usable.length > 0 || hasWaited || contender.displaces === true;
-  const mayRescind = forecast.hasOffers && !terms.stopsNothing;
+  // An update has stopped an instance for its successor, which therefore waits for no answer.
+  const turns = hasWaited ? NO_TURNS : gatherTurns(tools, state, group);
+  const mayRescind = turns.mayRescind(forecast) && !terms.stopsNothing;
+  // Offered room may come back, so no task is evicted in order to avoid it.
+  const agents = victims.now || isWhole ? undefined : turns.otherAgents;
   const awaitsOffers = !(
     needsHold ||
     victims.now ||
@@ -107,9 +112,16 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     .map(({ instance }) => holdKey({ ...group, instance }))
     .flatMap((key) => state.partial.get(key) ?? []);
   for (const placed of ownRoom) forecast.unplace(placed);
-  const { plans, noPlan, changesAtMs } = awaitsOffers
+  const {
+    plans: found,
+    noPlan,
+    changesAtMs,
+  } = awaitsOffers
     ? decidePreemption(state, group, { tasks: 0 })
-    : gathered.beside(kept, () => decidePreemption(state, group, wanted));
+    : gathered.beside(kept, () =>
+        decidePreemption(state, group, { ...wanted, ...(agents && { agents: agents() }) }),
+      );
+  const plans = turns.beside(found, isWhole);
   const isDue = ({ plan }: PlannedTask): boolean =>
     plan.victims.length > 0 ||
     contender.displaces === true ||
@@ -117,16 +129,16 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   // More tasks may become possible victims at `changesAtMs`, when they reach their minimum run
   // time. A failed search is then not final.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
-  const isExplained = isWhole || (victims.now && isFinal) || plans.length === wanted.tasks;
+  const isExplained = isWhole || (victims.now && isFinal) || found.length === wanted.tasks;
   return {
     due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
     isWhole,
     agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,
     noPlan: isExplained ? noPlan : withoutVictims(group, terms, victims),
-    changesAtMs: Math.min(changesAtMs, victims.changesAtMs),
+    changesAtMs: Math.min(changesAtMs, victims.changesAtMs, turns.changesAtMs),
     awaitsOffers,
-    hasChangedState: ownRoom.length > 0,
+    hasChangedState: ownRoom.length > 0 || plans.length < found.length,
   };
 }
 
@@ -173,7 +185,7 @@ export function wantedOf(
 export function openLimits({ workloads }: PlanTools, jobKey: string, tasks: number) {
   const open = openPreemptions(workloads, jobKey);
   return {
-    tasks: Math.min(tasks, MAX_OPEN - open.length),
+    tasks: Math.min(tasks, (workloads.get(jobKey)?.framework?.maxOpen() ?? MAX_OPEN) - open.length),
     maxVictims: MAX_OPEN_VICTIMS - open.flatMap(({ victims }) => victims).length,
   };
 }

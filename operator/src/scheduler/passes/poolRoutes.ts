@@ -4,7 +4,6 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { poolOf, poolsToTry, withoutPoolWait } from '../../../../common/model/pools.ts';
 import { fits, subtract, sumOf } from '../../../../common/model/resources.ts';
-import { FRAMEWORKS } from '../../../../common/schema/mezzoKinds.ts';
 import { poolsAmong, rolesIn } from '../../allocator/poolRoles.ts';
 import type { AllocatorAgent, AllocatorSnapshot } from '../../allocator/types.ts';
 import type { SeenCluster } from '../../placement/podRules/seen.ts';
@@ -120,10 +119,10 @@ export class PoolRoutes {
       (pool) =>
         enough === 1 || Math.min(allowedIn(pool), this.roomIn(group, pool, { enough })) >= enough,
     );
-    const isOffer = group.jobKey.startsWith(`${FRAMEWORKS.kind}/`);
     // A gang may span pools if its rules need that, or if a new Pool has split it.
     const spansPools = pools.length === 0 && forOne.length > 1 && !group.gang?.choosesPool;
-    if (spansPools || isOffer || followsPods(group)) return { pools: forOne, isFlexible: false };
+    if (spansPools || group.offer || followsPods(group))
+      return { pools: forOne, isFlexible: false };
     return { pools, isFlexible: pools.length > 1 };
   });
 

@@ -32,10 +32,14 @@ import {
   saveChanges,
 } from '../records/preemptionRecords.ts';
 import { recordLoss } from '../records/recordLoss.ts';
-import { type Preemption, successorIn, type Workload } from '../workload.ts';
+import { type Preemption, roleOfInstance, successorIn, type Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
-import { type FrameworkParts, FrameworkPasses } from './frameworks/frameworkPasses.ts';
+import {
+  type FrameworkParts,
+  FrameworkPasses,
+  withFrameworks,
+} from './frameworks/frameworkPasses.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
@@ -51,7 +55,7 @@ import { taskShareOf } from './taskShare.ts';
 export interface PreemptionOptions
   extends Omit<
     PlanTools,
-    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'obstacles'
+    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'obstacles' | 'demands'
   > {
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
@@ -114,11 +118,14 @@ export type PreemptionAnswers = Pick<
 const CHECK_MS = 1_000;
 
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
-  const { scheduler, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
+  const { frameworks, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
+  const scheduler = frameworks ? withFrameworks(options.scheduler, frameworks) : options.scheduler;
   const index = new TaskIndex();
   const possibleAgents = possibleAgentsIn(options.world);
   const tools = {
     ...options,
+    scheduler,
+    demands: frameworks?.workloads.demands ?? new Map(),
     index,
     possibleAgents,
     shares: new Shares({
@@ -127,7 +134,6 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       possibleAgents,
       fairnessExclude,
       waiting: () => scheduler.waiting(),
-      ofFrameworks: () => options.frameworks?.wants.demand() ?? [],
     }),
     obstacles: new Obstacles(options),
     pace: new ReclaimPace(options.clock),
@@ -135,7 +141,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   };
   const moves = options.moves && new MovePasses(tools, options.moves);
   const passes = new PreemptionPasses(tools, moves);
-  const frameworkPasses = options.frameworks && new FrameworkPasses(tools, options.frameworks);
+  const frameworkPasses = frameworks && new FrameworkPasses(tools, frameworks);
   const inherited = lazy(() => droppableRecords(options.world, options.workloads));
   let isConsidering = false;
   return {
@@ -151,6 +157,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       // own.
       inherited();
       try {
+        frameworks?.workloads.refresh();
         await tryEach([passes, frameworkPasses], async (each) => await each?.run());
       } finally {
         isConsidering = false;
@@ -197,7 +204,7 @@ async function drive(
     open.flatMap(({ victims }) => liveVictims(world, { victims })),
     {
       roles: roleTableOf(world.roles.list(), world.quotas.list()).specs,
-      preemptor: workload.role,
+      preemptor: roleOfInstance(workload, open[0]?.instance ?? 0),
       consumedBy: (role) =>
         clusterFigures(tools.allocation.snapshot().snapshot).consumption.consumed.get(role) ?? {},
     },
@@ -210,7 +217,10 @@ async function drive(
       // evicting the victims of earlier records.
       const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
       if (stored === undefined || !isOpen(stored)) return;
-      const placedOn = agentOf(world, workload, record);
+      const outcome = workload.framework?.outcomeOf(record.instance);
+      if (outcome?.kind === 'launching') return;
+      const placedOn =
+        outcome?.kind === 'placed' ? outcome.agent : agentOf(world, workload, record);
       if (stored.moves)
         return void steps.push(...(await stepMove(tools, workload, stored, placedOn)));
       const { evict, next } = decideStep(record, {
@@ -257,7 +267,8 @@ function instanceFacts(
   const old = replacedTaskOf(world, workload, record);
   const isNeeded = workload.needs(record.instance);
   const hasHoldEnded = holds.hasEnded(recordKey(workload, record));
-  if (old === undefined) return { placedOn, isNeeded, hasHoldEnded };
+  const isUnused = workload.framework?.outcomeOf(record.instance)?.kind === 'unused';
+  if (old === undefined) return { placedOn, isNeeded, hasHoldEnded, isUnused };
   const isOldStopping = isLeaving(old);
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
   const isWithdrawn = !isOldStopping && !isAsked;
@@ -266,13 +277,13 @@ function instanceFacts(
 
 function withShareAfter(
   { shares, index }: PlanTools,
-  { role }: Workload,
+  workload: Workload,
   steps: readonly Preemption[],
 ) {
   if (steps.every(({ phase }) => phase !== 'Completed')) return steps;
   const { agents } = shares.refresh();
   const held = index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
-  const shareAfter = taskShareOf(role, held, agents);
+  const shareAfter = taskShareOf(roleOfInstance(workload, steps[0]?.instance ?? 0), held, agents);
   return steps.map((step) => (step.phase === 'Completed' ? { ...step, shareAfter } : step));
 }
 

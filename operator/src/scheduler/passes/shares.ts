@@ -50,8 +50,6 @@ interface Imagined {
 
 interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
-  /** Returns an estimate of the further tasks that external frameworks want to start. */
-  readonly ofFrameworks?: () => readonly ClassDemand[];
   readonly possibleAgents: PossibleAgents;
   readonly fairnessExclude: readonly string[];
 }
@@ -117,7 +115,7 @@ export class Shares {
    * `decideEntitlements` stays the same.
    */
   read(snapshot: AllocatorSnapshot, imagined?: Imagined, roles = snapshot.roles): ShareBooks {
-    const { index, ofFrameworks, workloads, world } = this.#options;
+    const { index, workloads, world } = this.#options;
     const running: RunningClass[] = [];
     for (const { classes } of index.kinds())
       for (const taskClass of classes.values()) running.push(taskClass);
@@ -135,7 +133,7 @@ export class Shares {
       );
     const replaced = successors.map(({ old }) => old).concat(imagined?.replaces ?? []);
     const pending = [...this.#options.waiting(), ...successors.map(({ task }) => task)];
-    const waiting = [...this.#waiting(pending, imagined), ...(ofFrameworks?.() ?? [])];
+    const waiting = this.#waiting(pending, imagined);
     const demand = [
       ...withWholeGangs(without(replaced, running, index), waiting),
       ...idle,

@@ -1,7 +1,6 @@
-import { frameworkId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { sizeKey } from '../../../../common/model/resources.ts';
+import { isEmpty, sizeKey } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
@@ -13,23 +12,23 @@ import { quotaUseOf, withTask } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import type { Holds } from '../holds/holds.ts';
 import type { PreemptionAnswers } from '../passes/preemptionController.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import type { AdmittedCounts } from './admittedCounts.ts';
 import { decideHeldRoom } from './decideHeldRoom.ts';
 import { type Applicant, decideNodeDemand, type NodeDemand } from './decideNodeDemand.ts';
-import type { FrameworkRequests } from './frameworkRequests.ts';
 import type { PerAgentRoom } from './perAgentRoom.ts';
 import type { Turns } from './turns.ts';
 
 export interface DemandSources {
   readonly world: World;
   readonly clock: Clock;
-  readonly allocation: Pick<AllocationState, 'member' | 'cluster' | 'podSlots'>;
+  readonly allocation: Pick<AllocationState, 'cluster' | 'podSlots'>;
   readonly holds: Pick<Holds, 'requests'>;
   readonly preemption: Pick<PreemptionAnswers, 'obstacles' | 'poolWaits'>;
-  readonly requests: FrameworkRequests;
+  readonly demands: FrameworkWorkloads['demands'];
   readonly admitted: AdmittedCounts;
   readonly scheduler: Pick<WorkloadScheduler, 'heldUpdates'>;
   readonly turns: Pick<Turns, 'rankOf'>;
@@ -62,7 +61,7 @@ export function gatherNodeDemand(
       waiting.filter((task) => !hasRoom(task)),
     ),
     ...updateApplicants(sources),
-    ...frameworkApplicants(sources),
+    ...frameworkApplicants(sources, held),
   ].sort((left, right) => rankOf(left) - rankOf(right));
   if (applicants.length === 0) return [];
   const { obstacles, poolWaits } = sources.preemption;
@@ -158,15 +157,21 @@ const updateApplicants = ({ scheduler, world }: DemandSources): readonly Applica
     minimum: 1,
   }));
 
-const frameworkApplicants = ({
-  world,
-  allocation,
-  requests,
-}: DemandSources): readonly Applicant[] =>
-  world.frameworks
-    .list()
-    .map((object) =>
-      requests.demandsOf(object, allocation.member(frameworkId(object.spec.frameworkId ?? ''))),
-    )
+/** Returns the requested tasks that have no held room, and that a new node could serve. */
+const frameworkApplicants = (
+  sources: DemandSources,
+  held: ReadonlyMap<string, unknown>,
+): readonly Applicant[] =>
+  Array.from(sources.demands.values(), ({ lines }) =>
+    lines
+      .filter(({ need }) => need.source === 'requested' && !need.agent && isEmpty(need.revocable))
+      .map(({ group, tasks }) => ({
+        group,
+        count: tasks.filter(
+          ({ instance }) => !held.has(holdKey({ jobKey: group.jobKey, instance })),
+        ).length,
+      }))
+      .filter(({ count }) => count > 0),
+  )
     .filter((demands) => demands.length > 0)
     .map((demands) => ({ demands, admitted: Number.POSITIVE_INFINITY, charges: [], minimum: 1 }));

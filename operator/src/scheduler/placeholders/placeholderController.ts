@@ -23,7 +23,6 @@
  * six tasks on those nodes, and the six placeholders are deleted.
  */
 
-import type { FrameworkId } from '../../../../common/model/ids.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { equal } from '../../../../common/model/resources.ts';
 import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -37,11 +36,10 @@ import type { Recorder } from '../../runtime/recorder.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { frameworkKey } from '../passes/frameworks/frameworkWorkloads.ts';
+import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { AdmittedCounts } from './admittedCounts.ts';
-import { FrameworkRequests, type RequestedTask, requestFault } from './frameworkRequests.ts';
 import { type DemandSources, gatherNodeDemand } from './gatherNodeDemand.ts';
 import { PerAgentRoom } from './perAgentRoom.ts';
 import { ownerKeyOf, PlaceholderWriter } from './placeholderWriter.ts';
@@ -53,7 +51,7 @@ import {
 import { TURN_MINUTES, Turns } from './turns.ts';
 
 interface Options
-  extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption'>,
+  extends Pick<DemandSources, 'world' | 'allocation' | 'holds' | 'preemption' | 'demands'>,
     AdmissionOptions {
   readonly kube: KubeApi;
   readonly log: Logger;
@@ -89,7 +87,6 @@ export class PlaceholderController implements Controller {
   ];
   readonly #turns = new Turns();
   readonly #perAgentRoom = new PerAgentRoom();
-  readonly #requests: FrameworkRequests;
   readonly #options: Options;
   readonly #writer: PlaceholderWriter;
   readonly #admitted: AdmittedCounts;
@@ -103,7 +100,6 @@ export class PlaceholderController implements Controller {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#requests = new FrameworkRequests(options.clock);
     this.#writer = new PlaceholderWriter(options);
     this.#admitted = new AdmittedCounts(options);
     this.#paused = new ExpiringCache(options.clock, options.settings.maxPods);
@@ -116,21 +112,6 @@ export class PlaceholderController implements Controller {
     if (knowsWaiting())
       await this.#pass().catch((error: unknown) => log.warn('placeholder pass failed', { error }));
     return { kind: 'requeueAfter', delayMs: PASS_MS };
-  }
-
-  /**
-   * Handles a framework's REQUEST call. The call has no response, so an invalid entry is reported
-   * in an event on the Framework.
-   */
-  request(framework: FrameworkId, tasks: readonly RequestedTask[]): void {
-    const { allocation, world, recorder } = this.#options;
-    this.#requests.replace(framework, tasks);
-    const member = allocation.member(framework);
-    const fault = member && tasks.map((task) => requestFault(task, member)).find(Boolean);
-    if (fault === undefined) return;
-    const object = world.frameworks.list().find(({ spec }) => spec.frameworkId === framework);
-    const note = `an entry of the REQUEST brings no node, because ${fault}`;
-    if (object !== undefined) recorder.event(object, 'Warning', 'RequestIgnored', note);
   }
 
   /**
@@ -157,13 +138,12 @@ export class PlaceholderController implements Controller {
 
   /** Records that a task was launched, and returns the key of its workload or framework. */
   #noteLaunch(task: Pod): string {
-    const { jobKey, framework, resources } = taskViewOf(task);
+    const { jobKey, framework } = taskViewOf(task);
     const object =
       jobKey === undefined
         ? this.#options.world.frameworks.list().find(({ spec }) => spec.frameworkId === framework)
         : undefined;
     const key = object === undefined ? (jobKey ?? '') : frameworkKey(object);
-    this.#requests.noteLaunch(framework, resources);
     this.#admitted.noteLaunch(key);
     this.#turns.noteLaunch(key);
     this.#outdated.add(key);
@@ -180,7 +160,6 @@ export class PlaceholderController implements Controller {
     const demands = gatherNodeDemand(
       {
         ...this.#options,
-        requests: this.#requests,
         admitted: this.#admitted,
         turns: this.#turns,
         perAgentRoom: this.#perAgentRoom,

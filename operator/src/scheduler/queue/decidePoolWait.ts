@@ -46,7 +46,7 @@ interface WaitFacts {
  */
 export function decidePoolWait(group: TaskGroup, facts: WaitFacts): PoolWait | undefined {
   const { choices, consumption, sinceMs, nowMs, heldIn } = facts;
-  if (group.constraints.some(({ perAgent }) => perAgent)) return undefined;
+  if (group.offer || group.constraints.some(({ perAgent }) => perAgent)) return undefined;
   const needed = times(group.resources, group.gang?.choosesPool ? partMinimumOf(group.gang) : 1);
   // At its cluster limit a role can start only in reserved room, and a new node brings none.
   const needsReserved =

@@ -57,8 +57,11 @@ export interface WorkloadScheduler {
    * tasks from the queue.
    */
   sync(key: string): void;
-  /** Returns the tasks that may start now but have no agent yet. The list is not sorted. */
-  waiting(): readonly PendingTask[];
+  /**
+   * Returns the tasks that may start now but have no agent yet. The list is not sorted.
+   * Input: `others` are tasks that the scheduler does not place. They are listed by the same rules.
+   */
+  waiting(others?: readonly PendingTask[]): readonly PendingTask[];
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
   readonly nextInLine: NextInLine;
@@ -167,11 +170,11 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     if (this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line))) loop.trigger();
   }
 
-  waiting(): readonly PendingTask[] {
+  waiting(others: readonly PendingTask[] = []): readonly PendingTask[] {
     // A task that was not tried yet may fit in free room, so it must not preempt anything.
-    const tasks = this.#queue.ready(
-      ({ group, hasMissed }) => hasMissed || !this.#launches.isCutOff(group),
-    );
+    const tasks = this.#queue
+      .ready(({ group, hasMissed }) => hasMissed || !this.#launches.isCutOff(group))
+      .concat(others);
     const kept = tasks.length === 0 ? undefined : this.#options.kept?.();
     // Leave out a task if only the rollback quota of other jobs blocks it. Preemption cannot free
     // rollback quota.

@@ -9,6 +9,8 @@ export interface StepFacts<Victim> {
   readonly placedOn: string | undefined;
   /** False if the workload no longer needs the instance. */
   readonly isNeeded: boolean;
+  /** True if a framework was offered the held room, and started no task there. */
+  readonly isUnused?: boolean;
   /** True if the hold has ended for good. */
   readonly hasHoldEnded?: boolean;
   /** True if the instance's old task runs, and its update no longer asks for this room. */
@@ -52,6 +54,11 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
     next: finished(record, phase, outcome, nowMs),
   });
   if (placedOn !== undefined) return finish('Completed', `was placed on ${placedOn}`);
+  if (facts.isUnused)
+    return finish(
+      'Abandoned',
+      `was not launched on the offer for ${record.agent}; the capacity is offered to all roles again`,
+    );
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
   if (facts.hasHoldEnded) return finish('Abandoned', 'has used or lost its held room');
   if (facts.isWithdrawn)

@@ -1,5 +1,10 @@
 import { type TaskId, taskId } from '../../../../../common/model/ids.ts';
-import { ANNOTATION, LABEL, TASK_FINALIZER } from '../../../../../common/model/labels.ts';
+import {
+  ANNOTATION,
+  LABEL,
+  TASK_FINALIZER,
+  TASK_LABEL_PREFIX,
+} from '../../../../../common/model/labels.ts';
 import { isEmpty } from '../../../../../common/model/resources.ts';
 import { roleLabel } from '../../../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
@@ -11,8 +16,6 @@ import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { frameworkObjectName } from '../names.ts';
 import type { PodContext } from './podContext.ts';
 
-/** Prefix added to a task's own labels when they are copied to its Pod. */
-const TASK_LABEL_PREFIX = 'task.mezzo.dev/';
 const LABEL_NAME = /^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$/;
 const MAX_LABELS = 64;
 /** Maximum size of the JSON for labels and discovery information on a Pod. */

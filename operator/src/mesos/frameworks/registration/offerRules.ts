@@ -1,3 +1,9 @@
+import type {
+  AttributeConstraint,
+  ConstraintPredicate,
+  ConstraintSelector,
+  RoleConstraints,
+} from '../../../../../common/model/offerConstraints.ts';
 import { type Resources, resources } from '../../../../../common/model/resources.ts';
 import { ok, type Result, refuse } from '../../../../../common/model/result.ts';
 import { type FrameworkInfo, printable } from '../../../../../common/schema/mesos/framework.ts';
@@ -7,13 +13,7 @@ import type {
 } from '../../../../../common/schema/mesos/offerConstraints.ts';
 import { amountFromScalar } from '../../../../../common/schema/mesos/resource.ts';
 import { mesosNameOf } from '../../../../../common/schema/quantity.ts';
-import {
-  type AttributeConstraint,
-  type ConstraintPredicate,
-  type ConstraintSelector,
-  constraintsFault,
-  type RoleConstraints,
-} from '../../../allocator/offerConstraints.ts';
+import { constraintsFault } from '../../../allocator/offerConstraints.ts';
 
 /** Offer constraints and filters of a framework, per role. */
 export interface OfferRules {

@@ -7,6 +7,7 @@ import { compareTimes } from '../../../placement/gathering/decidePlaces.ts';
 import { isOvertaken } from '../../../placement/gathering/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
+import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
@@ -137,10 +138,14 @@ export class GatheringPasses {
     const queues = new GatheringQueues(pass, shares);
     const maxVisits = pass.visits + MAX_VISITS;
     const endOf = endsIn(workloads, nowMs);
-    // Whether a guest ends depends on its PodSet, which can change while the guest does not.
+    // Whether a task ends may depend on its PodSet or framework, which can change while it does not.
     const fixed = new FixedTasks(
       index,
-      (task) => task.deleting || task.pod.guest !== undefined || endOf(task) !== undefined,
+      (task) =>
+        task.deleting ||
+        task.pod.guest !== undefined ||
+        isOfFramework(task.pod) ||
+        endOf(task) !== undefined,
     );
     const turns = queues.inTurn(due);
     for (const [at, next] of turns.entries()) {

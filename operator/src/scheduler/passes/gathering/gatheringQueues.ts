@@ -61,7 +61,8 @@ export class GatheringQueues {
   lineups(): readonly Lineup[] {
     const [{ gathered, forecast, order }, shares] = [this.#pass.state(), this.#shares];
     const timed = gathered.gatherers.filter(
-      ({ record, workload }) => record.startsBy && forecast.stayingOf(workload.uid).length === 0,
+      ({ record, workload }) =>
+        record.startsBy && !workload.framework && forecast.stayingOf(workload.uid).length === 0,
     );
     const oldest = new Map(timed.toReversed().map((gatherer) => [gatherer.pool, gatherer]));
     return Array.from(oldest, ([pool, { workload, places }]) => {
@@ -86,8 +87,9 @@ export class GatheringQueues {
       this.#shares.runnable(group, tasks.length) > 0;
     let count = 0;
     for (const contender of this.#contenders.toSorted(byTurn(state, pool))) {
-      if (!mayUse(contender)) continue;
       const [task] = contender.tasks;
+      // A framework is no job that has yet to start. It gathers room only if it is overtaken.
+      if (task.group.offer || !mayUse(contender)) continue;
       if (++count > MAX_LINEUP || state.forecast.stayingOf(task.group.jobUid).length > 0) return;
       yield task;
     }

@@ -1,9 +1,11 @@
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
+import { FRAMEWORKS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
 import { Rights, type Terms } from '../../../placement/preemption/rights.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
+import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
@@ -23,14 +25,20 @@ export function endsIn(
   nowMs: number,
 ): (task: TaskView) => number | undefined {
   const deadlines = new Map<string, number | undefined>();
-  return ({ pod, jobKey = '', deleting }) => {
+  return ({ pod, jobKey = frameworkKeyOf(pod), deleting }) => {
     if (deleting)
       return isStuckTerminating(pod, nowMs) ? undefined : timeOf(pod.metadata.deletionTimestamp);
+    const limitSeconds = isOfFramework(pod) ? pod.spec.activeDeadlineSeconds : undefined;
+    if (limitSeconds !== undefined)
+      return (timeOf(pod.status?.startTime) ?? nowMs) + limitSeconds * 1000 + graceMsOf(pod);
     if (!deadlines.has(jobKey)) deadlines.set(jobKey, workloads.get(jobKey)?.deadlineMs?.(nowMs));
     const deadlineMs = deadlines.get(jobKey);
     return deadlineMs === undefined ? undefined : deadlineMs + graceMsOf(pod);
   };
 }
+
+const frameworkKeyOf = ({ metadata: { namespace, ownerReferences } }: Pod): string =>
+  `${FRAMEWORKS.kind}/${namespace}/${ownerReferences?.[0]?.name}`;
 
 /** Filters an agent's tasks to those that end by themselves. The result is cached per pass. */
 const endingBy = memoize((endOf: PlacesInput['endOf']) =>

@@ -21,7 +21,8 @@ export function splitGatherers(
   const own = gatherers.length === 0 ? undefined : workloads.get(group.jobKey);
   const isRunningGang =
     own?.gang !== undefined && state.forecast.stayingOf(group.jobUid).length > 0;
-  const mustStayUp = own !== undefined && (own.deadlineMs === undefined || isRunningGang);
+  const mustStayUp =
+    own !== undefined && !group.offer?.isAssumed && (own.deadlineMs === undefined || isRunningGang);
   let goneMs: number | undefined;
   const mayUse = ({ workload, record, pool, group: gatherer }: JudgedGatherer): boolean =>
     workload.key === group.jobKey ||

@@ -1,16 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { backOffEndMs, decideBackOff } from './decideBackOff.ts';
 
-const record = { phase: 'Held', resources: { cpus: '4' } } as const;
-const DECLINED = { role: 'spark', record, used: {}, nowMs: 0 };
+const DECLINED = { role: 'spark', held: { cpus: 4000 }, used: {}, nowMs: 0 };
 
-test('the back-off grows fourfold up to a day', () => {
+test('the back-off grows fivefold up to a day', () => {
   let backOff: ReturnType<typeof decideBackOff>;
   const minutes = Array.from({ length: 6 }, () => {
     backOff = decideBackOff(backOff, DECLINED);
     return backOffEndMs(backOff) / 60_000;
   });
-  expect(minutes).toEqual([5, 20, 80, 320, 1280, 1440]);
+  expect(minutes).toEqual([5, 25, 125, 625, 1440, 1440]);
 });
 
 test.each([

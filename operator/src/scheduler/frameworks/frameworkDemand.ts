@@ -1,0 +1,303 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { FrameworkTier, TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { AllocatorFramework } from '../../allocator/types.ts';
+import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { type Offer, type OfferAnswer, TURN_MS } from '../../offers/types.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
+import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import { isSameList } from '../holds/holdTable.ts';
+import type { Demand } from '../workload.ts';
+import { AnswerHistory } from './answerHistory.ts';
+import { maxCopies, unitsOf } from './decideAssumed.ts';
+import { type FrameworkSources, gatherAssumed, gatherEvidence } from './gatherAssumed.ts';
+import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
+import { frameworkTierOf, groupOfNeed, type Need, type Subscriber, subscriberId } from './needs.ts';
+import { lastStoredInstance, storedTasksOf } from './storedRoom.ts';
+import { TemplateClaims } from './templateClaims.ts';
+import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
+
+/** A REQUEST expires, so that a forgotten one does not keep nodes or shares for ever. */
+const REQUEST_MS = 600_000;
+
+/** Equal tasks that a framework waits for. */
+export interface WaitingLine {
+  readonly need: Need;
+  readonly group: TaskGroup;
+  readonly tasks: readonly WaitingTask[];
+  readonly sinceMs: number;
+}
+
+/**
+ * Turns the calls of one framework into pending tasks: the entries of its last REQUEST, minus its
+ * launches since then. Without a REQUEST, `decideAssumed` says what it may be waiting for.
+ */
+export class FrameworkDemand {
+  readonly held: HeldOffers;
+  readonly #sources: FrameworkSources;
+  readonly #tasks: WaitingTasks;
+  readonly #claims: TemplateClaims;
+  readonly #histories = new Map<RolePath, AnswerHistory>();
+  /** The member is the last one that was connected. */
+  #subscriber: Subscriber;
+  #isConnected = false;
+  #connectedAtMs: number;
+  #tier: FrameworkTier | undefined;
+  #requestedUntilMs = 0;
+  /** The roles in which it wants offers, and since when. */
+  #wantedRoles = new Map<RolePath, number>();
+  /** The unanswered offers that have been counted as unused. */
+  readonly #overdue = new WeakSet<Offer>();
+  #lines = new Map<Need, WaitingLine>();
+  #groupInputs: readonly unknown[] = [];
+  #pending: readonly Demand[] = [];
+
+  /** Continues the preemptions and the back-offs that the object has stored. */
+  constructor(sources: FrameworkSources, object: FrameworkObject) {
+    this.#sources = sources;
+    this.#claims = new TemplateClaims(sources);
+    this.#subscriber = { object, member: undefined };
+    this.#tasks = new WaitingTasks([...storedTasksOf(object).values()], lastStoredInstance(object));
+    this.held = new HeldOffers(sources, {
+      id: subscriberId(object),
+      tasks: this.#tasks,
+      historyOf: this.historyOf,
+    });
+    this.#tier = object.status?.reclaim?.tier;
+    this.#connectedAtMs = sources.clock.nowMs();
+    for (const backOff of object.status?.reclaim?.backOffs ?? [])
+      this.historyOf(rolePath(backOff.role)).backOff = backOff;
+    this.refresh(object);
+  }
+
+  /** The tasks for which room is made. The list stays the same array until it changes. */
+  get pending(): readonly Demand[] {
+    return this.#pending;
+  }
+
+  /** Unlike `pending`, this includes the tasks in a back-off. It is empty while disconnected. */
+  get lines(): readonly WaitingLine[] {
+    return this.#isConnected ? [...this.#lines.values()] : [];
+  }
+
+  get tier(): FrameworkTier {
+    return frameworkTierOf(this.#subscriber.object);
+  }
+
+  get histories(): readonly AnswerHistory[] {
+    return [...this.#histories.values()];
+  }
+
+  readonly historyOf = (role: RolePath): AnswerHistory =>
+    entryOf(this.#histories, role, () => new AnswerHistory(role, this.#sources.clock));
+
+  request(object: FrameworkObject, needs: readonly Need[]): void {
+    this.#requestedUntilMs = this.#sources.clock.nowMs() + REQUEST_MS;
+    this.#tasks.replace(needs, this.#heldOn());
+    this.refresh(object);
+  }
+
+  noteAnswer(answer: OfferAnswer): void {
+    const [offer] = answer.offers;
+    const [before, heldOn] = [this.#tasks.all, lazy(() => this.#heldOn())];
+    this.held.noteAnswer(answer, this.#poolOf(offer), (instance) => heldOn()(instance));
+    this.#noteUnused(offer, answer);
+    if (this.#tasks.all !== before) this.#publish();
+  }
+
+  /** Reads what changes without a call of the framework. Each pass begins with this. */
+  refresh(object: FrameworkObject): void {
+    const { allocation, clock } = this.#sources;
+    const member = allocation().member(subscriberId(object));
+    this.#subscriber = { object, member: member ?? this.#subscriber.member };
+    this.#isConnected = member?.active === true;
+    if (this.#isConnected) this.#connectedAtMs = clock.nowMs();
+    if (this.#tier !== frameworkTierOf(object)) this.#tasks.renumber(() => true);
+    this.#tier = frameworkTierOf(object);
+    if (member?.active === true) {
+      this.#readRoles(member);
+      this.#noteOverdue(member.id);
+      this.held.expire();
+      if (!this.#hasRequested()) this.#assume(member);
+    }
+    this.#claims.refresh(object, (name) =>
+      this.#tasks.all.some(({ need }) => need.template === name),
+    );
+    this.#publish();
+  }
+
+  /**
+   * Returns the size of the tasks that an offer would become. Returns undefined if the framework is
+   * unlikely to use it: no waiting task fits, or it has recently left such room unused.
+   */
+  taskSizeFor(offer: Offer): Resources | undefined {
+    const [{ member }, { role }] = [this.#subscriber, offer];
+    const history = this.historyOf(role);
+    if (member === undefined || this.#overdue.has(offer)) return undefined;
+    if (this.#hasRequested())
+      return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
+    const evidence = gatherEvidence(this.#sources, { member, role, history }, this.#poolOf(offer));
+    const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
+    return (
+      evidence &&
+      unitsOf(evidence).find((unit) => copiesIn(offer.resources, unit) > maxCopies(unused, unit))
+    );
+  }
+
+  /** False for a task that the framework may not have, or has recently passed over. */
+  isLikelyToStart(group: TaskGroup): boolean {
+    const need = this.lines.find((line) => line.group === group)?.need;
+    return (
+      need !== undefined && need.source !== 'probe' && !this.historyOf(need.role).isPassedOver(need)
+    );
+  }
+
+  #hasRequested(): boolean {
+    return this.#sources.clock.nowMs() < this.#requestedUntilMs;
+  }
+
+  #readRoles({ roles, suppressedRoles }: AllocatorFramework): void {
+    const [former, suppressed] = [this.#wantedRoles, new Set(suppressedRoles)];
+    const nowMs = this.#sources.clock.nowMs();
+    this.#wantedRoles = new Map(
+      roles
+        .filter((role) => !suppressed.has(role))
+        .map((role) => [role, former.get(role) ?? nowMs]),
+    );
+    // It has declined the held room for lack of work, and not for its size.
+    for (const [role, history] of this.#histories)
+      if (suppressed.has(role)) history.declined = undefined;
+      else if (!this.#wantedRoles.has(role)) this.#histories.delete(role);
+  }
+
+  #noteOverdue(id: FrameworkId): void {
+    const { allocation, clock } = this.#sources;
+    for (const offer of allocation().offersOf(id)) {
+      if (clock.monotonicMs() - offer.issuedAtMs < TURN_MS || this.#overdue.has(offer)) continue;
+      this.#overdue.add(offer);
+      this.#noteUnused(offer, { launches: [], left: offer.resources, refuseMs: 0 });
+    }
+  }
+
+  #noteUnused(offer: Offer, { launches, left, refuseMs }: Omit<OfferAnswer, 'offers'>): void {
+    const [history, { clock }] = [this.historyOf(offer.role), this.#sources];
+    if (isEmpty(offer.fromHold) || launches.length > 0)
+      history.noteUnused(this.#poolOf(offer), { agent: offer.agent, resources: left }, refuseMs);
+    const issuedAtMs = clock.nowMs() - (clock.monotonicMs() - offer.issuedAtMs);
+    for (const { need, sinceMs } of launches.length === 0 ? this.#linesFor(offer) : [])
+      if (sinceMs <= issuedAtMs) history.notePassedOver(need);
+  }
+
+  /** Returns the requested lines of which a task could start on the offer. */
+  #linesFor({ role, agent, resources, revocable }: Offer): readonly WaitingLine[] {
+    const labels = () => this.#sources.world.nodes.get({ name: agent })?.metadata.labels ?? {};
+    return this.lines.filter(
+      ({ need, group }) =>
+        need.source === 'requested' &&
+        need.role === role &&
+        (need.agent ?? agent) === agent &&
+        fits(need.resources, resources) &&
+        fits(need.revocable, revocable) &&
+        selectsNode(groupPlacement(group), { name: agent, labels: labels() }),
+    );
+  }
+
+  #assume(member: AllocatorFramework): void {
+    const heldOn = this.#heldOn();
+    const held = this.#tasks.all.filter(({ instance }) => heldOn(instance) !== undefined);
+    const isPaused = this.#sources.clock.nowMs() < this.held.assumesFromMs;
+    const needs = [...this.#wantedRoles.keys()].flatMap((role) => {
+      const history = this.historyOf(role);
+      const own = held.map(({ need }) => need).filter((need) => need.role === role);
+      const countOf = ({ source }: Need) =>
+        (source === 'probe' ? 1 : this.held.maxOpen) - own.length;
+      const more = isPaused ? [] : gatherAssumed(this.#sources, { member, role, history });
+      return own.concat(more.flatMap((need) => Array.from({ length: countOf(need) }, () => need)));
+    });
+    this.#tasks.replace(needs, heldOn);
+  }
+
+  #publish(): void {
+    const { world, clock } = this.#sources;
+    const { object, member } = this.#subscriber;
+    const { added } = this.held;
+    const claims = object.spec.templates?.map(({ name }) => this.#claims.rulesOf(name));
+    const inputs = [object.metadata.generation, member, added, claims, world.budgets.list()];
+    const [former, isSame] = [this.#lines, equalJson(inputs, this.#groupInputs)];
+    [this.#lines, this.#groupInputs] = [new Map(), inputs];
+    for (const [need, tasks] of Map.groupBy(this.#tasks.all, (task) => task.need)) {
+      if (member !== undefined && !this.#wantedRoles.has(need.role)) continue;
+      const line = former.get(need);
+      const group =
+        line && isSame
+          ? line.group
+          : groupOfNeed(world, this.#subscriber, need, {
+              added,
+              claims: this.#claims.rulesOf(need.template),
+            });
+      const sinceMs =
+        need.source === 'requested' ? line?.sinceMs : this.#wantedRoles.get(need.role);
+      this.#lines.set(need, {
+        need,
+        group,
+        tasks,
+        sinceMs: sinceMs ?? line?.sinceMs ?? clock.nowMs(),
+      });
+    }
+    const isGone =
+      object.status?.completed === true || clock.nowMs() - this.#connectedAtMs > PATIENCE_MS;
+    const heldOn = lazy(() => this.#heldOn());
+    const pending = [...(isGone ? [] : this.#lines.values())].flatMap((line) =>
+      this.#demandsOf(line, heldOn),
+    );
+    if (!isSameList(pending, this.#pending)) this.#pending = pending;
+  }
+
+  #demandsOf(
+    { need, group, tasks, sinceMs }: WaitingLine,
+    heldOn: () => HeldOn,
+  ): readonly Demand[] {
+    const { roles, quotas } = this.#sources.world;
+    const tiers = roleTableOf(roles.list(), quotas.list()).roleOf.get(group.role)?.spec.tiers;
+    if (tiers?.includes(group.tier) === false) return [];
+    const getsRoom =
+      this.#isConnected &&
+      this.#claims.rulesOf(need.template) !== undefined &&
+      this.historyOf(group.role).pausedUntilMs === undefined;
+    const name = this.#subscriber.object.metadata.name.slice(0, 200);
+    return tasks
+      .filter(({ instance }) => getsRoom || heldOn()(instance) !== undefined)
+      .map((waiting) => {
+        const [known, { instance }] = [demands.get(waiting), waiting];
+        if (known?.task.group === group && known.task.sinceMs === sinceMs) return known;
+        const task = {
+          group,
+          instance,
+          generation: 0,
+          podName: `${name}-offer-${instance}`,
+          sinceMs,
+        };
+        const demand = { task, notBeforeMs: undefined, templateHash: '' };
+        demands.set(waiting, demand);
+        return demand;
+      });
+  }
+
+  #heldOn(): HeldOn {
+    const { object } = this.#subscriber;
+    const stored = storedTasksOf(this.#sources.world.frameworks.get(object.metadata) ?? object);
+    const held = new Map(this.held.list().map(({ instance, agent }) => [instance, agent]));
+    return (instance) => held.get(instance) ?? stored.get(instance)?.agent;
+  }
+
+  #poolOf({ agent }: Offer): string {
+    return poolOfAgentOrDefault(this.#sources.world.nodes, agent);
+  }
+}
+
+const demands = new WeakMap<WaitingTask, Demand>();

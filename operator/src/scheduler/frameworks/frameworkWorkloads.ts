@@ -1,0 +1,217 @@
+import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import type { AllocatorFramework } from '../../allocator/types.ts';
+import type { DemandListener, OfferAnswer } from '../../offers/types.ts';
+import { type Watch, watch } from '../../runtime/controller.ts';
+import { filterOnce } from '../../runtime/filterOnce.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import { writeStatus } from '../../runtime/statusWriter.ts';
+import { isOfFramework } from '../../tasks/jobOfPod.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
+import { isOpen } from '../records/preemptionRecords.ts';
+import type { Demand, Workload, WorkloadSource } from '../workload.ts';
+import { FrameworkDemand } from './frameworkDemand.ts';
+import type { FrameworkSources } from './gatherAssumed.ts';
+import {
+  budgetOver,
+  frameworkKey,
+  frameworkTierOf,
+  type RequestedTask,
+  readRequested,
+  subscriberId,
+} from './needs.ts';
+import { reclaimStatus, storedPreemptions, storedTasksOf } from './storedRoom.ts';
+
+interface Options extends FrameworkSources {
+  readonly kube: KubeApi;
+  readonly recorder: Recorder;
+}
+
+const MAX_REQUESTED = 1_000;
+const NOT_KNOWN: readonly Demand[] = [];
+
+const isPreempting = (object: FrameworkObject): boolean => storedPreemptions(object).some(isOpen);
+const preemptingAmong = filterOnce(isPreempting);
+const gatheringAmong = filterOnce(
+  ({ status }: FrameworkObject) => status?.reclaim?.gathering !== undefined,
+);
+const byId = memoize(
+  (objects: readonly FrameworkObject[]) =>
+    new Map(objects.map((object) => [subscriberId(object), object])),
+);
+
+/**
+ * Presents external frameworks as workloads. Passes then make room for their waiting tasks as for
+ * those of jobs. The scheduler launches none of them: held room ends in an offer.
+ */
+export class FrameworkWorkloads implements WorkloadSource, DemandListener {
+  readonly kinds = [FRAMEWORKS.kind];
+  readonly version = 0;
+  readonly #options: Options;
+  /** Only a leader has entries. */
+  readonly #demands = new Map<FrameworkId, FrameworkDemand>();
+  readonly #views = new WeakMap<FrameworkObject, Workload>();
+  /** The frameworks of which a task has finished by itself. */
+  readonly #finishing = new Set<FrameworkId>();
+
+  constructor(options: Options) {
+    this.#options = options;
+    options.world.pods.track((_before, pod) => {
+      if (pod?.status?.phase !== 'Succeeded' || !isOfFramework(pod)) return;
+      const task = taskViewOf(pod);
+      if (!isLeaving(task)) this.#finishing.add(task.framework);
+    });
+    options.world.frameworks.track((before, after) => {
+      if (before === undefined || subscriberId(before) === (after && subscriberId(after))) return;
+      this.#demands.delete(subscriberId(before));
+      this.#finishing.delete(subscriberId(before));
+    });
+  }
+
+  get(key: string): Workload | undefined {
+    const object = this.#options.world.frameworks.get(parseJobKey(key));
+    return object && this.#workloadOf(object);
+  }
+
+  preempting(): readonly Workload[] {
+    return preemptingAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
+  }
+
+  gathering(): readonly Workload[] {
+    return gatheringAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
+  }
+
+  /** Returns a watch that enqueues a changed framework if it has an unfinished preemption. */
+  watch(): Watch {
+    const { frameworks } = this.#options.world;
+    return watch(frameworks, ({ object }) => (isPreempting(object) ? [frameworkKey(object)] : []));
+  }
+
+  /** Brings the waiting tasks of all frameworks up to date. */
+  refresh(): void {
+    for (const [id, object] of byId(this.#options.world.frameworks.list()))
+      this.#open(id)?.refresh(object);
+  }
+
+  waiting(): readonly PendingTask[] {
+    return [...this.#demands.values()].flatMap(({ pending }) => pending.map(({ task }) => task));
+  }
+
+  get demands(): ReadonlyMap<FrameworkId, FrameworkDemand> {
+    return this.#demands;
+  }
+
+  /** Handles a REQUEST call. The call has no response, so an event reports an invalid entry. */
+  request(id: FrameworkId, tasks: readonly RequestedTask[]): void {
+    const [object, member] = [this.#objectOf(id), this.#options.allocation().member(id)];
+    if (object === undefined || member === undefined) return;
+    const entries = tasks
+      .slice(0, MAX_REQUESTED)
+      .map((task) => readRequested(task, object, member));
+    const needs = entries.flatMap((entry) => (entry.ok ? entry.value : []));
+    const fault = entries.find((entry) => !entry.ok);
+    this.#open(id)?.request(object, needs);
+    if (fault !== undefined)
+      this.#options.recorder.event(
+        object,
+        'Warning',
+        'RequestIgnored',
+        `an entry of the REQUEST is ignored, because ${fault.refusal}`,
+      );
+  }
+
+  onSubscribe(id: FrameworkId): void {
+    for (const history of this.#demands.get(id)?.histories ?? []) history.forgetUnused();
+  }
+
+  onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {
+    for (const role of roles) this.#open(id)?.historyOf(role).noteRevive();
+  }
+
+  onAnswer(answer: OfferAnswer): void {
+    this.#open(answer.offers[0].framework)?.noteAnswer(answer);
+  }
+
+  /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */
+  readonly protectedRoles = ({ id, roles }: AllocatorFramework): readonly RolePath[] => {
+    const { world } = this.#options;
+    const object = world.budgets.size > 0 ? this.#objectOf(id) : undefined;
+    return object ? roles.filter((role) => budgetOver(world, object, role) !== undefined) : [];
+  };
+
+  #objectOf(id: FrameworkId): FrameworkObject | undefined {
+    return byId(this.#options.world.frameworks.list()).get(id);
+  }
+
+  #open(id: FrameworkId): FrameworkDemand | undefined {
+    const object = this.#demands.has(id) ? undefined : this.#objectOf(id);
+    if (object !== undefined && id !== '')
+      this.#demands.set(id, new FrameworkDemand(this.#options, object));
+    return this.#demands.get(id);
+  }
+
+  readonly #workloadOf = (object: FrameworkObject): Workload => {
+    const [known, id] = [this.#views.get(object), subscriberId(object)];
+    const demand = this.#demands.get(id);
+    const isCurrent =
+      known?.pending === (demand?.pending ?? NOT_KNOWN) &&
+      (known.deadlineMs !== undefined) === this.#finishing.has(id);
+    if (isCurrent) return known;
+    const workload = this.#describe(object, demand);
+    this.#views.set(object, workload);
+    return workload;
+  };
+
+  #describe(object: FrameworkObject, demand: FrameworkDemand | undefined): Workload {
+    const [key, id, { status = {} }] = [frameworkKey(object), subscriberId(object), object];
+    const pending = demand?.pending ?? NOT_KNOWN;
+    const roles = lazy(() => new Map(pending.map(({ task }) => [task.instance, task.group.role])));
+    const role = pending[0]?.task.group.role ?? rolePath(status.reclaim?.role ?? '*');
+    const roleOf = (instance: number) =>
+      roles().get(instance) ?? storedTasksOf(object).get(instance)?.need.role ?? role;
+    return {
+      key,
+      uid: object.metadata.uid ?? '',
+      createdAtMs: timeOf(object.metadata.creationTimestamp),
+      object,
+      role,
+      framework: {
+        id,
+        roleOf,
+        maxOpen: () => demand?.held.maxOpen ?? 1,
+        outcomeOf: (instance) => demand?.held.outcomes.get(instance),
+      },
+      tier: frameworkTierOf(object),
+      priority: 0,
+      deadlineMs: this.#finishing.has(id) ? () => Number.POSITIVE_INFINITY : undefined,
+      pending,
+      isPendingKnown: demand !== undefined || id === '',
+      buildPod() {
+        throw new Error(`${key} launches its own tasks`);
+      },
+      requestReport: () => undefined,
+      needs: (instance) => (demand === undefined ? id !== '' : roles().has(instance)),
+      records: {
+        preemptions: storedPreemptions(object),
+        preempted: [],
+        gathering: status.reclaim?.gathering,
+      },
+      saveRecords: async (records) => {
+        const backOffs =
+          demand?.histories.flatMap(({ backOff }) => backOff ?? []) ??
+          status.reclaim?.backOffs ??
+          [];
+        const reclaim = reclaimStatus(object, records, { roleOf, backOffs });
+        await writeStatus<FrameworkObject>(this.#options.kube, FRAMEWORKS, object, {
+          ...status,
+          reclaim,
+        });
+      },
+    };
+  }
+}

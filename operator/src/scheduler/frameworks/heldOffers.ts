@@ -1,0 +1,183 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import type { AgentId, FrameworkId, RolePath } from '../../../../common/model/ids.ts';
+import { entryOf, memoize } from '../../../../common/model/memo.ts';
+import {
+  add,
+  equal,
+  fits,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import { type Hold, isUsable, isWhole, PURPOSES } from '../../capacity/hold.ts';
+import type { AcceptedLaunch, OfferAnswer } from '../../offers/types.ts';
+import { MAX_OPEN } from '../records/preemptionRecords.ts';
+import type { OfferOutcome } from '../workload.ts';
+import { AnswerHistory } from './answerHistory.ts';
+import type { FrameworkSources } from './gatherAssumed.ts';
+import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
+
+/** How long held room waits for a framework that is disconnected, or that does not answer. */
+export const PATIENCE_MS = 60_000;
+/** How long room is gathered for a task that the framework may not have. */
+const PROBE_MS = 300_000;
+/** After a launch in the room of victims, a framework has this long to call SUPPRESS. */
+const SUPPRESS_MS = 5_000;
+/** A series of launches ends after a pause of this length. */
+const SERIES_MS = 600_000;
+/** Without a REQUEST the last victims may be needless, so a launch counts only this much. */
+const ASSUMED_GROWTH = 1 / 4;
+
+const byFramework = memoize((holds: readonly Hold[]) =>
+  Map.groupBy(holds, ({ framework }) => framework),
+);
+
+/**
+ * Follows the room that is held for one framework, until its answer ends each hold.
+ *
+ * Mezzo cannot make a framework launch, so it preempts for one task first. Each launch allows one
+ * more preemption at a time. Unused room ends that series, and starts a back-off.
+ */
+export class HeldOffers {
+  readonly outcomes = new BoundedMap<number, OfferOutcome>(2 * MAX_OPEN);
+  /** What admission added to the last Pod. */
+  added = NO_RESOURCES;
+  /** Until this time no further task is assumed. */
+  assumesFromMs = 0;
+  readonly #sources: FrameworkSources;
+  readonly #owner: Owner;
+  #series = { launches: 0, untilMs: 0 };
+  /** Since when each hold has been in its state. */
+  #sinceMs = new Map<string, number>();
+
+  constructor(sources: FrameworkSources, owner: Owner) {
+    this.#sources = sources;
+    this.#owner = owner;
+  }
+
+  /** The number of preemptions that the framework may have at a time. */
+  get maxOpen(): number {
+    return Math.min(MAX_OPEN, 1 + Math.floor(this.#launches()));
+  }
+
+  list(): readonly Hold[] {
+    return byFramework(this.#sources.holds().list()).get(this.#owner.id) ?? [];
+  }
+
+  /** Ends the holds that have waited too long. */
+  expire(): void {
+    const [former, nowMs] = [this.#sinceMs, this.#sources.clock.nowMs()];
+    this.#sinceMs = new Map();
+    for (const hold of this.list()) {
+      const key = `${hold.instance} ${hold.state}`;
+      const waitedMs = nowMs - entryOf(this.#sinceMs, key, () => former.get(key) ?? nowMs);
+      const isProbe = () =>
+        this.#owner.tasks.all.some(
+          ({ instance, need }) => instance === hold.instance && need.source === 'probe',
+        );
+      if (
+        isUsable(hold) ? waitedMs > PATIENCE_MS : waitedMs > PROBE_MS && !isWhole(hold) && isProbe()
+      )
+        this.#end(hold, NO_RESOURCES);
+    }
+  }
+
+  /** Removes the launched tasks, and ends the holds whose room the framework has used or declined. */
+  noteAnswer({ offers, launches, left }: OfferAnswer, pool: string, heldOn: HeldOn): void {
+    const [{ agent, role }] = offers;
+    const history = this.#owner.historyOf(role);
+    const offered = this.#holdsIn(offers);
+    const declined = { pool, resources: sumOf(offers.map(({ resources }) => resources)) };
+    const used = sumOf(launches.map(({ resources }) => resources));
+    for (const launch of launches) {
+      const task = this.#owner.tasks.take(offers[0], launch, heldOn);
+      history.noteLaunch(pool, launch, task?.need);
+      const hold = task && offered.get(task.instance);
+      if (hold) offered.delete(hold.instance);
+      void this.#follow(launch, {
+        task,
+        hold,
+        agent,
+        used,
+        isHeld: Boolean(task && heldOn(task.instance)),
+      });
+    }
+    // A framework may launch one task per offer. The room that it has left is offered again.
+    let rest = launches.length === 0 ? NO_RESOURCES : left;
+    for (const hold of offered.values())
+      if (fits(hold.resources, rest)) rest = subtract(rest, hold.resources);
+      else this.#end(hold, used);
+    if (launches.length === 0 && offered.size > 0) history.declined = declined;
+  }
+
+  /** Returns the holds whose whole room is in these offers, by instance. */
+  #holdsIn(offers: OfferAnswer['offers']): Map<number, Hold> {
+    const [{ agent, role }] = offers;
+    const found = new Map<number, Hold>();
+    let rest = sumOf(offers.map(({ fromHold }) => fromHold));
+    for (const hold of isEmpty(rest) ? [] : this.list()) {
+      if (
+        hold.agent !== agent ||
+        hold.role !== role ||
+        !isUsable(hold) ||
+        !fits(hold.resources, rest)
+      )
+        continue;
+      rest = subtract(rest, hold.resources);
+      found.set(hold.instance, hold);
+    }
+    return found;
+  }
+
+  /** Room in which no Pod could be created counts as unused. */
+  async #follow(
+    launch: AcceptedLaunch,
+    { task, hold, agent, used, isHeld }: Launched,
+  ): Promise<void> {
+    const { clock } = this.#sources;
+    const hadVictims = hold?.purpose.source === PURPOSES.preemption.source;
+    if (task && isHeld) this.outcomes.set(task.instance, { kind: 'launching' });
+    if (hadVictims) this.assumesFromMs = clock.nowMs() + SUPPRESS_MS;
+    const { isCreated, added } = await launch.result;
+    const hasGrown = !fits(added, this.added);
+    if (!equal(added, this.added)) this.added = added;
+    if (task && isHeld)
+      this.outcomes.set(task.instance, isCreated ? { kind: 'placed', agent } : { kind: 'unused' });
+    // The next room includes the addition, so the framework is not to blame for this one.
+    if (hold && (isCreated || !hasGrown))
+      this.#end(hold, isCreated ? add(used, added) : NO_RESOURCES);
+    const growth = task?.need.source === 'requested' ? 1 : hadVictims ? ASSUMED_GROWTH : 0;
+    if (isCreated && growth > 0)
+      this.#series = { launches: this.#launches() + growth, untilMs: clock.nowMs() + SERIES_MS };
+  }
+
+  #end({ instance, agent, role, resources }: Hold, used: Resources): void {
+    const history = this.#owner.historyOf(role);
+    history.noteEndOfHold(resources, used);
+    if (history.backOff !== undefined) this.#series = { launches: 0, untilMs: 0 };
+    this.outcomes.set(instance, isEmpty(used) ? { kind: 'unused' } : { kind: 'placed', agent });
+    this.#owner.tasks.renumber((task) => task.instance === instance);
+  }
+
+  #launches(): number {
+    return this.#sources.clock.nowMs() < this.#series.untilMs ? this.#series.launches : 0;
+  }
+}
+
+interface Owner {
+  readonly id: FrameworkId;
+  readonly tasks: WaitingTasks;
+  readonly historyOf: (role: RolePath) => AnswerHistory;
+}
+
+interface Launched {
+  readonly task: WaitingTask | undefined;
+  /** True if room was held for the task. `hold` is set if the task starts in that room. */
+  readonly isHeld: boolean;
+  readonly hold: Hold | undefined;
+  readonly agent: AgentId;
+  /** The resources of all launches of the call. */
+  readonly used: Resources;
+}

@@ -1,0 +1,194 @@
+import { frameworkId, type RolePath } from '../../../../common/model/ids.ts';
+import type {
+  FrameworkTier,
+  PlacementConstraint,
+  TaskGroup,
+} from '../../../../common/model/job.ts';
+import { selects } from '../../../../common/model/labelSelector.ts';
+import { LABEL, TASK_LABEL_PREFIX } from '../../../../common/model/labels.ts';
+import type { LabelSelector, PodPlacement } from '../../../../common/model/podPlacement.ts';
+import { POOL_ATTRIBUTE } from '../../../../common/model/pools.ts';
+import {
+  add,
+  amountOf,
+  fits,
+  isDevice,
+  isEmpty,
+  max,
+  type Resources,
+} from '../../../../common/model/resources.ts';
+import { ok, type Result, refuse } from '../../../../common/model/result.ts';
+import { roleLabel } from '../../../../common/model/rolePaths.ts';
+import { ANY_DEVICE } from '../../../../common/model/taints.ts';
+import {
+  FRAMEWORKS,
+  type FrameworkObject,
+  frameworkIdOf,
+} from '../../../../common/schema/mezzoKinds.ts';
+import { FROM_KUBE } from '../../../../common/schema/quantity.ts';
+import type { AllocatorFramework } from '../../allocator/types.ts';
+import { blockingBudgets } from '../../placement/protectingBudget.ts';
+import { templatePlacement } from '../../placement/templatePlacement.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
+import type { World } from '../../runtime/world.ts';
+
+/** One entry of a REQUEST call. */
+export interface RequestedTask {
+  /** Default: the framework's first role. */
+  readonly role: string | undefined;
+  readonly resources: Resources;
+  readonly revocable: Resources;
+  /** The only agent on which the task may run. */
+  readonly agent?: string | undefined;
+  /** The name of its entry in `spec.templates`. */
+  readonly template?: string | undefined;
+}
+
+/** What equal waiting tasks of a framework need. */
+export interface Need extends RequestedTask {
+  readonly role: RolePath;
+  /**
+   * - `requested`: an entry of a REQUEST.
+   * - `assumed`: the framework sends no REQUEST, and may want more tasks of the size that it has shown.
+   * - `probe`: Mezzo does not know that size, or the framework has declined it, and tries this one.
+   */
+  readonly source: 'requested' | 'assumed' | 'probe';
+  readonly pools?: readonly string[];
+  /** True if room may be gathered for the task, but no task may be stopped. */
+  readonly onlyGathers?: boolean;
+}
+
+/** A Framework, and the allocator's view of it while it is connected. */
+export interface Subscriber {
+  readonly object: FrameworkObject;
+  readonly member: AllocatorFramework | undefined;
+}
+
+export const frameworkKey = (object: FrameworkObject): string =>
+  `${FRAMEWORKS.kind}/${cacheKey(object.metadata)}`;
+export const subscriberId = (object: FrameworkObject) => frameworkId(frameworkIdOf(object) ?? '');
+export const frameworkTierOf = ({ spec }: FrameworkObject): FrameworkTier =>
+  spec.tier ?? 'production';
+
+/** Returns the need of an entry, or why the framework can never get an offer for it. */
+export function readRequested(
+  task: RequestedTask,
+  object: FrameworkObject,
+  { roles, capabilities }: AllocatorFramework,
+): Result<Need, string> {
+  const { resources, revocable, template } = task;
+  const role = roles.find((own) => own === (task.role ?? roles[0]));
+  if (isEmpty(resources) && isEmpty(revocable))
+    return refuse('it has no valid scalar resources; name at least cpus and mem');
+  // A role's limits use the Mesos names, so a placeholder could request any amount of `cpu`.
+  for (const [kube, mesos] of FROM_KUBE)
+    if (amountOf(resources, kube) > 0)
+      return refuse(`it uses a resource name of Kubernetes; write ${mesos} instead of ${kube}`);
+  if (role === undefined)
+    return refuse(
+      'the framework does not have the role in allocation_info.role; name one of its roles',
+    );
+  if (amountOf(resources, 'gpus') > 0 && !capabilities.gpu)
+    return refuse('it asks for gpus; subscribe with the capability GPU_RESOURCES');
+  if (!isEmpty(revocable) && !capabilities.revocable)
+    return refuse('it is revocable; subscribe with the capability REVOCABLE_RESOURCES');
+  if (template !== undefined && templatePlacement(object, template) === undefined)
+    return refuse('its template is missing or invalid; see spec.templates of the Framework');
+  return ok({ ...task, role, source: 'requested' });
+}
+
+/** Describes a need as a task group. `added` is what admission adds to the framework's Pods. */
+export function groupOfNeed(
+  world: Pick<World, 'budgets'>,
+  { object, member }: Subscriber,
+  { role, revocable, agent, pools, source, ...need }: Need,
+  {
+    added,
+    claims,
+  }: { readonly added: Resources; readonly claims: TaskGroup['constraints'] | undefined },
+): TaskGroup {
+  const tier = isEmpty(revocable) ? frameworkTierOf(object) : 'revocable';
+  const placement = (templatePlacement(object, need.template) ??
+    templatePlacement(object, undefined)) as PodPlacement;
+  const size = add(need.resources, added);
+  // Less than the minimum would be held, and never offered.
+  const minimums = tier === 'revocable' ? [] : (member?.minAllocatableByRole?.[role] ?? []);
+  const minimum = minimums.find((least) => fits(least, size)) ?? minimums[0] ?? {};
+  const devices = Object.keys(size).some(isDevice) ? [ANY_DEVICE] : [];
+  const isAssumed = source !== 'requested';
+  const seesGpus = member?.capabilities.gpu ?? true;
+  return {
+    jobKey: frameworkKey(object),
+    jobUid: object.metadata.uid ?? '',
+    role,
+    tier,
+    priority: 0,
+    resources: max(size, minimum),
+    revocable,
+    constraints: [
+      ...onlyIn('hostname', agent === undefined ? agent : [agent]),
+      ...onlyIn(POOL_ATTRIBUTE, pools),
+      ...(claims ?? []),
+    ],
+    needsLinux: true,
+    placement: {
+      ...placement,
+      labels: { ...placement.labels, ...labelsOf(object, role) },
+      tolerations: [...placement.tolerations, ...devices],
+    },
+    // Otherwise an upgrade of Mezzo would begin to evict for programs that never asked for it.
+    onlyReclaims: isAssumed || object.spec.tier === undefined,
+    ...(need.onlyGathers && { neverPreempts: 'the framework has recently left room unused' }),
+    ...(!claims && { neverPreempts: 'a claim of its template cannot be used now' }),
+    protectedBy: budgetOver(world, object, role),
+    offer: {
+      framework: subscriberId(object),
+      constraints: member?.constraints?.[role],
+      seesGpus,
+      isAssumed,
+    },
+  };
+}
+
+const onlyIn = (attribute: string, values: readonly string[] | undefined): PlacementConstraint[] =>
+  values === undefined ? [] : [{ attribute, operator: 'In', values }];
+
+const labelsOf = (object: FrameworkObject, role: RolePath) => ({
+  [LABEL.framework]: subscriberId(object),
+  [LABEL.role]: roleLabel(role),
+  [LABEL.tier]: frameworkTierOf(object),
+});
+
+/**
+ * Names a PodDisruptionBudget that could protect a preemptible task of the framework. An offer comes
+ * before the task, so the task may have any template, and any labels of its own.
+ */
+export function budgetOver(
+  world: Pick<World, 'budgets'>,
+  object: FrameworkObject,
+  role: RolePath,
+): string | undefined {
+  if (object.spec.tier !== 'preemptible') return undefined;
+  const templates = [undefined, ...(object.spec.templates ?? []).map(({ name }) => name)];
+  const maySelect = (selector: LabelSelector): boolean =>
+    templates.some((name) =>
+      selects(withoutTaskLabels(selector), {
+        ...templatePlacement(object, name)?.labels,
+        ...labelsOf(object, role),
+      }),
+    );
+  return blockingBudgets(world, object.metadata.namespace ?? '').find(
+    ({ spec }) => spec?.selector && maySelect(spec.selector),
+  )?.metadata.name;
+}
+
+function withoutTaskLabels({
+  matchLabels = {},
+  matchExpressions = [],
+}: LabelSelector): LabelSelector {
+  const isKnown = (key: string): boolean => !key.startsWith(TASK_LABEL_PREFIX);
+  return {
+    matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKnown(key))),
+    matchExpressions: matchExpressions.filter(({ key }) => isKnown(key)),
+  };
+}

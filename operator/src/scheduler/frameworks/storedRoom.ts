@@ -1,0 +1,80 @@
+import { agentId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
+import {
+  MAX_BACK_OFFS,
+  MAX_FIRST_RECORDS,
+} from '../../../../common/schema/crd/frameworkReclaim.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
+import { placesOf } from '../records/gatheringRecords.ts';
+import { isOpen } from '../records/preemptionRecords.ts';
+import type { PreemptionRecords } from '../workload.ts';
+import type { RoomBackOff } from './decideBackOff.ts';
+import { frameworkTierOf, type Need } from './needs.ts';
+
+type Reclaim = NonNullable<NonNullable<FrameworkObject['status']>['reclaim']>;
+
+export const storedPreemptions = memoize(({ status }: FrameworkObject) => [
+  ...(status?.reclaim?.preemptions ?? []),
+  ...(status?.reclaim?.morePreemptions ?? []),
+]);
+
+/** Returns the tasks for which the status of a Framework holds room, by instance. */
+export const storedTasksOf = memoize((object: FrameworkObject) => {
+  const { gathering, role: latest = '*' } = object.status?.reclaim ?? {};
+  const gathered = gathering
+    ? placesOf(gathering).map(({ instance, agent }) => ({ ...gathering, instance, agent }))
+    : [];
+  return new Map(
+    [...gathered, ...storedPreemptions(object).filter(isOpen)].map(
+      ({ instance, agent, role = latest, resources }) => {
+        const need: Need = {
+          role: rolePath(role),
+          resources: parseResources(resources),
+          revocable: NO_RESOURCES,
+          source: 'assumed',
+        };
+        return [instance, { instance, need, agent: agentId(agent) }];
+      },
+    ),
+  );
+});
+
+export const lastStoredInstance = (object: FrameworkObject): number =>
+  Math.max(
+    -1,
+    ...storedPreemptions(object).map(({ instance }) => instance),
+    ...storedTasksOf(object).keys(),
+  );
+
+/** Returns `status.reclaim` with these records. Each record gets the role of its task. */
+export function reclaimStatus(
+  object: FrameworkObject,
+  records: Partial<PreemptionRecords>,
+  {
+    roleOf,
+    backOffs,
+  }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
+): Reclaim {
+  const given = records.preemptions ?? storedPreemptions(object);
+  const { gathering } = { ...object.status?.reclaim, ...records };
+  const preemptions = given.map((record) => ({ role: roleOf(record.instance), ...record }));
+  const gathered = gathering && {
+    ...gathering,
+    role: roleOf(placesOf(gathering)[0]?.instance ?? 0),
+  };
+  return {
+    // Earlier releases continue only the first open record, in this role.
+    role: (preemptions.find(isOpen) ?? preemptions.at(-1) ?? gathered)?.role ?? roleOf(0),
+    tier: frameworkTierOf(object),
+    preemptions: preemptions.slice(0, MAX_FIRST_RECORDS),
+    ...(preemptions.length > MAX_FIRST_RECORDS && {
+      morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
+    }),
+    ...(gathered && { gathering: gathered }),
+    backOffs: backOffs
+      .filter(({ role }) => object.spec.roles?.includes(role) ?? true)
+      .slice(0, MAX_BACK_OFFS),
+  };
+}

@@ -1,0 +1,54 @@
+import type { PlacementConstraint } from '../../../../common/model/job.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { logIfBug } from '../../runtime/tryEach.ts';
+import { podTemplateOf } from '../../tasks/podTemplateOf.ts';
+
+type Rules = readonly PlacementConstraint[];
+
+export interface ClaimSources {
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Resolves with undefined if the Pod's claims cannot be used now. */
+  readonly readClaims: (pod: Pod) => Promise<{ readonly constraints: Rules } | undefined>;
+}
+
+/** The operator does not watch claims, so it reads them again after this time. */
+const READ_MS = 30_000;
+
+/** Knows where the claims of one framework's templates can be mounted. */
+export class TemplateClaims {
+  readonly #sources: ClaimSources;
+  #entries = new Map<string | undefined, { rules?: Rules | undefined; dueMs: number }>();
+
+  constructor(sources: ClaimSources) {
+    this.#sources = sources;
+  }
+
+  /** Returns undefined until the claims have been read, and while they cannot be used. */
+  rulesOf(template: string | undefined): Rules | undefined {
+    return this.#entries.has(template) ? this.#entries.get(template)?.rules : [];
+  }
+
+  /** Begins to read the claims of the templates that waiting tasks name, if they are due. */
+  refresh({ metadata, spec }: FrameworkObject, isWanted: (template: string) => boolean): void {
+    const [former, { clock, log, readClaims }] = [this.#entries, this.#sources];
+    this.#entries = new Map();
+    for (const template of spec.templates ?? []) {
+      const pod = isWanted(template.name) ? podTemplateOf(template) : undefined;
+      if (!pod?.spec.volumes?.some((volume) => volume.persistentVolumeClaim)) continue;
+      const entry = former.get(template.name) ?? { dueMs: 0 };
+      this.#entries.set(template.name, entry);
+      if (clock.monotonicMs() < entry.dueMs) continue;
+      entry.dueMs = clock.monotonicMs() + READ_MS;
+      void readClaims({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }).then(
+        (claims) => {
+          entry.rules = claims?.constraints;
+        },
+        logIfBug(log),
+      );
+    }
+  }
+}

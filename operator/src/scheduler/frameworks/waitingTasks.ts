@@ -1,0 +1,103 @@
+import { stableJson } from '../../../../common/model/hash.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
+import { equal, fits, isEmpty, sizeKey } from '../../../../common/model/resources.ts';
+import type { AcceptedLaunch, Offer } from '../../offers/types.ts';
+import { isSameList } from '../holds/holdTable.ts';
+import type { Need } from './needs.ts';
+
+/** A task that a framework waits for. Its number identifies its hold and its record. */
+export interface WaitingTask {
+  readonly instance: number;
+  /** Equal needs are one object. */
+  readonly need: Need;
+}
+
+/** Returns the agent on which room is held for an instance. */
+export type HeldOn = (instance: number) => AgentId | undefined;
+
+const described = memoize((need: Need) => ({ key: stableJson(need) }));
+const keyOf = (need: Need): string => described(need).key;
+
+/**
+ * The waiting tasks of one framework. Neither a REQUEST nor a launch names a task, so they are
+ * matched by their needs, and those with held room are kept longest.
+ */
+export class WaitingTasks {
+  #all: readonly WaitingTask[];
+  #lastInstance: number;
+
+  constructor(restored: readonly WaitingTask[], lastInstance: number) {
+    this.#all = restored;
+    this.#lastInstance = lastInstance;
+  }
+
+  /** The list stays the same array until it changes. */
+  get all(): readonly WaitingTask[] {
+    return this.#all;
+  }
+
+  /** Replaces all tasks. Room that is held for an assumed task passes to a new one that fits. */
+  replace(needs: readonly Need[], heldOn: HeldOn): void {
+    const isHeld = ({ instance }: WaitingTask): boolean => heldOn(instance) !== undefined;
+    const heldFirst = this.#all.toSorted(
+      (left, right) => Number(isHeld(right)) - Number(isHeld(left)),
+    );
+    const former = Map.groupBy(heldFirst, ({ need }) => keyOf(need));
+    const wanted = Map.groupBy(needs, keyOf);
+    const spare = new Set(
+      heldFirst.filter(
+        (task) => isHeld(task) && task.need.source !== 'requested' && !wanted.has(keyOf(task.need)),
+      ),
+    );
+    const sizes = lazy(() => new Set(needs.map(({ resources }) => sizeKey(resources))));
+    const numberFor = ({ role, resources }: Need): number => {
+      const suits = ({ resources: held }: Need) =>
+        (sizes().has(sizeKey(held)) ? equal : fits)(resources, held);
+      const heir = [...spare].find(({ need }) => need.role === role && suits(need));
+      return heir && spare.delete(heir) ? heir.instance : this.#nextInstance();
+    };
+    const all = [...wanted].flatMap(([key, equals]) => {
+      const kept = former.get(key) ?? [];
+      return equals.map(
+        (need, at) =>
+          kept[at] ?? { need: kept[0]?.need ?? equals[0] ?? need, instance: numberFor(need) },
+      );
+    });
+    if (!isSameList(all, this.#all)) this.#all = all;
+  }
+
+  /** Removes the task that a launch most likely starts. */
+  take({ role, agent }: Offer, launch: AcceptedLaunch, heldOn: HeldOn): WaitingTask | undefined {
+    const isSame = (need: Need): boolean =>
+      equal(need.resources, launch.resources) &&
+      equal(need.revocable, launch.revocable) &&
+      (need.agent ?? agent) === agent;
+    const inRole = this.#all.filter(
+      ({ need }) => need.role === role && isEmpty(need.revocable) === isEmpty(launch.revocable),
+    );
+    const same = inRole.filter(({ need }) => isSame(need));
+    // A pass may be planning for the first tasks, so the last ones go first.
+    const candidates = same.length > 0 ? same.toReversed() : inRole;
+    const task =
+      candidates.findLast(({ instance }) => heldOn(instance) === agent) ??
+      candidates.find(({ instance }) => heldOn(instance) === undefined) ??
+      // A launch elsewhere does not show that an assumed task was the last one.
+      candidates.find(({ need }) => need.source === 'requested');
+    if (task !== undefined) this.#all = this.#all.filter((other) => other !== task);
+    return task;
+  }
+
+  /** Gives tasks new numbers, so that they lose their holds and go on waiting. */
+  renumber(matches: (task: WaitingTask) => boolean): void {
+    if (!this.#all.some(matches)) return;
+    this.#all = this.#all.map((task) =>
+      matches(task) ? { ...task, instance: this.#nextInstance() } : task,
+    );
+  }
+
+  #nextInstance(): number {
+    return (this.#lastInstance = (this.#lastInstance + 1) % MAX_INDEX);
+  }
+}
