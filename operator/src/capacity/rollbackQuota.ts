@@ -14,8 +14,8 @@ import {
 } from '../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../common/schema/quantity.ts';
+import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
 import { rolesIn } from '../allocator/poolRoles.ts';
 import { hasClusterQuota } from '../allocator/quotaCheck.ts';
 import type { RoleSpec } from '../allocator/types.ts';
@@ -213,4 +213,24 @@ export function heldInPoolsOf(
   if (update?.held === undefined) return [];
   const parts = update.heldInPools ?? [{ name: DEFAULT_POOL.name, resources: update.held }];
   return parts.map(({ name, resources }) => ({ name, resources: parseResources(resources) }));
+}
+
+/**
+ * Returns the job's `status.update` without the quota of a reclaimed task. That quota is owed to
+ * another role, so it must not become rollback quota when the task ends.
+ */
+export function withoutQuotaOf(
+  { nodes }: Pick<World, 'nodes'>,
+  { status = {} }: JobObject,
+  task: TaskView,
+) {
+  const update = 'update' in status ? status.update : undefined;
+  if (update?.held === undefined) return undefined;
+  const less = (held: typeof update.held) =>
+    formatResources(subtract(parseResources(held), task.resources));
+  const pool = poolOfAgentOrDefault(nodes, task.agent);
+  const heldInPools = update.heldInPools?.map((part) =>
+    part.name === pool ? { ...part, resources: less(part.resources) } : part,
+  );
+  return { update: { ...update, held: less(update.held), ...(heldInPools && { heldInPools }) } };
 }

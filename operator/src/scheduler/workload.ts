@@ -84,10 +84,11 @@ export interface Workload<Task extends Demand = Demand> {
   needs(instance: number): boolean;
   readonly records: PreemptionRecords;
   /**
-   * Stores the given records durably, in place of their previous values.
+   * Stores the given records durably, in place of their previous values. The same write gives up
+   * any quota that the workload keeps for the `reclaimed` task.
    * Errors: `conflict` if the Kubernetes object has changed since this `Workload` was read.
    */
-  saveRecords(records: Partial<PreemptionRecords>): Promise<void>;
+  saveRecords(records: Partial<PreemptionRecords>, reclaimed?: TaskView): Promise<void>;
 }
 
 /** The ways in which an external framework differs from a job. */

@@ -13,7 +13,7 @@ import type { ServiceJobFacts, UpdateStatus } from './types.ts';
 
 /**
  * Returns the resources that the job held before the update, in all and in each pool. Consecutive
- * updates keep the larger amount; scaling down reduces it.
+ * updates keep the larger amount; scaling down reduces it. The quota of a victim belongs to its preemptor.
  */
 export function heldStatus(
   { tasks, status, spec, attributesOf }: ServiceJobFacts,
@@ -26,7 +26,10 @@ export function heldStatus(
     const held = max(before, sumOf(of.map((task) => task.resources)));
     return instances >= was ? held : scaled(held, instances / was);
   };
-  const live = own === undefined ? tasks.filter((task) => !task.terminal) : [];
+  const live =
+    own === undefined
+      ? tasks.filter(({ terminal, state }) => !terminal && state.state !== 'PREEMPTING')
+      : [];
   const kept = keptOf(parseResources(running?.held), live);
   if (isEmpty(kept)) return {};
   const beforeIn = new Map(heldInPoolsOf(running).map((part) => [part.name, part.resources]));

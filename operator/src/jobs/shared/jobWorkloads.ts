@@ -11,6 +11,7 @@ import {
   type JobObject,
   SERVICE_JOBS,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { withoutQuotaOf } from '../../capacity/rollbackQuota.ts';
 import type { CacheReader } from '../../runtime/cache.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
@@ -177,10 +178,11 @@ export class JobWorkloads implements WorkloadSource {
         gathering: status?.gathering,
         moves: status?.moves,
       },
-      async saveRecords(records) {
+      async saveRecords(records, reclaimed) {
         const { gathering, ...rest } = { ...status, ...records };
         await writeStatus<JobObject>(kube, KINDS[kind].ref, job, {
           ...rest,
+          ...(reclaimed && withoutQuotaOf(world, job, reclaimed)),
           ...(gathering && { gathering }),
         });
       },

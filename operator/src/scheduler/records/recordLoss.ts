@@ -25,9 +25,13 @@ export async function recordLoss(
   const workload = task.jobKey === undefined ? undefined : workloads.get(task.jobKey);
   const preempted = workload?.records.preempted ?? [];
   const isNew = !preempted.some(({ id, pod }) => id === record.id && pod === task.key);
+  const reclaimed = record.rule.startsWith('Reclaim') ? task : undefined;
   if (isNew)
     await workload
-      ?.saveRecords({ preempted: withPreempted(preempted, { ...record, pod: task.key }) })
+      ?.saveRecords(
+        { preempted: withPreempted(preempted, { ...record, pod: task.key }) },
+        reclaimed,
+      )
       .catch((error: unknown) => {
         // Ignore these errors, or a workload with an unwritable status could never be preempted.
         if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;

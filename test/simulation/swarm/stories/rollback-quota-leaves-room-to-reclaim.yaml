@@ -1,6 +1,5 @@
 name: a job whose tasks are reclaimed in an update keeps no quota for their rollback
 seed: '236'
-failsWith: 'preemption: a task is stopped in vain'
 actions:
   - {kind: node, name: node-1, cpus: 2, zone: b, labels: {example.com/model: p, example.com/rack: r1}}
   - {kind: node, name: node-2, cpus: 4, zone: a, labels: {example.com/model: q, example.com/rack: r1}}
