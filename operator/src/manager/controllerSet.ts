@@ -33,6 +33,7 @@ import { SuspectAgents } from '../platform/agent/suspectAgents.ts';
 import { createMaintenanceController } from '../platform/maintenance/maintenanceController.ts';
 import { agentsInMaintenance, unavailableAgents } from '../platform/maintenance/windows.ts';
 import { createStageController } from '../platform/stage/stageController.ts';
+import { AssumedBindings } from '../reservations/assumedBindings.ts';
 import { createFrameworkReservations } from '../reservations/frameworkReservations.ts';
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';
@@ -132,7 +133,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const pace = new StatusPace(clock, config.fewChangingJobs);
   const podSets = new PodSetWorkloads(options);
   const workloads = combineWorkloads([jobs, podSets]);
-  const { standIns, ...allocating } = createAllocation(options, [jobs, podSets]);
+  const { standIns, bindings, ...allocating } = createAllocation(options, [jobs, podSets]);
   const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = allocating;
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
@@ -177,7 +178,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
         updateWebhooks: config.updateWebhooks,
       }),
       ...guestControllers(options, { ...parts, holds, standIns }, podSets, workloads),
-      ...platformControllers(options, parts, shares),
+      ...platformControllers(options, parts, shares, bindings),
       noticeController(options),
       createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
       preemption,
@@ -224,7 +225,8 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
   const { world, kube, clock, log, recorder, config, signal } = options;
   const launcher = wireLauncher(options, () => ({ loop, placeholders, standIns }));
-  const frameworkReservations = createFrameworkReservations({ world, kube, clock, log, signal });
+  const bindings = new AssumedBindings(world);
+  const frameworkReservations = createFrameworkReservations(options, bindings);
   const allocation = (): AllocationState => loop.state;
   const readers = { allocation, holds: (): Holds => holds, readClaims: readMovedClaims(options) };
   const frameworks = new FrameworkWorkloads({ ...options, ...readers });
@@ -289,17 +291,8 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     fairnessExclude: config.fairnessExclude,
   });
   const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption, frameworks });
-  return {
-    frameworks,
-    loop,
-    launcher,
-    suspects,
-    scheduler,
-    preemption,
-    placeholders,
-    holds,
-    standIns,
-  };
+  const ofRoom = { placeholders, holds, standIns, bindings };
+  return { frameworks, loop, launcher, suspects, scheduler, preemption, ...ofRoom };
 }
 
 const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [
@@ -370,6 +363,7 @@ function platformControllers(
     viewInput,
   }: Pick<ControllerSet, 'allocation' | 'launcher' | 'suspects' | 'viewInput'>,
   shares: NonNullable<ViewInput['shares']>,
+  bindings: AssumedBindings,
 ): readonly Controller[] {
   const volumes = { ...config.volumes, namespace: config.namespace };
   return [
@@ -389,6 +383,7 @@ function platformControllers(
       world,
       kube,
       clock,
+      bindings,
       suspensions: allocation.suspensions,
       agents: () => allocation.records(),
       snapshot: () => allocation.snapshot(),

@@ -34,6 +34,7 @@ export interface FrameworkReservationsOptions {
   readonly signal: AbortSignal;
 }
 
+type Objects = Pick<World['reservations'], 'list'>;
 type AcceptedPlan = Extract<OperationPlan, { kind: 'planned' }>;
 
 export type OperationResult =
@@ -65,12 +66,14 @@ const PAUSE_MS = 1_000;
 
 export function createFrameworkReservations(
   options: FrameworkReservationsOptions,
+  objects: Objects = options.world.reservations,
 ): FrameworkReservations {
-  return new Writer(options);
+  return new Writer(options, objects);
 }
 
 class Writer implements FrameworkReservations {
   readonly #options: FrameworkReservationsOptions;
+  readonly #objects: Objects;
   readonly #making = new Map<string, { readonly object: ReservationObject; written: boolean }>();
   /**
    * Pending reductions of reservations. They take effect immediately, because otherwise the old
@@ -85,12 +88,13 @@ class Writer implements FrameworkReservations {
       }
     | undefined;
 
-  constructor(options: FrameworkReservationsOptions) {
+  constructor(options: FrameworkReservationsOptions, objects: Objects) {
+    this.#objects = objects;
     this.#options = options;
   }
 
   current(): ReadonlyMap<string, ReservationObject> {
-    const list = this.#options.world.reservations.list();
+    const list = this.#objects.list();
     const isQuiet = this.#making.size === 0 && this.#changing.size === 0;
     if (isQuiet && this.#known?.of === list) return this.#known.all;
     const all = this.#gather(list);

@@ -7,6 +7,7 @@ import { nodeOf, OperatorWorld, taskPod } from '../../../test/support/operatorWo
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { Controller } from '../runtime/controller.ts';
 import { Channel } from '../runtime/controller.ts';
+import { AssumedBindings } from './assumedBindings.ts';
 import { createReservationController } from './reservationController.ts';
 import { reservedByAgent } from './reservedByAgent.ts';
 
@@ -25,6 +26,7 @@ beforeEach(() => {
   all.node('node-1', { cpu: '4', memory: '4Gi', pods: '10' });
   controller = createReservationController({
     world: all.world,
+    bindings: new AssumedBindings(all.world),
     kube: all.kube,
     clock,
     snapshot: () => ({

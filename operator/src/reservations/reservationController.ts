@@ -36,6 +36,7 @@ import { withMainCondition } from '../runtime/rules/progressConditions.ts';
 import { writeStatus } from '../runtime/statusWriter.ts';
 import type { World } from '../runtime/world.ts';
 import { timeOf } from '../tasks/podTimes.ts';
+import type { AssumedBindings } from './assumedBindings.ts';
 import type { BindAgent, Binding } from './binding.ts';
 import { bindReservations } from './bindReservations.ts';
 import { explainSuspension } from './explainBinding.ts';
@@ -53,6 +54,7 @@ export interface ReservationOptions {
   readonly world: World;
   readonly kube: KubeApi;
   readonly clock: Clock;
+  readonly bindings: AssumedBindings;
   /** Returns the current use of each agent. No reservation is bound to held room. */
   readonly agents: () => AgentUses;
   readonly suspensions: {
@@ -98,9 +100,11 @@ export function createReservationController(options: ReservationOptions): Contro
       let view = figures();
       // A new or changed binding is decided from current data. The cached view is only used to
       // refresh the usage in the status.
-      if (!isAsBound(reservation, view.bindings.get(name))) view = gather(options);
+      const isNew = !isAsBound(reservation, view.bindings.get(name));
+      if (isNew) view = gather(options);
       const binding = view.bindings.get(name);
       if (binding === undefined) return { kind: 'awaitChange' };
+      if (isNew) options.bindings.assume(reservation, binding);
       await writeBinding(options, reservation, binding, view.used);
       const isBound = binding.reason === 'Bound' || binding.reason === 'Expired';
       const paceMs = (world.reservations.size / RECONCILES_PER_SECOND) * 1000;
@@ -145,7 +149,7 @@ function isAsBound({ metadata, status }: ReservationObject, binding: Binding | u
 function bindingsNow(options: ReservationOptions, uses: AgentUses): ReadonlyMap<string, Binding> {
   const gathered = options.world.quotas.size === 0 ? undefined : options.snapshot();
   return bindReservations({
-    reservations: options.world.reservations
+    reservations: options.bindings
       .list()
       .filter(reservesResources)
       .filter(

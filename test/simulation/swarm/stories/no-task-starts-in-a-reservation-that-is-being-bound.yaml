@@ -1,5 +1,4 @@
 name: no task takes the room of a Reservation while its binding is being written
-failsWith: 'capacity: a task takes reserved room'
 seed: '614'
 lagMs: 200
 actions:
