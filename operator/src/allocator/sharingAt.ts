@@ -23,3 +23,7 @@ export const sharingAt = (roles: readonly RoleSpec[], path: string | undefined):
 
 /** Whether reclaim is on at any level of the tree. */
 export const hasReclaim = (roles: readonly RoleSpec[]): boolean => reclaimingLevels(roles).size > 0;
+
+/** Whether any level of the tree reclaims fair shares. */
+export const hasFairShare = (roles: readonly RoleSpec[]): boolean =>
+  [...reclaimingLevels(roles).values()].some(({ reclaim }) => reclaim === 'FairShare');

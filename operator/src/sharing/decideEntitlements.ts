@@ -10,6 +10,7 @@ import {
   min,
   type Resources,
   resources,
+  subtract,
   sumOf,
   times,
 } from '../../../common/model/resources.ts';
@@ -31,6 +32,8 @@ import {
 export interface EntitlementInput {
   readonly roles: readonly RoleSpec[];
   readonly capacity: Resources;
+  /** The part of `capacity` that is not divided. See `unlentRoom`. */
+  readonly unlent?: Resources | undefined;
   /** The running tasks, and the waiting instances that could run. */
   readonly demand: readonly CountedClass[];
   /** The running production tasks of each role, without its sub-roles. */
@@ -99,7 +102,7 @@ interface Branch extends Claimant {
  * `former` only saves work: its branches are reused where their input is the same.
  */
 export function decideEntitlements(input: EntitlementInput, former?: Entitlements): Entitlements {
-  const { capacity, fairnessExclude } = input;
+  const { capacity, unlent = {}, fairnessExclude } = input;
   const tree = treeOf(input, former);
   const total = resources(
     mapBound(capacity, (all, name) => (fairnessExclude.includes(name) ? 0 : all)),
@@ -107,8 +110,11 @@ export function decideEntitlements(input: EntitlementInput, former?: Entitlement
   const guaranteed = divided(tree, {}, (budget, branches) =>
     divide(budget, branches, total).map((part, at) => max(part, branches[at]?.guarantees ?? {})),
   );
-  const entitled = divided(tree, capacity, (budget, branches) => divide(budget, branches, total));
-  const ifInsatiable = divided(tree, capacity, (budget, branches) => {
+  const owed = sumOf(isEmpty(unlent) ? [] : tree.tops.map(({ floors }) => floors[1]));
+  const idle = min(unlent, subtract(capacity, owed));
+  const usable = boundAfter(capacity, idle);
+  const entitled = divided(tree, usable, (budget, branches) => divide(budget, branches, total));
+  const ifInsatiable = divided(tree, usable, (budget, branches) => {
     const insatiable = branches.map(({ weightMilli, floors, demand }) => ({
       weightMilli,
       floors,

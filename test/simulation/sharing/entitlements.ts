@@ -283,11 +283,34 @@ function cutBaseShares(root: Claim, bounds: Record<Cover, Bounds>): Bounds {
   return cuts;
 }
 
+/** Returns the guarantees that stay unmet if all demand runs, and the part that is lent to nobody. */
+function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
+  const parts = claim.children.map((child) => unmetIn(scene, child, name));
+  const of = (field: 'open' | 'unlent' | 'spare'): number => sum(parts, (part) => part[field]);
+  const lends = (scene.roles.get(claim.path)?.policy.reclaim ?? 'Never') !== 'Never';
+  const unlent = of(lends ? 'unlent' : 'open');
+  const own = totalOf(claim.classes.filter(({ isProduction }) => !isProduction))[name];
+  const borrowed = Math.min(of('open') - unlent, of('spare'));
+  const left = (claim.guarantee[name] ?? 0) - claim.demand[name];
+  const limit = scene.quotas.find(({ role }) => role === claim.path)?.limits[name] ?? Infinity;
+  const open = Math.max(
+    0,
+    Math.min(Math.max(left, of('open') - borrowed), limit - claim.demand[name]),
+  );
+  const spare = Math.max(0, Math.min(own + of('spare') - borrowed, -left));
+  return { open, unlent: Math.min(open, unlent), spare };
+}
+
 function compute(scene: Scene): Entitlements {
   const wanted = demandIn(scene);
   const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
+  const isFair = [...scene.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
+  const usable = sized((name) => {
+    const unlent = isFair ? unmetIn(scene, root, name).unlent : 0;
+    return Math.max(capacity[name] - unlent, Math.min(capacity[name], root.floor[name]));
+  });
   const entitled = new Map(
-    handDown(root, capacity, (budget, claims) => divide(budget, claims, capacity)),
+    handDown(root, usable, (budget, claims) => divide(budget, claims, capacity)),
   );
   const guaranteed = new Map(
     handDown(root, {}, (budget, claims) =>
@@ -297,7 +320,7 @@ function compute(scene: Scene): Entitlements {
     ),
   );
   const base = new Map(
-    handDown(root, capacity, (budget, claims) =>
+    handDown(root, usable, (budget, claims) =>
       divide(
         budget,
         claims.map((claim) => ({

@@ -29,6 +29,7 @@ import {
   classOf,
   mergeClasses,
 } from '../../sharing/taskClasses.ts';
+import { unlentRoom } from '../../sharing/unlentRoom.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { successorsOf } from '../holds/preemptionHolds.ts';
 import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
@@ -142,7 +143,10 @@ export class Shares {
     const staying = running.map((taskClass) => ({ ...taskClass, count: taskClass.staying }));
     const contents = { roles, running: [...staying, ...idle] };
     if (routes === undefined) {
-      const entitlements = this.#divideCluster(snapshot, { demand, staying });
+      const entitlements = this.#divideCluster(
+        { agents: snapshot.agents, roles },
+        { demand, staying },
+      );
       return new ShareBooks({ ...contents, entitlements, waitingIn: lazy(() => merged(waiting)) });
     }
     const routeOf = routes.among(demand.flatMap(({ twin }) => twin ?? []));
@@ -150,7 +154,10 @@ export class Shares {
     return new ShareBooks({
       ...contents,
       routeOf,
-      entitlements: this.#dividePools(routes, { demand: locate(demand, routeOf, routes), staying }),
+      entitlements: this.#dividePools(routes, roles, {
+        demand: locate(demand, routeOf, routes),
+        staying,
+      }),
       waitingIn: (pool) =>
         entryOf(byPool, pool, () =>
           merged(
@@ -178,13 +185,13 @@ export class Shares {
     }));
   }
 
-  #divideCluster({ agents, roles }: AllocatorSnapshot, tasks: Tasks): PoolEntitlements {
+  #divideCluster({ agents, roles }: PoolRoutes['snapshot'], tasks: Tasks): PoolEntitlements {
     const { index, fairnessExclude } = this.#options;
     const supply = gatherSupply(agents, index, tasks);
     const demand = merged(tasks.demand);
     return this.#decide({ roles, demand, rest: plain(supply) }, () => {
       const entitlements = decideEntitlements(
-        { ...supply, roles, demand, fairnessExclude },
+        { ...supply, roles, demand, fairnessExclude, unlent: unlentRoom(roles, demand) },
         this.#decided?.result.get(DEFAULT_POOL.name)?.entitlements,
       );
       return new Map([
@@ -196,9 +203,9 @@ export class Shares {
     });
   }
 
-  #dividePools(routes: PoolRoutes, tasks: Tasks): PoolEntitlements {
+  #dividePools(routes: PoolRoutes, roles: Input['roles'], tasks: Tasks): PoolEntitlements {
     const { index, fairnessExclude } = this.#options;
-    const { agents, roles } = routes.snapshot;
+    const { agents } = routes.snapshot;
     const supplyOf = (name: string) =>
       gatherSupply(agentsByPool(agents).get(name) ?? [], index, {
         demand: tasks.demand.filter((taskClass) => isIn(name, taskClass)),

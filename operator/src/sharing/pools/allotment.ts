@@ -114,10 +114,11 @@ export const classesWith = (all: readonly PoolDemand[], counts: Counts): Counted
   all.filter(counts).map((demand) => counted(demand, counts(demand)));
 
 /** Divides all pools together, under the quotas of the cluster. */
-export const asOneCluster = (input: PoolsInput, counts: Counts): Entitlements =>
+export const asOneCluster = (input: PoolsInput, counts: Counts, unlent?: Resources): Entitlements =>
   decideEntitlements({
     ...input,
     ...sumOfSupplies([...input.pools.values()]),
+    unlent,
     demand: classesWith(input.demand, counts),
   });
 

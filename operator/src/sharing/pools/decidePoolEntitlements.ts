@@ -4,6 +4,7 @@ import type { RoleSpec } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import { type Cover, decideEntitlements, type Entitlements } from '../decideEntitlements.ts';
 import { areSameClasses } from '../taskClasses.ts';
+import { unlentRoom } from '../unlentRoom.ts';
 import {
   Allotment,
   byRank,
@@ -17,7 +18,7 @@ import {
 import { apportionGuarantees } from './apportionGuarantees.ts';
 import { contestedRemainders } from './contestedRemainders.ts';
 import { cutToLimits } from './cutToLimits.ts';
-import { type Division, placeGuarantees } from './placeGuarantees.ts';
+import { cutToUsable, type Division, placeGuarantees } from './placeGuarantees.ts';
 
 export type Totals = Readonly<Record<'guaranteed' | 'entitled', number>>;
 
@@ -44,7 +45,8 @@ export type PoolEntitlements = ReadonlyMap<string, PoolShare>;
  * 2. The other tasks ask their pools in order, until one entitles them.
  * 3. The cluster's limits cut the demand (`cutToLimits`), and steps 1 and 2 are repeated.
  * 4. The cluster's guarantees are placed (`placeGuarantees`). If they add tasks, step 2 is repeated.
- * 5. Each pool is divided among the tasks that no other pool entitles.
+ * 5. The room that they keep free cuts the demand (`cutToUsable`), and step 2 is repeated.
+ * 6. Each pool is divided among the tasks that no other pool entitles.
  *
  * Example: `h100` has 16 GPUs and `t4` 48. Role a wants 20 in `[h100, t4]`, and role b 16 in `h100`.
  * Each is entitled to 8 in `h100`, and a to 12 in `t4`.
@@ -66,7 +68,13 @@ export function decidePoolEntitlements(unsorted: PoolsInput): PoolEntitlements {
   const final = new Divider(input, (pool) => roles.get(pool) ?? []);
   const isMet = guaranteed.isWithin(division.entitled);
   const entitled = isMet ? division.entitled : final.walk('entitled', guaranteed, counts);
-  return final.finish({ counts, guaranteed, entitled });
+  const usable = cutToUsable(input, { counts, guaranteed, entitled });
+  if (usable === undefined) return final.finish({ counts, guaranteed, entitled });
+  return final.finish({
+    counts: usable,
+    guaranteed,
+    entitled: final.walk('entitled', guaranteed, usable),
+  });
 }
 
 interface DivisionTerms {
@@ -179,6 +187,7 @@ class Divider {
       ...(this.#input.pools.get(pool) as PoolSupply),
       fairnessExclude: this.#input.fairnessExclude,
       roles: this.#rolesOf(pool),
+      unlent: former?.input.unlent ?? unlentRoom(rolesIn(this.#input.roles, pool), all),
       demand: classesWith(all, wanted),
     };
     const isSame = former !== undefined && areSameClasses(former.input.demand, input.demand);

@@ -1,5 +1,7 @@
 import { entryOf } from '../../../../common/model/memo.ts';
+import { isEmpty, min, subtract, sumOf, times } from '../../../../common/model/resources.ts';
 import { rolesIn } from '../../allocator/poolRoles.ts';
+import { unlentRoom } from '../unlentRoom.ts';
 import { type Account, charge, countAllowed, limitAccounts } from './accounts.ts';
 import {
   Allotment,
@@ -7,6 +9,7 @@ import {
   type Counts,
   type PoolDemand,
   type PoolsInput,
+  sumOfSupplies,
   wholeTasks,
 } from './allotment.ts';
 
@@ -53,6 +56,28 @@ export function placeGuarantees(input: PoolsInput, division: Division): Allotmen
   const placeable: Counts = (demand) => (places.nextPool(demand) ? counts(demand) : 0);
   places.addInTurns(input.demand, covered(total, placeable));
   return places.allotment;
+}
+
+/**
+ * An unlent guarantee for the cluster keeps room in no particular pool, so it caps the sum of all
+ * pools as a limit does. Returns the tasks that fit beside it, or undefined if all entitled tasks do.
+ */
+export function cutToUsable(
+  input: PoolsInput,
+  { counts, guaranteed, entitled }: Division,
+): Counts | undefined {
+  const unlent = unlentRoom(input.roles, input.demand);
+  if (isEmpty(unlent)) return undefined;
+  const all = sumOf(input.demand.map((demand) => times(demand.resources, entitled.total(demand))));
+  const free = subtract(sumOfSupplies([...input.pools.values()]).capacity, all);
+  const lacking = subtract(unlent, free);
+  if (isEmpty(lacking)) return undefined;
+  const { ofTasks } = asOneCluster(input, entitled.total, unlent);
+  const fair = wholeTasks(ofTasks.entitled, input.demand, {
+    first: guaranteed.total,
+    wanted: entitled.total,
+  });
+  return (demand) => (isEmpty(min(demand.resources, lacking)) ? counts : fair)(demand);
 }
 
 /** An allotment that grows within the capacities and limits of the pools. */

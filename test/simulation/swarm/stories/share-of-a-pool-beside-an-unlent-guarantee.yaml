@@ -1,6 +1,5 @@
 name: a job gets its share of another pool if an unlent guarantee keeps the room of its first
 seed: '1'
-failsWith: 'due: a job waits below its weighted share of a pool'
 policy: {reclaim: FairShare, afterSeconds: 2, minRunSeconds: 3}
 reference: pools
 actions:
