@@ -105,6 +105,8 @@ function preemptionText(
     ...victims.map(({ pod, job }) => `${pod} of ${job}`),
     ...hiddenText(hiddenVictims, caller),
   ].join(', ');
+  if (stopped === '' && offers === 0)
+    return `to fit the next instance on ${agent}${when}: it would take room that is held for another task`;
   return stopped === ''
     ? `to fit the next instance on ${agent}${when}: ${offers} offers to frameworks would be rescinded`
     : `to fit the next instance on ${agent}${when}: these tasks would be stopped: ${stopped}`;

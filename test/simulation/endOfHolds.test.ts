@@ -7,11 +7,14 @@ import {
   type QuotaObject,
   ROLES,
   type RoleObject,
+  SERVICE_JOBS,
+  type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
 import { StoryFramework } from './everything/framework.ts';
 import { StatefulSet } from './guests/controllers.ts';
 import { GuestWorld } from './guests/guestWorld.ts';
 import { onNode } from './jobs.ts';
+import { untilCpus } from './limits/limitFixtures.ts';
 import { installOwnerCrds, JobSet, LeaderWorkerSet } from './training/gangOwners.ts';
 import { heldRoom, recordsOf, startWithMoves, untilRuns } from './training/moveFixtures.ts';
 
@@ -65,6 +68,27 @@ test.each([
   await world.pass(20);
   expect(world.runningTasks('rival')).toHaveLength(starts);
   expect(heldRoom(world)).toHaveLength(3 - starts);
+});
+
+test('the hold of a missing worker yields to an update', async () => {
+  const { world, spec } = await startLoading();
+  world.apply({ kind: 'node', name: 'spare', cpus: 0.5 });
+  await world.serve('rival', 'web', 1, { tier: 'production', cpus: 0.5 });
+  expect(heldRoom(world)).toHaveLength(3);
+  world.editService('rival', { ...spec, template: { resources: { cpus: 1 } } });
+  await untilCpus(world, 'rival', 1);
+  expect(heldRoom(world)).toHaveLength(2);
+});
+
+test('what-if counts on a hold that would yield', async () => {
+  const { world, spec } = await startLoading();
+  world.service('rival', 'web', 0, { tier: 'production', spec });
+  const stored = [...world.api.all(SERVICE_JOBS)][0] as ServiceJobObject;
+  const job = { ...stored, spec: { ...stored.spec, instances: 1 } };
+  const answer = world.leader.operator.whatIf({ kind: 'ServiceJob', job, mayReadClaims: true });
+  await world.pass(1);
+  expect((await answer).preempts?.inAll).toEqual({ instances: 1, victims: 0 });
+  expect(heldRoom(world)).toHaveLength(3);
 });
 
 test('the hold of a missing worker yields to the guarantee of a framework', async () => {

@@ -298,7 +298,7 @@ function hideOtherNamespaces(kept: QuotaLedger, namespace: string): QuotaLedger 
 /** Adds the preemption that the next instance would start, or the reason why it would start none. */
 function withPreemption(
   why: string | undefined,
-  { plans, noPlan }: Decision,
+  { plans, noPlan, takesHeldRoom }: Decision,
   afterSeconds: number,
 ): Pick<WhatIf, 'why' | 'preempts'> {
   const told =
@@ -307,7 +307,9 @@ function withPreemption(
           why: `${why}; ${plans.length === 0 ? '' : `beyond ${plans.length} instance(s), `}${noPlan.why}`,
         }
       : {};
-  const plan = plans.find(({ victims, rescind }) => victims.length + rescind.length > 0);
+  const plan =
+    plans.find(({ victims, rescind }) => victims.length + rescind.length > 0) ??
+    (takesHeldRoom ? plans[0] : undefined);
   if (plan === undefined) return told;
   const inAll = {
     instances: plans.length,

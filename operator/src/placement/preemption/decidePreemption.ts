@@ -37,6 +37,8 @@ export interface Decision extends Pick<Drafted, 'changesAtMs'> {
   readonly plans: readonly PreemptionPlan[];
   /** Why a task gets no room. Set only if the search failed for a task. */
   readonly noPlan: NoPlan | undefined;
+  /** Set in a preview whose plans need the room of holds that would yield. */
+  readonly takesHeldRoom?: boolean;
 }
 
 /**

@@ -7,7 +7,7 @@
  * 1. Try the agents of the old tasks only. This is the usual case, and it reads no other agent.
  * 2. Try all agents.
  * 3. Ask preemption which tasks the successors may stop (`proposeVictims`), and try all agents
- *    without these tasks. Preemption applies its own rules, such as those for gangs and budgets.
+ *    without these tasks and the holds that yield. Preemption applies its own rules.
  *
  * All jobs share the snapshot that the steps read, and it may be outdated. So if a successor needs
  * room that its old task does not free, the steps run again on a current snapshot. This second run
@@ -94,10 +94,13 @@ function findRoom(
   const now = decide(simulateWithout(sources, group, { victims: [], holds }));
   // If some successors have room, replace their old tasks now. The next reconcile tries the rest.
   if (now.held === undefined || now.tasks.length > 0 || served) return now;
-  const { plans, ending, whyNotMore } = propose();
+  const { plans, ending, yielding = [], whyNotMore } = propose();
   const blocked = whyNotMore ? { ...now, held: `${now.held}; ${whyNotMore}` } : now;
   if (plans.size === 0) return blocked;
-  const later = decide(simulateWithout(sources, group, { victims: ending }));
+  const yields = ({ heldFor, holder }: Allocation) =>
+    yielding.some(({ jobKey, instance }) => jobKey === heldFor && instance === holder?.instance);
+  const taken = new Set(holdsIn(sources.snapshot().snapshot).filter(yields));
+  const later = decide(simulateWithout(sources, group, { victims: ending, holds: taken }));
   if (later.tasks.length === 0) return later;
   const preempting = [...plans.keys()].slice(0, later.tasks.length);
   return whyNotMore ? { ...blocked, preempting } : { tasks: [], preempting };

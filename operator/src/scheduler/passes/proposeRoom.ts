@@ -6,6 +6,7 @@ import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS } from './planRoom.ts';
+import { searchWithYielding } from './yieldingHolds.ts';
 
 interface Question {
   readonly besides: readonly AgentId[];
@@ -42,13 +43,16 @@ export function proposeRoom(
   { besides, tasks }: Question,
 ): Decision {
   const imagined = { group, tasks: besides.length + tasks };
-  const state = gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
-  const { forecast } = state;
-  releaseOwnParts(state, group, imagined.tasks);
-  for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
-    forecast.place(group, agent);
-  const { usable, kept } = splitGatherers(tools, state, group);
-  const isWorthIt = hasVictims(state, group).now || forecast.hasOffers || usable.length > 0;
-  const wanted = { tasks: isWorthIt ? tasks : 0, maxVisits: MAX_GROUP_VISITS };
-  return state.gathered.beside(kept, () => decidePreemption(state, group, wanted));
+  const { found, yielding } = searchWithYielding(tools, { imagined }, (state, displaces) => {
+    const { forecast } = state;
+    releaseOwnParts(state, group, imagined.tasks);
+    for (const agent of besides.flatMap((id) => forecast.agents.get(id) ?? []))
+      forecast.place(group, agent);
+    const { usable, kept } = splitGatherers(tools, state, group);
+    const isWorthIt =
+      hasVictims(state, group).now || forecast.hasOffers || usable.length > 0 || displaces;
+    const wanted = { tasks: isWorthIt ? tasks : 0, maxVisits: MAX_GROUP_VISITS };
+    return state.gathered.beside(kept, () => decidePreemption(state, group, wanted));
+  });
+  return yielding ? { ...found, takesHeldRoom: true } : found;
 }

@@ -11,11 +11,13 @@ import { hasVictims } from '../../placement/preemption/rights.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
 import { decidePause } from '../records/decidePause.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
-import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import type { GatheredState } from './gatherPreemption.ts';
 import { MAX_GROUP_VISITS, openLimits } from './planRoom.ts';
+import { searchWithYielding } from './yieldingHolds.ts';
 
 /** Describes an update that wants to replace tasks, but has no room for their successors. */
 export interface VictimQuestion {
@@ -38,6 +40,8 @@ export interface ProposedVictims {
   readonly plans: ReadonlyMap<TaskView, PreemptionPlan>;
   /** The tasks whose end the plans count on: their victims, and the tasks that end anyway. */
   readonly ending: readonly TaskView[];
+  /** The holds whose room the plans may take. */
+  readonly yielding?: readonly HoldRequest[] | undefined;
   /** Why preemption cannot take more victims now, or why it could not take these before. */
   readonly whyNotMore: string | undefined;
 }
@@ -60,37 +64,50 @@ export const NO_VICTIMS: ProposedVictims = { plans: new Map(), ending: [], whyNo
 export function proposeVictims(
   tools: PlanTools,
   question: VictimQuestion,
-  state = stateFor(tools, question),
+  { state, found, yielding } = searchForUpdate(tools, question),
 ): ProposedVictims {
   const { workloads, refusedEvictions, clock } = tools;
-  const leaving = state.forecast.leaving().filter(({ jobKey }) => jobKey !== question.group.jobKey);
-  const { plans, whyNotMore: whyNone } = planSuccessors(tools, state, question);
+  const { plans, leaving, whyNotMore: whyNone } = found;
   const victims = [...plans.values()].flatMap((plan) => plan.victims);
   const ending = [...victims, ...leaving];
-  if (plans.size === 0 || ending.length === 0) return { ...NO_VICTIMS, whyNotMore: whyNone };
+  if (plans.size === 0 || (ending.length === 0 && !yielding))
+    return { ...NO_VICTIMS, whyNotMore: whyNone };
   const records = workloads.get(question.group.jobKey)?.records.preemptions ?? [];
   const pause = decidePause(records, clock.nowMs());
   const cause = victims.map((task) => refusedEvictions.lastCause(task)).find(Boolean);
   // A plan includes a Pod whose eviction has just been refused if its gang is evicted as a whole.
   const mustWait = pause !== undefined || victims.some(({ pod }) => state.budgets.refusalOf(pod));
   const why = pause ?? (cause && `preemption is blocked ${cause}`);
-  return { ...(mustWait ? NO_VICTIMS : { plans, ending }), whyNotMore: why };
+  return { ...(mustWait ? NO_VICTIMS : { plans, ending, yielding }), whyNotMore: why };
 }
 
-export function stateFor(tools: PlanTools, { group, candidates, count }: VictimQuestion) {
+export function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
+  const { group, candidates, count, sinceMs } = question;
   const replaces = candidates.slice(0, count);
   const imagined = { group, tasks: replaces.length, replaces };
-  return gatherPreemption(tools, tools.refusedEvictions.current(), imagined);
+  const times = { sinceMs, nowMs: tools.clock.nowMs() };
+  return searchWithYielding(tools, { imagined, times }, (state, displaces) => {
+    const leaving = state.forecast.leaving().filter(({ jobKey }) => jobKey !== group.jobKey);
+    const found = planSuccessors(tools, state, { ...question, displaces });
+    // The role's share decides which holds yield, and must not include the old task.
+    if (found.plans.size === 0)
+      for (const old of inForecast(state, replaces.slice(0, 1))) expectVacancy(state, old, 1);
+    return { ...found, leaving };
+  });
 }
 
-function planSuccessors(tools: PlanTools, state: GatheredState, question: VictimQuestion) {
+function planSuccessors(
+  tools: PlanTools,
+  state: GatheredState,
+  question: VictimQuestion & { readonly displaces: boolean },
+) {
   const { group, groupOf, candidates, count, sinceMs } = question;
   const limits = openLimits(tools, group.jobKey, count);
   const { forecast } = state;
   const mayHoldComing = group.tier === 'production' && forecast.hasLeaving;
   for (const task of inForecast(state, question.dropped ?? [])) expectEnd(state, task);
   const { usable, kept } = splitGatherers(tools, state, group);
-  const needsVictims = usable.length === 0 && !mayHoldComing;
+  const needsVictims = usable.length === 0 && !mayHoldComing && !question.displaces;
   const times = { sinceMs, nowMs: tools.clock.nowMs() };
   const plans = new Map<TaskView, PreemptionPlan>();
   const failures: Failure[] = [];

@@ -3,6 +3,7 @@ import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
+import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import { Rights, type Terms } from '../../placement/preemption/rights.ts';
 import { ruleFor } from '../../placement/preemption/rules.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
@@ -28,6 +29,8 @@ const startingGangs = ({ gathered, forecast }: GatheredState) =>
 interface YieldTerms extends Terms {
   /** The victims of the room that the group has found. Only holds that rank below one yield. */
   readonly insteadOf?: readonly TaskView[] | undefined;
+  /** The tasks of an update or a preview, which are not waiting. */
+  readonly imagined?: Parameters<typeof gatherPreemption>[2];
 }
 
 function findYielding(
@@ -92,7 +95,7 @@ export function gatherYielding(
   if (yielding.length === 0) return { changesAtMs };
   const gangs = new Set(startingGangs(state).map(({ workload }) => workload.key));
   const sources = { ...tools, holds: holdsBeside(tools, yielding, gangs) };
-  const without = gatherPreemption(sources, refusedEvictions.current());
+  const without = gatherPreemption(sources, refusedEvictions.current(), terms.imagined);
   const firmHolds = () =>
     holds
       .allRequests()
@@ -125,5 +128,36 @@ export function gatherYielding(
       if (gangs.has(key)) await tools.workloads.get(key)?.saveRecords({ gathering: undefined });
     }
   };
-  return { changesAtMs, without, displace };
+  return { changesAtMs, without, displace, yielding };
 }
+
+/**
+ * Runs `search` beside all holds, and then in the room of those that yield, as a pass would.
+ * Output: `yielding` and `displace` are set if the second result is better.
+ */
+export function searchWithYielding<
+  Found extends { readonly plans: { values(): Iterable<PreemptionPlan> } },
+>(
+  tools: PlanTools,
+  terms: YieldTerms & { readonly imagined: { readonly group: TaskGroup } },
+  search: (state: GatheredState, displaces: boolean) => Found,
+) {
+  const state = gatherPreemption(tools, tools.refusedEvictions.current(), terms.imagined);
+  const found = search(state, false);
+  const first = [...found.plans.values()];
+  const insteadOf = first.length > 0 ? victimsOf(first) : undefined;
+  if (insteadOf?.length === 0) return { state, found };
+  const { without, yielding, displace } = gatherYielding(tools, state, terms.imagined.group, {
+    ...terms,
+    insteadOf,
+  });
+  if (without === undefined) return { state, found };
+  const again = search(without, true);
+  const second = [...again.plans.values()];
+  const isBetter = insteadOf
+    ? second.length >= first.length && sparesVictims(victimsOf(second), insteadOf)
+    : second.length > 0;
+  return isBetter ? { state: without, found: again, yielding, displace } : { state, found };
+}
+
+const victimsOf = (plans: readonly PreemptionPlan[]) => plans.flatMap(({ victims }) => victims);
