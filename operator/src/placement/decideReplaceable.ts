@@ -2,9 +2,9 @@ import type { AgentId } from '../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { lazy, memoize } from '../../../common/model/memo.ts';
 import { poolOf, poolsToTry } from '../../../common/model/pools.ts';
-import { fits, isEmpty, min, type Resources } from '../../../common/model/resources.ts';
+import { fits, type Resources } from '../../../common/model/resources.ts';
 import { poolsAmong } from '../allocator/poolRoles.ts';
-import { roomFor } from '../capacity/roomFor.ts';
+import { chargedNow } from './chargedNow.ts';
 import { decidePendingReport, exceedsAllowedAgents } from './decidePendingReport.ts';
 import { describeLimit, usablePools } from './describeLimit.ts';
 import { type AgentHost, checksReading, failedCheck } from './fitChecks.ts';
@@ -89,7 +89,10 @@ export function decideReplaceable<Task extends ExistingTask>(
     };
   const placer = (needs: TaskGroup) => successorPlacer(simulation, needs, served !== undefined);
   const placeAny = placer(group);
-  const charged = memoize((task: Task) => chargedNow(simulation, task));
+  const charged = memoize((task: Task) => {
+    const host = simulation.hostOn(task.agent);
+    return host ? chargedNow(task, host.agent) : task;
+  });
   const placeSuccessor = (old: Task): AgentId | undefined =>
     (groupOf === undefined ? placeAny : placer(groupOf(old)))(charged(old));
   const poolsOf = memoize((successor: TaskGroup) => usablePools(simulation, successor));
@@ -136,13 +139,6 @@ export function decideReplaceable<Task extends ExistingTask>(
   return agents.size >= count || held === undefined
     ? found
     : { ...found, held, unplaced: unplaced() };
-}
-
-/** A Pod records the reserved room that it got. The reservation may since have shrunk or ended. */
-function chargedNow(simulation: Simulation, task: ExistingTask): ExistingTask {
-  const host = simulation.hostOn(task.agent);
-  if (host === undefined || task.reserved === undefined || isEmpty(task.reserved)) return task;
-  return { ...task, reserved: min(task.reserved, roomFor(host.agent, task.role, []).reserved) };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.t
 import { amountOf, type Resources, shortfall } from '../../../common/model/resources.ts';
 import { taintText, untolerated } from '../../../common/model/taints.ts';
 import { meetsConstraints } from '../allocator/offerConstraints.ts';
-import type { AllocatorAgent } from '../allocator/types.ts';
+import type { AllocatorAgent, QuotaScope } from '../allocator/types.ts';
 import { brokenConstraint } from './constraints.ts';
 import type { PlacementRules } from './podRules/placementRules.ts';
 import type { Refusal } from './refusals.ts';
@@ -26,6 +26,12 @@ export interface Host {
 /** A `Host` that covers all free resources of an agent. */
 export interface AgentHost extends Host {
   readonly agent: AllocatorAgent;
+  /** The part of `resources` that is reserved and has not returned. Only a forecast counts it. */
+  readonly withheld?: {
+    readonly resources: Resources;
+    /** Returns all that is reserved under a limit. The room returns up to this, even past the limit. */
+    readonly reservedIn: (limit: QuotaScope) => Resources;
+  };
 }
 
 /** The inputs, apart from the host, that the checks need for one more task of a group. */

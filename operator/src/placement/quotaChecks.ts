@@ -75,6 +75,7 @@ interface QuotaRequest
   readonly pool?: string | undefined;
   /** The part of `resources` that would come from reservations. */
   readonly reserved?: Resources;
+  readonly withheld?: AgentHost['withheld'];
 }
 
 /**
@@ -96,7 +97,18 @@ const needsNoMore = (request: QuotaRequest): boolean =>
   request.replaces !== undefined && fits(unreserved(request), request.replaces.unreserved);
 
 const exceededLimits = (use: RoleConsumption, request: QuotaRequest): readonly QuotaExcess[] =>
-  limitExcesses(use, request.role, unreserved(request), request.replaces?.inRole);
+  limitExcesses(use, request.role, unreserved(request), request.replaces?.inRole).filter(
+    (excess) => !returnsDespite(excess, request),
+  );
+
+/** Whether the task needs only reserved room that `decideReturn` returns past the limit. */
+const returnsDespite = (
+  { resource, consumed, requested, ...limit }: QuotaExcess,
+  { withheld }: QuotaRequest,
+): boolean =>
+  withheld !== undefined &&
+  requested <= amountOf(withheld.resources, resource) &&
+  consumed + requested <= amountOf(withheld.reservedIn(limit), resource);
 
 const isRollback = ({ kind }: LedgerEntry): boolean => kind === 'rollback';
 
@@ -139,9 +151,13 @@ function rollbackRemark(rollbacks: QuotaLedger, limits: readonly QuotaScope[]): 
 }
 
 /** Returns the quota request for one more task on an agent. The task uses reserved room first. */
-export const requestOn = ({ agent, reserved = {} }: AgentHost, group: TaskGroup): QuotaRequest => ({
+export const requestOn = (
+  { agent, reserved = {}, withheld }: AgentHost,
+  group: TaskGroup,
+): QuotaRequest => ({
   ...group,
   agent,
+  withheld,
   reserved: min(group.resources, reserved),
 });
 

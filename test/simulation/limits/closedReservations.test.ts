@@ -105,6 +105,17 @@ describe('the Reservation of a reopened node', () => {
     expect([seen.stopped.length, seen.peakCpus]).toEqual([away - 1, 4]);
   });
 
+  test.each<LimitKind>(['role', 'parent'])(
+    'returns past a %s limit for a preemptor',
+    async (kind) => {
+      const world = await startCordoned(kind, 2, 2, {});
+      await cordon(world, false);
+      world.service('here', WEB, 1, { ...HERE, cpus: 3 });
+      await untilCpus(world, 'here', 3);
+      expect(runningCpus(world, 'away')).toBe(1);
+    },
+  );
+
   test('is named with its returned part by an over-committed Quota', async () => {
     const world = await startCordoned('role', 4, 3);
     await cordon(world, false);

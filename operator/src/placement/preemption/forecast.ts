@@ -4,26 +4,27 @@ import { memoize } from '../../../../common/model/memo.ts';
 import { type Pool, poolOf } from '../../../../common/model/pools.ts';
 import {
   fits,
-  isEmpty,
   min,
   NO_RESOURCES,
   type Resources,
   subtract,
   sumOf,
 } from '../../../../common/model/resources.ts';
-import { chargeReservations } from '../../allocator/chargeReservations.ts';
 import { poolsAmong } from '../../allocator/poolRoles.ts';
-import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
+import type { Allocation, AllocatorAgent, QuotaScope } from '../../allocator/types.ts';
+import { totalChargeOf } from '../../capacity/limits.ts';
 import { roomFor, totalFor } from '../../capacity/roomFor.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { chargedNow } from '../chargedNow.ts';
 import { agentsById } from '../clusterFigures.ts';
 import { type DeviceFit, deviceFit, isPackedService } from '../deviceFit.ts';
 import { type AgentHost, type FitContext, POD_LIMIT } from '../fitChecks.ts';
 import { reservedPart } from '../jobPlaces.ts';
 import type { SeenCluster } from '../podRules/seen.ts';
 import { type QuotaUse, quotaVeto, requestOn, withTask } from '../quotaChecks.ts';
+import { unreserved } from '../quotaUse.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
@@ -266,7 +267,7 @@ export class Forecast {
    */
   hostFor(agent: AllocatorAgent, { role }: TaskGroup, more?: readonly Allocation[]): AgentHost {
     const total = totalFor(agent, role);
-    if (more === undefined && agent.reservations.length === 0) {
+    if (more === undefined && agent.reservations.length === 0 && !agent.withheld) {
       const resources = subtract(total, this.#usedOn(agent.id));
       return { agent, role, revocable: NO_RESOURCES, resources, reserved: NO_RESOURCES };
     }
@@ -277,27 +278,25 @@ export class Forecast {
       role,
       more === undefined ? taken : [...taken, ...more],
     );
-    return { agent, role, revocable: NO_RESOURCES, ...room };
+    const host = { agent, role, revocable: NO_RESOURCES, ...room };
+    if (agent.withheld === undefined) return host;
+    const promised = sumOf(this.#placedOn.get(agent.id)?.map(unreserved) ?? []);
+    const resources = subtract(subtract(total, agent.total), promised);
+    const reservedIn = (limit: QuotaScope) => {
+      const open = boundOnOpen(this.#input.agents);
+      return totalChargeOf(agent.backing === 'none' ? [...open, ...boundOn(agent)] : open, limit);
+    };
+    return { ...host, withheld: { resources, reservedIn } };
   }
 
-  /**
-   * Returns the task with an up-to-date `reserved` amount, for the quota checks. The Pod records
-   * how much reserved room the task got at its start. The reservation may since have shrunk or been
-   * deleted.
-   */
+  /** Returns the task as `chargedNow` beside the other tasks of the forecast. */
   charged(task: TaskView): ExistingTask {
-    if (isEmpty(task.reserved)) return task;
-    const agent = this.agents.get(task.agent);
-    if (agent === undefined) return { ...task, reserved: NO_RESOURCES };
-    const others = this.tasksOn(agent.id).filter((other) => other !== task);
-    const unreservedOf = (tasks: readonly TaskView[]) =>
-      sumOf(
-        chargeReservations(agent, this.#allocations(agent.id, tasks)).map(
-          (charge) => charge.unreserved,
-        ),
-      );
-    const freed = subtract(unreservedOf([...others, task]), unreservedOf(others));
-    return { ...task, reserved: subtract(task.resources, freed) };
+    return chargedNow(task, this.agents.get(task.agent), () => [
+      ...this.tasksOn(task.agent)
+        .filter((other) => other !== task)
+        .map(taskAllocation),
+      ...(this.#placedOn.get(task.agent) ?? []),
+    ]);
   }
 
   /** Removes the task from the forecast, or puts it back if it is already removed. */
@@ -417,13 +416,6 @@ export class Forecast {
     };
   }
 
-  #allocations(agent: AgentId, tasks: readonly TaskView[]): readonly Allocation[] {
-    const placed = this.#placedOn.get(agent);
-    return placed === undefined
-      ? tasks.map(taskAllocation)
-      : [...tasks.map(taskAllocation), ...placed];
-  }
-
   /** Switches a task between removed and present. Returns true if it is removed afterwards. */
   #flip(task: TaskView): boolean {
     const isGone = !this.#gone.delete(task);
@@ -450,4 +442,15 @@ const opened = memoize(
     ...rest,
     schedulable: true,
   }),
+);
+
+/** Returns an agent's Reservations at their full size, whether they are in effect or not. */
+function boundOn(agent: AllocatorAgent) {
+  const all = [...agent.reservations, ...(agent.suspendedReservations ?? [])];
+  const pool = poolOf(agent).name;
+  return [...new Map(all.map((each) => [each.reservationId, { ...each, pool }])).values()];
+}
+
+const boundOnOpen = memoize((agents: readonly AllocatorAgent[]) =>
+  agents.filter(({ backing }) => backing !== 'none').flatMap(boundOn),
 );

@@ -56,8 +56,8 @@ const topOf = ({ role }: { readonly role: string }): string => role.split('/', 1
 
 const reservingAmong = memoize((agents: readonly AllocatorAgent[]) => {
   const byRole = new Map<string, AllocatorAgent[]>();
-  for (const agent of agents.filter(({ reservations }) => reservations.length > 0))
-    for (const top of new Set(agent.reservations.map(topOf)))
+  for (const agent of agents.filter((each) => each.reservations.length > 0 || each.withheld))
+    for (const top of new Set(agent.reservations.concat(agent.withheld ?? []).map(topOf)))
       entryOf(byRole, top, () => []).push(agent);
   return byRole;
 });
