@@ -10,6 +10,7 @@ import { placesOn, poolsIn, usablePools } from './poolScene.ts';
 import {
   childrenOf,
   doubtAbout,
+  doubtByUnlent,
   limitOf,
   mainResource,
   productionOf,
@@ -76,7 +77,7 @@ function* lowerBound(whole: Scene, pool: string, role: string, cases: Cases): Ge
   if (!wanted.some(Boolean)) return;
   const least = Math.min(Math.max(...wanted), shareOf(whole, pool, leafOf(role))[name]) - ROUNDING;
   const shown = shownIn(whole, pool, leafOf(role))[name];
-  const doubt = least > shown ? doubtAbout(whole, pool, role) : undefined;
+  const doubt = least > shown ? (doubtAbout(whole, pool, role) ?? doubtByUnlent(whole)) : undefined;
   cases.note('shown share of a pool', doubt);
   if (!doubt)
     yield ['an entitlement is below the share', `${name} of ${role} in pool ${pool}`, least, shown];

@@ -1,5 +1,5 @@
 import { readAmounts } from '../safety/facts/amounts.ts';
-import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
+import { capacityOf, guarantee, usableIn, used } from '../sharing/entitlements.ts';
 import {
   activeTasks,
   dropping,
@@ -69,22 +69,25 @@ export function shareOf(
       isWithin(role, other) ? guarantees[name] : 0,
     );
   const own = lineage(path).slice(0, -1);
-  return own.reduce((budget, branch, depth) => {
-    const level = lineages.flatMap((other) =>
-      other[depth - 1] === own[depth - 1] ? (other[depth] ?? []) : [],
-    );
-    const siblings = [...new Set(level)].filter((other) => other !== branch);
-    const weights = sum([branch, ...siblings], (each) => weightOf(scene, each));
-    return sized((name) => {
-      const rest = Math.max(0, budget[name] - sum(siblings, (other) => firstFor(other, name)));
-      const share = Math.floor((rest * weightOf(scene, branch)) / weights);
-      return Math.min(
-        rest,
-        limitOf(scene, branch, name),
-        Math.max(share, guarantee(scene, branch)[name] ?? 0),
+  return own.reduce(
+    (budget, branch, depth) => {
+      const level = lineages.flatMap((other) =>
+        other[depth - 1] === own[depth - 1] ? (other[depth] ?? []) : [],
       );
-    });
-  }, capacityOf(scene));
+      const siblings = [...new Set(level)].filter((other) => other !== branch);
+      const weights = sum([branch, ...siblings], (each) => weightOf(scene, each));
+      return sized((name) => {
+        const rest = Math.max(0, budget[name] - sum(siblings, (other) => firstFor(other, name)));
+        const share = Math.floor((rest * weightOf(scene, branch)) / weights);
+        return Math.min(
+          rest,
+          limitOf(scene, branch, name),
+          Math.max(share, guarantee(scene, branch)[name] ?? 0),
+        );
+      });
+    },
+    usableIn({ ...scene, jobs: rivals }),
+  );
 }
 
 /** Returns the resource of which each job of the role's top-level branch needs the largest part of the pool. */
@@ -105,4 +108,14 @@ export function doubtAbout(whole: Scene, pool: string, role: string): string | u
   if (lineage(role).some((path) => SHARED.some((name) => limitOf(whole, path, name) < Infinity)))
     return 'a limit for the cluster';
   return mainResource(whole, pool, role) ? undefined : 'two main resources';
+}
+
+/** Says so if the cluster's unlent guarantees leave less than all jobs want. They then act as a limit. */
+export function doubtByUnlent(whole: Scene): string | undefined {
+  const [usable, all] = [usableIn(whole), capacityOf(whole)];
+  const wanted = sized((name) =>
+    sum(whole.jobs, (job) => job.instances * (job.amounts[name] ?? 0)),
+  );
+  const isCapped = SHARED.some((name) => usable[name] < Math.min(all[name], wanted[name]));
+  return isCapped ? 'an unlent guarantee caps the cluster' : undefined;
 }

@@ -301,14 +301,20 @@ function unmetIn(scene: Scene, claim: Claim, name: keyof Size) {
   return { open, unlent: Math.min(open, unlent), spare };
 }
 
-function compute(scene: Scene): Entitlements {
-  const wanted = demandIn(scene);
-  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
+/** Returns the capacity that is divided. Under `FairShare`, unlent guarantees keep the rest. */
+export function usableIn(scene: Scene, root = claimOf(scene, ROOT, demandIn(scene))): Size {
+  const capacity = capacityOf(scene);
   const isFair = [...scene.roles.values()].some(({ policy }) => policy.reclaim === 'FairShare');
-  const usable = sized((name) => {
+  return sized((name) => {
     const unlent = isFair ? unmetIn(scene, root, name).unlent : 0;
     return Math.max(capacity[name] - unlent, Math.min(capacity[name], root.floor[name]));
   });
+}
+
+function compute(scene: Scene): Entitlements {
+  const wanted = demandIn(scene);
+  const [root, { capacity }] = [claimOf(scene, ROOT, wanted), wanted];
+  const usable = usableIn(scene, root);
   const entitled = new Map(
     handDown(root, usable, (budget, claims) => divide(budget, claims, capacity)),
   );
