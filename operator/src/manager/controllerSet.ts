@@ -223,7 +223,7 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
 function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
-  const { world, kube, clock, log, recorder, config, signal } = options;
+  const { world, clock, log, recorder, config, signal } = options;
   const launcher = wireLauncher(options, () => ({ loop, placeholders, standIns }));
   const bindings = new AssumedBindings(world);
   const frameworkReservations = createFrameworkReservations(options, bindings);
