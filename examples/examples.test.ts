@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { build } from 'esbuild';
-import { parseAllDocuments } from 'yaml';
+import { loadAll } from 'js-yaml';
 import type { KubeObject } from '../common/ports/kubeApi.ts';
 import { FRAMEWORKS, ROLES } from '../common/schema/mezzoKinds.ts';
 import { createAuthority, issue } from '../local-cluster/pki/certificate.ts';
@@ -41,7 +41,7 @@ async function deployWorkQueue() {
   const stepsOf = () => [{ afterMs: 500 + (count++ % 10) * 400, exitCode: 0 }];
   const mezzo = stoppedLater(await ReplicatedOperator.start({ tls: { key, cert }, stepsOf }));
   const manifest = readFileSync(pathOf('work-queue/deploy.yaml'), 'utf8');
-  const objects = parseAllDocuments(manifest).map((document) => document.toJS() as KubeObject);
+  const objects = loadAll(manifest) as KubeObject[];
   for (const ref of [ROLES, FRAMEWORKS])
     mezzo.api.create(ref, objects.find(({ kind }) => kind === ref.kind) as KubeObject);
   const outfile = join(folder, 'main.mjs');

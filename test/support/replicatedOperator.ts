@@ -57,7 +57,14 @@ export class ReplicatedOperator {
       },
     });
     for (const name of ['node-1', 'node-2'])
-      api.create(NODES, nodeOf(name, { cpu: '4', memory: '8Gi', pods: '110' }));
+      api.create(
+        NODES,
+        nodeOf(
+          name,
+          { cpu: '4', memory: '8Gi', pods: '110' },
+          { metadata: { name, labels: { 'kubernetes.io/hostname': name } } },
+        ),
+      );
     await mezzo.#elect(0);
     const leader = await mezzo.#listen(tls, (call, answer) => {
       mezzo.#forward(call, answer).catch(() => answer.destroy());

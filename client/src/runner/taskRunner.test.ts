@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { API_VERSION, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { until } from '../../../test/support/apiHarness.ts';
 import { ReplicatedOperator } from '../../../test/support/replicatedOperator.ts';
+import { startTestSandbox } from '../../../test/support/testSandbox.ts';
 import { protobufCodec, TaskRunner, type TaskRunnerOptions } from '../../index.ts';
 import { machineClock } from '../clientClock.ts';
 import { createMemoryIdStore } from '../idStore.ts';
@@ -124,4 +126,58 @@ test('a task that makes its ACCEPT invalid ends with an error, and the others ru
   runner.want('bad', { ...SHORT, info: { health_check: { delay_seconds: 'soon' } } });
   runner.want('good', SHORT);
   expect(await ended(2)).toEqual(['bad.1 TASK_ERROR', 'good.1 TASK_FINISHED']);
+});
+
+test('a task runs its template, and waits without an end if the template excludes its agent', async () => {
+  const podTemplate = {
+    spec: {
+      nodeSelector: { 'kubernetes.io/hostname': 'node-2' },
+      containers: [{ name: 'task', image: 'worker:1', command: ['short'] }],
+    },
+  };
+  const applied = {
+    apiVersion: API_VERSION,
+    kind: 'Framework',
+    metadata: { name: 'runner', namespace: 'tenants' },
+    spec: { principal: 'author', templates: [{ name: 'worker', podTemplate }] },
+  };
+  mezzo.api.create(FRAMEWORKS, applied);
+  const { runner, ended, faults } = start();
+  const task = { resources: SHORT.resources, template: 'worker' };
+  runner.want('excluded', { ...task, agent: 'node-1' });
+  await until('the drop', () => faults.length > 0);
+  expect(String(faults[0])).toContain('avoids node-1 for 5 s');
+  runner.want('a', task);
+  expect(await ended(1)).toEqual(['a.1 TASK_FINISHED']);
+  expect(mezzo.started).toMatchObject([
+    { spec: { nodeName: 'node-2', containers: [{ image: 'worker:1' }] } },
+  ]);
+});
+
+const RIVAL = `
+{ apiVersion: ${API_VERSION}, kind: Role, metadata: { name: rival }, spec: { path: rival } }
+---
+apiVersion: ${API_VERSION}
+kind: AdhocJob
+metadata: { name: rival }
+spec:
+  role: rival
+  tier: preemptible
+  instances: 12
+  template: { image: busybox, resources: { cpus: 1, mem: 64Mi } }
+`;
+
+test('on a full cluster, three waiting tasks cost three victims', async () => {
+  const box = await startTestSandbox({ manifests: [RIVAL] });
+  try {
+    const rivals = 'GET tasks?role=rival&state=TASK_RUNNING';
+    const before = new Set((await box.call(`${rivals}&atLeast=12`)).map(({ pod }) => pod));
+    const { runner } = start({ url: box.url });
+    runner.want('pinned', { ...LONG, agent: 'node-3' });
+    for (const id of ['a', 'b']) runner.want(id, LONG);
+    await box.call('GET tasks?role=*&state=TASK_RUNNING&atLeast=3');
+    expect((await box.call(rivals)).filter(({ pod }) => before.has(pod))).toHaveLength(9);
+  } finally {
+    await box.stop();
+  }
 });
