@@ -3,7 +3,7 @@ import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
-import { Rights, type Terms } from '../../../placement/preemption/rights.ts';
+import { booksFor, Rights, type Terms } from '../../../placement/preemption/rights.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
@@ -45,6 +45,25 @@ const endingBy = memoize((endOf: PlacesInput['endOf']) =>
   memoize((tasks: readonly TaskView[]) => tasks.filter((task) => endOf(task) !== undefined)),
 );
 
+/** An unstarted gang is owed room only as a whole, so its other parts count in the role's share. */
+function rightsAsWhole(state: PreemptionState, group: TaskGroup, terms: Terms): Rights {
+  const { gang, jobUid } = group;
+  const books = booksFor(state, group);
+  if (!books || !gang?.parts || state.forecast.stayingOf(jobUid).length > 0)
+    return new Rights(state, group, terms);
+  const others = gang.parts.filter(({ name }) => name !== gang.part);
+  const charge = (by: 1 | -1): void => {
+    for (const { name: part, resources, minCount } of others) {
+      const taskClass = books.classOfWaiting({ ...group, resources, gang: { ...gang, part } });
+      books.in(terms.pool).change(taskClass, by * minCount);
+    }
+  };
+  charge(1);
+  const rights = new Rights(state, group, terms);
+  charge(-1);
+  return rights;
+}
+
 /**
  * Returns the input for `decidePlaces`. A service task never ends by itself. It still counts as
  * ending if the waiting task group may reclaim it.
@@ -63,7 +82,7 @@ export function placesInput(
     stopsNothing = false,
   }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing' | 'pool'>,
 ): PlacesInput {
-  const rights = new Rights(state, group, { isLastResort: true, stopsNothing, pool });
+  const rights = rightsAsWhole(state, group, { isLastResort: true, stopsNothing, pool });
   // `mayReclaim` is not cached, because its result changes during the search. Once the search has
   // removed a role's borrowed tasks from the forecast, the role's other tasks are protected.
   const mayReclaim = (task: TaskView): boolean =>
