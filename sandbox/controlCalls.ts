@@ -102,6 +102,10 @@ function lend(call: Call): object {
   return { agents };
 }
 
+/** A final `*` stands for any text. Alone, it is the name of the default role. */
+const matches = (value: string, filter: string): boolean =>
+  /.\*$/.test(filter) ? value.startsWith(filter.slice(0, -1)) : value === filter;
+
 const POLL_MS = 50;
 const MAX_NAMED_TASKS = 20;
 
@@ -112,13 +116,15 @@ async function selectTasks(call: Call, defaultCount: number): Promise<readonly S
   const seconds = numberIn(call, 'timeoutSeconds', integer(0, 3_600)) ?? 30;
   const deadlineMs = clock.monotonicMs() + seconds * 1_000;
   const passes = (task: SandboxTask): boolean =>
-    TASK_FIELDS.every((field) => call.query.getAll(field).every((value) => task[field] === value));
+    TASK_FIELDS.every((field) =>
+      call.query.getAll(field).every((filter) => matches(task[field], filter)),
+    );
   for (;;) {
     const all = await gatherTasks(call);
     const selected = all.filter(passes);
     if (selected.length >= count) return selected;
     if (clock.monotonicMs() >= deadlineMs) {
-      const named = all.slice(0, MAX_NAMED_TASKS).map(({ name, state }) => `${name} (${state})`);
+      const named = all.slice(0, MAX_NAMED_TASKS).map(({ id, state }) => `${id} (${state})`);
       throw new Refusal(
         408,
         `found ${selected.length} of ${count} tasks with ${call.query.toString()} within ${seconds} s; the sandbox has ${named.join(', ') || 'no task'}`,

@@ -30,7 +30,7 @@ Tasks execute nothing: they run until you end them, or for a final "sleep N" in 
 
   POST /sandbox/apply, /sandbox/delete              with YAML or JSON as the body
   GET  /sandbox/tasks?state=TASK_RUNNING&atLeast=2  lists tasks, or waits for them
-  POST /sandbox/end?name=NAME&exitCode=1            ends running tasks
+  POST /sandbox/end?id=ID.*&exitCode=1              ends the running tasks whose id begins with "ID."
   POST /sandbox/lend?cpus=1&agent=node-1            lends idle CPU
   POST /sandbox/leader                              replaces the operator`,
   takesOperands: true,

@@ -106,6 +106,7 @@ spec:
 ---
 # A bounded task ends well: after five seconds, or after `mezzo.dev/fake-run` (for example 30s).
 # An AdhocJob may not set that annotation, so it sets the environment variable FAKE_RUN instead.
+# A framework's task whose command ends with `sleep N` ends after N seconds, as in the sandbox.
 apiVersion: kwok.x-k8s.io/v1alpha1
 kind: Stage
 metadata:
@@ -116,12 +117,12 @@ spec:
     matchExpressions:
       - { key: .metadata.deletionTimestamp, operator: DoesNotExist }
       - { key: .status.phase, operator: In, values: [Running] }
-      - key: '(.metadata.annotations["mezzo.dev/fake-run"] // .metadata.labels["mezzo.dev/volume"] // (.metadata.labels["mezzo.dev/job-kind"] | select( . == "AdhocJob" )))'
+      - key: '(.metadata.annotations["mezzo.dev/fake-run"] // .metadata.labels["mezzo.dev/volume"] // (.metadata.labels["mezzo.dev/job-kind"] | select( . == "AdhocJob" )) // (select( .metadata.labels["mezzo.dev/framework"] // "mezzo-jobs" | . != "mezzo-jobs" ) | .spec.containers[0] | [.command[]?, .args[]?] | join(" ") | capture("\\bsleep (?<n>[0-9]+([.][0-9]+)?)$") | .n + "s"))'
         operator: Exists
   delay:
     durationMilliseconds: 5000
     durationFrom:
-      expressionFrom: '.metadata.annotations["mezzo.dev/fake-run"] // (.spec.containers[0].env[]? | select( .name == "FAKE_RUN" ) | .value)'
+      expressionFrom: '.metadata.annotations["mezzo.dev/fake-run"] // (.spec.containers[0].env[]? | select( .name == "FAKE_RUN" ) | .value) // (select( .metadata.labels["mezzo.dev/framework"] // "mezzo-jobs" | . != "mezzo-jobs" ) | .spec.containers[0] | [.command[]?, .args[]?] | join(" ") | capture("\\bsleep (?<n>[0-9]+([.][0-9]+)?)$") | .n + "s")'
   next:
     patches:
       - subresource: status

@@ -30,7 +30,7 @@ test("programIn returns a page's first code block that contains an import", () =
   expect(() => programIn('```ts\nidStore: x\n```\n')).toThrow('has no program');
   const guide = readFileSync(join(REPOSITORY, 'docs/guide/frameworks.md'), 'utf8');
   expect(programIn(guide)).toMatch(
-    /^import .* from 'mezzo\/client';\n.*\nawait client\.run\(\);\n$/s,
+    /^import .* from 'mezzo\/client';\n.*\nawait runner\.run\(\);\n$/s,
   );
 });
 

@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { errorMessage } from '../../common/model/errorMessage.ts';
-import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import { exec } from '../../local-cluster/support/exec.ts';
 import { clusterDir, REPOSITORY } from '../../local-cluster/support/paths.ts';
 import { endCluster } from '../../local-cluster/up/endCluster.ts';
@@ -137,7 +136,7 @@ async function checkTypes(folder: string, program: string): Promise<void> {
 
 /** The program has no type annotations, so it also runs as JavaScript. */
 async function runTask(
-  { url, kubeconfig }: ReturnType<typeof clusterIn>,
+  { url }: ReturnType<typeof clusterIn>,
   {
     node,
     folder,
@@ -155,11 +154,6 @@ async function runTask(
   const reports = (state: string): boolean => framework.lines.some((line) => line.includes(state));
   const { timeoutMs } = PATIENCE;
   try {
-    await until('the task to run', () => hasEnded || reports('TASK_RUNNING'), timeoutMs);
-    // Simulated nodes run nothing, so the drill has to mark the task as ended.
-    const kubectl = await kubectlFor(kubeconfig);
-    const tasks = ['pods', '--all-namespaces', '--selector=mezzo.dev/framework,!mezzo.dev/job'];
-    await kubectl(['annotate', ...tasks, 'mezzo.dev/fake-run=1s']);
     await until('the program to end', () => hasEnded, timeoutMs);
   } finally {
     await framework.stop();

@@ -1,9 +1,19 @@
-import { mkdir, mkdtemp, readFile, rename, rm, symlink } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { ensureAssets } from '../../local-cluster/assets/ensure.ts';
+import { kubectlFor } from '../../local-cluster/kubectl.ts';
 import { type ExecResult, exec, tryExec } from '../../local-cluster/support/exec.ts';
 import { REPOSITORY } from '../../local-cluster/support/paths.ts';
+import { clusterIn } from '../drill/outside.ts';
+import {
+  GUIDE_FILES,
+  HELLO_OUTPUT,
+  RUN_HELLO,
+  RUN_TEST,
+  saveGuideFiles,
+} from '../support/frameworkGuide.ts';
 import { deadLinksIn } from '../support/markdownLinks.ts';
 
 /**
@@ -39,6 +49,7 @@ beforeAll(async () => {
   const { dependencies } = await manifestIn(join(modules, 'mezzo'));
   for (const name of Object.keys(dependencies))
     await symlink(join(REPOSITORY, 'node_modules', name), join(modules, name));
+  saveGuideFiles(folder);
 }, 6 * MINUTE);
 
 afterAll(async () => {
@@ -50,8 +61,63 @@ test('the README of the package has no dead link', () => {
   expect(deadLinksIn(join(folder, 'node_modules/mezzo/README.md'))).toEqual([]);
 });
 
+test("the programs of the guide to frameworks fit the package's types", async () => {
+  const modules = join(REPOSITORY, 'node_modules');
+  const types = ['--types', 'node', '--typeRoots', join(modules, '@types')];
+  const flags = ['--noEmit', '--strict', '--target', 'es2023', '--module', 'nodenext', ...types];
+  const checked = await tryExec(join(modules, '.bin/tsc'), [...flags, ...GUIDE_FILES.ts], {
+    cwd: folder,
+  });
+  expect(checked).toMatchObject({ code: 0, stdout: '' });
+});
+
+test('"mezzo sandbox" runs the first program and the test of that guide', async () => {
+  expect(await mezzo(...RUN_HELLO)).toMatchObject({ code: 0, stdout: HELLO_OUTPUT });
+  expect(await mezzo(...RUN_TEST)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('pass 1'),
+  });
+});
+
+test('"mezzo framework why" asks the operator of a sandbox', async () => {
+  const { kubectl } = await ensureAssets(['kubectl']);
+  const script = `export PATH="${dirname(kubectl)}${delimiter}$PATH" KUBECACHEDIR=cache
+    node render.ts &
+    for try in $(seq 30); do
+      node node_modules/mezzo/cli/mezzo.mjs framework why render -n team | grep '^role' && break
+      sleep 1
+    done`;
+  const { stdout } = await mezzo('sandbox', 'framework.yaml', '--nodes', '0', '--run', script);
+  expect(stdout).toMatch(/^role render: /);
+});
+
+/** Runs the guide's programs on a cluster. Its nodes execute nothing, so they run on this machine. */
+async function followGuide({ url, kubeconfig }: ReturnType<typeof clusterIn>): Promise<void> {
+  const options = { cwd: folder, timeoutMs: 3 * MINUTE };
+  expect(await exec(process.execPath, ['hello.ts', url], options)).toContain('hello TASK_FINISHED');
+  const kubectl = await kubectlFor(kubeconfig);
+  await kubectl(['create', 'namespace', 'team']);
+  await kubectl(['apply', ...GUIDE_FILES.yaml.map((name) => `--filename=${join(folder, name)}`)]);
+  const account = ['--as=system:serviceaccount:team:render', '--namespace=team'];
+  await kubectl(['auth', 'can-i', 'offer', 'roles.mezzo.dev/render', ...account]);
+  await kubectl(['auth', 'can-i', 'create', 'pods', ...account]);
+  const token = await kubectl([
+    'create',
+    'token',
+    'render',
+    '--namespace=team',
+    '--audience=mezzo',
+  ]);
+  await writeFile(join(folder, 'token'), token.trim());
+  await exec(process.execPath, ['render.ts'], {
+    ...options,
+    env: { MEZZO_URL: url, TOKEN_FILE: 'token' },
+  });
+  expect(await readFile(join(folder, 'a'), 'utf8')).toMatch(/^TASK_FINISHED/);
+}
+
 test(
-  '"mezzo up" creates a cluster with running jobs, "mezzo status" shows them, and "mezzo down" removes the cluster',
+  '"mezzo up" creates a cluster that runs jobs and frameworks, "mezzo status" shows them, and "mezzo down" removes the cluster',
   async () => {
     const up = await mezzo('up', '--detach', '--nodes', 'fake:2', '--name', NAME);
     expect(up).toMatchObject({ code: 0 });
@@ -59,6 +125,7 @@ test(
     const status = await mezzo('status', '--name', NAME);
     expect(status.stdout).toMatch(/^ServiceJob\/hello .* RUNNING /m);
     expect(status.code).toBe(0);
+    await followGuide(clusterIn(up.stdout));
     expect((await mezzo('down', '--name', NAME)).stdout).toContain(`"${NAME}" is gone`);
     expect((await mezzo('status', '--name', NAME)).code).toBe(3);
   },

@@ -121,6 +121,8 @@ describe('a sandbox', () => {
     await sandbox.call('GET tasks?state=TASK_RUNNING&agent=gpu-1&atLeast=8');
     await sandbox.call('POST apply', rival.join('---\n'));
     expect(await sandbox.call('GET tasks?role=rival&state=TASK_RUNNING&atLeast=6')).toHaveLength(6);
+    expect(await sandbox.call('GET tasks?id=rival-*')).toHaveLength(6);
+    expect(await sandbox.call('GET tasks?role=*&state=TASK_RUNNING')).toHaveLength(2);
   });
 });
 
