@@ -14,6 +14,7 @@ import type {
   PerformOutcome,
   Scheduling,
 } from './types.ts';
+import { TURN_MS } from './types.ts';
 
 interface Loop {
   trigger(): void;
@@ -22,6 +23,11 @@ interface Loop {
 
 /** Maximum filter duration: one year. Source: Mesos `Filters.refuse_seconds`. */
 const MAX_REFUSE_MS = 31_536_000_000;
+/**
+ * An offer counts in the role's share until it is answered, so useless offers would cost a slow
+ * framework its turns. Their filter lasts this many times as long as the answer took.
+ */
+const SCRAP_FACTOR = 10;
 
 /** Executes the calls of frameworks, and triggers a cycle when a call may change an allocation. */
 export class FrameworkCalls implements Scheduling {
@@ -189,7 +195,11 @@ export class FrameworkCalls implements Scheduling {
   /** Sets a filter for declined resources, so that they are offered to other frameworks first. */
   #refuse(offer: Offer, refused: Resources, refusedRevocable: Resources, refuseMs: number): void {
     if (refuseMs <= 0 || (isEmpty(refused) && isEmpty(refusedRevocable))) return;
-    const untilMs = this.#parts.options.clock.nowMs() + Math.min(refuseMs, MAX_REFUSE_MS);
+    const { clock, demand } = this.#parts.options;
+    const scrapMs = SCRAP_FACTOR * Math.min(this.#parts.nowMs() - offer.issuedAtMs, TURN_MS);
+    const isPlain = isEmpty(offer.reserved) && isEmpty(refusedRevocable);
+    const isScrap = scrapMs > refuseMs && isPlain && demand?.isScrap(offer, refused);
+    const untilMs = clock.nowMs() + (isScrap ? scrapMs : Math.min(refuseMs, MAX_REFUSE_MS));
     const { framework, role, agent } = offer;
     this.#parts.updater.refuse({ framework, role, agent, refused, refusedRevocable, untilMs });
   }

@@ -223,6 +223,8 @@ export interface DemandListener {
   onSubscribe(framework: FrameworkId): void;
   onRevive(framework: FrameworkId, roles: Iterable<RolePath>): void;
   onAnswer(answer: OfferAnswer): void;
+  /** True if the framework waits for tasks in the offer's role, and `room` is too small for each. */
+  isScrap(offer: Offer, room: Resources): boolean;
 }
 
 /** How long an offer counts as its framework's turn, so that other work waits for the answer. */

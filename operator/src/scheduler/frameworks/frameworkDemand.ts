@@ -14,7 +14,7 @@ import { copiesIn } from '../../placement/roomWhenEmpty.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
-import { maxCopies, unitsOf } from './decideAssumed.ts';
+import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
 import { type FrameworkSources, gatherAssumed, gatherEvidence } from './gatherAssumed.ts';
 import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
 import { frameworkTierOf, groupOfNeed, type Need, type Subscriber, subscriberId } from './needs.ts';
@@ -149,6 +149,13 @@ export class FrameworkDemand {
     );
   }
 
+  isScrap(role: RolePath, room: Resources): boolean {
+    const sizes = this.#hasRequested()
+      ? this.lines.flatMap(({ need }) => (need.role === role ? need.resources : []))
+      : [this.historyOf(role).lastTask ?? SMALLEST_TASK];
+    return sizes.length > 0 && sizes.every((size) => !fits(size, room));
+  }
+
   /** False for a task that the framework may not have, or has recently passed over. */
   isLikelyToStart(group: TaskGroup): boolean {
     const need = this.lines.find((line) => line.group === group)?.need;
@@ -219,7 +226,11 @@ export class FrameworkDemand {
       const more = isPaused ? [] : gatherAssumed(this.#sources, { member, role, history });
       return own.concat(more.flatMap((need) => Array.from({ length: countOf(need) }, () => need)));
     });
+    const before = this.#tasks.all;
     this.#tasks.replace(needs, heldOn);
+    // A pass tries the lowest number first, and the probes are in the order of preference.
+    if (this.#tasks.all !== before)
+      this.#tasks.renumber(({ need, instance }) => need.source === 'probe' && !heldOn(instance));
   }
 
   #publish(): void {
@@ -279,7 +290,8 @@ export class FrameworkDemand {
           group,
           instance,
           generation: 0,
-          podName: `${name}-offer-${instance}`,
+          // Equal tasks are served in the order of their names.
+          podName: `${name}-offer-${String(instance).padStart(6, '0')}`,
           sinceMs,
         };
         const demand = { task, notBeforeMs: undefined, templateHash: '' };

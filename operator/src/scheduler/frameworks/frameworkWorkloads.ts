@@ -2,10 +2,11 @@ import { type FrameworkId, type RolePath, rolePath } from '../../../../common/mo
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
-import type { DemandListener, OfferAnswer } from '../../offers/types.ts';
+import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
@@ -135,6 +136,10 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   onAnswer(answer: OfferAnswer): void {
     this.#open(answer.offers[0].framework)?.noteAnswer(answer);
+  }
+
+  isScrap(offer: Offer, room: Resources): boolean {
+    return this.#demands.get(offer.framework)?.isScrap(offer.role, room) === true;
   }
 
   /** Returns the roles in which a budget could keep the framework's tasks from being reclaimed. */

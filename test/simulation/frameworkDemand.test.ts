@@ -1,0 +1,217 @@
+import { describe, expect, test } from '@jest/globals';
+import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
+import type { Sharing } from '../../common/model/sharing.ts';
+import type { Pod } from '../../common/schema/kubeObjects.ts';
+import type { SchedulerEvent } from '../../common/schema/mesos/event.ts';
+import {
+  ADHOC_JOBS,
+  FRAMEWORKS,
+  type FrameworkObject,
+  SERVICE_JOBS,
+} from '../../common/schema/mezzoKinds.ts';
+import type { Operator } from '../../operator/src/manager/operator.ts';
+import { ALICE } from '../support/frameworkHarness.ts';
+import { PretendFramework } from '../support/pretendFramework.ts';
+import { waitFor } from '../support/waitFor.ts';
+import { type ExampleWorld, plainWorld } from './exampleWorld.ts';
+
+/** A framework in role `a` and a job in role `b` share two nodes of four CPUs. */
+
+class SlowFramework extends PretendFramework {
+  delayMs = 0;
+
+  constructor(role: string) {
+    super(world.clock, role);
+    this.capabilities.push('REVOCABLE_RESOURCES');
+  }
+
+  override send(event: SchedulerEvent): void {
+    if (event.type === 'OFFERS') world.clock.setTimer(this.delayMs, () => super.send(event));
+    else super.send(event);
+  }
+
+  request(count: number, { cpus = {}, more = [] as object[], entry = {} } = {}): void {
+    const scalar = (name: string, value: number) => ({ name, type: 'SCALAR', scalar: { value } });
+    const resources = [{ ...scalar('cpus', this.cpus), ...cpus }, scalar('mem', 64), ...more];
+    this.call({
+      type: 'REQUEST',
+      request: { requests: Array(count).fill({ resources, ...entry }) },
+    });
+  }
+}
+
+let world: ExampleWorld;
+let operator: Operator;
+let victims: Map<string | undefined, string | undefined>;
+const pass = (seconds: number) => world.clock.advance(seconds * 1000);
+const running = (role: string) =>
+  world.live.filter(({ metadata }) => metadata.labels?.[LABEL.role] === role).length;
+const frameworkObject = () => [...world.api.all(FRAMEWORKS)][0] as FrameworkObject;
+
+/** With `endsTasks`, each task runs for 30 to 60 s. */
+async function start(reclaim: Sharing['reclaim'], endsTasks = false): Promise<void> {
+  let tasks = 0;
+  const stepsOf = () =>
+    endsTasks ? [{ afterMs: 30_000 + ((tasks++ * 11_000) % 30_000), exitCode: 0 }] : [];
+  [world, victims] = [plainWorld([4, 4], { stepsOf }), new Map()];
+  for (const role of ['a', 'b']) world.role(role);
+  world.api.onCommit(({ change: { object } }) => {
+    if (object.metadata.annotations?.[ANNOTATION.preemptedBy])
+      victims.set(object.metadata.uid, (object as Pod).spec.nodeName);
+  });
+  operator = await world.startLeader({
+    config: { sharing: { reclaim, afterMs: 5_000, minRunMs: 0 } },
+  });
+}
+
+async function addJob(instances: number, cpus = '1', kind = SERVICE_JOBS): Promise<void> {
+  world.make(kind, 'job', {
+    role: 'b',
+    instances,
+    template: { image: 'shop:1', resources: { cpus, mem: '64Mi' } },
+  });
+  await pass(2);
+}
+
+async function subscribe(fields: Partial<SlowFramework>, spec: object = {}, role = 'a') {
+  const framework = Object.assign(new SlowFramework(role), fields);
+  await framework.subscribe(operator, { suppressed_roles: [role] });
+  world.api.patch(FRAMEWORKS, frameworkObject().metadata, 'merge', { spec });
+  await pass(0.5);
+  framework.call({ type: 'REVIVE' });
+  return framework;
+}
+
+describe('on a full cluster', () => {
+  test.each([
+    { what: 'one small task costs one victim', cpus: 0.1, count: 1, runs: 1, evicted: 1 },
+    { what: 'a backlog gets the share', cpus: 2, count: 9, runs: 2, evicted: 4 },
+    {
+      what: 'requests without launches cost one victim',
+      count: 1_000,
+      wanted: 0,
+      runs: 0,
+      evicted: 1,
+    },
+    { what: 'an empty REQUEST costs none', count: 0, runs: 0, evicted: 0 },
+    { what: 'revocable tasks cost none', count: 4, lent: { revocable: {} }, runs: 0, evicted: 0 },
+    {
+      what: 'a named tier preempts beyond the share',
+      count: 6,
+      tier: 'production',
+      runs: 6,
+      evicted: 6,
+    },
+  ])('$what', async ({ cpus = 1, count, wanted = count, tier, lent = {}, runs, evicted }) => {
+    await start('FairShare');
+    await addJob(8);
+    (await subscribe({ cpus, wanted }, { tier })).request(count, { cpus: lent });
+    await pass(40);
+    expect([running('a'), victims.size]).toEqual([runs, evicted]);
+  });
+
+  test('a named tier preempts nothing without a REQUEST', async () => {
+    await start('Never');
+    await addJob(7);
+    await subscribe({ wanted: 4 }, { tier: 'production' });
+    await pass(20);
+    expect([running('a'), victims.size]).toEqual([1, 0]);
+  });
+
+  test('a first task of two victims gets its room after one back-off, without a REQUEST', async () => {
+    await start('FairShare');
+    await addJob(8);
+    const framework = await subscribe({ cpus: 2, wanted: 9 });
+    await pass(15);
+    framework.call({ type: 'REVIVE' });
+    await pass(40);
+    expect([running('a'), victims.size]).toEqual([2, 5]);
+  });
+
+  test('many preemptions at a time are stored so that earlier releases can read them', async () => {
+    await start('Never');
+    await addJob(32, '250m');
+    (await subscribe({ cpus: 0.25, wanted: 32 }, { tier: 'production' })).request(32);
+    await waitFor(
+      world.clock,
+      () => frameworkObject().status?.reclaim?.morePreemptions !== undefined,
+      30_000,
+    );
+    expect(frameworkObject().status?.reclaim?.preemptions).toHaveLength(10);
+    await pass(15);
+    expect([running('a'), victims.size]).toEqual([32, 32]);
+  });
+
+  test.each(['node-1', 'node-2'])(
+    'room is made on %s if an entry or its claim needs it',
+    async (node) => {
+      await start('FairShare');
+      await addJob(8);
+      const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+      const podTemplate = { spec: { containers: [{ name: 'task', image: 'shop:1' }], volumes } };
+      const framework = await subscribe(
+        { wanted: 2 },
+        { templates: [{ name: 'worker', podTemplate }] },
+      );
+      const term = { matchFields: [{ key: 'metadata.name', operator: 'In', values: [node] }] };
+      world.boundClaim(`${frameworkObject().metadata.namespace}/data`, 'ReadWriteMany', term);
+      framework.request(1, { entry: { agent_id: { value: node } } });
+      await pass(12);
+      framework.request(1, {
+        more: [{ name: LABEL.template, type: 'SET', set: { item: ['worker'] } }],
+      });
+      await pass(12);
+      expect([...victims.values()]).toEqual([node, node]);
+    },
+  );
+});
+
+describe('beside tasks that end', () => {
+  test('a framework that answers after 10 s keeps its offers, and gets its turns', async () => {
+    await start('Never', true);
+    await addJob(60, '1', ADHOC_JOBS);
+    const framework = await subscribe({ wanted: 100, delayMs: 10_000 });
+    await pass(200);
+    expect(framework.types()).not.toContain('RESCIND');
+    expect(100 - framework.wanted).toBeGreaterThanOrEqual(12);
+  });
+
+  test('an idle framework that answers after 10 s keeps no room from a busy one', async () => {
+    await start('Never', true);
+    (await subscribe({ wanted: 100 })).request(100);
+    await pass(2);
+    const idle = await subscribe({ delayMs: 10_000 }, {}, 'b');
+    await pass(90);
+    expect([idle.types().includes('RESCIND'), running('a') >= 7]).toEqual([true, true]);
+  });
+
+  test("room is gathered for a framework's large task", async () => {
+    await start('Never', true);
+    await addJob(60, '1', ADHOC_JOBS);
+    (await subscribe({ cpus: 3, wanted: 1 })).request(1);
+    await waitFor(world.clock, () => running('a') === 1, 120_000);
+    expect(victims.size).toBe(0);
+  });
+
+  test("room is gathered for a large job among a framework's tasks", async () => {
+    await start('Never', true);
+    await subscribe({ wanted: 100 });
+    await pass(2);
+    await addJob(1, '3');
+    await waitFor(world.clock, () => running('b') === 1, 120_000);
+    expect(victims.size).toBe(0);
+  });
+});
+
+test.each([
+  [{ [LABEL.role]: 'a' }, 4],
+  [{ 'task.mezzo.dev/app': 'worker' }, 4],
+  [{ app: 'other' }, 8],
+])('under a budget for %j, a framework beside a guarantee of 4 gets %d', async (labels, runs) => {
+  await start('Guarantee');
+  world.quota('b', { guarantees: { cpus: '4' } });
+  world.budget(`${ALICE.namespace}/workers`, { maxUnavailable: 1 }, labels);
+  await subscribe({ wanted: 8 }, { tier: 'preemptible' });
+  await pass(3);
+  expect(running('a')).toBe(runs);
+});
