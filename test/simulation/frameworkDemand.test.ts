@@ -10,7 +10,6 @@ import {
   SERVICE_JOBS,
 } from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
-import { ALICE } from '../support/frameworkHarness.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { type ExampleWorld, plainWorld } from './exampleWorld.ts';
@@ -35,7 +34,7 @@ class SlowFramework extends PretendFramework {
     const resources = [{ ...scalar('cpus', this.cpus), ...cpus }, scalar('mem', 64), ...more];
     this.call({
       type: 'REQUEST',
-      request: { requests: Array(count).fill({ resources, ...entry }) },
+      request: { requests: Array.from({ length: count }, () => ({ resources, ...entry })) },
     });
   }
 }
@@ -128,10 +127,23 @@ describe('on a full cluster', () => {
     expect([running('a'), victims.size]).toEqual([2, 5]);
   });
 
+  test('held room waits while a framework reconciles after it has subscribed again', async () => {
+    await start('FairShare');
+    await addJob(8);
+    const framework = await subscribe({ wanted: 1 });
+    framework.request(1);
+    await waitFor(world.clock, () => victims.size === 1, 10_000);
+    await framework.subscribe(operator, { suppressed_roles: ['a'] });
+    await pass(10);
+    framework.call({ type: 'REVIVE' });
+    await pass(15);
+    expect([running('a'), victims.size]).toEqual([1, 1]);
+  });
+
   test('many preemptions at a time are stored so that earlier releases can read them', async () => {
     await start('Never');
-    await addJob(32, '250m');
-    (await subscribe({ cpus: 0.25, wanted: 32 }, { tier: 'production' })).request(32);
+    await addJob(64, '125m');
+    (await subscribe({ cpus: 0.125, wanted: 64 }, { tier: 'production' })).request(64);
     await waitFor(
       world.clock,
       () => frameworkObject().status?.reclaim?.morePreemptions !== undefined,
@@ -139,7 +151,7 @@ describe('on a full cluster', () => {
     );
     expect(frameworkObject().status?.reclaim?.preemptions).toHaveLength(10);
     await pass(15);
-    expect([running('a'), victims.size]).toEqual([32, 32]);
+    expect([running('a'), victims.size]).toEqual([64, 64]);
   });
 
   test.each(['node-1', 'node-2'])(
@@ -195,10 +207,15 @@ describe('beside tasks that end', () => {
 
   test("room is gathered for a large job among a framework's tasks", async () => {
     await start('Never', true);
-    await subscribe({ wanted: 100 });
+    await subscribe({ wanted: 100 }, { tier: 'preemptible' });
     await pass(2);
     await addJob(1, '3');
-    await waitFor(world.clock, () => running('b') === 1, 120_000);
+    await waitFor(
+      world.clock,
+      () => running('b') === 1,
+      120_000,
+      () => world.why('job'),
+    );
     expect(victims.size).toBe(0);
   });
 });
@@ -210,7 +227,14 @@ test.each([
 ])('under a budget for %j, a framework beside a guarantee of 4 gets %d', async (labels, runs) => {
   await start('Guarantee');
   world.quota('b', { guarantees: { cpus: '4' } });
-  world.budget(`${ALICE.namespace}/workers`, { maxUnavailable: 1 }, labels);
+  world.budget('tenants/workers', { maxUnavailable: 1 }, labels);
+  world.admitPods((pod) => ({
+    ...pod,
+    metadata: {
+      ...pod.metadata,
+      labels: { ...pod.metadata.labels, 'task.mezzo.dev/app': 'worker' },
+    },
+  }));
   await subscribe({ wanted: 8 }, { tier: 'preemptible' });
   await pass(3);
   expect(running('a')).toBe(runs);

@@ -46,6 +46,8 @@ export class FrameworkDemand {
   /** The member is the last one that was connected. */
   #subscriber: Subscriber;
   #isConnected = false;
+  /** True from a subscription until it wants offers. It may reconcile first, so its holds stay. */
+  #isResuming = true;
   #connectedAtMs: number;
   #tier: FrameworkTier | undefined;
   #requestedUntilMs = 0;
@@ -96,6 +98,11 @@ export class FrameworkDemand {
   readonly historyOf = (role: RolePath): AnswerHistory =>
     entryOf(this.#histories, role, () => new AnswerHistory(role, this.#sources.clock));
 
+  noteSubscription(): void {
+    this.#isResuming = true;
+    for (const history of this.#histories.values()) history.forgetUnused();
+  }
+
   request(object: FrameworkObject, needs: readonly Need[]): void {
     this.#requestedUntilMs = this.#sources.clock.nowMs() + REQUEST_MS;
     this.#tasks.replace(needs, this.#heldOn());
@@ -113,7 +120,10 @@ export class FrameworkDemand {
   /** Reads what changes without a call of the framework. Each pass begins with this. */
   refresh(object: FrameworkObject): void {
     const { allocation, clock } = this.#sources;
-    const member = allocation().member(subscriberId(object));
+    const connected = allocation().member(subscriberId(object));
+    this.#isResuming &&=
+      connected?.roles.every((role) => connected.suppressedRoles.includes(role)) ?? true;
+    const member = this.#isResuming ? undefined : connected;
     this.#subscriber = { object, member: member ?? this.#subscriber.member };
     this.#isConnected = member?.active === true;
     if (this.#isConnected) this.#connectedAtMs = clock.nowMs();
@@ -151,7 +161,7 @@ export class FrameworkDemand {
 
   isScrap(role: RolePath, room: Resources): boolean {
     const sizes = this.#hasRequested()
-      ? this.lines.flatMap(({ need }) => (need.role === role ? need.resources : []))
+      ? this.lines.flatMap(({ need }) => (need.role === role ? [need.resources] : []))
       : [this.historyOf(role).lastTask ?? SMALLEST_TASK];
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
   }

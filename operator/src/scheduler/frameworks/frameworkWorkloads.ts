@@ -127,7 +127,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   }
 
   onSubscribe(id: FrameworkId): void {
-    for (const history of this.#demands.get(id)?.histories ?? []) history.forgetUnused();
+    this.#demands.get(id)?.noteSubscription();
   }
 
   onRevive(id: FrameworkId, roles: Iterable<RolePath>): void {
