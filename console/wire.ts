@@ -1,4 +1,5 @@
 import type { FeedRows, FeedTable } from '../common/schema/http/feed.ts';
+import type { FrameworkWaits } from '../common/schema/http/frameworkWaits.ts';
 import type { OperatorHealth } from '../common/schema/http/operatorHealth.ts';
 
 /**
@@ -251,11 +252,11 @@ export interface Attempt {
  */
 export interface OfferReasons {
   readonly connected: boolean;
-  readonly roles: readonly {
+  readonly roles: readonly (Partial<FrameworkWaits> & {
     readonly role: string;
     /** One sentence, without the final full stop. */
     readonly why: string;
-  }[];
+  })[];
 }
 
 /**

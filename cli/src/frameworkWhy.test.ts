@@ -48,8 +48,9 @@ let operator: Server;
  */
 beforeAll(async () => {
   operator = createServer(({ url = '' }, response) => {
+    const waiting = [{ tasks: 3, needs: '2 cpus', since: 'noon', summary: 'none fits; b borrows' }];
     const roles = [
-      { role: 'eng', why: 'nothing is free on 2 agents' },
+      { role: 'eng', why: 'nothing is free on 2 agents', waiting, notes: ['no room is made'] },
       { role: 'ads', why: 'it suppressed the role' },
     ];
     response.statusCode = url === '/api/why-no-offers?framework=mezzo-1-1' ? 200 : 404;
@@ -81,7 +82,10 @@ afterAll(async () => {
 });
 
 test.each([
-  ['waits', 'role eng: nothing is free on 2 agents\nrole ads: it suppressed the role\n'],
+  [
+    'waits',
+    'role eng: nothing is free on 2 agents\n  3 tasks of 2 cpus have waited since noon:\n    none fits\n    b borrows\n  no room is made\nrole ads: it suppressed the role\n',
+  ],
   ['left', 'Its scheduler is not connected.\n'],
   ['premade', 'No scheduler has subscribed as this framework yet.\n'],
 ])('explains why %s gets no offers', async (name, stdout) => {

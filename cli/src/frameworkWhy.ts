@@ -1,12 +1,18 @@
+import type { FrameworkWaits } from '../../common/schema/http/frameworkWaits.ts';
 import type { Answer, Call, CommandEntry } from './command.ts';
 import type { FrameworkObject } from './objects.ts';
 import { OLD_OPERATOR, OPERATOR_OPTIONS, withOperator } from './operator/askOperator.ts';
 import { withoutKind } from './reference.ts';
 
-/** The operator's reply. See `RoleReasons` in the operator's source. */
+/** See `FrameworkReasons` in the operator's source. Older operators report no waiting tasks. */
+interface RoleReasons extends Partial<FrameworkWaits> {
+  readonly role: string;
+  readonly why: string;
+}
+
 interface OfferReasons {
   readonly connected: boolean;
-  readonly roles: readonly { readonly role: string; readonly why: string }[];
+  readonly roles: readonly RoleReasons[];
 }
 
 /**
@@ -53,13 +59,22 @@ async function why({ cluster, args: [name = ''], options }: Call): Promise<Answe
       absent: OLD_OPERATOR,
     },
   );
-  const lines = data.roles.map((reason) => `role ${reason.role}: ${reason.why}`);
+  const lines = data.roles.flatMap(linesOf);
   return { text: data.connected ? lines.join('\n') : 'Its scheduler has just disconnected.', data };
 }
 
+const linesOf = ({ role, why: noOffers, waiting = [], notes = [] }: RoleReasons): string[] => [
+  `role ${role}: ${noOffers}`,
+  ...waiting.flatMap(({ tasks, needs, since, summary }) => [
+    `  ${tasks === 1 ? `1 task of ${needs} has` : `${tasks} tasks of ${needs} have`} waited since ${since}:`,
+    ...summary.split('; ').map((cause) => `    ${cause}`),
+  ]),
+  ...notes.map((note) => `  ${note}`),
+];
+
 export const WHY_COMMAND: CommandEntry = {
   usage: 'framework why <framework>',
-  does: 'explains, per role, why a framework gets no more offers; accepts its object name, ID or framework name',
+  does: 'explains, per role, why a framework gets no more offers and why its tasks wait; accepts its object name, ID or framework name',
   options: OPERATOR_OPTIONS,
   run: why,
 };

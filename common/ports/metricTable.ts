@@ -147,12 +147,12 @@ export const OPERATOR_METRICS = {
     'Other allocatable resources of the agents that back guarantees.',
     ['resource'],
   ),
-  mezzo_pending_tasks: gauge('Pending instances of jobs, and gated Pods that wait for resources.', [
-    'role',
-    'tier',
-  ]),
+  mezzo_pending_tasks: gauge(
+    'Pending instances of jobs, requested tasks of frameworks, and gated Pods that wait for resources.',
+    ['role', 'tier'],
+  ),
   mezzo_pending_oldest_seconds: gauge(
-    'Longest current waiting time of any pending job or such Pod.',
+    'Longest current waiting time of any such job, task or Pod.',
     ['role', 'tier'],
   ),
   mezzo_refused_pods: gauge('Pods that stay gated because of a fault, such as an unknown role.', [
@@ -262,7 +262,7 @@ export const OPERATOR_METRICS = {
   ),
   mezzo_role_tasks: gauge('Live tasks of a role.', ROLE),
   mezzo_role_owed_tasks: gauge(
-    'Pending instances that fit in the unused guarantee of a role, sub-roles included; absent without a guarantee.',
+    'Pending tasks that fit in the unused guarantee of a role, sub-roles included; absent without a guarantee.',
     ROLE,
   ),
 
@@ -370,7 +370,7 @@ export const OPERATOR_METRICS = {
     ['pool', 'role'],
   ),
   mezzo_pool_role_pending_tasks: gauge(
-    'Pending tasks, except revocable ones, that could run in a pool, and that no limit holds back. A task counts in each of its pools.',
+    'Pending tasks, except revocable ones, that could run in a pool, and that no limit or back-off holds back. A task counts in each of its pools.',
     ['pool', 'role'],
   ),
   mezzo_pool_role_owed_tasks: gauge(

@@ -96,7 +96,7 @@ test('production above its share is reported while others wait and the tier has 
   await addJob('org/first', { tier: 'production' });
   expect(warningOf(ROLES, 'first')).toBeUndefined();
   await addJob('org/late');
-  expect(warningOf(ROLES, 'first')?.message).toContain('instances of role org/late wait');
+  expect(warningOf(ROLES, 'first')?.message).toContain('tasks of role org/late wait');
   expect(warningOf(ROLES, 'org')).toBeUndefined();
   const tierLimits = [{ tier: 'production', limits: { cpus: '8' } }];
   world.make(QUOTAS, 'first', { role: 'org/first', tierLimits });

@@ -280,10 +280,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $value }} production instances of role {{ $labels.role }} are pending.'
+          summary: '{{ $value }} production tasks of role {{ $labels.role }} are pending.'
           description: >-
-            For a quarter of an hour {{ $value }} instances of tier production have been pending in role {{
-            $labels.role }}, although they may preempt others.
+            For a quarter of an hour {{ $value }} tasks of tier production have been pending in role {{
+            $labels.role }}.
           runbook: docs/runbooks/ProductionPending.md
       - alert: PodsRefused
         expr: max by (namespace, reason) (mezzo_refused_pods and on (instance) (mezzo_leader == 1)) > 0

@@ -65,8 +65,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, role: eng}
             exp_annotations:
-              summary: 2 production instances of role eng are pending.
-              description: For a quarter of an hour 2 instances of tier production have been pending in role eng, although they may preempt others.
+              summary: 2 production tasks of role eng are pending.
+              description: For a quarter of an hour 2 tasks of tier production have been pending in role eng.
               runbook: docs/runbooks/ProductionPending.md
       - {eval_time: 29m, alertname: RoleStarved, exp_alerts: []}
       - eval_time: 35m

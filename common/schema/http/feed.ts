@@ -169,6 +169,9 @@ interface FrameworkRow extends FeedSums, VersionedRow {
   readonly completed: boolean;
   /** Number of offers so far by outcome, as in the Framework's status. */
   readonly offers?: { readonly [outcome: string]: number } | undefined;
+  /** Number of requested tasks that it has not launched. Absent if there is none. */
+  readonly waiting?: number | undefined;
+  readonly waitingSince?: number | undefined;
 }
 
 interface OfferRow {
@@ -295,6 +298,8 @@ export const FEED_COLUMNS = {
     'version',
     ...SUMS,
     'offered',
+    'waiting',
+    'waitingSince',
   ],
   offers: ['offer', 'framework', 'role', 'agent', 'resources', 'revocable', 'since'],
   tasks: [

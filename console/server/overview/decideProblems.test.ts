@@ -76,6 +76,17 @@ test('reports no problems for a healthy cluster', () => {
   ).toEqual([]);
 });
 
+test('reports a framework whose requested tasks have waited five minutes', () => {
+  const frameworks = [4, 5].map((minutes) => ({
+    ...framework(`for-${minutes}`, true, false),
+    waiting: 3,
+    waitingSince: NOW - minutes * MINUTE,
+  }));
+  expect(shown({ frameworks })).toEqual([
+    ['Waits', 'for-5', '3 requested tasks without an agent', 'frameworks/ml/for-5'],
+  ]);
+});
+
 test('reports an operator that does not respond', () => {
   const state = { operator: 'away', since: 5, cause: 'connect ECONNREFUSED' } as const;
   expect(problems({ state })).toMatchObject([{ title: 'Operator silent', since: 5, mark: 'lost' }]);

@@ -29,7 +29,7 @@ export interface ProblemFacts {
   readonly nowMs: number;
 }
 
-/** Minimum time a job must be pending before it is reported. */
+/** Minimum time a job or framework must wait before it is reported. */
 const WAITS_MS = 5 * 60_000;
 const MAX_NAMES = 3;
 
@@ -231,6 +231,18 @@ const waitingJobs: Rule = (facts) =>
       link: { ...linkTo(job), text: 'Why' },
     }));
 
+const waitingFrameworks: Rule = ({ frameworks, nowMs }) =>
+  frameworks
+    .filter(({ waitingSince }) => nowMs - (waitingSince ?? nowMs) >= WAITS_MS)
+    .map(({ namespace, object, name, waiting = 0, waitingSince = null }) => ({
+      mark: 'pending',
+      title: 'Waits',
+      about: name,
+      text: `${countText(waiting, 'requested task')} without an agent`,
+      since: waitingSince,
+      link: { text: 'Why', path: `frameworks/${namespace}/${object}` },
+    }));
+
 const throttledJobs: Rule = ({ jobs }) =>
   jobs
     .filter((job) => (job.counts?.['throttled'] ?? 0) > 0)
@@ -272,6 +284,7 @@ const RULES: readonly Rule[] = [
   awaitedApprovals,
   fullRoles,
   waitingJobs,
+  waitingFrameworks,
   throttledJobs,
   disconnectedFrameworks,
   stalledStages,

@@ -124,7 +124,7 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 
 /** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
-  const { world, kube, clock, log, recorder, causes, usage, webhook, config, epoch } = options;
+  const { world, kube, clock, log, recorder, causes, usage, webhook, config } = options;
   const { priorityClasses, runner, clusterPicksUser } = config;
   const podSettings = { priorityClasses, runner, clusterPicksUser };
   const ports = { world, kube, clock, log, recorder, causes, webhook };
@@ -135,6 +135,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const workloads = combineWorkloads([jobs, podSets]);
   const { standIns, bindings, ...allocating } = createAllocation(options, [jobs, podSets]);
   const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = allocating;
+  const { demands } = allocating.frameworks;
   const { scheduling, state: allocation } = loop;
   const sizing = new SizingBook({
     world,
@@ -187,7 +188,7 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     ],
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
-    feed: new Feed({ world, allocation, shares, usage, sizing, clock, log, config, epoch }),
+    feed: new Feed({ ...options, allocation, shares, sizing, demands }),
     whatIfAdmit: (namespace) =>
       previewAdmission({ world, kube, clock, preemption, sliceMs: config.workSliceMs }, namespace),
     whatIf: (imagined) =>

@@ -5,6 +5,8 @@ import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import { inEveryTurn } from '../runtime/inSlices.ts';
 import type { LeaderElection } from '../runtime/leaderElection.ts';
 import type { Quarantine } from '../runtime/quarantine.ts';
+import { explainFramework } from '../scheduler/answers/explainFramework.ts';
+import { requestedLines } from '../scheduler/answers/requestedLines.ts';
 import { clusterHealth, clusterHealthSteps } from '../views/gatherHealth.ts';
 import {
   agentViewSteps,
@@ -27,7 +29,10 @@ import type { Watches } from './watches.ts';
 export interface ViewedParts {
   readonly clock: Clock;
   readonly watches: Watches;
-  readonly controllers: Pick<ControllerSet, 'viewInput' | 'allocation' | 'audit'>;
+  readonly controllers: Pick<
+    ControllerSet,
+    'viewInput' | 'allocation' | 'audit' | 'frameworks' | 'preemption'
+  >;
   readonly election: LeaderElection;
   readonly quarantine: Quarantine;
   readonly queues: ControllerQueues;
@@ -43,8 +48,9 @@ export function createViews(parts: ViewedParts): Views {
   const run = <T>(steps: Generator<void, T>) => inEveryTurn(steps, clock);
   const health = () => {
     const totals = parts.controllers.allocation.totals();
-    const pools = totals.pools && poolViewSteps({ totals, book: input().shares?.() });
-    return [watches.world, totals.consumption, clock.nowMs(), pools] as const;
+    const poolSteps = totals.pools && poolViewSteps({ totals, book: input().shares?.() });
+    const requested = [...parts.controllers.frameworks.demands.values()].flatMap(requestedLines);
+    return [watches.world, totals.consumption, clock.nowMs(), { poolSteps, requested }] as const;
   };
   return {
     roles: () => roleViews(input()),
@@ -62,7 +68,8 @@ export function createViews(parts: ViewedParts): Views {
     podScope: (key) => podScope(watches.world, key),
     frameworks: () => liveFrameworks(watches.world),
     frameworkAccesses: () => frameworkAccesses(watches.world),
-    whyNoOffers: (id) => parts.controllers.allocation.whyNoOffers(frameworkId(id)),
+    whyNoOffers: (id) =>
+      explainFramework({ ...parts.controllers, world: watches.world, clock }, frameworkId(id)),
     watchStalenessSeconds: () =>
       new Map([...watches.stalenessMs()].map(([kind, ms]) => [kind, ms / 1000])),
     clusterHealth: () => clusterHealth(...health()),

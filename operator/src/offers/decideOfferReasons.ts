@@ -123,5 +123,5 @@ function timeText(ms: number): string {
   return ms < 2 * HOUR ? `${Math.ceil(ms / MINUTE)} min` : `${Math.ceil(ms / HOUR)} h`;
 }
 
-const countOf = (number: number, thing: string): string =>
+export const countOf = (number: number, thing: string): string =>
   `${number} ${thing}${number === 1 ? '' : 's'}`;

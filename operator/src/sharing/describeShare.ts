@@ -18,7 +18,6 @@ export function describeShare(
   canHelp: (role: string) => boolean,
   { isBlocked = false, pool }: { isBlocked?: boolean; pool?: string | undefined } = {},
 ): string | undefined {
-  if (waiting.tier !== 'preemptible') return undefined;
   const taker = new Taker(book, waiting);
   if (!taker.levels.some(({ isGuaranteed, isEntitled }) => isGuaranteed || isEntitled))
     return undefined;

@@ -42,8 +42,11 @@ interface Contents {
   readonly running: readonly (RunningTasks & CountedClass)[];
   /** Unset in a cluster without Pools. */
   readonly routeOf?: RouteOf;
-  readonly waitingIn: (pool?: string) => readonly CountedClass[];
+  /** Leaves out the tasks that are only assumed for a framework. */
+  readonly waitingIn: (pool?: string) => readonly WaitingClass[];
 }
+
+export type WaitingClass = CountedClass & Pick<TaskGroup, 'onlyReclaims'>;
 
 /** The `ShareBook` of each pool, and their sums. */
 export class ShareBooks {

@@ -11,6 +11,7 @@ import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import { GuaranteeTrees } from '../platform/role/guaranteeTrees.ts';
 import { atOnce } from '../runtime/inSlices.ts';
 import type { World } from '../runtime/world.ts';
+import type { WaitingLine } from '../scheduler/frameworks/frameworkDemand.ts';
 import { podTemplateOf } from '../tasks/podTemplateOf.ts';
 import { timeOf } from '../tasks/podTimes.ts';
 import { needsOf } from '../tasks/shortTemplate.ts';
@@ -76,6 +77,12 @@ const SUSPECT: ReadonlySet<string> = new Set(['AgentSuspect']);
 /** A Pod counts as stuck if it still exists this long after it should have been removed. */
 const HELD_MS = 10 * 60_000;
 
+interface SchedulerFacts {
+  readonly poolSteps?: Generator<void, readonly PoolView[]> | undefined;
+  /** The tasks that frameworks have requested. */
+  readonly requested?: readonly WaitingLine[];
+}
+
 /** Runs all steps without a break. */
 export const clusterHealth = (...input: Parameters<typeof clusterHealthSteps>): ClusterHealth =>
   atOnce(clusterHealthSteps(...input));
@@ -84,7 +91,7 @@ export function* clusterHealthSteps(
   world: World,
   consumption: RoleConsumption,
   nowMs: number,
-  poolSteps?: Generator<void, readonly PoolView[]>,
+  { poolSteps, requested = [] }: SchedulerFacts = {},
 ): Generator<void, ClusterHealth> {
   const { specs } = roleTableOf(world.roles.list(), world.quotas.list());
   const values = new Map(specs.map((spec) => [spec.path, spec]));
@@ -93,6 +100,7 @@ export function* clusterHealthSteps(
   const demands = [
     ...demandsOfJobs(world),
     ...gated.filter(({ needsRoom }) => needsRoom).map(demandOfGuest),
+    ...requested.map(demandOfLine),
   ];
   yield;
   const capacity = liveCapacity(world, agentsInMaintenance(world, nowMs));
@@ -149,7 +157,7 @@ const agentsWith = ({ agents }: World, reasons: ReadonlySet<string>): number =>
     .list()
     .filter(({ status }) => status?.conditions?.some(({ reason }) => reasons.has(reason))).length;
 
-/** The pending instances of one job, or one gated guest. */
+/** The pending instances of one job, equal tasks of a framework, or one gated guest. */
 interface Demand extends WaitingInstances {
   readonly tier: string;
   readonly sinceMs: number | undefined;
@@ -176,6 +184,12 @@ const demandOfGuest = ({ pod, guest: { role, tier }, sinceMs }: GatedGuest): Dem
   resources: podRequests(pod),
   sinceMs,
 });
+
+const demandOfLine = ({
+  group: { role, tier, resources },
+  tasks,
+  sinceMs,
+}: WaitingLine): Demand => ({ role, tier, tasks: tasks.length, resources, sinceMs });
 
 function refusedPods(gated: readonly GatedGuest[]): ClusterHealth['refusedPods'] {
   const refused = gated.filter(({ fault }) => fault !== undefined);

@@ -3,8 +3,8 @@ import type { AccessScope } from '../../../common/ports/access.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import type { Sums } from '../capacity/sums.ts';
 import type { JobSizing } from '../jobs/sizing/measurements.ts';
-import type { RoleReasons } from '../offers/decideOfferReasons.ts';
 import type { FoundDrifts } from '../offers/ledgerAudit.ts';
+import type { FrameworkReasons } from '../scheduler/answers/explainFramework.ts';
 import type { ClusterHealth } from './gatherHealth.ts';
 
 export interface JobView extends Sums {
@@ -93,10 +93,10 @@ export interface Views {
   /** Who may see a framework, by its id. */
   frameworkAccesses(): ReadonlyMap<string, AccessScope>;
   /**
-   * Returns why the framework with this id gets no further offers; undefined if the framework is
-   * not connected.
+   * Returns why the framework with this id gets no further offers, and why its tasks wait;
+   * undefined if it is not connected.
    */
-  whyNoOffers(framework: string): readonly RoleReasons[] | undefined;
+  whyNoOffers(framework: string): readonly FrameworkReasons[] | undefined;
   /** Seconds since the newest event or bookmark of each watch. */
   watchStalenessSeconds(): ReadonlyMap<string, number>;
   clusterHealth(): ClusterHealth;

@@ -10,7 +10,7 @@ export interface OperatorAddress {
 
 /**
  * Starts a Mesos framework in the namespace `data`. The framework launches its tasks, then declines
- * further offers.
+ * further offers. It requests two more tasks, which fit on no agent.
  */
 export async function startFramework(
   { url, stopped }: OperatorAddress,
@@ -51,5 +51,7 @@ export async function startFramework(
   });
   stopped.addEventListener('abort', () => client.stop());
   await Promise.race([running.promise, client.run()]);
+  const resources = [{ name: 'cpus', type: 'SCALAR', scalar: { value: 512 } } as const];
+  await client.request([{ resources }, { resources }]);
   return client;
 }

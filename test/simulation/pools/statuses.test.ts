@@ -31,7 +31,7 @@ test('statuses, commands and metrics show each pool', async () => {
     allocated: { gpus: '10' },
   });
   expect(conditionOf(shown, 'GuaranteeOccupied')?.message).toMatch(
-    /^instances of role b wait for its guarantee of gpus in pool gpu\/H100; preemptible tasks of role a/,
+    /^tasks of role b wait for its guarantee of gpus in pool gpu\/H100; preemptible tasks of role a/,
   );
   expect((await scrape()).match(/^mezzo_pool_role_\w+_tasks.* [1-9]$/gm)).toEqual([
     'mezzo_pool_role_pending_tasks{pool="gpu/H100",role="b"} 6',

@@ -1,13 +1,11 @@
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import { usageText, withLent } from '../../../resources.ts';
-import type { OfferReasons } from '../../../wire.ts';
 import { resourcesText } from '../../../words/amounts.ts';
 import { countText, numberText } from '../../../words/numbers.ts';
 import { taskShown } from '../../../words/states.ts';
 import { durationText, timeOf } from '../../../words/times.ts';
 import { useObject } from '../../data/kube.ts';
 import { useRows } from '../../data/live.ts';
-import { useLoaded } from '../../data/loaded.ts';
 import { useOwnTasks } from '../../data/ownTasks.ts';
 import { Block, Fact, Facts, Head } from '../../parts/layout.tsx';
 import { State } from '../../parts/mark.tsx';
@@ -18,6 +16,7 @@ import { hrefOf, type PageProps } from '../../route/route.ts';
 import { TASK_COLUMNS } from '../tasks/taskColumns.tsx';
 import { TaskGrid } from '../tasks/taskGrid.tsx';
 import { type FrameworkRow, frameworkShown } from './frameworksPage.tsx';
+import { FrameworkWhy } from './frameworkWhy.tsx';
 import { OutcomeTable } from './outcomes.tsx';
 
 /**
@@ -118,7 +117,7 @@ function View({ object, row }: ViewProps) {
         )}
       </Head>
       <FrameworkFacts object={object} row={row} />
-      {row?.connected === true ? <NoOffers framework={row.framework} /> : null}
+      {row?.connected === true ? <FrameworkWhy framework={row.framework} /> : null}
       <div class="columns">
         <Block title={`${countText(status.offers?.sent ?? 0, 'offer')} so far`}>
           <OutcomeTable offers={status.offers} />
@@ -186,35 +185,6 @@ export function FrameworkPage({ params }: PageProps) {
       }
     >
       {(object) => <View object={object} row={row} />}
-    </Answer>
-  );
-}
-
-/** Why a framework gets no more offers, by role; the same as `mezzo framework why`. */
-function NoOffers({ framework }: { readonly framework: string }) {
-  const path = `api/why-no-offers?framework=${encodeURIComponent(framework)}`;
-  const answer = useLoaded<OfferReasons>(path, { everyMs: 15_000 });
-  return (
-    // A 404 means that the framework is gone, or the operator is too old.
-    <Answer of={answer} what="Checking why the framework gets no offers" missing={null}>
-      {({ roles }) =>
-        roles.length === 0 ? null : (
-          <Block title="Why it gets no more offers">
-            <ul class="notes">
-              {roles.map(({ role, why }) => (
-                <li key={role}>
-                  <span>
-                    <a class="link" href={hrefOf(`roles/${role}`)}>
-                      {role}
-                    </a>
-                    : {why}.
-                  </span>
-                </li>
-              ))}
-            </ul>
-          </Block>
-        )
-      }
     </Answer>
   );
 }

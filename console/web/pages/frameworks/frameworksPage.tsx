@@ -39,6 +39,7 @@ const Row = ({ row }: { readonly row: FrameworkRow }) => (
     </td>
     <td class="muted at-900">{row.roles.slice(0, 4).join(', ')}</td>
     <td class="right">{numberText(row.tasks)}</td>
+    <td class="right">{row.waiting === undefined ? null : numberText(row.waiting)}</td>
     <td class="right at-600">{amountText('cpus', row.allocated['cpus'] ?? 0)}</td>
     <td class="right at-900">{amountText('mem', row.allocated['mem'] ?? 0)}</td>
     <td class="wide at-600">
@@ -82,6 +83,9 @@ export function FrameworksPage() {
                 </th>
                 <th scope="col" class="right">
                   Tasks
+                </th>
+                <th scope="col" class="right">
+                  Waiting
                 </th>
                 <th scope="col" class="right at-600">
                   CPU

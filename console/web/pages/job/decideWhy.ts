@@ -10,6 +10,8 @@ export interface Pending {
   readonly since?: string | undefined;
   readonly position?: number | undefined;
   readonly summary: string;
+  /** Changes the text of each row, for tasks that belong to no job. */
+  readonly reword?: (text: string) => string;
   readonly heldBack?:
     | readonly {
         readonly check: string;
@@ -58,11 +60,11 @@ const grouped = (text: string): string =>
  * the request of one instance.
  */
 export function decideWhy(
-  pending: Pending & { readonly noun?: 'instance' | 'Pod' },
+  pending: Pending & { readonly noun?: 'instance' | 'Pod' | 'task' },
   agents: number,
   needs: Needs = {},
 ): Why {
-  const { instances, summary, heldBack = [], noun = 'instance' } = pending;
+  const { instances, summary, heldBack = [], noun = 'instance', reword = String } = pending;
   const waits = countText(instances, `${noun} waits`, `${noun}s wait`);
   const limit = reachedLimit(summary);
   const cut = limit === undefined ? summary.indexOf('; ') : summary.indexOf(': ');
@@ -86,7 +88,7 @@ export function decideWhy(
     ...(limit && limit.pool === undefined && { limit }),
     rows: [
       ...heldBack.map(({ check, cause, agents: count, nearestAgent, shortfall }) => ({
-        text: checkText(cause ?? check),
+        text: reword(checkText(cause ?? check)),
         agents: count,
         nearest: nearestAgent,
         lacks: Object.entries(shortfall ?? {})

@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { isOwnerKey } from '../../../../common/model/ownerKey.ts';
 import { positionText } from '../../../../common/model/queuePosition.ts';
 import type { FeedRows } from '../../../../common/schema/http/feed.ts';
@@ -122,19 +123,23 @@ function RoleLimitUsage({
 /** Explains why instances are pending. Hidden while none is pending. */
 export function WhyBlock(props: {
   readonly pending: Pending | undefined;
-  readonly job: string;
+  /** Absent for the tasks of a framework. */
+  readonly job?: string;
+  readonly children?: ComponentChildren;
   /** Requests of one instance. */
   readonly needs: Needs | undefined;
 }) {
-  const { pending, job, needs } = props;
+  const { pending, job, needs, children } = props;
   const agents = useOverview().data?.counts.agents ?? 0;
   if (pending === undefined || pending.instances === 0) return null;
   const held = (pending.heldBack ?? []).reduce((sum, entry) => sum + entry.agents, 0);
   const all = Math.max(agents, held);
-  const why = decideWhy({ ...pending, noun: isOwnerKey(job) ? 'Pod' : 'instance' }, all, needs);
+  const noun = job === undefined ? 'task' : isOwnerKey(job) ? 'Pod' : 'instance';
+  const why = decideWhy({ ...pending, noun }, all, needs);
   return (
     <Block title={messageText(why.title)}>
       {why.text === '' ? null : <p class="note">{messageText(why.text)}.</p>}
+      {children}
       {pending.position === undefined ? null : (
         <p class="note">{capital(positionText(pending.position))}.</p>
       )}
@@ -143,7 +148,7 @@ export function WhyBlock(props: {
           <AgentRows rows={why.rows} agents={all} />
         )
       ) : (
-        <RoleLimitUsage limit={why.limit} self={job} />
+        <RoleLimitUsage limit={why.limit} self={job ?? ''} />
       )}
     </Block>
   );

@@ -34,6 +34,7 @@ const access: AccessReviewer = {
 
 const victim = { pod: 'apps/shop-1-0', role: 'eng', agent: 'node-1', rule: 'ReclaimFairShare' };
 const forJob = 'AdhocJob/payroll/salaries';
+const forFramework = { ...victim, forJob: 'Framework/apps/spark' };
 
 let api: ApiHarness;
 beforeEach(async () => {
@@ -43,7 +44,8 @@ beforeEach(async () => {
   api = await ApiHarness.start({
     journal: { read: () => Promise.resolve({ entries: [entry, gap] }) },
     whatIf: () => Promise.resolve({ running: 0, wanted: 0, asked: 0, starts: [] }),
-    whatIfReclaim: () => Promise.resolve({ victims: [{ ...victim, forJob }], truncated: false }),
+    whatIfReclaim: () =>
+      Promise.resolve({ victims: [{ ...victim, forJob }, forFramework], truncated: false }),
     whatIfAdmit: () =>
       Promise.resolve({ pods: [], victims: [{ ...victim, forJob }], truncated: false }),
     operatorApi: { ...operatorApi, access },
@@ -94,9 +96,9 @@ test('a framework may query /api/why-no-offers for itself without any permission
 });
 
 test.each([
-  ['console', { victims: [{ ...victim, forJob }] }],
-  ['viewer', { victims: [victim], hiddenVictims: 0, partial: true }],
-  ['stranger', { victims: [], hiddenVictims: 1, partial: true }],
+  ['console', { victims: [{ ...victim, forJob }, forFramework] }],
+  ['viewer', { victims: [victim, forFramework], hiddenVictims: 0, partial: true }],
+  ['stranger', { victims: [], hiddenVictims: 2, partial: true }],
 ])(
   'a preview of reclaim names only the tasks and jobs that the %s may list',
   async (user, seen) => {

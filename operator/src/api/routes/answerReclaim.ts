@@ -9,7 +9,7 @@ import {
 } from '../../../../common/schema/http/whatIf.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
-import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { FRAMEWORKS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import type { RouteContext } from '../context.ts';
 import { sendError } from '../errors.ts';
 import { podAccess, podKeyOf } from '../feed/rowAccess.ts';
@@ -88,6 +88,6 @@ async function sendVisible(context: RouteContext, caller: RouteCaller, preview?:
 
 function jobKeyAccess(key = ''): AccessScope {
   const [kind = '', namespace] = key.split('/');
-  const ref = guardOfJobs(kind);
+  const ref = kind === FRAMEWORKS.kind ? FRAMEWORKS : guardOfJobs(kind);
   return ref === undefined ? { ref: SERVICE_JOBS } : { ref, namespace };
 }

@@ -19,6 +19,10 @@ export type Rank = Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'onlyReclaims'
 export const preemptsByTier = ({ tier, onlyReclaims }: Rank): boolean =>
   tier === 'production' && onlyReclaims !== true;
 
+/** Whether a task gets room from other roles only by reclaim. */
+export const needsReclaim = (rank: Rank): boolean =>
+  rank.tier !== 'revocable' && !preemptsByTier(rank);
+
 /**
  * Returns the rule that allows a waiting task to preempt a running task of another job, if any.
  *

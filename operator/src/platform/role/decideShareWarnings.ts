@@ -17,6 +17,7 @@ import {
 import { rolesIn } from '../../allocator/poolRoles.ts';
 import { specsByPath } from '../../allocator/quotaCheck.ts';
 import { sharingAt } from '../../allocator/sharingAt.ts';
+import { needsReclaim } from '../../placement/preemption/rules.ts';
 import {
   type ConditionValue,
   type StoredCondition,
@@ -29,7 +30,7 @@ import {
 } from '../../sharing/decideEntitlements.ts';
 import { howToTurnOn, nameRoles, whenItComes } from '../../sharing/describeShare.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
-import type { ShareBooks } from '../../sharing/shareBooks.ts';
+import type { ShareBooks, WaitingClass } from '../../sharing/shareBooks.ts';
 import { boundAfter, type CountedClass, countCovered } from '../../sharing/taskClasses.ts';
 import { rowsWithin } from './rowsWithin.ts';
 
@@ -52,7 +53,7 @@ export function withShareWarning<
 /** One pool, or the whole cluster. `where` names it in a message. */
 interface Scope {
   readonly book: ShareBook;
-  readonly waiting: readonly CountedClass[];
+  readonly waiting: readonly WaitingClass[];
   readonly where: string;
 }
 
@@ -89,7 +90,7 @@ function unlimitedProductionIn(
     );
     if (deprived.length === 0) continue;
     const message =
-      `production tasks of role ${path} hold more ${name} than its weighted share${where} while instances of ${nameRoles(deprived)} wait, and production is never reclaimed; ` +
+      `production tasks of role ${path} hold more ${name} than its weighted share${where} while tasks of ${nameRoles(deprived)} wait, and production is never reclaimed; ` +
       `move jobs to tier preemptible, and limit ${name} of tier production in spec.tierLimits of a Quota for ${path}`;
     return { type: UNLIMITED_PRODUCTION, status: 'True', reason: 'AboveWeightedShare', message };
   }
@@ -151,8 +152,8 @@ function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undef
         ),
       )
     : [];
-  // Waiting production instances preempt borrowers by their tier, whatever the policy.
-  const borrowers = owed.some(({ tier }) => tier === 'preemptible')
+  // The other waiting tasks preempt borrowers by their tier, whatever the policy.
+  const borrowers = owed.some(needsReclaim)
     ? rolesOutside(
         path,
         [...book.classes()].filter(({ tier }) => tier === 'preemptible'),
@@ -161,7 +162,7 @@ function guaranteeOccupiedIn(scope: Scope, path: string): ConditionValue | undef
   const causes = [...productionCauses(producers), ...borrowerCauses(book, path, borrowers)];
   if (causes[0] === undefined) return undefined;
   const message = [
-    `instances of role ${path} wait for its guarantee of ${names.join(' and ')}${where}`,
+    `tasks of role ${path} wait for its guarantee of ${names.join(' and ')}${where}`,
     ...causes.map((cause) => cause.message),
   ].join('; ');
   return { type: GUARANTEE_OCCUPIED, status: 'True', reason: causes[0].reason, message };

@@ -3,6 +3,7 @@ import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
+import { needsReclaim } from '../../placement/preemption/rules.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
@@ -27,7 +28,7 @@ export function explainShare(
   group: TaskGroup,
   { figures, noPlan, shares }: Findings,
 ): string | undefined {
-  if (group.tier !== 'preemptible') return undefined;
+  if (!needsReclaim(group)) return undefined;
   const books = shares();
   for (const pool of noPlan?.kind === 'noVictims' ? [] : books.poolsOf(group)) {
     const owed = describeShare(

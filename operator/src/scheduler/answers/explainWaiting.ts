@@ -99,7 +99,7 @@ function explainFrom(
   // the task start. Each condition below means that reclaiming would not help.
   const isHindered =
     why !== undefined ||
-    preemption.whyNot(group.jobKey)?.kind === 'noAgent' ||
+    preemption.whyNot(group)?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
     figures.exceedsAllowed;
   const owed =
@@ -119,9 +119,9 @@ function explainFrom(
 }
 
 /** That no agent could run the task is not true while the search leaves out later pools. */
-function noPlanFor({ jobKey, constraints }: TaskGroup, preemption: PreemptionAnswers) {
-  const noPlan = preemption.whyNot(jobKey);
-  const hasClosedPools = constraints.some(({ isPoolWait }) => isPoolWait);
+function noPlanFor(group: TaskGroup, preemption: PreemptionAnswers) {
+  const noPlan = preemption.whyNot(group);
+  const hasClosedPools = group.constraints.some(({ isPoolWait }) => isPoolWait);
   return noPlan?.kind === 'noAgent' && hasClosedPools ? undefined : noPlan;
 }
 

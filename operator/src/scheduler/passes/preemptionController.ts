@@ -84,8 +84,8 @@ export interface PreemptionController extends Controller {
   readonly moves?: Pick<MovePasses, 'whyNot' | 'of' | 'proposer'> | undefined;
   /** Runs one pass, which starts preemptions for waiting tasks. */
   consider(): Promise<void>;
-  /** Returns why the last pass found no preemption for a workload, if it found none. */
-  whyNot(key: string): NoPlan | undefined;
+  /** Returns why the last pass found no preemption for a group, if it found none. */
+  whyNot(group: TaskGroup): NoPlan | undefined;
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBooks;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
@@ -163,7 +163,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
         isConsidering = false;
       }
     },
-    whyNot: (key) => passes.whyNot(key),
+    whyNot: (group) => passes.whyNot(group),
     shares: () => tools.shares.now(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),

@@ -104,8 +104,11 @@ export class PreemptionPasses {
   }
 
   /** If the workload's last search for room failed, returns the reason. */
-  whyNot(key: string): NoPlan | undefined {
-    return this.#whyByJob.get(key);
+  whyNot(group: TaskGroup): NoPlan | undefined {
+    // The groups of a framework may have nothing in common, not even the role.
+    return group.offer
+      ? this.#outcomes.get(queuesOf(group).at(-1) ?? '')?.noPlan
+      : this.#whyByJob.get(group.jobKey);
   }
 
   /**

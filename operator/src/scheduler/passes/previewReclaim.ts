@@ -32,7 +32,7 @@ import { type SupposedTasks, supposeTasks } from './supposeTasks.ts';
  * The search ends once it has examined `MAX_GROUP_VISITS` agents and tasks. The generator yields
  * before each group of waiting tasks. If the running tasks change during a yield, the search starts
  * again and runs to its end without yielding.
- * Does not: predict what frameworks would reclaim, because their demand is unknown.
+ * Does not: predict what a framework without a REQUEST would reclaim; its demand is unknown.
  */
 export function* previewReclaim(
   tools: PlanTools,
@@ -101,7 +101,7 @@ function withPolicy(roles: readonly RoleSpec[], { reclaim, role }: ImaginedPolic
 
 /**
  * Returns the waiting tasks as one list per task group or gang, the most urgent list first. Omits a
- * task if it may not preempt or already has a whole hold.
+ * task if it is only assumed, may not preempt or already has a whole hold.
  */
 function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState) {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
@@ -109,7 +109,8 @@ function waitingGroups({ world, scheduler }: PlanTools, { whole }: GatheredState
   const needy = scheduler
     .waiting()
     .filter(
-      ({ group: { role, jobKey }, instance, sinceMs }) =>
+      ({ group: { role, jobKey, offer }, instance, sinceMs }) =>
+        !offer?.isAssumed &&
         preemptsFromMs(roleOf.get(role), sinceMs) !== undefined &&
         scheduler.rejectionOf(jobKey) === undefined &&
         !held.has(holdKey({ jobKey, instance })),

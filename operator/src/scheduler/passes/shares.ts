@@ -22,7 +22,7 @@ import {
   decidePoolEntitlements,
   type PoolEntitlements,
 } from '../../sharing/pools/decidePoolEntitlements.ts';
-import { ShareBooks } from '../../sharing/shareBooks.ts';
+import { ShareBooks, type WaitingClass } from '../../sharing/shareBooks.ts';
 import {
   areSameClasses,
   type CountedClass,
@@ -147,10 +147,10 @@ export class Shares {
         { agents: snapshot.agents, roles },
         { demand, staying },
       );
-      return new ShareBooks({ ...contents, entitlements, waitingIn: lazy(() => merged(waiting)) });
+      return new ShareBooks({ ...contents, entitlements, waitingIn: lazy(() => shown(waiting)) });
     }
     const routeOf = routes.among(demand.flatMap(({ twin }) => twin ?? []));
-    const byPool = new Map<string | undefined, readonly CountedClass[]>();
+    const byPool = new Map<string | undefined, readonly WaitingClass[]>();
     return new ShareBooks({
       ...contents,
       routeOf,
@@ -160,7 +160,7 @@ export class Shares {
       }),
       waitingIn: (pool) =>
         entryOf(byPool, pool, () =>
-          merged(
+          shown(
             pool === undefined
               ? waiting
               : locate(waiting, routeOf, routes).filter((tasks) => isIn(pool, tasks)),
@@ -355,6 +355,14 @@ const poolsByAgent = memoize(
 
 const merged = (classes: readonly CountedClass[]) =>
   mergeClasses(classes).filter(({ count }) => count > 0);
+
+/** Assumed tasks count in entitlements, but no status or metric shows them as waiting. */
+function shown(waiting: readonly ClassDemand[]): readonly WaitingClass[] {
+  const stated = waiting.filter(({ twin }) => !twin?.offer?.isAssumed);
+  return [...Map.groupBy(stated, ({ twin }) => twin?.onlyReclaims === true)].flatMap(
+    ([onlyReclaims, classes]) => merged(classes).map((each) => ({ ...each, onlyReclaims })),
+  );
+}
 
 const plain = ({ capacity, production, reserved }: PoolSupply) => [
   capacity,

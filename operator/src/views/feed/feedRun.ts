@@ -6,6 +6,7 @@ import { SizingBook } from '../../jobs/sizing/sizingBook.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { inEveryTurn } from '../../runtime/inSlices.ts';
 import type { World } from '../../runtime/world.ts';
+import type { FrameworkWorkloads } from '../../scheduler/frameworks/frameworkWorkloads.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { AgentRows } from './agentRows.ts';
 import { type FeedChanges, FeedHistory } from './feedChanges.ts';
@@ -23,6 +24,7 @@ export interface FeedOptions {
   >;
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly shares: () => ShareBooks | undefined;
+  readonly demands: FrameworkWorkloads['demands'];
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly sizing: Pick<SizingBook, 'guests'>;
   readonly clock: Clock;
@@ -70,6 +72,7 @@ export class FeedRun {
     const { tables } = this;
     const frameworks = new FrameworkRows({
       frameworks: world.frameworks,
+      demands: options.demands,
       allocation,
       tables,
       usage,

@@ -9,12 +9,15 @@ import { withOffers } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { World } from '../../runtime/world.ts';
+import { countTasks, requestedLines } from '../../scheduler/answers/requestedLines.ts';
+import type { FrameworkWorkloads } from '../../scheduler/frameworks/frameworkWorkloads.ts';
 import { frameworkRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import { readMarked } from './readMarked.ts';
 
 interface FrameworkRowsOptions {
   readonly frameworks: World['frameworks'];
+  readonly demands: FrameworkWorkloads['demands'];
   readonly tables: FeedTables;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly allocation: Pick<AllocationState, 'offersOf'>;
@@ -55,7 +58,7 @@ export class FrameworkRows {
   }
 
   #read(id: string): void {
-    const { tables, usage, allocation } = this.#options;
+    const { tables, usage, allocation, demands } = this.#options;
     const offers = [...allocation.offersOf(frameworkId(id))];
     const sums = withOffers(usage.sums().frameworks.of(id), offers);
     const object = this.#objects.get(id);
@@ -64,7 +67,11 @@ export class FrameworkRows {
       tables.delete('frameworks', id);
       return;
     }
-    const row = frameworkRow(id, object, roundedSums(sums));
+    const lines = requestedLines(demands.get(frameworkId(id)));
+    const row = {
+      ...frameworkRow(id, object, roundedSums(sums)),
+      ...(lines[0] && { waiting: countTasks(lines), waitingSince: lines[0].sinceMs }),
+    };
     const { metadata, spec } = object ?? {};
     const access = isOwn
       ? { ref: AGENTS }

@@ -1,0 +1,220 @@
+import { inFrameworkWords } from '../../../../common/model/frameworkWords.ts';
+import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
+import { fits } from '../../../../common/model/resources.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type {
+  FrameworkWaits,
+  RequestedTasks,
+} from '../../../../common/schema/http/frameworkWaits.ts';
+import { formatResources } from '../../../../common/schema/quantity.ts';
+import type { AllocatorFramework } from '../../allocator/types.ts';
+import { tierFault } from '../../capacity/rolePermissions.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
+import { countOf, type RoleReasons } from '../../offers/decideOfferReasons.ts';
+import { TURN_MS } from '../../offers/types.ts';
+import type { PendingReport } from '../../placement/decidePendingReport.ts';
+import type { World } from '../../runtime/world.ts';
+import { maxCopies, SMALLEST_TASK } from '../frameworks/decideAssumed.ts';
+import type { FrameworkDemand, WaitingLine } from '../frameworks/frameworkDemand.ts';
+import type { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
+import type { PreemptionAnswers } from '../passes/preemptionController.ts';
+import { placesOf } from '../records/gatheringRecords.ts';
+import { isOpen } from '../records/preemptionRecords.ts';
+import { explainWaiting } from './explainWaiting.ts';
+import { countTasks, requestedLines } from './requestedLines.ts';
+
+export type FrameworkReasons = RoleReasons & Partial<FrameworkWaits>;
+
+interface Sources {
+  readonly world: World;
+  readonly clock: Clock;
+  readonly allocation: AllocationState;
+  readonly frameworks: Pick<FrameworkWorkloads, 'demands' | 'get'>;
+  readonly preemption: PreemptionAnswers;
+}
+
+/** One connected framework. */
+interface Subject extends Sources {
+  readonly member: AllocatorFramework;
+  readonly demand: FrameworkDemand;
+}
+
+/** Maximum number of lines that one answer explains. Each explanation may evaluate every agent. */
+const MAX_EXPLAINED = 5;
+
+const IN_TIME = `within ${TURN_MS / 1000} s`;
+const HAS_ROOM = 'there is room for such a task, which starts when the framework accepts an offer';
+const PASSED_OVER = `the framework did not use a fitting offer ${IN_TIME}, so other work may rescind its offers: accept the next one in time, or remove the tasks from the REQUEST`;
+const LEFT_UNUSED = `it recently did not use offered room ${IN_TIME}, so other work may rescind offers up to that size: answer in time, and call REVIVE when there is new work`;
+const NO_TIER =
+  'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
+const HOW_TO_STATE = 'to state its demand, send a REQUEST with one entry per waiting task';
+
+/**
+ * Explains, by role, why a framework gets no more offers and why its tasks wait. Returns undefined
+ * if it is not connected.
+ */
+export function explainFramework(
+  sources: Sources,
+  id: FrameworkId,
+): readonly FrameworkReasons[] | undefined {
+  const roles = sources.allocation.whyNoOffers(id);
+  const [member, demand] = [sources.allocation.member(id), sources.frameworks.demands.get(id)];
+  if (member === undefined || demand === undefined) return roles;
+  const subject = { ...sources, member, demand };
+  const [requested, assumed] = [requestedLines(demand), assumedLines(subject)];
+  const explained = new Set([...requested, ...assumed.values()].slice(0, MAX_EXPLAINED));
+  const byRole = Map.groupBy(requested, ({ need }) => need.role);
+  const wanted = new Set(member.roles);
+  for (const role of member.suppressedRoles ?? []) wanted.delete(role);
+  return roles?.map((reasons) => {
+    const role = rolePath(reasons.role);
+    if (!wanted.has(role)) return { ...reasons, waitingTasks: 0, waiting: [], notes: [] };
+    const [lines = [], guess] = [byRole.get(role), assumed.get(role)];
+    const others = countTasks(lines.filter((line) => !explained.has(line)));
+    const notes = [
+      others > 0 && `this answer leaves out ${countOf(others, 'waiting task')} with other needs`,
+      lines.length === 0 && `${describeAssumed(guess)}: ${HOW_TO_STATE}`,
+      guess && explained.has(guess) && `if it has such a task: ${reportOn(subject, guess).summary}`,
+      describeBackOff(demand, role),
+      describeLateOffers(subject, role) ??
+        (requested.length === 0 && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
+    ];
+    return {
+      ...reasons,
+      waitingTasks: countTasks(lines),
+      waiting: lines
+        .filter((line) => explained.has(line))
+        .map((line) => explainLine(subject, line)),
+      notes: notes.filter((note) => typeof note === 'string'),
+    };
+  });
+}
+
+/** Returns one assumed line per role: the one with held room, or else the one with the least CPU. */
+function assumedLines({
+  demand: { lines, held },
+  allocation,
+}: Subject): ReadonlyMap<RolePath, WaitingLine> {
+  const served = new Set(held.list().map(({ instance }) => instance));
+  const rankOf = ({ tasks, group }: WaitingLine): number =>
+    tasks.some(({ instance }) => served.has(instance)) ? -1 : (group.resources['cpus'] ?? 0);
+  const { agents } = allocation.snapshot().snapshot;
+  // After a framework has declined whole agents, the next size to try fits nowhere, and has no effect.
+  const assumed = lines.filter(
+    ({ group }) =>
+      group.offer?.isAssumed && agents.some(({ total }) => fits(group.resources, total)),
+  );
+  return new Map(
+    assumed
+      .sort((left, right) => rankOf(right) - rankOf(left))
+      .map((line) => [line.need.role, line]),
+  );
+}
+
+function explainLine(subject: Subject, line: WaitingLine): RequestedTasks {
+  const { need, group, tasks, sinceMs } = line;
+  const { fits: hasRoom, summary, heldBack } = reportOn(subject, line);
+  const causes = [
+    summary,
+    !hasRoom && describePace(subject, line),
+    !hasRoom && wouldPreemptByTier(subject, group) && NO_TIER,
+    subject.demand.historyOf(need.role).isPassedOver(need) && PASSED_OVER,
+  ];
+  return {
+    tasks: tasks.length,
+    needs: describeNeeds(line),
+    resources: formatResources(group.resources),
+    revocable: formatResources(group.revocable),
+    since: isoTime(sinceMs),
+    summary: causes.filter(Boolean).join('; '),
+    heldBack,
+  };
+}
+
+/** Returns the report that a job with these tasks would get. */
+function reportOn(subject: Subject, { group, tasks, sinceMs }: WaitingLine): PendingReport {
+  const { world, frameworks, demand, preemption } = subject;
+  const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
+  // A requested task is kept from preempting only if no room would let it start.
+  const fault =
+    tierFault(role, group.tier, 'tier')?.message ??
+    (group.offer?.isAssumed ? undefined : group.neverPreempts);
+  if (fault !== undefined) return { fits: false, summary: fault, heldBack: [] };
+  const { preemptions = [], gathering } = frameworks.get(group.jobKey)?.records ?? {};
+  const instances = new Set(tasks.map(({ instance }) => instance));
+  const isOwn = ({ instance }: { readonly instance: number }) => instances.has(instance);
+  const report = explainWaiting(preemption.obstacles.refresh(), {
+    group,
+    sinceMs,
+    preemptions: preemptions.filter(isOwn),
+    gathering: gathering && placesOf(gathering).some(isOwn) ? gathering : undefined,
+    // During a back-off the tasks count in no share, and no pass looks for their room.
+    preemption: demand.historyOf(group.role).pausedUntilMs === undefined ? preemption : undefined,
+  });
+  return { ...report, summary: report.fits ? HAS_ROOM : inFrameworkWords(report.summary) };
+}
+
+function describeNeeds({ need: { agent, template }, group }: WaitingLine): string {
+  const amounts = (kind: 'resources' | 'revocable', prefix = '') =>
+    Object.entries(formatResources(group[kind])).map(([name, size]) => `${size} ${prefix}${name}`);
+  return [
+    [...amounts('revocable', 'revocable '), ...amounts('resources')].join(', '),
+    template && `with template ${template}`,
+    agent && `on ${agent}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function describeAssumed(line: WaitingLine | undefined): string {
+  if (line === undefined) return 'no REQUEST lists a task, and Mezzo assumes none';
+  return line.need.source === 'probe'
+    ? `it has no current REQUEST, so Mezzo tries task sizes such as ${describeNeeds(line)}`
+    : `it has no current REQUEST, so Mezzo assumes that it can use another task of ${describeNeeds(line)}`;
+}
+
+function describeBackOff(demand: FrameworkDemand, role: RolePath): string | undefined {
+  const { pausedUntilMs, backOff } = demand.historyOf(role);
+  if (pausedUntilMs === undefined) return undefined;
+  const until = isoTime(pausedUntilMs);
+  const advice = until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE has shortened';
+  return `no room is made for it until ${until}, because it left held room unused: ${advice} this back-off`;
+}
+
+function describePace({ frameworks, demand }: Subject, { group, tasks }: WaitingLine) {
+  const open = frameworks.get(group.jobKey)?.records.preemptions.filter(isOpen) ?? [];
+  const served = new Set(open.map(({ instance }) => instance));
+  const { maxOpen } = demand.held;
+  return open.length >= maxOpen && tasks.some(({ instance }) => !served.has(instance))
+    ? `room is made for ${countOf(maxOpen, 'task')} at a time, and for more as the framework launches them`
+    : undefined;
+}
+
+const wouldPreemptByTier = ({ preemption, demand }: Subject, group: TaskGroup): boolean =>
+  demand.historyOf(group.role).pausedUntilMs === undefined &&
+  group.tier === 'production' &&
+  group.onlyReclaims === true &&
+  group.neverPreempts === undefined &&
+  Boolean(preemption.propose({ ...group, onlyReclaims: false }, []).plans[0]?.victims.length);
+
+function describeLateOffers({ allocation, clock, member }: Subject, role: RolePath) {
+  const { length } = [...allocation.offersOf(member.id)].filter(
+    (offer) => offer.role === role && clock.monotonicMs() - offer.issuedAtMs >= TURN_MS,
+  );
+  return length > 0
+    ? `other work may rescind ${countOf(length, 'offer')} that it has not answered ${IN_TIME}: accept or decline sooner`
+    : undefined;
+}
+
+/** Leaves out the remainders of offers in which none of its tasks would fit. */
+function hasLeftRoomUnused({ allocation, demand }: Subject, role: RolePath): boolean {
+  const history = demand.historyOf(role);
+  const pools = [...(allocation.lastTotals().pools?.keys() ?? [DEFAULT_POOL.name])];
+  const rooms = pools.flatMap((pool) => history.unusedIn(pool)).map(({ resources }) => resources);
+  return maxCopies(rooms, history.lastTask ?? SMALLEST_TASK) > 0;
+}
