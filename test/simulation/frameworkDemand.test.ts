@@ -140,6 +140,19 @@ describe('on a full cluster', () => {
     expect([running('a'), victims.size]).toEqual([1, 1]);
   });
 
+  test('a framework that keeps withdrawing its request after the eviction backs off', async () => {
+    await start('FairShare');
+    await addJob(8);
+    const framework = await subscribe({ isSilent: true });
+    for (let round = 0; round < 5; round++) {
+      framework.request(1);
+      await pass(9);
+      framework.request(0);
+      await pass(5);
+    }
+    expect(victims.size).toBe(3);
+  });
+
   test('many preemptions at a time are stored so that earlier releases can read them', async () => {
     await start('Never');
     await addJob(64, '125m');

@@ -276,7 +276,9 @@ export class FrameworkDemand {
     const pending = [...(isGone ? [] : this.#lines.values())].flatMap((line) =>
       this.#demandsOf(line, heldOn),
     );
-    if (!isSameList(pending, this.#pending)) this.#pending = pending;
+    if (isSameList(pending, this.#pending)) return;
+    this.held.noteWithdrawn(pending);
+    this.#pending = pending;
   }
 
   #demandsOf(

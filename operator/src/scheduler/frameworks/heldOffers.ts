@@ -13,8 +13,9 @@ import {
 } from '../../../../common/model/resources.ts';
 import { type Hold, isUsable, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import type { AcceptedLaunch, OfferAnswer } from '../../offers/types.ts';
+import { FREE_ATTEMPTS } from '../records/decidePause.ts';
 import { MAX_OPEN } from '../records/preemptionRecords.ts';
-import type { OfferOutcome } from '../workload.ts';
+import type { Demand, OfferOutcome } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
 import type { FrameworkSources } from './gatherAssumed.ts';
 import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
@@ -29,6 +30,7 @@ const SUPPRESS_MS = 5_000;
 const SERIES_MS = 600_000;
 /** Without a REQUEST the last victims may be needless, so a launch counts only this much. */
 const ASSUMED_GROWTH = 1 / 4;
+const NO_SERIES = { launches: 0, untilMs: 0 };
 
 const byFramework = memoize((holds: readonly Hold[]) =>
   Map.groupBy(holds, ({ framework }) => framework),
@@ -48,7 +50,9 @@ export class HeldOffers {
   assumesFromMs = 0;
   readonly #sources: FrameworkSources;
   readonly #owner: Owner;
-  #series = { launches: 0, untilMs: 0 };
+  #series = NO_SERIES;
+  /** How often in a row it has stopped waiting after victims were evicted. */
+  #withdrawals = 0;
   /** Since when each hold has been in its state. */
   #sinceMs = new Map<string, number>();
 
@@ -82,6 +86,20 @@ export class HeldOffers {
       )
         this.#end(hold, NO_RESOURCES);
     }
+  }
+
+  /** Call this before the pending tasks change. Like a job, a framework may cancel a few in vain. */
+  noteWithdrawn(pending: readonly Demand[]): void {
+    const hold = this.list().find(
+      ({ purpose, instance }) =>
+        purpose === PURPOSES.preemption &&
+        !this.outcomes.has(instance) &&
+        pending.every(({ task }) => task.instance !== instance),
+    );
+    if (hold === undefined) return;
+    this.#series = NO_SERIES;
+    if (++this.#withdrawals >= FREE_ATTEMPTS)
+      this.#owner.historyOf(hold.role).noteEndOfHold(hold.resources, NO_RESOURCES);
   }
 
   /** Removes the launched tasks, and ends the holds whose room the framework has used or declined. */
@@ -156,7 +174,8 @@ export class HeldOffers {
   #end({ instance, agent, role, resources }: Hold, used: Resources): void {
     const history = this.#owner.historyOf(role);
     history.noteEndOfHold(resources, used);
-    if (history.backOff !== undefined) this.#series = { launches: 0, untilMs: 0 };
+    if (history.backOff !== undefined) this.#series = NO_SERIES;
+    else this.#withdrawals = 0;
     this.outcomes.set(instance, isEmpty(used) ? { kind: 'unused' } : { kind: 'placed', agent });
     this.#owner.tasks.renumber((task) => task.instance === instance);
   }

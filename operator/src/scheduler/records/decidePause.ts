@@ -4,7 +4,7 @@ import { timeOf } from '../../tasks/podTimes.ts';
 import type { Preemption } from '../workload.ts';
 
 /** After this many abandoned preemptions for one task, each further attempt is delayed. */
-const FREE_ATTEMPTS = 3;
+export const FREE_ATTEMPTS = 3;
 /**
  * The `reason` of a preemption that was abandoned because a victim does not terminate. The workload
  * may then preempt again without a pause. That cannot cause a loop, because the stuck victim is
