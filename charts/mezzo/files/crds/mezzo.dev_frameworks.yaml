@@ -780,7 +780,7 @@ spec:
                     type: string
                     maxLength: 32
                 reclaim:
-                  description: Room that is taken back for the framework, and held for its offer.
+                  description: Room that is made for the waiting tasks of the framework, and held for its offers.
                   type: object
                   required:
                     - role
@@ -799,7 +799,7 @@ spec:
                         - production
                         - preemptible
                     preemptions:
-                      description: The latest preemptions, each for one offer. At most one is open.
+                      description: The latest preemptions, each for one waiting task.
                       type: array
                       maxItems: 10
                       items:
@@ -1013,8 +1013,318 @@ spec:
                             description: Human-readable details.
                             type: string
                             maxLength: 1024
+                          role:
+                            description: 'Role of the waiting task. Default: `reclaim.role`.'
+                            type: string
+                            maxLength: 253
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
+                    morePreemptions:
+                      description: The preemptions after the first ten.
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - phase
+                          - preemptor
+                          - instance
+                          - rule
+                          - agent
+                          - victims
+                          - resources
+                          - graceDeadline
+                          - startedAt
+                        properties:
+                          id:
+                            description: Id of the preemption; the victims carry it as an annotation.
+                            type: string
+                            maxLength: 253
+                          phase:
+                            description: >-
+                              Phase of the preemption. Intended: no Pod has been evicted yet. Held: the freed
+                              capacity is kept for the preempting instance.
+                            type: string
+                            enum:
+                              - Intended
+                              - Evicting
+                              - Held
+                              - Completed
+                              - Abandoned
+                          preemptor:
+                            description: 'Job the capacity is freed for: kind/namespace/name.'
+                            type: string
+                            maxLength: 512
+                          instance:
+                            description: Instance of the job that will run on the freed capacity.
+                            type: integer
+                            minimum: 0
+                            maximum: 2147483647
+                          rule:
+                            description: Rule that allowed the preemption.
+                            type: string
+                            maxLength: 128
+                          agent:
+                            description: Agent on which the instance will run.
+                            type: string
+                            maxLength: 253
+                          victims:
+                            description: Pods that are evicted. They may be on other agents.
+                            type: array
+                            maxItems: 128
+                            items:
+                              type: object
+                              required:
+                                - pod
+                                - uid
+                                - job
+                                - role
+                              properties:
+                                pod:
+                                  description: 'Pod that is evicted: namespace/name.'
+                                  type: string
+                                  maxLength: 512
+                                uid:
+                                  description: Uid of that Pod.
+                                  type: string
+                                  maxLength: 64
+                                job:
+                                  description: 'Job of that Pod: kind/namespace/name.'
+                                  type: string
+                                  maxLength: 512
+                                role:
+                                  description: Role of that job.
+                                  type: string
+                                  maxLength: 253
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          moves:
+                            description: 'Under the rule Move: the tasks that move.'
+                            type: array
+                            maxItems: 8
+                            items:
+                              type: object
+                              required:
+                                - pod
+                                - from
+                                - to
+                                - instance
+                                - uid
+                                - job
+                                - role
+                                - generation
+                                - resources
+                                - order
+                              properties:
+                                pod:
+                                  description: 'Pod that moves: namespace/name.'
+                                  type: string
+                                  maxLength: 512
+                                from:
+                                  description: Agent of that Pod.
+                                  type: string
+                                  maxLength: 253
+                                to:
+                                  description: Agent on which room is held for its replacement.
+                                  type: string
+                                  maxLength: 253
+                                instance:
+                                  description: Instance number of the replacement.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 2147483647
+                                uid:
+                                  description: Uid of the Pod that moves.
+                                  type: string
+                                  maxLength: 64
+                                job:
+                                  description: 'Job of that Pod: kind/namespace/name.'
+                                  type: string
+                                  maxLength: 512
+                                role:
+                                  description: Role of that job.
+                                  type: string
+                                  maxLength: 253
+                                generation:
+                                  description: Ended tasks of a lower generation are no replacement.
+                                  type: integer
+                                  minimum: 0
+                                  maximum: 2147483647
+                                resources:
+                                  description: Capacity that is held for the replacement.
+                                  type: object
+                                  maxProperties: 32
+                                  additionalProperties:
+                                    description: 'Quantity: 500m, 2, 1Gi.'
+                                    type: string
+                                    maxLength: 32
+                                revocable:
+                                  description: Revocable capacity that is held for it.
+                                  type: object
+                                  maxProperties: 32
+                                  additionalProperties:
+                                    description: 'Quantity: 500m, 2, 1Gi.'
+                                    type: string
+                                    maxLength: 32
+                                holdEnded:
+                                  description: True once that capacity is no longer held.
+                                  type: boolean
+                                order:
+                                  description: >-
+                                    StartFirst: the Pod stops once its replacement is ready. OneByOne: it
+                                    stops first, while all other Pods of its owner are ready. StopFirst: it
+                                    stops first.
+                                  type: string
+                                  enum:
+                                    - StartFirst
+                                    - OneByOne
+                                    - StopFirst
+                              x-kubernetes-preserve-unknown-fields: true
+                            x-kubernetes-list-type: atomic
+                          readyBy:
+                            description: When a move is abandoned, unless all its tasks are being stopped.
+                            type: string
+                            maxLength: 64
+                          resources:
+                            description: Capacity that is freed and held.
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
+                          holdEnded:
+                            description: True if a move is still open, but that capacity is no longer held.
+                            type: boolean
+                          quotaRole:
+                            description: >-
+                              Set if the instance needs the last of a quota. Until the instance is placed, no
+                              task that it could preempt starts in this role or below.
+                            type: string
+                            maxLength: 253
+                          graceDeadline:
+                            description: When the grace period ends of the last task that the instance waits for.
+                            type: string
+                            maxLength: 64
+                          startedAt:
+                            description: When the preemption was decided.
+                            type: string
+                            maxLength: 64
+                          finishedAt:
+                            description: When the preemption was completed or abandoned.
+                            type: string
+                            maxLength: 64
+                          shareBefore:
+                            description: Dominant share of the preemptor's role before the preemption.
+                            type: string
+                            maxLength: 32
+                          shareAfter:
+                            description: Dominant share of the preemptor's role after the preemption.
+                            type: string
+                            maxLength: 32
+                          reason:
+                            description: >-
+                              VictimStuck if the preemption was abandoned because a victim does not terminate.
+                              ReplacementFailed if a move was abandoned because a task could not be replaced.
+                              Otherwise unset.
+                            type: string
+                            maxLength: 64
+                          message:
+                            description: Human-readable details.
+                            type: string
+                            maxLength: 1024
+                          role:
+                            description: 'Role of the waiting task. Default: `reclaim.role`.'
+                            type: string
+                            maxLength: 253
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    gathering:
+                      description: Room that is held for waiting tasks while other tasks end.
+                      type: object
+                      required:
+                        - phase
+                        - places
+                        - resources
+                        - since
+                        - until
+                      properties:
+                        phase:
+                          description: >-
+                            Gathering: the room grows as other tasks end. Starting: a gang has room for all of
+                            minCount, once the tasks that are being stopped have ended.
+                          type: string
+                          enum:
+                            - Gathering
+                            - Starting
+                        places:
+                          description: Where room is held.
+                          type: array
+                          maxItems: 5000
+                          items:
+                            type: object
+                            required:
+                              - agent
+                              - instances
+                            properties:
+                              agent:
+                                description: Agent on which room is held.
+                                type: string
+                                maxLength: 253
+                              instances:
+                                description: 'Instances that will run there, as ranges: 0-3,5.'
+                                type: string
+                                maxLength: 8192
+                              part:
+                                description: Part of the gang that these instances belong to.
+                                type: string
+                                maxLength: 253
+                              resources:
+                                description: 'Resources that each of these instances needs. Default: those of the record.'
+                                type: object
+                                maxProperties: 32
+                                additionalProperties:
+                                  description: 'Quantity: 500m, 2, 1Gi.'
+                                  type: string
+                                  maxLength: 32
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        resources:
+                          description: Resources that one instance needs.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: 'Quantity: 500m, 2, 1Gi.'
+                            type: string
+                            maxLength: 32
+                        baseline:
+                          description: Resources that were held when until was set. Growth is measured against them.
+                          type: object
+                          maxProperties: 32
+                          additionalProperties:
+                            description: 'Quantity: 500m, 2, 1Gi.'
+                            type: string
+                            maxLength: 32
+                        since:
+                          description: When the places were chosen.
+                          type: string
+                          maxLength: 64
+                        until:
+                          description: When the places are given up, unless the room has grown or startsBy is set.
+                          type: string
+                          maxLength: 64
+                        startsBy:
+                          description: >-
+                            When the instances start at the latest, unless more important work takes the room.
+                            Set if all awaited tasks have a maxRunSeconds.
+                          type: string
+                          maxLength: 64
+                        role:
+                          description: 'Role of the waiting task. Default: `reclaim.role`.'
+                          type: string
+                          maxLength: 253
+                      x-kubernetes-preserve-unknown-fields: true
                     backOffs:
                       description: Roles in which the framework left such room unused.
                       type: array

@@ -44,9 +44,7 @@ export class TemplateClaims {
       if (clock.monotonicMs() < entry.dueMs) continue;
       entry.dueMs = clock.monotonicMs() + READ_MS;
       void readClaims({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }).then(
-        (claims) => {
-          entry.rules = claims?.constraints;
-        },
+        (claims) => (entry.rules = claims?.constraints),
         logIfBug(log),
       );
     }
