@@ -96,8 +96,8 @@ test('the hold of a missing worker yields to the guarantee of a framework', asyn
   const matchLabels = { 'leaderworkerset.sigs.k8s.io/worker-index': '0' };
   world.budget('batch/leader', { minAvailable: 1 }, matchLabels);
   world.quota('web', { guarantees: { cpus: 1 } });
-  const framework = new StoryFramework(world.api, { role: 'web', tier: 'preemptible', cpus: 1 });
-  framework.addTasks(1);
+  const plan = { name: 'web', role: 'web', instances: 1, cpus: 1 };
+  const framework = new StoryFramework(world.api, { ...plan, framework: { sendsNoRequest: true } });
   for (let second = 0; second < 40; second += 1) {
     framework.poll(world.leader.operator);
     await world.pass(1);

@@ -13,6 +13,7 @@ import { FakeApiServer } from '../support/fakeApiServer.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { NO_METRICS } from '../support/operatorWorld.ts';
 import { type ConfigChanges, createTestOperator } from '../support/testOperator.ts';
+import { asJobCommit } from './frameworkJobs.ts';
 import { StoryGuests } from './guests/storyGuests.ts';
 import { History, type HistoryOptions } from './history.ts';
 import { SeededKubelets } from './kubelet.ts';
@@ -94,7 +95,7 @@ export class Stage {
     this.facts.gangOwners.kinds = config.gangsOf ?? [];
     this.facts.topLevelReclaim = this.#config.sharing?.reclaim ?? 'Never';
     api.onCommit((commit) => {
-      const lines = describeCommit(commit);
+      const lines = describeCommit(asJobCommit(commit));
       if (lines.length > 0 || commit.ref.plural === PODS.plural)
         this.changedMs = clock.monotonicMs();
       for (const line of lines) this.history.record('   ', line);

@@ -3,13 +3,17 @@ import type { SchedulerEvent } from '../../common/schema/mesos/event.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
 import { ALICE, callOf, launchOf, RecordingSink, taskInfo } from './frameworkHarness.ts';
 
-type Offer = NonNullable<Extract<SchedulerEvent, { type: 'OFFERS' }>['offers']['offers']>[number];
+export type Offer = NonNullable<
+  Extract<SchedulerEvent, { type: 'OFFERS' }>['offers']['offers']
+>[number];
 
 /** A framework in simulated time. It launches equal tasks, declines the rest, and never suppresses. */
 export class PretendFramework extends RecordingSink {
   /** The number of tasks that it has yet to launch. */
   wanted = 0;
   cpus = 1;
+  /** The time that it takes to answer an offer. */
+  answerMs = 10;
   /** The filters of its declines. */
   filters: { readonly refuse_seconds: number } | undefined;
   /** It declines the offers of agents with other names. */
@@ -20,6 +24,11 @@ export class PretendFramework extends RecordingSink {
   /** The ids of the tasks that it has launched. It never removes one. */
   protected readonly taskIds = new Set<string>();
   protected readonly capabilities = ['MULTI_ROLE', 'PARTITION_AWARE'];
+  /** What a task needs beside its CPUs, and further fields of its TaskInfo. */
+  protected otherResources: Record<string, number> = { mem: 64 };
+  protected taskFields: object = {};
+  protected isRevocable = false;
+  protected name: string;
   readonly #clock: Clock;
   readonly #role: string;
   protected id: { readonly value: string } | undefined;
@@ -28,6 +37,7 @@ export class PretendFramework extends RecordingSink {
     super();
     this.#clock = clock;
     this.#role = role;
+    this.name = role;
   }
 
   /** Subscribes, with its former id if it has one, and forgets the events so far. */
@@ -36,7 +46,7 @@ export class PretendFramework extends RecordingSink {
     const framework_info = {
       id: this.id,
       user: 'root',
-      name: this.#role,
+      name: this.name,
       roles: [this.#role],
       failover_timeout: 3_600,
       capabilities: this.capabilities.map((type) => ({ type })),
@@ -58,21 +68,22 @@ export class PretendFramework extends RecordingSink {
     if (event.type === 'SUBSCRIBED') this.id = event.subscribed.framework_id;
     if (event.type === 'OFFERS' && !this.isSilent)
       for (const offer of event.offers.offers ?? [])
-        this.#clock.setTimer(10, () => this.#answer(offer));
+        this.#clock.setTimer(this.answerMs, () => this.answer(offer));
     if (event.type !== 'UPDATE' || event.update.status.uuid === undefined) return;
     const { agent_id, task_id, uuid } = event.update.status;
     const acknowledge = { agent_id, task_id, uuid };
     this.#clock.setTimer(10, () => this.call({ type: 'ACKNOWLEDGE', acknowledge }));
   }
 
-  #answer({ id, agent_id, resources: offered }: Offer): void {
+  protected answer({ id, agent_id, resources: offered }: Offer): void {
     // A task takes reserved resources first, and may need several parts of an offer.
     const parts = offered
       .filter((it) => 'scalar' in it)
+      .filter(({ name, revocable }) => name !== 'cpus' || Boolean(revocable) === this.isRevocable)
       .toSorted((a, b) => (b.reservations?.length ?? 0) - (a.reservations?.length ?? 0))
       .map((part) => ({ part, left: part.scalar.value }));
     const partsOf = (name: string) => parts.filter(({ part }) => part.name === name);
-    const needs = Object.entries({ cpus: this.cpus, mem: 64 });
+    const needs = Object.entries({ cpus: this.cpus, ...this.otherResources });
     const fitting = needs.map(([name, value]) =>
       Math.floor(partsOf(name).reduce((total, { left }) => total + left, 0) / value),
     );
@@ -89,7 +100,11 @@ export class PretendFramework extends RecordingSink {
     const tasks = Array.from({ length: Math.min(wanted, ...fitting) }, () => {
       const taskId = `task-${this.taskIds.size}`;
       this.taskIds.add(taskId);
-      return taskInfo(taskId, { resources: needs.flatMap(take) }, agent_id.value);
+      return taskInfo(
+        taskId,
+        { ...this.taskFields, resources: needs.flatMap(take) },
+        agent_id.value,
+      );
     });
     this.wanted -= tasks.length;
     if (tasks.length > 0) this.call({ type: 'ACCEPT', accept: launchOf([id.value], tasks) });

@@ -32,9 +32,10 @@ const guestTierOf = (api: FakeApiServer, pod: Pod): string | undefined =>
     ? 'production'
     : undefined);
 
-/** Returns the job of a task or the owner of a guest; undefined for a foreign Pod. */
+/** Returns the job or Framework of a task, or the owner of a guest; undefined for a foreign Pod. */
 export const jobNameOf = (pod: Pod): string | undefined =>
-  pod.metadata.labels?.[isStoryGuest(pod) ? 'app' : LABEL.job];
+  pod.metadata.labels?.[isStoryGuest(pod) ? 'app' : LABEL.job] ??
+  pod.metadata.ownerReferences?.find(({ kind }) => kind === 'Framework')?.name;
 
 /** Returns the job or owner whose records the object stores; undefined for other kinds. */
 export function recordedJobOf(object: KubeObject): string | undefined {

@@ -135,12 +135,12 @@ test('a pending instance that grows just before its victim ends passes no limit'
 const OWNERS = {
   job: (world: GuestWorld) => world.service('job', WEB, 2),
   framework(world: GuestWorld) {
-    const framework = new StoryFramework(world.api, { role: WEB, tier: 'preemptible', cpus: 1 });
+    const plan = { name: 'framework', role: WEB, instances: 2, cpus: 1 };
+    const framework = new StoryFramework(world.api, plan);
     const poll = (): void => {
       framework.poll(world.leader.operator);
       world.clock.setTimer(1000, poll);
     };
-    framework.addTasks(2);
     poll();
   },
 };

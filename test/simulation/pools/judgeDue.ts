@@ -53,7 +53,7 @@ const reclaimOf = (scene: Scene, job: SharedJob, owner: SharedJob): Policy['recl
     : 'Never';
 
 /** The job fits the guarantee of its own role, and the victim has no part in any guarantee. */
-function byGuarantee(scene: Scene, job: SharedJob): ReturnType<Right> {
+function byGuarantee(scene: Scene, job: SharedJob, ofCluster = scene.quotas): ReturnType<Right> {
   const { role, amounts } = job;
   if (scene.jobs.some((other) => other.role !== role && isWithin(other.role, role)))
     return undefined;
@@ -61,7 +61,10 @@ function byGuarantee(scene: Scene, job: SharedJob): ReturnType<Right> {
     return undefined;
   return (owner) =>
     reclaimOf(scene, job, owner) !== 'Never' &&
-    !scene.quotas.some((quota) => hasGuarantee(quota) && isWithin(owner.role, quota.role));
+    // The task of a framework counts where it runs, so it uses a guarantee for the cluster there.
+    !scene.quotas
+      .concat(owner.framework ? ofCluster : [])
+      .some((quota) => hasGuarantee(quota) && isWithin(owner.role, quota.role));
 }
 
 /** Whether the owner's tasks are all that its role has in the pool, and the job may reclaim a fair share of them. */
@@ -137,7 +140,7 @@ const RIGHTS: { readonly [kind: string]: Right } = {
       ? (owner) => outranks(job, owner)
       : undefined,
   'does not get its guarantee in a pool': ({ scene, job, pool }) =>
-    byGuarantee(onlyPool(scene, pool), job),
+    byGuarantee(onlyPool(scene, pool), job, scene.quotas),
   'does not get the only guarantee of the cluster': ({ scene, job }) => {
     const inPools = poolsNamedBy(scene.quotas).flatMap((pool) => quotasIn(scene.quotas, pool));
     return [...scene.quotas, ...inPools].filter(hasGuarantee).length === 1

@@ -2,24 +2,25 @@ import type { NodePool } from '../safety/facts/nodePools.ts';
 import { quotasIn } from '../safety/facts/quotaRules.ts';
 import { NOTICE_MS, type Past, type SharingOracle } from '../sharing/oracle.ts';
 import { hasRoom, placing } from '../sharing/room.ts';
-import { heldPlaces, isActive, type Scene, type SharedJob } from '../sharing/scene.ts';
+import { heldPlaces, isActive, type Scene, type SharedJob, waitingJobs } from '../sharing/scene.ts';
 import { isWithin, sum } from '../untidy/cluster.ts';
 import { agentsIn, poolAt, poolsIn, usablePools } from './poolScene.ts';
 
-/** Returns the pools that the job tries before that of the node, in steps of equal rank. */
+/** Returns the pools that the job tries before that of the node, in steps of equal rank. A framework chooses for itself. */
 function earlierSteps(scene: Scene, job: SharedJob, node: string): readonly NodePool[][] {
   const rankOf = ({ name, order }: NodePool): number => job.poolList?.indexOf(name) ?? order;
-  const usable = usablePools(scene, job);
+  const usable = job.framework ? [] : usablePools(scene, job);
   const earlier = poolsIn(scene).filter(
     (pool) => usable.includes(pool.name) && rankOf(pool) < rankOf(poolAt(scene, node)),
   );
   return [...Map.groupBy(earlier, rankOf).values()];
 }
 
-/** Whether room may be held. The operator records no hold on the room of a Pod that ends anyway. */
-const mayHoldRoom = ({ jobs, pods }: Scene, launched: SharedJob): boolean =>
-  !pods.every(isActive) ||
-  jobs.some(
+/** Whether room may be held or offered. The operator records no hold on the room of a Pod that ends anyway. */
+const mayHoldRoom = (scene: Scene, launched: SharedJob): boolean =>
+  !scene.pods.every(isActive) ||
+  waitingJobs(scene).some(({ framework }) => framework) ||
+  scene.jobs.some(
     (job) =>
       job.update !== undefined ||
       (heldPlaces(job).length > 0 && !(job.gang && job.name === launched.name && isFresh(job))),

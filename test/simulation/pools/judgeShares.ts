@@ -3,7 +3,14 @@ import { readAmounts } from '../safety/facts/amounts.ts';
 import { capacityOf } from '../sharing/entitlements.ts';
 import type { SharingOracle } from '../sharing/oracle.ts';
 import { isHopeless } from '../sharing/room.ts';
-import { isBackingOff, leafOf, quorum, ROOT, type Scene } from '../sharing/scene.ts';
+import {
+  hasUnknownDemand,
+  isBackingOff,
+  leafOf,
+  quorum,
+  ROOT,
+  type Scene,
+} from '../sharing/scene.ts';
 import { copies, sized } from '../sharing/taskClasses.ts';
 import { isWithin, onlyPool, type Resource, sum, waitingCount } from '../untidy/cluster.ts';
 import { placesOn, poolsIn, usablePools } from './poolScene.ts';
@@ -45,6 +52,7 @@ function* upperBounds(whole: Scene, pool: string, name: Resource): Generator<Cla
     yield ['an allocation differs from the Pods', subject, Math.abs(allocated - held), 0];
     yield ['an entitlement is above a limit', subject, entitled, mostFor(scene, path, name)];
     const further = sum(whole.jobs, (job) => {
+      if (isWithin(job.role, path) && hasUnknownDemand(whole, job)) return Infinity;
       if (!isWithin(job.role, path) || !(able.includes(job) || job.update)) return 0;
       const tasks = own.filter(({ task }) => task?.job === job.name);
       // An update may want a successor for each task.

@@ -6,9 +6,10 @@ import { instanceOf, type PodRecord } from './facts/podRecord.ts';
 
 /** Returns what a task is the only one of: an instance of a job, or a task id of a framework. */
 function identify(record: PodRecord): string | undefined {
-  if (record.owner !== undefined) return `${record.owner}/${instanceOf(record)}`;
   const { annotations = {} } = record.pod.metadata;
   const taskId = annotations[ANNOTATION.taskId];
+  if (record.owner !== undefined && instanceOf(record) !== undefined)
+    return `${record.owner}/${instanceOf(record)}`;
   return taskId && `${annotations[ANNOTATION.frameworkId]}/${taskId}`;
 }
 

@@ -378,7 +378,7 @@ describe('victims', () => {
     'judges a victim of a framework that suppressed offers at %s',
     async (suppressedMs, expected) => {
       cluster.create(FRAMEWORKS, 'spark', { roles: ['ops'] });
-      cluster.safety.books.facts.frameworks.set('ops', { wanted: 0, cpus: 1, suppressedMs });
+      cluster.safety.books.facts.frameworks.set('spark', { suppressedMs });
       cluster.job('batch');
       cluster.launch('batch-0');
       await cluster.lead(10);

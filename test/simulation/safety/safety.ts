@@ -1,6 +1,7 @@
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { QUOTAS, RESERVATIONS } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { asJobCommit } from '../frameworkJobs.ts';
 import type { Oracle } from '../oracles.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { capacity } from './capacity.ts';
@@ -59,7 +60,8 @@ export function watchSafety(
     reservations.review();
     quotas.review();
   };
-  api.onCommit((commit) => {
+  api.onCommit((written) => {
+    const commit = asJobCommit(written);
     const { ref, by } = commit;
     if (isOperator(by)) {
       // Deadlines are judged first, because a write that comes too late does not meet them.

@@ -1,6 +1,7 @@
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
 import type { Node } from '../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../common/schema/mezzoKinds.ts';
+import { WARNING_MS } from '../frameworkJobs.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
@@ -14,9 +15,6 @@ import type { Versions } from './facts/versions.ts';
 
 /** The room of a stopped instance is held for 10 to 15 s after its end. */
 const PATIENCE_MS = 20_000;
-
-/** A framework is warned this long before one of its tasks is reclaimed. */
-const WARNING_MS = 30_000;
 
 /** A fault can make one stop useless. A second useless stop without an edit is a wrong prediction. */
 const FUTILE_STOPS = 2;
@@ -109,8 +107,8 @@ function isClosed(facts: Facts, { job, old, stoppedMs }: Gap): boolean {
 
 /** A successor that can only reclaim waits for the warning, if a framework may be its victim. */
 function patienceMs(facts: Facts, { old, stoppedMs }: Gap): number {
-  const isOfFramework = ({ kind, tier, owner }: PodRecord): boolean =>
-    kind === 'task' && tier === 'preemptible' && owner === undefined;
+  const isOfFramework = ({ tier, pod }: PodRecord): boolean =>
+    tier === 'preemptible' && pod.metadata.ownerReferences?.[0]?.kind === 'Framework';
   const mayWarn = old.tier === 'preemptible' && facts.aliveSince(stoppedMs).some(isOfFramework);
   return PATIENCE_MS + (mayWarn ? WARNING_MS : 0);
 }

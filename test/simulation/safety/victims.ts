@@ -1,6 +1,7 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import { isEvicted, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { readPod } from '../untidy/cluster.ts';
@@ -83,7 +84,7 @@ function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: s
   };
   if (takers.some(gains)) return {};
   if (takers.some(({ isOpaque }) => isOpaque))
-    return { excuse: 'a framework or an unknown rule may ask for more' };
+    return { excuse: 'a framework without REQUEST or an unknown rule may ask for more' };
   const allFit = takers.every((taker) => countPlaced(now, taker) === taker.tasks.length);
   return {
     excuse: allFit ? 'the free room may be held or new' : 'no place was found for the taker',
@@ -97,6 +98,11 @@ function mayTake(
 ): boolean {
   if (isMoving || record.kind === 'foreign' || (owner !== undefined && owner === record.owner))
     return false;
+  if (
+    onlyReclaims(habitsOf(facts.jobs.get(owner ?? '')?.latest)) &&
+    ranks[0]?.tier === 'production'
+  )
+    return record.tier === 'preemptible' && record.role !== ranks[0].role;
   return ranksOf(facts, record, sinceMs).some((rank) =>
     ranks.some(
       (taker) =>

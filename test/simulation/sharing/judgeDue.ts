@@ -36,7 +36,7 @@ export const due: SharingOracle = {
   },
 
   *onLaunch({ scene, job }) {
-    if (isBackingOff(scene, job)) yield 'a gang tries again before its back-off ends';
+    if (job.gang && isBackingOff(scene, job)) yield 'a gang tries again before its back-off ends';
   },
 
   *onHoldChange(change) {

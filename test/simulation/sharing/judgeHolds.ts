@@ -63,6 +63,10 @@ const afterAwaitedTasks = (scene: Scene, gatherer: SharedJob): Scene =>
     return owner.tier === 'preemptible' && owner.role !== gatherer.role && reclaim !== 'Never';
   });
 
+/** Whether a framework launches on an offer from before the gathering, when a job would have started. */
+const hasOlderOffer = ({ scene, job }: { scene: Scene; job: SharedJob }, sinceMs: number) =>
+  job.framework !== undefined && scene.nowMs - (job.framework.answerMs ?? 0) < sinceMs + NOTICE_MS;
+
 /** Whether something has happened since the hold was last written that bears on its room. */
 export function hasCause({ scene, past, job, before, beforeMs }: HoldChange): boolean {
   const isRecent = (atMs: number): boolean => atMs >= beforeMs - NOTICE_MS;
@@ -96,6 +100,7 @@ export function hasCause({ scene, past, job, before, beforeMs }: HoldChange): bo
       (launch) =>
         isRecent(launch.scene.nowMs) &&
         (launch.job.name === job.name ||
+          hasOlderOffer(launch, Date.parse(before.since)) ||
           (bears(launch.job.role, launch.node) && mayTakeHeldRoom(launch.scene, launch.job, job))),
     )
   );
@@ -139,6 +144,7 @@ export const holds: SharingOracle = {
       const lacking = waitingCount(scene, gatherer) - freePlacesElsewhere(soon, gatherer, pod.node);
       if (left >= Math.min(places, lacking) * cpus(gatherer) || scene.nowMs - sinceMs < NOTICE_MS)
         continue;
+      if (hasOlderOffer({ scene, job }, sinceMs)) continue;
       if (!mayTakeHeldRoom(scene, job, gatherer) && !isBackfill(scene, job, gatherer))
         yield 'a task takes room that is gathered for another job';
     }

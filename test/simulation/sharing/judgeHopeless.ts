@@ -2,8 +2,9 @@ import { type Moment, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './ora
 import { isHopeless } from './room.ts';
 import { openRecords, type SharedJob } from './scene.ts';
 
-/** A gang that has run starts with its former template while the new one is too large. */
+/** A gang that has run starts with its former template while the new one is too large. Only REQUEST tells a framework's size. */
 const cannotStart = ({ scene, past }: Moment, job: SharedJob): boolean =>
+  !job.framework?.sendsNoRequest &&
   isHopeless(scene, job) &&
   past.launches.every(
     ({ job: { name, gang, amounts } }) =>

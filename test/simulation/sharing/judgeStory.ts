@@ -1,14 +1,21 @@
 import { isChange } from '../swarm/events.ts';
 import type { Judge } from '../swarm/judges/judge.ts';
 import { Run } from '../swarm/run.ts';
+import { type Finding } from '../untidy/finding.ts';
 import { COVERS, entitlements, used } from './entitlements.ts';
 import { type Judges, Referee } from './referee.ts';
-import { DEFAULT_POLICY, ROOT, type Scene } from './scene.ts';
+import { DEFAULT_POLICY, hasUnknownDemand, ROOT, type Scene } from './scene.ts';
 
 /** The cluster is at rest after this time without a change. */
 const QUIET_MS = 4000;
 /** A rest waits this long for a gatherer to start. */
 const FOLLOW_MS = 70_000;
+
+/** The reference computes entitlements from the real demand, which Mezzo may not know. */
+const restsOnGuess = (scene: Scene, { oracle, kind }: Finding): boolean =>
+  oracle === 'reclaim' &&
+  /entitled|the taker ends/.test(kind) &&
+  scene.jobs.some((job) => hasUnknownDemand(scene, job));
 
 /** Presents a run to the oracles of sharing, or to `judges`. `describe` explains the last scene. */
 export function judgeSharing(run: Run, judges?: Judges, describe = describeScene): Judge {
@@ -25,7 +32,10 @@ export function judgeSharing(run: Run, judges?: Judges, describe = describeScene
       else if (ticks % 2 === 0) isBusy = referee.judgeState();
       if (referee.findings.length > 0 && stage.history.keepsLines)
         for (const line of describe(referee.scene)) stage.history.note('at the end', line);
-      run.findings.push(...referee.findings.splice(0));
+      for (const finding of referee.findings.splice(0))
+        if (restsOnGuess(referee.scene, finding))
+          stage.facts.cases.note('entitlements', 'a framework without REQUEST waits');
+        else run.findings.push(finding);
     },
     isAtRest: (quietMs) =>
       !isBusy &&

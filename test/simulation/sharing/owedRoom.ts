@@ -1,3 +1,4 @@
+import { onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { COVERS } from './entitlements.ts';
@@ -84,7 +85,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     hasRoom: fitsIn,
   });
   if (lower !== undefined) return suspect(`of tier ${job.tier} does not preempt`, lower);
-  if (job.tier === 'production') return undefined;
+  if (job.tier === 'production' && !onlyReclaims(job.framework)) return undefined;
   const roleOf = ({ task }: LivePod): string => task?.role ?? job.role;
   for (const right of ['guarantee', 'fair share'] as const) {
     const standings = (pod: LivePod) => reclaimable(moment, job, roleOf(pod))[right];

@@ -3,12 +3,13 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { AdhocJobObject } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { asJobCommit, WARNING_MS } from '../frameworkJobs.ts';
 import { isEvicted, isRelease, isReleased } from '../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../guests/guestJobs.ts';
 import type { Oracle } from '../oracles.ts';
 import { isTerminal, placeOf } from '../podFacts.ts';
 import type { Change } from '../untidy/changes.ts';
-import { isOpen, type PreemptionRecord } from '../untidy/cluster.ts';
+import { isOpen, type PreemptionRecord, sum, waitingCount } from '../untidy/cluster.ts';
 import type { Finding } from '../untidy/finding.ts';
 import { entitlements } from './entitlements.ts';
 import { due } from './judgeDue.ts';
@@ -38,6 +39,11 @@ const SHARING_JUDGES: Judges = { loops, reclaim, due, hopeless, gangs, holds };
 const differ = (left: unknown, right: unknown): boolean =>
   JSON.stringify(left) !== JSON.stringify(right);
 
+/** Each framework may have to answer an offer first, and its tasks are warned before a reclaim. */
+const frameworkDelayMs = ({ jobs }: Scene): number =>
+  sum(jobs, ({ framework }) => framework?.answerMs) +
+  (jobs.some(({ framework, tier }) => framework && tier === 'preemptible') ? WARNING_MS : 0);
+
 /** Follows the API server's writes, and presents events and states to the oracles. */
 export class Referee {
   readonly findings: Finding[] = [];
@@ -63,7 +69,8 @@ export class Referee {
     this.#api = api;
     this.#watch = new SceneWatch(api, policy);
     this.#watch.onQuota = () => this.noteEdits([undefined]);
-    api.onCommit((commit) => {
+    api.onCommit((written) => {
+      const commit = asJobCommit(written);
       const { plural } = commit.ref;
       const { object } = commit.change;
       if (plural === PODS.plural) this.#podChanged(commit);
@@ -105,10 +112,14 @@ export class Referee {
         const sinceMs = this.#suspectedMs.get(key) ?? scene.nowMs;
         suspectedMs.set(key, sinceMs);
         const message = `${key} for ${seconds} s${detail === undefined ? '' : `; ${detail}`}`;
-        if (scene.nowMs - sinceMs >= seconds * 1000) this.findings.push({ oracle, kind, message });
+        if (scene.nowMs - sinceMs >= seconds * 1000 + (seconds && frameworkDelayMs(scene)))
+          this.findings.push({ oracle, kind, message });
       }
     this.#suspectedMs = suspectedMs;
-    const isRetryDue = scene.jobs.some((job) => job.instances > 0 && isBackingOff(scene, job));
+    const isRetryDue = scene.jobs.some(
+      (job) =>
+        (job.gang ? job.instances : waitingCount(scene, job)) > 0 && isBackingOff(scene, job),
+    );
     return suspectedMs.size > 0 || isRetryDue || observer.isQuotaDue;
   }
 

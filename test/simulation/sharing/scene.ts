@@ -92,6 +92,10 @@ export const isBackingOff = ({ nowMs }: Scene, job: SharedJob): boolean => nowMs
 export const waitingJobs = (scene: Scene): readonly SharedJob[] =>
   scene.jobs.filter((job) => waitingCount(scene, job) > 0);
 
+/** Whether the job is a framework that wants offers, and has not said for what. */
+export const hasUnknownDemand = (scene: Scene, job: Job): boolean =>
+  job.framework?.sendsNoRequest === true && waitingCount(scene, job) > 0;
+
 /** The number of tasks that the job must run together. Finished instances count as members. */
 export const quorum = (job: SharedJob): number =>
   Math.max(1, (job.gang?.minCount ?? 1) - job.finished);

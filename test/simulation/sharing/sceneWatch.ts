@@ -10,6 +10,7 @@ import {
   SERVICE_JOBS,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { asJobCommit, backOffEndMs, frameworkJobs } from '../frameworkJobs.ts';
 import { isRelease } from '../guests/guestFacts.ts';
 import { guestJobs, jobNameOf } from '../guests/guestJobs.ts';
 import { type Job, waitingCount } from '../untidy/cluster.ts';
@@ -69,7 +70,8 @@ export class SceneWatch {
       this.onQuota();
     };
     this.#policy = policy;
-    api.onCommit((commit) => {
+    api.onCommit((written) => {
+      const commit = asJobCommit(written);
       const { type, object, previous } = commit.change;
       const isEdit =
         type !== 'modified' || object.metadata.generation !== previous?.metadata.generation;
@@ -85,6 +87,7 @@ export class SceneWatch {
       ...api.all(SERVICE_JOBS),
       ...api.all(ADHOC_JOBS),
       ...guestJobs(api),
+      ...frameworkJobs(api),
     ] as AdhocJobObject[];
     const roles = new Map<string, Role>([[ROOT, { weight: 1, policy: this.#policy }]]);
     for (const { spec, status } of [...api.all(ROLES)] as RoleObject[]) {
@@ -150,7 +153,7 @@ export class SceneWatch {
       finished,
       runSecondsLeft: leftMs / 1000,
       gang: spec.gang,
-      retryMs: life.retryMs,
+      retryMs: Math.max(life.retryMs, backOffEndMs(job)),
       waitsSinceMs: life.waitsSinceMs ?? nowMs,
       places: (status?.gathering?.places ?? []).flatMap(({ agent, instances }) =>
         [...decodeIndexRanges(instances)].map(() => agent),

@@ -30,9 +30,19 @@ function afterOlderRecords(whole: Scene, added: readonly PreemptionRecord[]): Sc
     { ...whole, budgets },
     (pod) => isDoomed(pod) || pod.state === 'terminating',
   );
-  for (const { job, record } of older)
-    if (activeTasks(scene, job).every(({ instance }) => instance !== record.instance))
-      scene = placing(scene, job, record.agent);
+  const started = new Set<LivePod>();
+  for (const { job, record } of older) {
+    // The tasks of a framework have no numbers.
+    const isNew = ({ name }: LivePod) =>
+      (whole.createdMs.get(name) ?? 0) >= Date.parse(record.startedAt);
+    const task = activeTasks(scene, job).find((pod) =>
+      job.framework
+        ? pod.node === record.agent && isNew(pod) && !started.has(pod)
+        : pod.instance === record.instance,
+    );
+    if (task) started.add(task);
+    else scene = placing(scene, job, record.agent);
+  }
   return scene;
 }
 

@@ -4,13 +4,14 @@ import { PODS } from '../../../common/schema/kubeKinds.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { type Admission, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { StoryFramework } from '../everything/framework.ts';
+import { NAMESPACE } from '../jobs.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
 import { Facts, isReady } from '../safety/facts/facts.ts';
 import { readGang } from '../safety/facts/gang.ts';
 import { isServing } from '../safety/facts/podRecord.ts';
 import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon } from '../untidy/changes.ts';
-import { compact } from '../untidy/narrate.ts';
+import { compact, describeChange } from '../untidy/narrate.ts';
 import { withReceiver } from '../untidy/noticeLog.ts';
 import { FAULT_EVENTS } from './faultEvents.ts';
 import { Run } from './run.ts';
@@ -27,9 +28,10 @@ type Table = {
 export const EVENTS: Table = {
   ...FAULT_EVENTS,
   gang: ({ gangs, stage }, { plan }) => gangs.set(plan.name, new GangController(stage.api, plan)),
-  framework: (run, { tasks, ...plan }) => {
-    (run.framework ??= new StoryFramework(run.stage.api, plan)).addTasks(tasks);
-    run.stage.facts.frameworks.set(run.framework.plan.role, run.framework);
+  framework: (run, { tasks, framework = { sendsNoRequest: true }, ...plan }) => {
+    const known = run.frameworks.get('grower');
+    if (known) known.scale(known.instances + tasks);
+    else change(run, { ...plan, kind: 'job', name: 'grower', instances: tasks, framework });
   },
   crash: ({ stage }, { app }) => endPod(stage.facts, app, 'Failed'),
   finish: ({ stage }, { app }) => endPod(stage.facts, app, 'Succeeded'),
@@ -82,7 +84,7 @@ export function act(run: Run, written: Event, isAimed = false): void {
   (EVENTS[event.kind] as (run: Run, event: OwnEvent) => void)(run, event);
 }
 
-function change({ stage, story, plans, gangs }: Run, event: Change): void {
+function change({ stage, story, plans, gangs, frameworks }: Run, event: Change): void {
   const { kind, name } = event;
   const node = stage.facts.node(name);
   if (['nodeDies', 'nodeLeaves'].includes(kind) && !isReady(node)) return;
@@ -90,7 +92,14 @@ function change({ stage, story, plans, gangs }: Run, event: Change): void {
   if (kind === 'job') plans.set(name, event);
   if (kind === 'delete') gangs.get(name)?.remove();
   if (kind === 'delete') gangs.delete(name);
-  stage.apply([story.hasReceivers ? withReceiver(event) : event]);
+  if (kind === 'job' && event.framework)
+    frameworks.set(name, new StoryFramework(stage.api, event, NAMESPACE));
+  const framework = frameworks.get(name);
+  if (!framework) return stage.apply([story.hasReceivers ? withReceiver(event) : event]);
+  stage.history.record('==>', describeChange(event));
+  stage.facts.frameworks.set(name, framework);
+  if (kind === 'edit') framework.scale((event.spec as { instances: number }).instances);
+  if (kind === 'delete') framework.scale(0);
 }
 
 function endPod({ api, live }: Facts, app: string, phase: string): void {

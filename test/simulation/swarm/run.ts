@@ -1,5 +1,6 @@
 import type { ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
 import { StoryFramework } from '../everything/framework.ts';
+import { asJobCommit } from '../frameworkJobs.ts';
 import type { PodOwner } from '../guests/podOwner.ts';
 import type { Stage, StoryOptions } from '../stage.ts';
 import { GangController } from '../training/story/gangController.ts';
@@ -18,6 +19,8 @@ const TICK_MS = 1000;
 const MIN_QUIET_MS = 2000;
 /** A move is abandoned after ten minutes, and a reclaim or another move may follow. */
 const MAX_REST_MS = 1_500_000;
+/** A framework without REQUEST may need two back-offs more. */
+const BACK_OFFS_MS = 1_800_000;
 
 const RESTLESS: Finding = {
   oracle: 'convergence',
@@ -41,7 +44,7 @@ export class Run {
   /** The nodes on which `kubectl drain` is running. */
   readonly drained = new Set<string>();
   readonly tenants = new Map<string, PodOwner>();
-  framework: StoryFramework | undefined;
+  readonly frameworks = new Map<string, StoryFramework>();
   /** True while the cluster has room for all work. */
   hasPlenty = false;
   /** The monotonic time of the latest event. */
@@ -66,7 +69,8 @@ export class Run {
   /** Starts to look for moments. The judges' listeners come first, so that they miss no write. */
   begin(judges: readonly Judge[]): void {
     this.judges.push(...judges);
-    this.stage.api.onCommit((commit) => {
+    this.stage.api.onCommit((written) => {
+      const commit = asJobCommit(written);
       const record = (commit.change.object as ServiceJobObject).status?.preemptions?.at(-1);
       if (record?.phase === 'Intended')
         this.#aliases.set('@held', record.agent).set('@to', record.moves?.[0]?.to);
@@ -106,9 +110,11 @@ export class Run {
   /** Waits until all judges see the cluster at rest, or one has a finding. */
   async rest(minQuietMs = MIN_QUIET_MS): Promise<void> {
     const { stage, judges } = this;
+    const mayBackOff = [...this.plans.values()].some(({ framework }) => framework?.sendsNoRequest);
+    const maxMs = MAX_REST_MS + (mayBackOff ? BACK_OFFS_MS : 0);
     for (const startMs = stage.facts.nowMs; !this.hasFailed; ) {
       await this.wait(1);
-      if (stage.facts.nowMs - startMs > MAX_REST_MS) this.findings.push(RESTLESS);
+      if (stage.facts.nowMs - startMs > maxMs) this.findings.push(RESTLESS);
       const quietMs = stage.facts.nowMs - stage.changedMs;
       if (quietMs < minQuietMs || stage.isWaiting()) continue;
       if (!judges.map(({ isAtRest }) => isAtRest?.(quietMs)).includes(false)) break;
@@ -120,7 +126,7 @@ export class Run {
     const { stage } = this;
     const hasLeader = stage.operator?.isLeader() === true && !stage.isDisturbed;
     if (!hasLeader) stage.changedMs = stage.facts.nowMs;
-    this.framework?.poll(stage.operator);
+    for (const framework of this.frameworks.values()) framework.poll(stage.operator);
     this.nodeAgents.tick();
     for (const { onTick } of this.judges) onTick?.(hasLeader);
   }

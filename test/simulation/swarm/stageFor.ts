@@ -6,6 +6,7 @@ import type { NetworkConditions } from '../../support/fakeApi/conditions.ts';
 import type { WriteFault } from '../../support/fakeApi/directTransport.ts';
 import type { ConfigChanges } from '../../support/testOperator.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
+import { NAMESPACE } from '../jobs.ts';
 import { NETWORK_CONFIG } from '../realOperator.ts';
 import { DEFAULT_POLICY, type Policy } from '../sharing/scene.ts';
 import type { StoryOptions } from '../stage.ts';
@@ -74,6 +75,7 @@ export function stageFor(story: Story, options: StoryOptions, editedMs: () => nu
       ...(!actions.some(mayKill) && LONG_LEASE),
       ...(network?.canFail && { ...NETWORK_CONFIG, ...leaseOf(15_000) }),
       ...(story.delaysStatuses && { fewChangingJobs: -100 }),
+      frameworks: { defaultNamespace: NAMESPACE },
       move: story.moves,
       gangsOf: actions.some(({ kind }) => kind === 'gang') ? OWNER_KINDS : [],
       topologyLevels: story.hasLevels ? [RACK] : [],

@@ -1,17 +1,12 @@
 import { dump, load } from 'js-yaml';
 import type { Policy } from '../sharing/scene.ts';
 import type { GangPlan } from '../training/story/gangPlan.ts';
-import type { Change } from '../untidy/changes.ts';
+import type { Change, JobPlan } from '../untidy/changes.ts';
 import type { Night } from '../untidy/night.ts';
 import type { FaultEvent } from './faultEvents.ts';
 import type { Moment } from './moments.ts';
 
-/** An external framework that runs equal tasks. */
-export interface FrameworkPlan {
-  readonly role: string;
-  readonly tier: 'production' | 'preemptible';
-  readonly cpus: number;
-}
+type FrameworkPlan = Pick<JobPlan, 'role' | 'tier' | 'cpus' | 'framework'>;
 
 /**
  * Something that happens at one instant. In place of a node's name, `@held` means the node of the
@@ -21,7 +16,7 @@ export type Event =
   | Change
   | FaultEvent
   | { readonly kind: 'gang'; readonly plan: GangPlan }
-  /** The framework wants this many further tasks. The first of these events describes it. */
+  /** The framework `grower` wants this many further tasks. The first of these events describes it. */
   | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
   /** A running Pod of the app fails, or finishes early. After `break` its next Pod never becomes ready. */
   | { readonly kind: 'crash' | 'finish' | 'break'; readonly app: string }

@@ -16,6 +16,7 @@ import {
 import { type FakeApiServer, tolerant } from '../../support/fakeApiServer.ts';
 import { nodeOf } from '../../support/operatorWorld.ts';
 import { collectOrphans, setNodeReady } from '../fleet.ts';
+import { type FrameworkHabits } from '../frameworkJobs.ts';
 import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type SeededKubelets } from '../kubelet.ts';
@@ -60,6 +61,8 @@ export interface JobPlan extends PodPlan {
   readonly isAdhoc?: boolean;
   /** If true, a Deployment or a batch Job creates the Pods. */
   readonly isGuest?: boolean;
+  /** If set, an external framework launches the tasks. */
+  readonly framework?: FrameworkHabits;
   /** If true, the Deployment has the default strategy. Otherwise it stops a Pod first. */
   readonly surges?: boolean;
   readonly minAvailable?: number;
@@ -280,7 +283,7 @@ export function buildPodTemplate(plan: PodPlan): PodTemplateSpec {
   };
 }
 
-function buildJobSpec(plan: JobPlan): object {
+export function buildJobSpec(plan: JobPlan): object {
   const { role, instances, tier = 'preemptible', priority = 0, minAvailable, onePer } = plan;
   const { gpus, hostPort, near, avoids, spreads, tolerates, neverStops } = plan;
   const template = {

@@ -17,6 +17,7 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
+import { type FrameworkHabits, frameworkJobs, habitsOf } from '../frameworkJobs.ts';
 import { isGated, isLostGuest } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
@@ -57,6 +58,7 @@ export interface Job extends Shape {
   readonly priority: number;
   readonly mayPreempt: boolean;
   readonly isGuest?: boolean;
+  readonly framework?: FrameworkHabits | undefined;
   /** True if the tasks end by themselves, as those of an AdhocJob or a batch Job do. */
   readonly isAdhoc?: boolean;
   /** True for a service that had all its tasks when gathering began, and was not preempted since. */
@@ -197,6 +199,7 @@ export function readCluster(api: FakeApiServer): Cluster {
       .filter((pod) => !isTerminal(pod) && !isGated(pod) && (isMezzo(pod) || placeOf(pod) !== ''))
       .map((pod) => readPod(pod, api)),
     jobs: [...all<ServiceJobObject>(SERVICE_JOBS), ...all<ServiceJobObject>(ADHOC_JOBS)]
+      .concat(frameworkJobs(api))
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
       .map((job) => readJob(job, roles))
       .concat(
@@ -256,7 +259,7 @@ function readShape(labels: Labels | undefined, spec: Pod['spec'] | undefined): S
 
 export function readPod(pod: Pod, api: FakeApiServer): LivePod {
   const { name, uid = '', labels = {}, annotations = {} } = pod.metadata;
-  const job = jobNameOf(pod) ?? labels[LABEL.framework];
+  const job = jobNameOf(pod);
   const role = annotations[ANNOTATION.rolePath] ?? roleOf(pod);
   return {
     ...readShape(labels, pod.spec),
@@ -293,6 +296,7 @@ export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Jo
     tier: spec.tier ?? 'preemptible',
     priority: spec.priority ?? 0,
     mayPreempt: role?.spec.preemption?.enabled ?? true,
+    framework: habitsOf(job),
     isAdhoc: kind === ADHOC_JOBS.kind,
     instances: spec.instances ?? 1,
     tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),

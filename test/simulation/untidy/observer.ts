@@ -8,6 +8,7 @@ import {
   type ServiceJobObject,
 } from '../../../common/schema/mezzoKinds.ts';
 import type { Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { asJobCommit } from '../frameworkJobs.ts';
 import { isEvicted } from '../guests/guestFacts.ts';
 import { jobNameOf } from '../guests/guestJobs.ts';
 import { type Amounts, type Cluster, type Job, perResource, readCluster, sum } from './cluster.ts';
@@ -45,7 +46,7 @@ export class Observer {
       const { plural } = commit.ref;
       if (plural === SERVICE_JOBS.plural) this.#serviceChanged(commit);
       if (plural === PODS.plural) this.#podChanged(commit);
-      else this.#noteGathering(commit);
+      else this.#noteGathering(asJobCommit(commit));
       if (plural === PODS.plural && this.#updates.size > 0) this.#endUpdates();
       // The user's writes of one moment are judged together, in the order of their age.
       if (commit.by.startsWith('operator') || plural === PODS.plural) this.#reviewQuotas();

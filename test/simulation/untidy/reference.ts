@@ -1,3 +1,4 @@
+import { onlyReclaims } from '../frameworkJobs.ts';
 import { childrenOf, poolsNamedBy } from '../safety/facts/quotaRules.ts';
 import { consumed, freeOn, heldByTier, spareBeside, unmet } from './books.ts';
 import {
@@ -309,6 +310,7 @@ export const without = (cluster: Cluster, gone: readonly LivePod[]): Cluster => 
 
 /** Production preempts lower tiers; a higher priority preempts within its role and tier. */
 export function outranks(job: Job, other: Job): boolean {
+  if (onlyReclaims(job.framework)) return false;
   if (job.tier !== other.tier) return job.tier === 'production';
   return job.role === other.role && job.priority > other.priority;
 }

@@ -172,3 +172,52 @@
   text: 'rights.mayDisplace(held) && !holds.successors.isProtected(hold)'
   replacement: 'rights.mayDisplace(held)'
   scenario: untidy-guests
+
+- name: requestIsIgnored
+  bug: the entries of a REQUEST do not become waiting tasks
+  file: scheduler/frameworks/frameworkWorkloads.ts
+  text: this.#open(id)?.request(object, needs);
+  replacement: this.#open(id)?.request(object, []);
+  scenario: sharing
+
+- name: unnamedTierPreempts
+  bug: a framework that names no tier preempts as production
+  file: scheduler/frameworks/needs.ts
+  text: isAssumed || object.spec.tier === undefined
+  replacement: isAssumed
+  scenario: swarm
+
+- name: namedTierOnlyReclaims
+  bug: a framework that names production does not preempt
+  file: scheduler/frameworks/needs.ts
+  text: isAssumed || object.spec.tier === undefined
+  replacement: 'true'
+  scenario: swarm
+
+- name: roomIgnoresOfferConstraints
+  bug: room is made on a node that the offer constraints exclude
+  file: scheduler/frameworks/needs.ts
+  text: member?.constraints?.[role]
+  replacement: undefined
+  scenario: swarm
+
+- name: unusedRoomHasNoBackOff
+  bug: room is made again at once for a framework that left it unused
+  file: scheduler/frameworks/answerHistory.ts
+  text: this.backOff = decideBackOff(this.backOff, attempt);
+  replacement: ''
+  scenario: swarm
+
+- name: nothingIsAssumed
+  bug: a framework without REQUEST gets no room
+  file: scheduler/frameworks/frameworkDemand.ts
+  text: if (!this.#hasRequested()) this.#assume(member);
+  replacement: ''
+  scenario: swarm
+
+- name: budgetFrameworkBorrows
+  bug: a framework under a budget borrows a guarantee
+  file: scheduler/frameworks/needs.ts
+  text: if (object.spec.tier !== 'preemptible') return undefined;
+  replacement: return undefined;
+  scenario: sharing

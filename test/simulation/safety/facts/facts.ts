@@ -87,11 +87,8 @@ export class Facts {
   /** The versions of the list of all Pools. */
   readonly pools = new Versions<readonly PoolObject[]>();
   readonly gangOwners = new GangOwners();
-  /** The frameworks that tell what they want, by role. `suppressedMs` is unset while one takes offers. */
-  readonly frameworks = new Map<
-    string,
-    { wanted: number; cpus: number; suppressedMs?: number | undefined }
-  >();
+  /** The frameworks of a story, by name. `suppressedMs` is unset while one takes offers. */
+  readonly frameworks = new Map<string, { suppressedMs: number | undefined }>();
   readonly windows = new Windows();
   readonly moves = new MoveClaims();
   /** The versions of the list of all Roles. */

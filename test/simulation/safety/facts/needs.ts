@@ -6,6 +6,7 @@ import {
   type JobObject,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { habitsOf } from '../../frameworkJobs.ts';
 import { type Job, readJob } from '../../untidy/cluster.ts';
 import { readRequests } from './amounts.ts';
 import { countFinished, neededMembers, sizeOf, type Waiter, waitersSince } from './demand.ts';
@@ -87,29 +88,18 @@ function ofSize(waiter: Waiter): Need {
   return { ...waiter, shapes: [shape], tasks: times(waiter.count, shape) };
 }
 
-/**
- * A framework asks for room until it suppresses offers, and Mezzo may make as much as an agent has.
- * One that has not registered with the facts may always ask. Source: docs/reference/scheduler-api.md, "Reclaim".
- */
+/** Without REQUEST, a framework asks for room of an unknown size until it suppresses offers. */
 const frameworkNeeds = (facts: Facts, sinceMs: number): readonly Need[] =>
-  ([...facts.api.all(FRAMEWORKS)] as FrameworkObject[])
-    .flatMap(({ spec }) => spec.roles ?? [])
-    .flatMap((role) => {
-      const {
-        wanted = 0,
-        cpus = 0.001,
-        suppressedMs = Infinity,
-      } = facts.frameworks.get(role) ?? {};
-      const need = ofSize({
-        owner: undefined,
-        count: wanted,
-        ranks: [{ role, tier: 'preemptible', priority: 0 }],
-        sizes: [{ cpus: 1000 * cpus }],
-        isUpdating: false,
-        createdMs: 0,
-      });
-      return suppressedMs < sinceMs ? [] : [{ ...need, isOpaque: true }];
-    });
+  ([...facts.api.all(FRAMEWORKS)] as FrameworkObject[]).flatMap(({ metadata, spec }) => {
+    const habits = habitsOf(facts.jobs.get(metadata.uid ?? '')?.latest);
+    const { suppressedMs = Infinity } = facts.frameworks.get(metadata.name) ?? {};
+    if ((habits && !habits.sendsNoRequest) || suppressedMs < sinceMs) return [];
+    const waiter = { owner: undefined, count: 0, sizes: [{ cpus: 1 }], isUpdating: false };
+    return (spec.roles ?? []).map((role) => ({
+      ...ofSize({ ...waiter, ranks: [{ role, tier: 'preemptible', priority: 0 }], createdMs: 0 }),
+      isOpaque: true,
+    }));
+  });
 
 /** Returns all work that may have asked for room since `sinceMs`. */
 export const needsSince = (facts: Facts, sinceMs: number): readonly Need[] => [

@@ -121,7 +121,8 @@ function readTier(api: FakeApiServer, pod: Pod): string {
 
 function readOwner(pod: Pod, gang: string | undefined): string | undefined {
   const { namespace, labels, ownerReferences } = pod.metadata;
-  if (isMezzo(pod)) return labels?.[LABEL.jobUid];
+  if (isMezzo(pod))
+    return labels?.[LABEL.jobUid] ?? ownerReferences?.find(({ kind }) => kind === 'Framework')?.uid;
   if (gang !== undefined && writtenGangSize(pod) === undefined) return gang;
   const name =
     settingOf(pod, 'gang') ?? labels?.['kueue.x-k8s.io/pod-group-name'] ?? deploymentOf({ pod });

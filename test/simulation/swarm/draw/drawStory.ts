@@ -2,6 +2,7 @@ import { createSeededRng } from '../../../../common/model/seededRng.ts';
 import type { Action, Story } from '../story.ts';
 import { Author, REST, wait } from './author.ts';
 import { drawDuel } from './drawDuel.ts';
+import { drawFrameworks } from './drawFrameworks.ts';
 import { drawNight } from './drawNight.ts';
 import { ARRIVALS, drawInterruptions, EVENT_TABLE, MOMENT_TABLE } from './eventTable.ts';
 import { drawFaultSettings, drawSmallWork } from './faultTable.ts';
@@ -17,8 +18,9 @@ import { drawCron } from './work.ts';
  * 1. An opening builds a cluster that is full or fragmented.
  * 2. In each of one or two contests, new work needs room, and events disturb it.
  * 3. Endings ask the questions that need a cluster at rest.
+ * 4. Some jobs become frameworks. That has its own random numbers, so the rest of the story stays.
  */
-export function drawStory(preset: Preset, seed: string): Story {
+export function drawStory({ throughFrameworks = 0, ...preset }: Preset, seed: string): Story {
   const author = new Author(createSeededRng(`${seed}/story`), preset);
   const actions = [
     ...(author.has('gathering') ? drawInterruptions(author) : []),
@@ -28,7 +30,11 @@ export function drawStory(preset: Preset, seed: string): Story {
     ...author.some([1, 1, 2], contest),
     ...endings(author),
   ];
-  return { ...settings(author), actions };
+  const story = { ...settings(author), actions };
+  const second = new Author(createSeededRng(`${seed}/frameworks`), { throughFrameworks });
+  return story.reference === 'untidy'
+    ? story
+    : { ...story, actions: drawFrameworks(second, actions) };
 }
 
 function pause(author: Author): Action {

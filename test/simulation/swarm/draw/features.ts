@@ -11,7 +11,7 @@ const SWARM = {
   // Work. `surges` gives updates an extra Pod, as the default strategy of a Deployment does.
   guests: 0.5, batch: 0.4, gangs: 0.3, parts: 0.3, framework: 0.3, revocable: 0.3, cron: 0.2,
   dependencies: 0.15, memory: 0.1, unequalSizes: 0.4, podRules: 0.1, slas: 0.5, surges: 0.75,
-  slowStops: 0.4, stuckPods: 0.03, strays: 0.1, receivers: 0,
+  slowStops: 0.4, stuckPods: 0.03, strays: 0.1, receivers: 0, throughFrameworks: 0.35,
   // Changes. With `haste`, an event does not wait until the cluster has dealt with the last one.
   haste: 0.9, restarts: 0.5, resizes: 0.45, cordons: 0.3, drains: 0.25, maintenance: 0.35,
   // Faults
@@ -68,9 +68,9 @@ export const PRESETS = {
   },
   untidy: UNTIDY,
   'untidy-guests': { ...UNTIDY, guests: 1, duel: 0, night: 0 },
-  sharing: SHARING,
+  sharing: { ...SHARING, throughFrameworks: 0.3 },
   'sharing-guests': { ...SHARING, guests: 1 },
-  pools: POOLS,
+  pools: { ...POOLS, throughFrameworks: 0.3 },
   training: {
     moves: 1, gpus: 1, parts: 0.85, gangs: 0.4, guests: 0.9, slas: 1, budgets: 0.6, surges: 1, haste: 1,
     reclaim: 0.5, pools: 0.25, limits: 0.15, guarantees: 0.15, restarts: 0.5, crashes: 0.6,

@@ -1,5 +1,6 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { onlyReclaims } from '../../frameworkJobs.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { readAmounts } from '../../safety/facts/amounts.ts';
 import { seenBy } from '../../sharing/room.ts';
@@ -142,7 +143,6 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
   const owner = ownerOf(rest.scene, pod);
   const isAlone = owner !== undefined && !owner.gang && !isPart(rest, owner);
   const hasBudget = rest.scene.budgets.some(({ labels }) => matches(labels, pod.labels));
-  // A task keeps the tier that its framework had at the launch.
   const isPreemptible = [owner, pod.task].every((each) => each?.tier === 'preemptible');
   return isAlone && !hasBudget && isPreemptible && pod.state === 'running';
 }
@@ -150,9 +150,12 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
 /** Says how the demand gets room in `scene`, if it certainly does. */
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
-  const { tier, mayPreempt } = demand.job;
+  const { tier, mayPreempt, framework } = demand.job;
   const after = dropping(scene, (pod) => isPlainVictim(rest, pod));
-  return tier === 'production' && mayPreempt && canStart(rest, demand, after)
+  return tier === 'production' &&
+    mayPreempt &&
+    !onlyReclaims(framework) &&
+    canStart(rest, demand, after)
     ? 'the room of victims'
     : undefined;
 }

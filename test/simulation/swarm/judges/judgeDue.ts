@@ -145,8 +145,8 @@ function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
   );
 }
 
-function kindOf({ run }: Rest, { name, job, gang }: Demand): string {
-  if (name === run.framework?.objectName) return 'framework';
+function kindOf({ job, gang }: Demand): string {
+  if (job.framework) return 'framework';
   if (job.tier === 'revocable') return 'borrower';
   return gang ? 'gang' : 'task';
 }
@@ -195,7 +195,7 @@ export const judgeDue = (rest: Rest): readonly Verdict[] =>
     const { status } = workloads(rest.facts).find((workload) => isFor(workload, demand)) ?? {};
     return {
       subject: `${name} ("${status?.pending?.summary ?? ''}")${helper ? `; ${helper.name} can move` : ''}`,
-      fault: room && `a ${kindOf(rest, demand)} does not get ${room}`,
+      fault: room && `a ${kindOf(demand)} does not get ${room}`,
       excuse: isPinned(rest, demand)
         ? 'a released Pod is pinned'
         : isMissed && 'kube-scheduler passes over its only room',

@@ -1,4 +1,5 @@
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
+import { backOffEndMs } from '../../frameworkJobs.ts';
 import { recordedJobOf } from '../../guests/guestJobs.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import type { PodRecord } from '../../safety/facts/podRecord.ts';
@@ -83,14 +84,19 @@ const QUESTIONS = [
   ['plenty of room', 'due', judgePlenty],
   ['holds at rest', 'holds', judgeHolds],
   ['parts at rest', 'gangs', judgeParts],
-  ['status updates', 'status', ({ run }: Rest) => run.framework?.judgeUpdates() ?? []],
+  [
+    'status updates',
+    'status',
+    ({ run }: Rest) => [...run.frameworks.values()].flatMap((each) => each.judgeUpdates()),
+  ],
 ] as const;
 
-/** Whether a move waits for a replacement, a gang backs off or a rollout holds room. Each can last minutes. */
+/** Whether a move waits for a replacement, a gang or framework backs off or a rollout holds room. Each can last minutes. */
 const hasLongWait = (rest: Rest): boolean =>
   (rest.facts.moves.since(Infinity).length > 0 && rest.facts.live.some(neverStarts)) ||
   rest.scene.jobs.some(
     (job) =>
+      backOffEndMs(job) > rest.scene.nowMs ||
       job.status.conditions?.some(({ reason }) => reason === 'GangBackOff') ||
       // A Deployment has one PodSet for each size.
       (workloads(rest.facts).some(

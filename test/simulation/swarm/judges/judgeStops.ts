@@ -1,5 +1,7 @@
+import { type KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { asJobCommit, habitsOf } from '../../frameworkJobs.ts';
 import { jobNameOf } from '../../guests/guestJobs.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import { readGang } from '../../safety/facts/gang.ts';
@@ -12,6 +14,7 @@ import { neverStarts } from './restScene.ts';
 
 /** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
 const STOPS_PER_INSTANCE = 3;
+const FIRST_BACK_OFF_MS = 300_000;
 
 /** Returns the time since which the operator may not have seen a change. */
 const unseenSinceMs = (facts: Facts, atMs = facts.nowMs): number =>
@@ -90,10 +93,21 @@ function firstStrays(facts: Facts): readonly PodRecord[] {
   );
 }
 
+/** Without REQUEST, a framework may waste one preemption per back-off, and a quarter of its launches. */
+function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject): boolean {
+  const sinceMs = facts.api.clock.nowMs() - Math.min(FIRST_BACK_OFF_MS, facts.nowMs - editedMs);
+  const wasted = recordsOf(job).filter(
+    ({ phase, startedAt }) => phase === 'Abandoned' && Date.parse(startedAt) > sinceMs,
+  );
+  const launches = facts.podsOf(job.metadata.uid ?? '').length;
+  return habitsOf(job)?.sendsNoRequest === true && wasted.length <= 1 + launches / 4;
+}
+
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
   { preemptor, agent, phase, victims, moves = [], message }: PreemptionRecord,
+  owner: KubeObject,
 ): void {
   const { facts } = run.stage;
   const named = [...victims, ...moves].flatMap(
@@ -107,6 +121,7 @@ function judgeOutcome(
   const clocks = [run.stage, ...run.stage.replicas].map(({ clock }) => clock.nowMs());
   const soonMs = facts.nowMs + REACTION_MS + Math.max(...clocks) - facts.api.clock.nowMs();
   const excuses = {
+    'a framework without REQUEST leaves room unused': isAffordableGuess(run, owner),
     'an event came between': run.editedMs >= sinceMs,
     'a Pod never starts or never ends': facts.live.some(
       (record) => neverStarts(record) || facts.stuckMs(record) <= soonMs,
@@ -154,10 +169,11 @@ export function judgeStops(run: Run): Judge {
   const { api, facts } = run.stage;
   const latest = new Map<string | undefined, PodRecord>();
   const losses = new Map<string | undefined, readonly number[]>();
-  api.onCommit(({ change: { object, previous } }) => {
+  api.onCommit((commit) => {
+    const { object, previous } = asJobCommit(commit).change;
     for (const record of recordsOf(object))
       if (!isOpen(record) && recordsOf(previous).some((old) => old.id === record.id && isOpen(old)))
-        judgeOutcome(run, record);
+        judgeOutcome(run, record, object);
     const [before, after] = [latest.get(object.metadata.uid), facts.recordOf(object)];
     if (after === undefined) return;
     latest.set(object.metadata.uid, after);

@@ -11,10 +11,10 @@ import {
   SERVICE_JOBS,
   type ServiceJobObject,
 } from '../../../../common/schema/mezzoKinds.ts';
+import { frameworkJobs } from '../../frameworkJobs.ts';
 import { isActive } from '../../guests/guestFacts.ts';
 import { jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { FAILS_TO_START } from '../../kubelet.ts';
-import { readAmounts } from '../../safety/facts/amounts.ts';
 import { countFinished } from '../../safety/facts/demand.ts';
 import type { Facts } from '../../safety/facts/facts.ts';
 import {
@@ -55,9 +55,9 @@ const PLAIN_JOB = {
 };
 
 export const workloads = ({ api }: Facts) =>
-  [SERVICE_JOBS, ADHOC_JOBS, POD_SETS].flatMap(
-    (ref) => [...api.all(ref)] as (ServiceJobObject & AdhocJobObject)[],
-  );
+  [SERVICE_JOBS, ADHOC_JOBS, POD_SETS]
+    .flatMap((ref) => [...api.all(ref)] as (ServiceJobObject & AdhocJobObject)[])
+    .concat(frameworkJobs(api));
 
 export const objectOf = (facts: Facts, { name }: Pick<Job, 'name'>) =>
   workloads(facts).find((workload) => recordedJobOf(workload) === name);
@@ -122,20 +122,8 @@ function readJob(facts: Facts, job: Job, chronicle: Chronicle): Partial<SharedJo
   };
 }
 
-function readFramework({ framework }: Run): readonly SharedJob[] {
-  const name = framework?.objectName;
-  if (framework === undefined || name === undefined) return [];
-  const {
-    instances,
-    plan: { role, tier, cpus },
-  } = framework;
-  return [
-    { ...PLAIN_JOB, name, role, tier, instances, amounts: readAmounts({ cpus, mem: '64Mi' }) },
-  ];
-}
-
 /**
- * Reads the cluster. The framework counts as a job, and a node in a window as cordoned.
+ * Reads the cluster. A framework counts as a job, and a node in a window as cordoned.
  * Assumes: the status of a Quota says truly what is in effect. The reference of `untidy` checks that.
  */
 export function readRest(run: Run, chronicle: Chronicle): Rest {
@@ -156,7 +144,7 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
     roles,
     nowMs: api.clock.nowMs(),
     createdMs: new Map(),
-    jobs: [...jobs, ...readFramework(run)],
+    jobs,
     agents: cluster.agents.map((agent) => ({ ...agent, isCordoned: !facts.isOpen(agent.name) })),
     // The Pod of a borrower requests nothing, but its memory is allocated.
     pods: cluster.pods.map((pod) => ({ ...pod, amounts: recordOf(facts, pod).amounts })),
