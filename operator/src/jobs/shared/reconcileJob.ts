@@ -10,6 +10,7 @@ import { nextSlice } from '../../runtime/inSlices.ts';
 import { stallsAtMs } from '../../runtime/rules/progressConditions.ts';
 import { turnBudgetOf } from '../../runtime/turnBudget.ts';
 import type { World } from '../../runtime/world.ts';
+import { isOpen } from '../../scheduler/records/preemptionRecords.ts';
 import { withGangStatus } from '../gang/decideGang.ts';
 import { checkTemplates } from './checkTemplates.ts';
 import { closureRemark, withAllowance } from './decideClosure.ts';
@@ -21,6 +22,7 @@ import type { JobContext, JobControllerOptions } from './jobContext.ts';
 import { demandOf, setPending } from './jobDemand.ts';
 import type { JobMemory } from './jobMemory.ts';
 import type { Cause, JobQueues } from './jobQueues.ts';
+import { type JobSuccessors } from './jobWorkloads.ts';
 import { OpenSlots } from './openSlots.ts';
 import { recordClosure } from './recordClosure.ts';
 import { earliest } from './rules/earliest.ts';
@@ -101,7 +103,7 @@ export async function reconcileJob<T extends JobObject>(
     options,
     facts.key,
     plan.demand.map((slot) => demandOf(options, job, slot)),
-    plan.preempting?.map((slot) => ({ ...demandOf(options, job, slot), old: slot.old })),
+    successorsOf(options, job, plan),
   );
   if (options.preemption.moves) memory.next = nextTaskOf(facts);
   memory.isExpected = expectedChanges(facts, plan);
@@ -117,6 +119,23 @@ export async function reconcileJob<T extends JobObject>(
     );
   setTimer(options, job, { ...plan, wakeAtMs: earliest([plan.wakeAtMs, slotsMs, writeMs]) }, run);
   return true;
+}
+
+/**
+ * A pass may store a preemption while a reconcile awaits its dry runs. That plan knows nothing of the
+ * preemption, so it must not withdraw the successor.
+ */
+function successorsOf<T extends JobObject>(
+  options: JobControllerOptions<T>,
+  job: ReconciledJob<T>,
+  { preempting }: JobPlan<JobStatus>,
+): JobSuccessors | undefined {
+  const latest = preempting && options.workloads.get(job.facts.key);
+  const known = job.object.status?.preemptions?.filter(isOpen) ?? [];
+  const isNew = ({ id }: { readonly id: string }) => known.every((record) => record.id !== id);
+  return latest?.records.preemptions.filter(isOpen).some(isNew)
+    ? (latest.successors as JobSuccessors)
+    : preempting?.map((slot) => ({ ...demandOf(options, job, slot), old: slot.old }));
 }
 
 const nextTaskOf = ({
