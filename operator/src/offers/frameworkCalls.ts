@@ -28,6 +28,8 @@ const MAX_REFUSE_MS = 31_536_000_000;
  * framework its turns. Their filter lasts this many times as long as the answer took.
  */
 const SCRAP_FACTOR = 10;
+/** The same for a piece of an agent, which waits for the answer to the framework's other offer there. */
+const PIECE_FACTOR = 2;
 
 /** Executes the calls of frameworks, and triggers a cycle when a call may change an allocation. */
 export class FrameworkCalls implements Scheduling {
@@ -196,11 +198,17 @@ export class FrameworkCalls implements Scheduling {
   #refuse(offer: Offer, refused: Resources, refusedRevocable: Resources, refuseMs: number): void {
     if (refuseMs <= 0 || (isEmpty(refused) && isEmpty(refusedRevocable))) return;
     const { clock, demand } = this.#parts.options;
-    const scrapMs = SCRAP_FACTOR * Math.min(this.#parts.nowMs() - offer.issuedAtMs, TURN_MS);
+    const answerMs = Math.min(this.#parts.nowMs() - offer.issuedAtMs, TURN_MS);
+    const scrapMs = SCRAP_FACTOR * answerMs;
     const isPlain = isEmpty(offer.reserved) && isEmpty(refusedRevocable);
     const isScrap = scrapMs > refuseMs && isPlain && demand?.isScrap(offer, refused);
-    const untilMs = clock.nowMs() + (isScrap ? scrapMs : Math.min(refuseMs, MAX_REFUSE_MS));
     const { framework, role, agent } = offer;
+    // Two pieces of one agent would be declined in turns, and never come back as one offer.
+    const isPiece = [...this.#parts.outstanding.onAgent(agent)].some(
+      (other) => other.framework === framework && other.role === role,
+    );
+    const minMs = isScrap ? scrapMs : isPiece ? PIECE_FACTOR * answerMs : 0;
+    const untilMs = clock.nowMs() + Math.min(Math.max(refuseMs, minMs), MAX_REFUSE_MS);
     this.#parts.updater.refuse({ framework, role, agent, refused, refusedRevocable, untilMs });
   }
 }
