@@ -227,10 +227,8 @@ export const STEPS: readonly Step[] = [
     timeoutMinutes: PATIENT_MINUTES,
     flags: [ON_ALL_PROCESSORS, `--testTimeout=${PATIENT_MINUTES * 60_000}`],
   }),
-  // The ranges leave out seeds that show an open fault. Its stored story has `failsWith`.
   seeds('short', 'all', 200, 10),
-  seeds('long', 'all', 210, 13),
-  seeds('long', 'all', 226, 10),
+  seeds('long', 'all', 210, 30),
   seeds('long', 'faults', 0, 200),
   {
     tier: 'simulation',
