@@ -15,7 +15,8 @@ export {
   take,
   takeRevocable,
 } from './src/resources.ts';
-export { TaskRunner, type TaskRunnerOptions } from './src/runner/taskRunner.ts';
+export type { TaskRunnerOptions } from './src/runner/runnerOptions.ts';
+export { TaskRunner } from './src/runner/taskRunner.ts';
 export type { Agent, TaskSpec, TaskUpdate } from './src/runner/taskSpec.ts';
 export { SchedulerClient, type SchedulerClientOptions } from './src/schedulerClient.ts';
 export { SchedulerError, type SchedulerErrorCode } from './src/schedulerError.ts';

@@ -1,6 +1,7 @@
 import { sleep } from '../common/ports/clock.ts';
 import { NODES, PODS } from '../common/schema/kubeKinds.ts';
 import type { Pod } from '../common/schema/kubeObjects.ts';
+import { MESOS_TASK_STATES } from '../common/schema/mesos/words.ts';
 import { type FlagType, integer } from '../common/system/flagTypes.ts';
 import { type Cluster, commandOf } from './cluster.ts';
 import type { Leader } from './leader.ts';
@@ -111,6 +112,9 @@ const MAX_NAMED_TASKS = 20;
 
 /** Returns the tasks that pass the filters, as soon as there are enough of them. */
 async function selectTasks(call: Call, defaultCount: number): Promise<readonly SandboxTask[]> {
+  for (const filter of call.query.getAll('state'))
+    if (!MESOS_TASK_STATES.some((state) => matches(state, filter)))
+      throw new Refusal(400, `there is no state "${filter}"; use ${MESOS_TASK_STATES.join(', ')}`);
   const { clock } = call.cluster.api;
   const count = numberIn(call, 'atLeast', integer(0, 100_000)) ?? defaultCount;
   const seconds = numberIn(call, 'timeoutSeconds', integer(0, 3_600)) ?? 30;

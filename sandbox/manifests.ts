@@ -4,7 +4,7 @@ import type { KubeObject, ResourceRef } from '../common/ports/kubeApi.ts';
 import { NAMESPACES, NODES } from '../common/schema/kubeKinds.ts';
 import { laterSettingsOf } from '../common/schema/laterSettings.ts';
 import { API_VERSION, FRAMEWORKS } from '../common/schema/mezzoKinds.ts';
-import { kindEntryOf } from '../common/schema/schemaFault.ts';
+import { kindEntryOf, schemaFaultOf } from '../common/schema/schemaFault.ts';
 import { valueAt } from './fakeApi/json.ts';
 import { BUILT_IN_KINDS } from './fakeApi/kinds.ts';
 import { type MemoryApiServer, tolerant } from './fakeApi/memoryApiServer.ts';
@@ -87,8 +87,13 @@ export function applyManifest(api: MemoryApiServer, { entries }: Manifest): read
 function refuseUnknownFields(ref: ResourceRef, object: KubeObject): void {
   const entry = kindEntryOf(ref);
   const unknown = entry && laterSettingsOf(entry, object)?.settings;
-  if (unknown !== undefined)
-    throw new Refusal(422, `${titleOf(object)}: Mezzo does not know ${unknown.join(', ')}`);
+  if (entry === undefined || unknown === undefined) return;
+  // For an unknown choice, the schema lists the valid ones.
+  const fault = schemaFaultOf(entry, object);
+  throw new Refusal(
+    422,
+    `${titleOf(object)}: Mezzo does not know ${unknown.join(', ')}${fault ? `; ${fault.message}` : ''}`,
+  );
 }
 
 /** Deletes all objects, or throws if one does not exist. Returns them as `Kind/name`. */

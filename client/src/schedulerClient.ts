@@ -77,6 +77,7 @@ export class SchedulerClient {
   /** Aborted when `run` ends, so that no background work keeps the process alive. */
   #running = new AbortController();
   #session: Session | undefined;
+  #tearingDown: Promise<void> | undefined;
 
   constructor(options: SchedulerClientOptions) {
     this.#options = options;
@@ -118,6 +119,8 @@ export class SchedulerClient {
     if (!this.#stopped.signal.aborted) this.#running = new AbortController();
     while (!this.#stopped.signal.aborted) {
       const reason = await this.#connectOnce(backoff);
+      // The master ends the stream before it answers a TEARDOWN.
+      if (this.#tearingDown) await Promise.allSettled([this.#tearingDown]);
       if (this.#stopped.signal.aborted) return;
       await this.#events.onDisconnected(reason);
       if (!reason.retryable) {
@@ -136,6 +139,13 @@ export class SchedulerClient {
 
   /** Ends the framework with all of its tasks, and deletes its id. */
   async teardown(): Promise<void> {
+    this.#tearingDown ??= this.#teardown().finally(() => {
+      this.#tearingDown = undefined;
+    });
+    await this.#tearingDown;
+  }
+
+  async #teardown(): Promise<void> {
     await this.#call('TEARDOWN');
     await this.#ids.clear();
     this.stop();

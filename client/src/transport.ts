@@ -36,6 +36,10 @@ export class Transport {
 
   constructor(options: TransportOptions) {
     this.#options = options;
+    if (!/^https?:$/u.test(URL.parse(options.url)?.protocol ?? ''))
+      throw new TypeError(
+        `url must be like 'http://HOST:PORT' or 'https://HOST:PORT', not '${options.url}'`,
+      );
     this.#home = new URL(options.url);
     this.#redirected = new LeaderConnection(this.#home);
     this.#leader = this.#home;

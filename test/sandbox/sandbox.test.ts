@@ -162,6 +162,12 @@ describe('the calls', () => {
     { call: 'POST end', body: '{"name":"a"}', error: '400 POST /sandbox/end takes no body' },
     { call: 'POST end?exitCode=256', error: '400 exitCode must be a whole number from 0 to 255' },
     { call: 'POST end?timeoutSeconds=0', error: '408 found 0 of 1 tasks' },
+    { call: 'GET tasks?state=RUNNING', error: '400 there is no state "RUNNING"; use TASK_' },
+    {
+      call: 'POST apply',
+      body: objectOf('Framework', 'a', { principal: 'a', tier: 'preemptable' }),
+      error: '"preemptible"',
+    },
     { call: 'POST lend', error: '400 the parameter cpus is missing' },
     { call: 'POST lend?cpus=1&agent=x', error: '404 nodes "x" not found' },
     { call: 'POST apply', error: '400 the manifest has no object' },

@@ -159,7 +159,7 @@ test.each([{ principal: 'bob' }, {}])(
   'alice cannot use the templates of a Framework with %j',
   async (owner) => {
     apply({}, owner);
-    expect(await launch([[{}]])).toMatch(/^TASK_ERROR: .*has no template 'worker'/);
+    expect(await launch([[{}]])).toMatch(/^TASK_ERROR: .*has no template 'worker' \(it has none\)/);
   },
 );
 

@@ -19,6 +19,16 @@ const MAX_REQUESTS = 1_000;
 const AVOID = { firstMs: 5_000, longestMs: 600_000 };
 /** A task with `where` then requests another agent, since no room may be possible on the first. */
 const ROTATE_MS = 600_000;
+/** Before a search, and then at each rotation, all agents may be offered for this time. */
+const LISTEN_MS = 10_000;
+/** The master compares each agent with each excluded host. */
+const MAX_EXCLUDED = 500;
+
+interface Demand {
+  readonly requests: readonly ResourceRequest[];
+  /** The hosts on which no room is wanted. */
+  readonly excluded: readonly string[];
+}
 
 /** Decides where tasks may run. Offers and requests use the same rule, so requested room is used. */
 export class Matcher {
@@ -30,6 +40,7 @@ export class Matcher {
     RecentMap<{ readonly count: number; readonly untilMs: number }>
   >();
   readonly #reported = new WeakSet<Want>();
+  #searchesSinceMs: number | undefined;
 
   constructor(options: MatcherOptions) {
     this.#options = options;
@@ -51,6 +62,28 @@ export class Matcher {
       left = part?.left ?? left;
     }
     return matches;
+  }
+
+  /**
+   * If the waiting tasks accept no known agent, searches for another: one task requests room
+   * anywhere but on the known agents. The offer of that room makes one more agent known.
+   */
+  demand(waiting: readonly Want[]): Demand {
+    const [requests, nowMs] = [this.requests(waiting), this.#options.nowMs()];
+    const seeker =
+      requests.length > 0
+        ? undefined
+        : waiting.find(({ spec }) => spec.where && !this.#agents.has(spec.agent ?? ''));
+    this.#searchesSinceMs = seeker && (this.#searchesSinceMs ?? nowMs);
+    if (!seeker || (nowMs - (this.#searchesSinceMs ?? nowMs)) % ROTATE_MS < LISTEN_MS)
+      return { requests, excluded: [] };
+    return {
+      requests: [requestOf(seeker.spec, seeker.spec.agent)],
+      excluded:
+        this.#agents.size > MAX_EXCLUDED
+          ? []
+          : [...this.#agents.values()].map(({ hostname }) => hostname),
+    };
   }
 
   /** Returns the entries of a REQUEST. A task whose rules Mezzo cannot see names one agent. */

@@ -100,6 +100,7 @@ describe('the matcher', () => {
       faults,
       matcher,
       match: (agent: string) => matcher.match(offer(agent), wants),
+      demand: () => matcher.demand(wants),
       requests: () => matcher.requests(wants),
     };
   }
@@ -125,6 +126,19 @@ describe('the matcher', () => {
     expect(requests().map((one) => one.agent_id?.value)).toEqual(['n3', 'n3', 'n3']);
   });
 
+  test('searches with one entry, and pauses to see the known agents again', () => {
+    const { time, match, demand } = matching({ ...SPEC, where: () => false }, 3);
+    const at = (nowMs: number) => {
+      time.nowMs = nowMs;
+      const { requests, excluded } = demand();
+      return [requests.length, ...excluded];
+    };
+    match('n');
+    expect([0, 10_000, 600_000, 610_000].map(at)).toEqual([[0], [1, 'n'], [0], [1, 'n']]);
+    for (let index = 0; index < 500; index += 1) match(`n${index}`);
+    expect(at(620_000)).toEqual([1]);
+  });
+
   test('tries an agent that drops every task 12 times in an hour, and requests no room on it meanwhile', () => {
     const { time, faults, matcher, match, requests } = matching(SPEC, 2);
     for (; time.nowMs < 3_600_000; time.nowMs += 1_000)
@@ -139,7 +153,10 @@ describe('the matcher', () => {
 
 test.each([
   ['a/b', SPEC, 'without slashes'],
-  ['a', { resources: { cpus: Number.NaN } }, 'positive amounts'],
+  ['a', { resources: { cpus: 0 } }, 'positive amounts'],
+  ['a', { resources: { mem: '64Mi' as never } }, /'mem'.* MB/],
+  ['a', { ...SPEC, env: {} }, /no field 'env'.* environment/],
+  ['a', { ...SPEC, command: ['make'] as never }, "'command' of type string, not array"],
   ['a', { resources: { cpu: 1 } }, "'cpus' and 'mem'"],
   ['a', { resources: { gpus: 1 } }, 'GPU_RESOURCES'],
   ['a', { ...SPEC, revocable: { cpus: 1 } }, 'REVOCABLE_RESOURCES'],

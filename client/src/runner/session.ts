@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { SchedulerClient } from '../schedulerClient.ts';
 import type { TaskStatus } from '../wire.ts';
+import type { Exclusion } from './exclusion.ts';
 import type { Matcher } from './matcher.ts';
 import type { Task, TaskBook, Want } from './taskBook.ts';
 
@@ -8,6 +9,7 @@ interface SessionOptions {
   readonly client: SchedulerClient;
   readonly book: TaskBook;
   readonly matcher: Matcher;
+  readonly exclusion: Exclusion;
   readonly nowMs: () => number;
   /** Whether the program wants offers even when no task waits. */
   readonly watchesOffers: boolean;
@@ -38,6 +40,9 @@ export class Session {
   #waiting: ReadonlySet<Want> = new Set();
   #requested: { readonly text: string; readonly atMs: number } | undefined;
   #launches = 0;
+  #accepting: Promise<void> | undefined;
+  /** The tasks of failed ACCEPT calls, which may still arrive. */
+  readonly #inDoubt = new WeakSet<Task>();
   readonly #dueMs = new WeakMap<Task, number>();
 
   constructor(options: SessionOptions) {
@@ -57,8 +62,16 @@ export class Session {
   }
 
   /** A launch removes an entry at the master, so even an equal list must be sent again. */
-  onLaunch(): void {
+  onLaunch(call: Promise<void>, tasks: readonly Task[]): void {
     this.#launches += 1;
+    const onAnswer = (inDoubt: readonly Task[]): void => {
+      for (const task of inDoubt) this.#inDoubt.add(task);
+      this.#accepting = undefined;
+    };
+    this.#accepting = call.then(
+      () => onAnswer([]),
+      () => onAnswer(tasks),
+    );
   }
 
   async sync(): Promise<void> {
@@ -105,9 +118,14 @@ export class Session {
   }
 
   async #request(): Promise<void> {
-    const { book, client, matcher, nowMs } = this.#options;
-    const requests = matcher.requests(book.waiting());
+    const { book, client, exclusion, matcher, nowMs, watchesOffers } = this.#options;
+    // A list that overtook an ACCEPT would lack its tasks, and the master would subtract them again.
+    while (this.#accepting) await this.#accepting;
+    if (book.tasks().some((task) => this.#inDoubt.has(task) && !task.isConfirmed && !task.end))
+      return;
+    const { requests, excluded } = matcher.demand([...book.waiting()]);
     const text = JSON.stringify([this.#launches, requests]);
+    if (await exclusion.set(watchesOffers ? [] : excluded)) this.#isSuppressed = undefined;
     if (this.#requested?.text === text && nowMs() < this.#requested.atMs + RENEW_MS) return;
     this.#requested = undefined;
     await client.request(requests);

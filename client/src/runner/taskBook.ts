@@ -28,6 +28,8 @@ export interface Task {
   readonly isSurplus?: boolean;
   /** The final status, kept until `onEnd` has accepted it. */
   end?: TaskStatus;
+  /** True while `onEnd` runs. */
+  isReporting?: boolean;
 }
 
 type Outcome =
@@ -41,6 +43,9 @@ type Outcome =
 /** `ID.ATTEMPT-RANDOM`. The random part keeps late updates of one launch from ending another. */
 const TASK_ID = /^(.+)\.(\d+)(?:-[0-9a-f]{8})?$/su;
 
+const isEndDue = (task: Task): boolean =>
+  (task.isCancelled === true || task.end !== undefined) && !task.isSurplus && !task.isReporting;
+
 /** Records which ids are wanted and which tasks exist, and interprets status updates. */
 export class TaskBook {
   readonly #wants = new Map<string, Want>();
@@ -52,7 +57,10 @@ export class TaskBook {
   readonly #cancelled = new RecentMap<true>();
 
   get size(): number {
-    return this.#wants.size;
+    let { size } = this.#wants;
+    for (const [id, tasks] of this.#tasks)
+      if (tasks.some(isEndDue) && !this.#wants.has(id)) size += 1;
+    return size;
   }
 
   /** The wanted ids that have no task, oldest first. */

@@ -1,9 +1,11 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { API_VERSION, FRAMEWORKS } from '../../../common/schema/mezzoKinds.ts';
 import { until } from '../../../test/support/apiHarness.ts';
+import { codeBlocksIn } from '../../../test/support/codeBlocks.ts';
 import { ReplicatedOperator } from '../../../test/support/replicatedOperator.ts';
 import { startTestSandbox } from '../../../test/support/testSandbox.ts';
-import { protobufCodec, TaskRunner, type TaskRunnerOptions } from '../../index.ts';
+import { jsonCodec, protobufCodec, TaskRunner, type TaskRunnerOptions } from '../../index.ts';
 import { machineClock } from '../clientClock.ts';
 import { createMemoryIdStore } from '../idStore.ts';
 
@@ -154,6 +156,114 @@ test('a task runs its template, and waits without an end if the template exclude
   ]);
 });
 
+test.each([
+  [{ onend() {} }, /no field 'onend'.* onEnd/],
+  [{ onEnd: undefined }, "needs 'onEnd' of type function"],
+  [{ framework: { name: 'a', roles: ['b'] } }, "framework has no field 'roles'"],
+  [{ url: undefined }, "needs 'url'"],
+  [{ url: 'localhost:1' }, "url must be like 'http://HOST:PORT'"],
+])('refuses the options %p', (wrong, message) => {
+  const options = { url: mezzo.url, framework: { name: 'a' }, onEnd() {}, ...wrong };
+  expect(() => new TaskRunner(options as TaskRunnerOptions)).toThrow(message);
+});
+
+test.each([
+  ['delivered', false],
+  ['delivered', true],
+  ['lost', false],
+  ['unanswered', false],
+] as const)(
+  'teardown connects, and ends leftover tasks (call %s, beside run: %s)',
+  async (fate, runs) => {
+    const idStore = createMemoryIdStore();
+    const first = start({ idStore }).runner;
+    first.want('a', LONG);
+    await until('the start', () => mezzo.started.length > 0);
+    first.stop();
+    await until('the stop', () => !first.isSubscribed);
+    await expect(first.teardown()).rejects.toThrow('stopped before its teardown');
+    mezzo.failNext('TEARDOWN', fate);
+    const runner = new TaskRunner({
+      url: mezzo.url,
+      framework: { name: 'runner' },
+      idStore,
+      onEnd() {},
+      onDisconnected() {},
+    });
+    runners.push(runner);
+    await Promise.all([runs && runner.run(), runner.teardown()]);
+    expect(await idStore.load()).toBeUndefined();
+    await until('no Pod', () => mezzo.pods().every((pod) => pod.metadata.deletionTimestamp));
+  },
+);
+
+test('teardown outside a handler reports no lost connection', async () => {
+  const reasons: unknown[] = [];
+  const { runner } = start({
+    idStore: { ...createMemoryIdStore(), clear: () => sleep(100) },
+    onDisconnected: (reason) => reasons.push(reason),
+  });
+  await until('the subscription', () => runner.isSubscribed);
+  await runner.teardown();
+  expect(reasons).toEqual([]);
+});
+
+test('size counts cancelled tasks until their ends, and a lost teardown in onEnd is repeated', async () => {
+  const { runner, ended } = start({ onEnd: (): unknown => runner.size === 0 && runner.teardown() });
+  for (const id of ['a', 'b']) runner.want(id, LONG);
+  await until('the starts', () => mezzo.started.length === 2);
+  mezzo.failNext('TEARDOWN', 'lost');
+  for (const id of ['a', 'b']) runner.cancel(id);
+  expect(runner.size).toBe(2);
+  await runner.run();
+  expect(await ended(2)).toEqual(['a.1 TASK_KILLED', 'b.1 TASK_KILLED']);
+});
+
+test('no REQUEST overtakes a slow ACCEPT', async () => {
+  let isAccept = false;
+  let overtaking: readonly string[] | undefined;
+  const { runner, ended } = start({
+    codec: {
+      ...jsonCodec,
+      encodeCall(call) {
+        isAccept = 'accept' in call;
+        return jsonCodec.encodeCall(call);
+      },
+    },
+    credentials: {
+      kind: 'bearer',
+      async token() {
+        if (isAccept) {
+          await sleep(400);
+          overtaking = mezzo.callsOf('REQUEST').filter((call) => call.includes('"requests":[]'));
+        }
+        return 'author';
+      },
+    },
+  });
+  runner.want('a', SHORT);
+  await ended(1);
+  expect(overtaking).toEqual([]);
+});
+
+test("the sandbox's recipe preempts a task", async () => {
+  const box = await startTestSandbox({
+    manifests: [
+      `{ apiVersion: ${API_VERSION}, kind: Framework, metadata: { name: runner }, spec: { principal: me, tier: preemptible } }`,
+    ],
+  });
+  try {
+    const { runner, ended } = start({ url: box.url });
+    runner.want('a', LONG);
+    await box.call('GET tasks?state=TASK_RUNNING&atLeast=1');
+    await box.call('POST apply', codeBlocksIn('docs/reference/sandbox.md', 'yaml')[1]);
+    await box.call('POST end?role=urgent&atLeast=3');
+    expect(await ended(1)).toEqual(['a.1 TASK_GONE']);
+  } finally {
+    await box.stop();
+  }
+});
+
 const RIVAL = `
 { apiVersion: ${API_VERSION}, kind: Role, metadata: { name: rival }, spec: { path: rival } }
 ---
@@ -177,6 +287,30 @@ test('on a full cluster, three waiting tasks cost three victims', async () => {
     for (const id of ['a', 'b']) runner.want(id, LONG);
     await box.call('GET tasks?role=*&state=TASK_RUNNING&atLeast=3');
     expect((await box.call(rivals)).filter(({ pod }) => before.has(pod))).toHaveLength(9);
+  } finally {
+    await box.stop();
+  }
+});
+
+test('a task with `where` finds a full agent that was never offered, at the cost of one victim', async () => {
+  const box = await startTestSandbox({
+    nodes: 1,
+    manifests: [
+      RIVAL.replace('12', '4').replace('64Mi', '2Gi'),
+      `{ apiVersion: ${API_VERSION}, kind: Framework, metadata: { name: runner }, spec: { principal: me, tier: production } }`,
+    ],
+  });
+  try {
+    const rivals = 'GET tasks?role=rival&state=TASK_RUNNING&agent=node-1';
+    await box.call(`${rivals}&atLeast=4`);
+    await box.call('POST apply', '{ apiVersion: v1, kind: Node, metadata: { name: empty } }');
+    const { runner, faults } = start({ url: box.url });
+    runner.want('a', { ...LONG, where: ({ id }) => id === 'node-1' });
+    await box.call('GET tasks?role=*&state=TASK_RUNNING&atLeast=1');
+    expect(await box.call(rivals)).toHaveLength(3);
+    runner.want('b', { ...LONG, agent: 'empty' });
+    await box.call('GET tasks?role=*&state=TASK_RUNNING&atLeast=2');
+    expect(faults).toEqual([]);
   } finally {
     await box.stop();
   }

@@ -1,42 +1,22 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { machineClock, pause } from '../clientClock.ts';
-import { reportFault, type SchedulerHandlers } from '../eventHandling.ts';
-import { SchedulerClient, type SchedulerClientOptions } from '../schedulerClient.ts';
-import { isBadCall, isRetryable } from '../schedulerError.ts';
+import { reportFault } from '../eventHandling.ts';
+import { SchedulerClient } from '../schedulerClient.ts';
+import { isBadCall, isRetryable, SchedulerError } from '../schedulerError.ts';
 import type { FrameworkInfo, Offer, TaskStatus } from '../wire.ts';
+import { Exclusion } from './exclusion.ts';
 import { type Match, Matcher } from './matcher.ts';
+import { checkOptions, type TaskRunnerOptions } from './runnerOptions.ts';
 import { Session } from './session.ts';
 import { TaskBook } from './taskBook.ts';
-import {
-  type Agent,
-  agentOf,
-  checkSpec,
-  type TaskSpec,
-  type TaskUpdate,
-  taskInfoOf,
-} from './taskSpec.ts';
-
-/** Handlers are called one at a time, and a returned promise is awaited. */
-export interface TaskRunnerOptions
-  extends Omit<SchedulerClientOptions, 'framework' | 'handlers' | 'knownTasks' | 'suppressedRoles'>,
-    Pick<SchedulerHandlers, 'onSubscribed' | 'onDisconnected' | 'onInverseOffers' | 'onFault'> {
-  /** Defaults: the user `nobody`, the role `*`, and a failover time-out of a week. */
-  readonly framework: Pick<FrameworkInfo, 'name'> & Partial<Omit<FrameworkInfo, 'roles'>>;
-  /**
-   * An attempt has ended, and its id is no longer wanted. The end is acknowledged when this handler
-   * returns. It is repeated if the handler throws, and may be repeated after a restart.
-   */
-  onEnd(end: TaskUpdate): unknown;
-  /** Reports each status update, also of launches that did not start. */
-  onUpdate?(update: TaskUpdate): unknown;
-  onLaunch?(ids: readonly string[], agent: Agent): unknown;
-  /** Called before an offer is matched. With this handler, offers also come while nothing waits. */
-  onOffer?(agent: Agent): unknown;
-}
+import { agentOf, checkSpec, type TaskSpec, taskInfoOf } from './taskSpec.ts';
 
 const TICK_MS = 1_000;
 /** Changes within this time share one REQUEST. */
 const BATCH_MS = 20;
 const FILTERS = { refuse_seconds: 5 };
+/** The runner whose handler is the caller. */
+const handling = new AsyncLocalStorage<TaskRunner>();
 
 /**
  * Runs tasks by id. It matches offers, states its demand, suppresses offers and reconciles.
@@ -49,12 +29,16 @@ export class TaskRunner {
   readonly #client: SchedulerClient;
   readonly #book = new TaskBook();
   readonly #matcher: Matcher;
+  readonly #exclusion: Exclusion;
+  #running: Promise<void> | undefined;
+  #teardown: 'wanted' | 'done' | undefined;
   #session: Session | undefined;
   /** Aborted when there is something to send. */
   #changed = new AbortController();
   #nowMs = 0;
 
   constructor(options: TaskRunnerOptions) {
+    checkOptions(options);
     const { role = '*', capabilities = [] } = options.framework;
     this.#options = options;
     this.#framework = {
@@ -86,13 +70,14 @@ export class TaskRunner {
         },
       },
     });
+    this.#exclusion = new Exclusion(this.#client, this.#framework, options.offerConstraints);
   }
 
   get isSubscribed(): boolean {
     return this.#client.isSubscribed;
   }
 
-  /** The number of wanted ids, waiting or running. */
+  /** The number of ids that are wanted, or whose `onEnd` is still to come. */
   get size(): number {
     return this.#book.size;
   }
@@ -113,13 +98,24 @@ export class TaskRunner {
     this.#changed.abort();
   }
 
-  /** Resolves after `stop` or `teardown`. Errors: a `SchedulerError` that is not retryable. */
-  async run(): Promise<void> {
+  /** Resolves after `stop` or `teardown`, and runs only once. Errors: as for `SchedulerClient`. */
+  run(): Promise<void> {
+    this.#running ??= handling.run(this, () => this.#run());
+    return this.#running;
+  }
+
+  async #run(): Promise<void> {
     const over = new AbortController();
     void this.#countTime(over.signal);
     void this.#keepInSync(over.signal);
     try {
       await this.#client.run();
+    } catch (error) {
+      // The answer to a TEARDOWN was lost, or an earlier process has sent it.
+      if (!(this.#teardown && error instanceof SchedulerError && error.code === 'removed'))
+        throw error;
+      await this.#options.idStore?.clear();
+      this.#teardown = 'done';
     } finally {
       over.abort();
       this.#changed.abort();
@@ -131,9 +127,30 @@ export class TaskRunner {
     this.#client.stop();
   }
 
-  /** Ends the framework with all of its tasks. */
+  /**
+   * Ends the framework with all of its tasks. Connects and retries as needed. A handler cannot wait
+   * for a connection, so there it returns after one try, and `run` waits for the rest.
+   */
   async teardown(): Promise<void> {
-    await this.#client.teardown();
+    this.#teardown ??= 'wanted';
+    await this.#maybeTeardown();
+    if (this.#isTornDown() || handling.getStore() === this) return;
+    await this.run();
+    if (!this.#isTornDown()) throw new Error('the runner was stopped before its teardown');
+  }
+
+  #isTornDown(): boolean {
+    return this.#teardown === 'done';
+  }
+
+  async #maybeTeardown(): Promise<void> {
+    if (this.#teardown !== 'wanted' || !this.isSubscribed) return;
+    try {
+      await this.#client.teardown();
+      this.#teardown = 'done';
+    } catch (error) {
+      if (!isRetryable(error)) throw error;
+    }
   }
 
   /** A `ClientClock` has only timers, so the runner counts their ticks. */
@@ -149,7 +166,8 @@ export class TaskRunner {
     while (!over.aborted) {
       this.#changed = new AbortController();
       try {
-        if (this.isSubscribed) await this.#session?.sync();
+        if (this.#teardown) await this.#maybeTeardown();
+        else if (this.isSubscribed) await this.#session?.sync();
         await pause(clock, TICK_MS, this.#changed.signal);
         await pause(clock, BATCH_MS, over);
       } catch (error) {
@@ -160,9 +178,11 @@ export class TaskRunner {
   }
 
   async #onSubscribed(frameworkId: string): Promise<void> {
+    if (this.#teardown) return await this.#maybeTeardown();
     this.#session = new Session({
       client: this.#client,
       book: this.#book,
+      exclusion: this.#exclusion,
       matcher: this.#matcher,
       nowMs: () => this.#nowMs,
       watchesOffers: this.#options.onOffer !== undefined,
@@ -176,6 +196,7 @@ export class TaskRunner {
     const unused: Offer[] = [];
     for (const offer of offers) {
       if (isReady) await this.#guarded(() => this.#options.onOffer?.(agentOf(offer)));
+      if (this.#teardown) return;
       const matches = this.#matcher.match(offer, isReady ? this.#book.waiting() : []);
       if (matches.length === 0) unused.push(offer);
       else await this.#guarded(() => this.#launch(offer, matches));
@@ -189,8 +210,13 @@ export class TaskRunner {
     const infos = launches.map(({ want, task, resources }) =>
       taskInfoOf(want.spec, { id: task.taskId, offer, resources }),
     );
+    const call = this.#client.launch([offer], infos, FILTERS);
+    this.#session?.onLaunch(
+      call,
+      launches.map(({ task }) => task),
+    );
     try {
-      await this.#client.launch([offer], infos, FILTERS);
+      await call;
     } catch (error) {
       // After any other error the client reconciles the tasks.
       if (!isBadCall(error)) throw error;
@@ -205,8 +231,6 @@ export class TaskRunner {
           };
       }
       return await this.#client.decline([offer], { refuse_seconds: 0 });
-    } finally {
-      this.#session?.onLaunch();
     }
     await this.#options.onLaunch?.(
       matches.map(({ want }) => want.id),
@@ -223,7 +247,12 @@ export class TaskRunner {
     const update = { ...status, id: task.id, attempt: task.attempt };
     await this.#guarded(() => this.#options.onUpdate?.(update));
     if (kind === 'ended') {
-      await this.#options.onEnd(update);
+      task.isReporting = true;
+      try {
+        await this.#options.onEnd(update);
+      } finally {
+        task.isReporting = false;
+      }
       this.#book.close(task, kind);
     }
     if (kind !== 'alive' || task.isCancelled) this.#changed.abort();

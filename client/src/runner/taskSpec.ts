@@ -9,6 +9,7 @@ import type {
   TaskInfo,
   TaskStatus,
 } from '../wire.ts';
+import { checkFields, type Fields } from './checkFields.ts';
 
 /** A node, as its offers describe it. */
 export interface Agent {
@@ -31,7 +32,7 @@ export interface TaskSpec {
   readonly template?: string;
   /** The id of the only agent that may run the task. */
   readonly agent?: string;
-  /** Chooses among agents. Room is requested only on accepted agents that were offered before. */
+  /** Chooses among agents. On a full cluster, the search for one is slow and evicts tasks. */
   readonly where?: (agent: Agent) => boolean;
   /** The attempt's number, for a program that stores it. Default: the last known one plus 1. */
   readonly attempt?: number;
@@ -47,10 +48,25 @@ export interface TaskUpdate extends TaskStatus {
 
 const TEMPLATE = 'mezzo.dev/template';
 
+const SPEC: Fields<TaskSpec> = {
+  resources: 'object',
+  revocable: 'object?',
+  command: 'string?',
+  image: 'string?',
+  environment: 'object?',
+  template: 'string?',
+  agent: 'string?',
+  where: 'function?',
+  attempt: 'number?',
+  info: 'object?',
+};
+
 /** Throws `badCall` for a task that would otherwise wait forever, or spoil the calls of others. */
 export function checkSpec(id: string, spec: TaskSpec, framework: FrameworkInfo): void {
+  checkFields(`task '${id}'`, spec, SPEC);
   const { resources, revocable = {}, attempt = 1 } = spec;
-  const amounts = [...Object.values(resources), ...Object.values(revocable)];
+  const amounts = [...Object.entries(resources), ...Object.entries(revocable)];
+  const [invalid] = amounts.find(([, value]) => !(Number.isFinite(value) && value >= 0)) ?? [];
   const has = (name: string) => framework.capabilities?.some(({ type }) => type === name) === true;
   const rules: readonly (readonly [holds: boolean, need: string])[] = [
     [
@@ -58,10 +74,10 @@ export function checkSpec(id: string, spec: TaskSpec, framework: FrameworkInfo):
       'an id of 1 to 200 bytes, without slashes or control characters',
     ],
     [
-      amounts.every((value) => Number.isFinite(value) && value >= 0) &&
-        amounts.some((value) => value > 0),
-      'resources with positive amounts',
+      invalid === undefined,
+      `a positive number for '${invalid}', as in { cpus: 0.5, mem: 64 }, with mem and disk in MB`,
     ],
+    [amounts.some(([, value]) => value > 0), 'resources with positive amounts'],
     [!('cpu' in resources || 'memory' in resources), "the resource names 'cpus' and 'mem'"],
     [Number.isSafeInteger(attempt) && attempt > 0, 'an attempt that is a positive integer'],
     [

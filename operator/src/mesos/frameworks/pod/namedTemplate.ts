@@ -33,7 +33,7 @@ export function findTemplate(
   const found = templates.find((template) => template.name === name);
   if (found === undefined)
     return refuse(
-      `labels: Framework ${place.namespace}/${place.objectName} has no template '${printable(name)}'; add it to spec.templates of a Framework with this program's name and principal`,
+      `labels: Framework ${place.namespace}/${place.objectName} has no template '${printable(name)}' (it has ${templates.map((it) => it.name).join(', ') || 'none'}); add it to spec.templates of a Framework with this program's name and principal`,
     );
   const fault = templateFault(found)?.message ?? unsupportedIn(found);
   return fault === undefined ? ok(podTemplateOf(found)) : refuse(aboutTemplate(name, fault));
