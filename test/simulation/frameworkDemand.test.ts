@@ -10,6 +10,7 @@ import {
   SERVICE_JOBS,
 } from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import { launchOf, taskInfo } from '../support/frameworkHarness.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { waitFor } from '../support/waitFor.ts';
 import { type ExampleWorld, plainWorld } from './exampleWorld.ts';
@@ -151,6 +152,23 @@ describe('on a full cluster', () => {
       await pass(5);
     }
     expect(victims.size).toBe(3);
+  });
+
+  test('a REQUEST does not overtake an ACCEPT that waits for a permission', async () => {
+    await start('FairShare');
+    await addJob(7);
+    const framework = await subscribe({ isSilent: true });
+    await pass(1);
+    const offer = framework.events
+      .flatMap((event) => (event.type === 'OFFERS' ? (event.offers.offers ?? []) : []))
+      .find(({ resources }) => resources.some(({ name }) => name === 'cpus'));
+    const container = { type: 'DOCKER', docker: { image: 'shop:1', network: 'HOST' } };
+    const agent = offer?.agent_id.value;
+    const tasks = [taskInfo('refused', { container }, agent), taskInfo('plain', {}, agent)];
+    framework.call({ type: 'ACCEPT', accept: launchOf([offer?.id.value ?? ''], tasks) });
+    framework.request(1);
+    await pass(10);
+    expect([running('a'), victims.size]).toEqual([1, 1]);
   });
 
   test('many preemptions at a time are stored so that earlier releases can read them', async () => {

@@ -141,7 +141,9 @@ export class Calls {
       case 'RECONCILE_OPERATIONS':
         return operations.reconcile(id, call.body.operations);
       case 'REQUEST':
-        return this.#options.onRequest?.(id, requestedTasks(call.body));
+        return offers.afterAccepts(id, () =>
+          this.#options.onRequest?.(id, requestedTasks(call.body)),
+        );
     }
   }
 

@@ -24,6 +24,8 @@ export interface OfferCallsOptions
 /** Handles the offer-related calls of subscribed frameworks. */
 export class OfferCalls {
   readonly #options: OfferCallsOptions;
+  /** The last ACCEPT of each framework that still waits, and the call that follows it. */
+  readonly #waiting = new Map<FrameworkId, WaitingAccept>();
 
   constructor(options: OfferCallsOptions) {
     this.#options = options;
@@ -43,9 +45,28 @@ export class OfferCalls {
     }
     // Wait until the permissions are known and the required agents are connected. The offers stay
     // valid meanwhile.
-    Promise.all([this.#grantedPrivileges(registration, asked), ...arrivals])
+    const launched = Promise.all([this.#grantedPrivileges(registration, asked), ...arrivals])
       .then(([held]) => this.#launch(id, body, held))
       .catch((error: unknown) => log.warn('accept failed', { framework: id, error }));
+    void this.#track(id, launched);
+  }
+
+  /**
+   * Applies a REQUEST after the earlier ACCEPT calls, or their launches would be subtracted from it.
+   * A later REQUEST replaces one that still waits.
+   */
+  afterAccepts(id: FrameworkId, request: () => void): void {
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined) request();
+    else waiting.next = request;
+  }
+
+  async #track(id: FrameworkId, launched: Promise<void>): Promise<void> {
+    const waiting: WaitingAccept = { done: Promise.all([this.#waiting.get(id)?.done, launched]) };
+    this.#waiting.set(id, waiting);
+    await waiting.done;
+    if (this.#waiting.get(id) === waiting) this.#waiting.delete(id);
+    waiting.next?.();
   }
 
   decline(id: FrameworkId, body: CallOf<'DECLINE'>['body']): void {
@@ -134,3 +155,8 @@ const asPod = (info: TaskInfo): TaskInfo =>
   info.executor === undefined || info.executor.type === 'DEFAULT'
     ? info
     : executorAsTask(info, info.executor);
+
+interface WaitingAccept {
+  readonly done: Promise<unknown>;
+  next?: () => void;
+}
