@@ -15,7 +15,7 @@ import { checksReading, failedCheck } from '../../placement/fitChecks.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import { delayOn } from '../../placement/preemption/delay.ts';
 import type { Forecast, Placed } from '../../placement/preemption/forecast.ts';
-import { keepsRoomForGuarantee, quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
+import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { seenPodOf } from '../../placement/seenPod.ts';
 import { sentenceAbout } from '../../placement/vetoes.ts';
 import type { World } from '../../runtime/world.ts';
@@ -210,8 +210,7 @@ function placeWhole(
       reason: VICTIM_STUCK,
     };
   const obstacle = isPending ? obstacleOn(forecast, group, agent, { ignoresSpread }) : undefined;
-  const isForGuarantee =
-    obstacle && keepsRoomForGuarantee({ ...obstacle.veto, limitOf: obstacle.limitOf });
+  const isForGuarantee = obstacle?.veto.code === 'HeldForGuarantee';
   // The hold goes before a guarantee only at its recorded size. The instance may have grown since.
   const isFirm = request.purpose.yieldsTo === 'nothing' && fits(group.resources, request.resources);
   if (obstacle !== undefined && !(isForGuarantee && isFirm))
