@@ -112,7 +112,13 @@ function* judgeVictim(
 
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
 function hasClaim({ scene, job, records }: Decision, node: string): boolean {
-  const after = dropping(scene, (pod) => records.some(({ tasks }) => tasks.includes(pod)));
+  const victims = records.flatMap(({ tasks }) => tasks);
+  // A victim of the same role is entitled in another pool, and so may be the other tasks of its job.
+  const moving = victims.flatMap(({ task }) => (task?.role === job.role ? task.job : []));
+  const after = dropping(
+    scene,
+    (pod) => victims.includes(pod) || moving.includes(pod.task?.job ?? ''),
+  );
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
   return [after, onlyPool(after, poolAt(scene, node).name)].some((part) =>
     lineage(job.role).some((path) => roomFor(size, guarantee(part, path), used(part, path)) > 0),

@@ -96,6 +96,8 @@ export function* judgePolicy({ scene, job }: Decision, rule: string, victim: Liv
   if (policy.reclaim !== 'FairShare' && rule !== `Reclaim${policy.reclaim}`)
     yield `${rule} under the policy ${policy.reclaim}`;
   if (!hasRunLongEnough(scene, job, victim)) yield 'a victim has not run minRunSeconds';
+  // Without REQUEST, a wait lasts beyond the last launch, until SUPPRESS.
+  if (job.framework?.sendsNoRequest && waitingCount(scene, job) <= 0) return;
   if (scene.nowMs - (job.waitsSinceMs - (job.waitsSinceMs % 1000)) < policy.afterSeconds * 1000)
     yield 'the taker has not waited afterSeconds';
 }
