@@ -123,6 +123,15 @@ test('an id that is cancelled and wanted again starts after its task has ended, 
   expect(startedAtEnds).toEqual([1, 2]);
 });
 
+test('a task is named after its id, unless its spec names it', async () => {
+  const { runner, ended } = start();
+  runner.want('a', SHORT);
+  runner.want('b', { ...SHORT, info: { name: 'other' } });
+  await ended(2);
+  const names = mezzo.started.map(({ metadata }) => metadata.annotations?.['mezzo.dev/task-name']);
+  expect(new Set(names)).toEqual(new Set(['a', 'other']));
+});
+
 test('a task that makes its ACCEPT invalid ends with an error, and the others run', async () => {
   const { runner, ended } = start();
   runner.want('bad', { ...SHORT, info: { health_check: { delay_seconds: 'soon' } } });

@@ -208,7 +208,7 @@ export class TaskRunner {
   async #launch(offer: Offer, matches: readonly Match[]): Promise<void> {
     const launches = matches.map((match) => ({ ...match, task: this.#book.launch(match.want) }));
     const infos = launches.map(({ want, task, resources }) =>
-      taskInfoOf(want.spec, { id: task.taskId, offer, resources }),
+      taskInfoOf(want.spec, { id: task.taskId, name: want.id, offer, resources }),
     );
     const call = this.#client.launch([offer], infos, FILTERS);
     this.#session?.onLaunch(

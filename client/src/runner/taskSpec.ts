@@ -125,7 +125,12 @@ const scalarsOf = (amounts: Wanted): Resource[] =>
 
 export function taskInfoOf(
   spec: TaskSpec,
-  place: { readonly id: string; readonly offer: Offer; readonly resources: readonly Resource[] },
+  place: {
+    readonly id: string;
+    readonly name: string;
+    readonly offer: Offer;
+    readonly resources: readonly Resource[];
+  },
 ): TaskInfo {
   const { command, template, info } = spec;
   const task = shellTask({ ...spec, ...place, command: command ?? '' });
@@ -134,6 +139,7 @@ export function taskInfoOf(
   const { value: _value, ...withoutValue } = task.command as { readonly value: string };
   return {
     ...task,
+    name: place.name,
     ...info,
     task_id: task.task_id,
     agent_id: task.agent_id,
