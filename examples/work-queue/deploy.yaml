@@ -21,7 +21,7 @@ spec:
         spec:
           automountServiceAccountToken: false
           securityContext: { runAsNonRoot: true, runAsUser: 65534 }
-          containers: [{ name: task, image: "busybox:1" }]
+          containers: [{ name: task, image: "busybox:1.36" }]
 ---
 apiVersion: v1
 kind: ServiceAccount

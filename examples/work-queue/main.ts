@@ -28,8 +28,9 @@ const runner = new TaskRunner({
     say(`${id}.${attempt} is ${state}${reason ? ` (${reason})` : ''}`);
     if (state === 'TASK_STARTING') queue.record(id, attempt, 'running');
   },
-  onEnd({ id, attempt, state }) {
-    const item = queue.record(id, attempt, state === 'TASK_FINISHED' ? 'done' : 'failed');
+  onEnd({ id, attempt, state, reason = '' }) {
+    const failure = /PREEMPTED|DRAINING/.test(reason) ? 'evicted' : 'failed';
+    const item = queue.record(id, attempt, state === 'TASK_FINISHED' ? 'done' : failure);
     if (item === undefined || item.state === 'done') return;
     say(`item ${id} ${isOpen(item) ? 'will be tried again' : 'will not be tried again'}`);
     want(item);

@@ -34,6 +34,12 @@ test('an item fails permanently after three attempts', () => {
   expect(states).toEqual(['waiting', 'waiting', 'failed']);
 });
 
+test('evictions use up no tries, also across restarts', () => {
+  const ends = ['failed', 'evicted', 'evicted', 'evicted', 'failed', 'failed'] as const;
+  const states = ends.map((end, index) => open().queue.record('a', index + 1, end)?.state);
+  expect(states).toEqual(['waiting', 'waiting', 'waiting', 'waiting', 'waiting', 'failed']);
+});
+
 test('refresh finds new items, also beside a file that is half written', async () => {
   const { items, refresh } = open();
   await writeFile(join(folder, 'b.json'), '{"comm');

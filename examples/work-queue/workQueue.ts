@@ -7,10 +7,12 @@ export interface Item {
   readonly command: string;
   /** Number of attempts that have started. */
   readonly tries: number;
+  /** Number of attempts that were evicted. They are not the item's failures. */
+  readonly evictions: number;
   readonly state: 'waiting' | 'running' | 'done' | 'failed';
 }
 
-const MAX_TRIES = 3;
+const MAX_FAILURES = 3;
 
 export const isOpen = ({ state }: Item): boolean => state === 'waiting' || state === 'running';
 
@@ -40,7 +42,7 @@ export class WorkQueue {
           'command'
         >;
         if (typeof stored.command !== 'string') throw new Error('the item has no command');
-        const item: Item = { tries: 0, state: 'waiting', ...stored, id };
+        const item: Item = { tries: 0, state: 'waiting', evictions: 0, ...stored, id };
         onItem(item);
         this.#items.set(id, item);
       } catch (error) {
@@ -55,11 +57,17 @@ export class WorkQueue {
   }
 
   /** Stores the state of an attempt, and returns the item. Ignores attempts that have ended. */
-  record(id: string, attempt: number, result: 'running' | 'done' | 'failed'): Item | undefined {
+  record(
+    id: string,
+    attempt: number,
+    result: 'running' | 'done' | 'failed' | 'evicted',
+  ): Item | undefined {
     const item = this.#items.get(id);
     if (item === undefined || !isOpen(item) || attempt < attemptOf(item)) return undefined;
-    const state = result === 'failed' && attempt < MAX_TRIES ? 'waiting' : result;
-    const next: Item = { ...item, tries: attempt, state };
+    const evictions = item.evictions + (result === 'evicted' ? 1 : 0);
+    const mayRetry = result === 'failed' && attempt - evictions < MAX_FAILURES;
+    const state = result === 'evicted' || mayRetry ? 'waiting' : result;
+    const next: Item = { ...item, tries: attempt, state, evictions };
     const path = join(this.#folder, `${id}.json`);
     writeFileSync(`${path}.new`, `${JSON.stringify(next)}\n`, { flush: true });
     renameSync(`${path}.new`, path);
