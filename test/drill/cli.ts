@@ -4,6 +4,7 @@ import { throwAnyFailure } from '../support/failures/runFailure.ts';
 import { alerts } from './alerts.ts';
 import { diamond } from './diamond.ts';
 import { type Drill, equal, type Finding } from './drill.ts';
+import { framework } from './framework/framework.ts';
 import { ci } from './guests/ci.ts';
 import { spark } from './guests/spark.ts';
 import { guides } from './guides.ts';
@@ -39,6 +40,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   cassandra: storeDrill(CASSANDRA),
   ci,
   diamond,
+  framework,
   guides,
   history,
   imports,

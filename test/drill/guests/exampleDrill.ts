@@ -47,18 +47,7 @@ export const exampleDrill = ({ judges, image, play }: Example): Drill => ({
     say("building a stand-in for the example's image, unless it is cached");
     const tarPath = await image();
     const cluster = await startTestCluster({ realNodes: 2, dns: true, scheduler: true });
-    const { history, reflector } = recordPods(cluster);
-    const { kubectl, dir } = cluster;
-    const until: ExampleRun['until'] = async (state, isReached) => {
-      const startMs = performance.now();
-      const check = async () => {
-        const pods = history.at(-1)?.pods ?? [];
-        return (await isReached(pods)) ? pods : undefined;
-      };
-      const pods = await waitFor(state, check, { timeoutMs: STEP_MS, pollMs: 1_000 });
-      say(`after ${Math.round((performance.now() - startMs) / 1000)} s: ${state}`);
-      return pods;
-    };
+    const { dir } = cluster;
     let operator: OperatorEndpoints | undefined;
     try {
       await cluster.realNodes?.importImage(tarPath);
@@ -66,17 +55,41 @@ export const exampleDrill = ({ judges, image, play }: Example): Drill => ({
       operator = await startOperator({ dir, kubeconfigPath, lifetime: 'parent' });
       // The gate takes effect a few seconds after its installation.
       await admitNamespace(cluster, 'default');
-      return await play({ kubectl, say, history, until });
-    } catch (error) {
-      say(await kubectl(['get', 'events,mrole,pods', '--all-namespaces']).catch(String));
-      throw error;
+      return await watchRun(cluster, say, play);
     } finally {
-      await reflector.stop();
       await operator?.process.stop();
       await cluster.stop();
     }
   },
 });
+
+/** Records the cluster's Pods while `play` runs. If it throws, prints the state of the cluster. */
+export async function watchRun(
+  cluster: TestCluster,
+  say: ExampleRun['say'],
+  play: Example['play'],
+): Promise<readonly Finding[]> {
+  const { history, reflector } = recordPods(cluster);
+  const { kubectl } = cluster;
+  const until: ExampleRun['until'] = async (state, isReached) => {
+    const startMs = performance.now();
+    const check = async () => {
+      const pods = history.at(-1)?.pods ?? [];
+      return (await isReached(pods)) ? pods : undefined;
+    };
+    const pods = await waitFor(state, check, { timeoutMs: STEP_MS, pollMs: 1_000 });
+    say(`after ${Math.round((performance.now() - startMs) / 1000)} s: ${state}`);
+    return pods;
+  };
+  try {
+    return await play({ kubectl, say, history, until });
+  } catch (error) {
+    say(await kubectl(['get', 'events,mrole,pods', '--all-namespaces']).catch(String));
+    throw error;
+  } finally {
+    await reflector.stop();
+  }
+}
 
 function recordPods(cluster: TestCluster) {
   const history: Snapshot[] = [];
