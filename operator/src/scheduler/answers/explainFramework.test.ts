@@ -155,7 +155,14 @@ test('names a missing claim, although agents have room', async () => {
   const named = { name: 'mezzo.dev/template', type: 'SET', set: { item: ['worker'] } };
   request({ resources: [...entry(1).resources, named] });
   await pass(5);
-  expect(summaries()[0]).toMatch(/^a claim of its template cannot be used now/);
+  expect(summaries()[0]).toMatch(/^a claim of its template is missing, not bound or in use/);
+});
+
+test('gives no advice to a framework whose REQUEST is empty', async () => {
+  const { pass, why, request } = await arrive('FairShare', 0);
+  request();
+  await pass(5);
+  expect(why()?.notes).toEqual(['its REQUEST lists no waiting task']);
 });
 
 test('advises no larger agent for an idle framework', async () => {

@@ -52,6 +52,7 @@ const PASSED_OVER = `the framework did not use a fitting offer ${IN_TIME}, so ot
 const LEFT_UNUSED = `it recently did not use offered room ${IN_TIME}, so other work may rescind offers up to that size: answer in time, and call REVIVE when there is new work`;
 const NO_TIER =
   'tasks of lower tiers could make room, but the Framework has no spec.tier: set it to production to preempt them';
+const NOTHING_WAITS = 'its REQUEST lists no waiting task';
 const HOW_TO_STATE = 'to state its demand, send a REQUEST with one entry per waiting task';
 
 /**
@@ -78,11 +79,12 @@ export function explainFramework(
     const others = countTasks(lines.filter((line) => !explained.has(line)));
     const notes = [
       others > 0 && `this answer leaves out ${countOf(others, 'waiting task')} with other needs`,
-      lines.length === 0 && `${describeAssumed(guess)}: ${HOW_TO_STATE}`,
+      lines.length === 0 &&
+        (demand.hasRequested() ? NOTHING_WAITS : `${describeAssumed(guess)}: ${HOW_TO_STATE}`),
       guess && explained.has(guess) && `if it has such a task: ${reportOn(subject, guess).summary}`,
       describeBackOff(demand, role),
       describeLateOffers(subject, role) ??
-        (requested.length === 0 && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
+        (!demand.hasRequested() && hasLeftRoomUnused(subject, role) && LEFT_UNUSED),
     ];
     return {
       ...reasons,

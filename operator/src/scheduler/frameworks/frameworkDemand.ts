@@ -133,7 +133,7 @@ export class FrameworkDemand {
       this.#readRoles(member);
       this.#noteOverdue(member.id);
       this.held.expire();
-      if (!this.#hasRequested()) this.#assume(member);
+      if (!this.hasRequested()) this.#assume(member);
     }
     this.#claims.refresh(object, (name) =>
       this.#tasks.all.some(({ need }) => need.template === name),
@@ -149,7 +149,7 @@ export class FrameworkDemand {
     const [{ member }, { role }] = [this.#subscriber, offer];
     const history = this.historyOf(role);
     if (member === undefined || this.#overdue.has(offer)) return undefined;
-    if (this.#hasRequested())
+    if (this.hasRequested())
       return this.#linesFor(offer).find(({ need }) => !history.isPassedOver(need))?.group.resources;
     const evidence = gatherEvidence(this.#sources, { member, role, history }, this.#poolOf(offer));
     const unused = evidence?.unused.map(({ resources }) => resources) ?? [];
@@ -160,7 +160,7 @@ export class FrameworkDemand {
   }
 
   isScrap(role: RolePath, room: Resources): boolean {
-    const sizes = this.#hasRequested()
+    const sizes = this.hasRequested()
       ? this.lines.flatMap(({ need }) => (need.role === role ? [need.resources] : []))
       : [this.historyOf(role).lastTask ?? SMALLEST_TASK];
     return sizes.length > 0 && sizes.every((size) => !fits(size, room));
@@ -174,7 +174,7 @@ export class FrameworkDemand {
     );
   }
 
-  #hasRequested(): boolean {
+  hasRequested(): boolean {
     return this.#sources.clock.nowMs() < this.#requestedUntilMs;
   }
 

@@ -139,7 +139,7 @@ export function groupOfNeed(
     // Otherwise an upgrade of Mezzo would begin to evict for programs that never asked for it.
     onlyReclaims: isAssumed || object.spec.tier === undefined,
     ...(need.onlyGathers && { neverPreempts: 'the framework has recently left room unused' }),
-    ...(!claims && { neverPreempts: 'a claim of its template cannot be used now' }),
+    ...(!claims && { neverPreempts: 'a claim of its template is missing, not bound or in use' }),
     protectedBy: budgetOver(world, object, role),
     offer: {
       framework: subscriberId(object),

@@ -211,7 +211,7 @@
 - name: nothingIsAssumed
   bug: a framework without REQUEST gets no room
   file: scheduler/frameworks/frameworkDemand.ts
-  text: if (!this.#hasRequested()) this.#assume(member);
+  text: if (!this.hasRequested()) this.#assume(member);
   replacement: ''
   scenario: swarm
 
