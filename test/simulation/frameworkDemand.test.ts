@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Sharing } from '../../common/model/sharing.ts';
+import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { SchedulerEvent } from '../../common/schema/mesos/event.ts';
 import {
@@ -207,6 +208,22 @@ describe('on a full cluster', () => {
       expect([...victims.values()]).toEqual([node, node]);
     },
   );
+
+  test('nobody is evicted for a template whose claim waits for its first consumer', async () => {
+    await start('FairShare');
+    await addJob(8);
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+    const podTemplate = { spec: { containers: [{ name: 'task', image: 'shop:1' }], volumes } };
+    const framework = await subscribe({}, { templates: [{ name: 'worker', podTemplate }] });
+    world.make(STORAGE_CLASSES, 'late', {}, { volumeBindingMode: 'WaitForFirstConsumer' });
+    const claim = { accessModes: ['ReadWriteOnce'], storageClassName: 'late' };
+    world.make(PERSISTENT_VOLUME_CLAIMS, `${frameworkObject().metadata.namespace}/data`, claim);
+    framework.request(1, {
+      more: [{ name: LABEL.template, type: 'SET', set: { item: ['worker'] } }],
+    });
+    await pass(12);
+    expect(victims.size).toBe(0);
+  });
 });
 
 describe('beside tasks that end', () => {

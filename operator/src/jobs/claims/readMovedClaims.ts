@@ -13,6 +13,6 @@ export const readMovedClaims =
     const template = { podTemplate: { spec } } as unknown as RevisionSpec;
     const verdict = await gatherClaims(options, namespace, template);
     if (startsOf(verdict).starts === 0) return undefined;
-    const { constraints = [], exclusive, onePod } = verdict ?? {};
-    return { constraints, isExclusive: (exclusive ?? onePod) !== undefined };
+    const { constraints = [], exclusive, onePod, boundLater = false } = verdict ?? {};
+    return { constraints, boundLater, isExclusive: (exclusive ?? onePod) !== undefined };
   };

@@ -12,7 +12,9 @@ export interface ClaimSources {
   readonly clock: Clock;
   readonly log: Logger;
   /** Resolves with undefined if the Pod's claims cannot be used now. */
-  readonly readClaims: (pod: Pod) => Promise<{ readonly constraints: Rules } | undefined>;
+  readonly readClaims: (
+    pod: Pod,
+  ) => Promise<{ readonly constraints: Rules; readonly boundLater: boolean } | undefined>;
 }
 
 /** The operator does not watch claims, so it reads them again after this time. */
@@ -44,7 +46,8 @@ export class TemplateClaims {
       if (clock.monotonicMs() < entry.dueMs) continue;
       entry.dueMs = clock.monotonicMs() + READ_MS;
       void readClaims({ apiVersion: 'v1', kind: 'Pod', metadata, spec: pod.spec }).then(
-        (claims) => (entry.rules = claims?.constraints),
+        // kube-scheduler never sees a framework's Pod, so it binds no claim for it.
+        (claims) => (entry.rules = claims?.boundLater ? undefined : claims?.constraints),
         logIfBug(log),
       );
     }

@@ -30,6 +30,8 @@ const MAX_CLAIM_READS = 32;
 export interface MovedClaims extends Pick<TaskGroup, 'constraints'> {
   /** True if the replacement cannot use a claim while the Pod runs. */
   readonly isExclusive: boolean;
+  /** True if kube-scheduler must bind a claim together with the Pod. */
+  readonly boundLater: boolean;
 }
 
 /** Resolves to undefined if the claims let no replacement start. */
