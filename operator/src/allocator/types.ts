@@ -210,6 +210,8 @@ export interface Allocation {
   readonly holder?: HeldInstance;
   /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
   readonly yieldsToHolds?: boolean;
+  /** True for the hold of a successor. An update plans without offers, so they must leave it room. */
+  readonly displacesOffers?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;
   /** True for a preemptible task whose room reclaim may not get back. */

@@ -111,5 +111,7 @@ export const isUsable = ({ state }: Hold): boolean => state === 'usable';
 
 export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
 
+export const displacesOffers = ({ purpose }: HoldTarget): boolean => purpose === PURPOSES.successor;
+
 export const yieldsToHolds = ({ purpose }: HoldTarget): boolean =>
   purpose.yieldsTo === 'otherHolds';

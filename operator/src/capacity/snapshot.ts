@@ -18,7 +18,7 @@ import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { isLeaving } from '../tasks/taskView.ts';
 import { heldPodsOf } from './heldPods.ts';
-import { type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
+import { displacesOffers, type Hold, type HoldTarget, isUsable, yieldsToHolds } from './hold.ts';
 import { isLaunchCached, type Ledger, liveTaskOf } from './ledger.ts';
 import type { Promises } from './quotaLedger.ts';
 
@@ -163,6 +163,7 @@ export function holdAllocation(hold: Hold): Allocation {
     heldFor: hold.jobKey,
     holder: { instance, tier, resources, revocable, inherits, replaces: [], ...promise },
     ...(yieldsToHolds(hold) && { yieldsToHolds: true }),
+    ...(displacesOffers(hold) && { displacesOffers: true }),
   };
 }
 

@@ -8,6 +8,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources } from '../../../common/schema/quantity.ts';
 import type { OutstandingOffer } from '../allocator/offerBook.ts';
 import type { AgentFacts, OfferFilter } from '../allocator/types.ts';
+import { displacesOffers } from '../capacity/hold.ts';
 import { findOverrun, limitsOn } from '../capacity/limits.ts';
 import { poolOfAgentOrDefault } from '../capacity/poolBook.ts';
 import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
@@ -82,14 +83,18 @@ export class AdmittedFit {
 
   /**
    * Returns the offers of one accept call that no longer fit their agent or their role's limits.
-   * An addition, a promise or another task may have come since a cycle has last checked them.
+   * An addition, a promise, a successor or a task may have come since a cycle has last checked them.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;
     if (first === undefined) return [];
     if (this.#overrunOf(first, sumOf(offers.map(beyondHold))))
       return offers.map((offer) => ({ offer, reason: 'LimitExceeded' }));
-    const facts = this.#checked === this.#additions ? undefined : this.#factsOf(first.agent);
+    const { agentCache } = this.#options;
+    agentCache.updateHolds();
+    const isInDoubt =
+      this.#checked !== this.#additions || agentCache.holds.get(first.agent)?.some(displacesOffers);
+    const facts = isInDoubt ? this.#factsOf(first.agent) : undefined;
     return facts === undefined ? [] : decideOverdrawn(offers, facts);
   }
 

@@ -339,15 +339,14 @@ const NO_TASKS = noTasks();
 const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
 
 /**
- * Sums the resources of tasks on each agent. Holds are not counted: their capacity is used by the
- * victims' Pods or by offers made from the hold.
+ * Sums the resources of tasks and successors on each agent. Other holds are not counted: their
+ * capacity is used by the victims' Pods or by offers made from the hold.
  */
 function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> {
   const known = sumsOf.get(snapshot);
   if (known !== undefined) return known;
   const sums = new Map<string, TaskSums>();
-  for (const allocation of snapshot.allocations) {
-    if (allocation.kind !== 'task') continue;
+  const count = (allocation: Allocation): void => {
     let sum = sums.get(allocation.agent);
     if (sum === undefined) sums.set(allocation.agent, (sum = noTasks()));
     if (!isEmpty(allocation.reserved ?? {})) sum.inReservations.push(allocation);
@@ -359,6 +358,12 @@ function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums
     }
     for (const name in allocation.revocable)
       sum.revocable[name] = (sum.revocable[name] ?? 0) + amountOf(allocation.revocable, name);
+  };
+  for (const allocation of snapshot.allocations) if (allocation.kind === 'task') count(allocation);
+  for (const hold of snapshot.allocations.filter(({ displacesOffers }) => displacesOffers)) {
+    const agent = snapshot.agents.find(({ id }) => id === hold.agent);
+    const room = agent && roomFor(agent, hold.role, sums.get(agent.id)?.inReservations ?? []);
+    count({ ...hold, reserved: min(hold.resources, room?.reserved ?? {}) });
   }
   sumsOf.set(snapshot, sums);
   return sums;
