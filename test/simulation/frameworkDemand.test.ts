@@ -83,6 +83,29 @@ async function subscribe(fields: Partial<SlowFramework>, spec: object = {}, role
   return framework;
 }
 
+test.each([10, 400])('a launch %i ms after an offer leaves room to an update', async (delayMs) => {
+  await start('Never');
+  world.cordon('node-2');
+  await addJob(1, '2');
+  await subscribe({ cpus: 2, wanted: 1, delayMs });
+  await pass(0.001);
+  world.editService('job', { template: { resources: { cpus: '3' } } });
+  await pass(20);
+  expect([running('a'), running('b')]).toEqual([0, 1]);
+});
+
+test('a job leaves the room that the guaranteed victims of a framework need', async () => {
+  await start('Never');
+  world.quota('b', { guarantees: { cpus: '4' } });
+  await addJob(4);
+  (await subscribe({ cpus: 4, wanted: 1 }, { tier: 'production' })).request(1);
+  for (let step = 0; step < 200 && victims.size === 0; step += 1) await pass(0.05);
+  const template = { image: 'shop:1', resources: { cpus: '2', mem: '64Mi' } };
+  world.make(SERVICE_JOBS, 'late', { role: 'a', instances: 1, template });
+  await pass(20);
+  expect([victims.size, running('b'), world.podsOf('late').length]).toEqual([2, 4, 0]);
+});
+
 describe('on a full cluster', () => {
   test.each([
     { what: 'one small task costs one victim', cpus: 0.1, count: 1, runs: 1, evicted: 1 },

@@ -132,8 +132,10 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
   const jobs = new JobWorkloads({ world, kube, runner, enqueue: jobChanges.send });
   const pace = new StatusPace(clock, config.fewChangingJobs);
   const podSets = new PodSetWorkloads(options);
-  const workloads = combineWorkloads([jobs, podSets]);
-  const { standIns, bindings, ...allocating } = createAllocation(options, [jobs, podSets]);
+  const { standIns, bindings, workloads, ...allocating } = createAllocation(options, [
+    jobs,
+    podSets,
+  ]);
   const { loop, launcher, suspects, scheduler, preemption, placeholders, holds } = allocating;
   const { demands } = allocating.frameworks;
   const { scheduling, state: allocation } = loop;
@@ -264,6 +266,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     ...options,
     loop,
     workloads: combineWorkloads(ownSources),
+    takers,
     priorityClasses: config.priorityClasses,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
   });
@@ -292,7 +295,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
     fairnessExclude: config.fairnessExclude,
   });
   const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption, frameworks });
-  const ofRoom = { placeholders, holds, standIns, bindings };
+  const ofRoom = { placeholders, holds, standIns, bindings, workloads: takers };
   return { frameworks, loop, launcher, suspects, scheduler, preemption, ...ofRoom };
 }
 

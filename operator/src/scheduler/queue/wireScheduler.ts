@@ -18,6 +18,8 @@ interface Options
     WorkloadSchedulerOptions,
     'world' | 'clock' | 'log' | 'workloads' | 'kube' | 'priorityClasses' | 'onUnusable'
   > {
+  /** All workloads that preempt, including frameworks. */
+  readonly takers: WorkloadSchedulerOptions['workloads'];
   readonly metrics: Metrics;
   readonly loop: Pick<AllocationLoop, 'state' | 'serve' | 'trigger'>;
 }
@@ -53,14 +55,10 @@ export function wireScheduler(options: Options): WorkloadScheduler {
  * Returns the input for `GuaranteeGuard`, or undefined if no launch can endanger a guarantee. A
  * guarantee is in danger only while a task preempts lower-tier tasks of another role.
  */
-function guaranteesAtRisk({
-  world,
-  workloads,
-  loop: { state },
-}: Options): GuaranteeInput | undefined {
+function guaranteesAtRisk({ world, takers, loop: { state } }: Options): GuaranteeInput | undefined {
   const roles = state.roles();
   if (!hasGuarantees(roles)) return undefined;
-  const victims = workloads.preempting().flatMap(({ role, records }) =>
+  const victims = takers.preempting().flatMap(({ role, records }) =>
     records.preemptions
       .filter((record) => isOpen(record) && record.rule === 'TierAboveVictims')
       .flatMap((record) => liveVictims(world, record))
