@@ -4,14 +4,22 @@ import {
   type Resources,
   subtract,
   sumOf,
+  times,
 } from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
-import { ownPath } from './decideEntitlements.ts';
+import { COVERS, ownPath } from './decideEntitlements.ts';
 import { guaranteesOf } from './levels.ts';
 import type { ShareBook } from './shareBook.ts';
-import { boundAfter, countWithin, mapBound, type TaskClass } from './taskClasses.ts';
+import {
+  boundAfter,
+  countWithin,
+  type Filling,
+  fill,
+  mapBound,
+  type TaskClass,
+} from './taskClasses.ts';
 
 /**
  * Whether a misplaced task could start again in another pool than that of `book`, behind the
@@ -19,11 +27,11 @@ import { boundAfter, countWithin, mapBound, type TaskClass } from './taskClasses
  * Does not: know disruption budgets, or how the room is scattered.
  */
 export function canMove(book: ShareBook, taskClass: TaskClass): boolean {
-  const { role, resources, pools = [], minCount } = taskClass;
+  const { resources, pools = [], minCount } = taskClass;
   const places = pools
     .map((pool) => book.scope?.cluster.in(pool) ?? book)
     .filter((other) => other !== book)
-    .map((other) => obtainable(other, role))
+    .map((other) => obtainable(other, taskClass))
     .map((room) =>
       countWithin(
         resources,
@@ -34,8 +42,31 @@ export function canMove(book: ShareBook, taskClass: TaskClass): boolean {
   return places.reduce((sum, count) => sum + count, 0) > Math.max(0, -book.surplusOf(taskClass));
 }
 
-/** Returns the free room of a pool, plus what is borrowed at the levels where the role reclaims. */
-function obtainable(book: ShareBook, role: string): Resources {
+/** Returns the room of the role's lower priorities that its entitlement leaves out at full demand. */
+function outranked(book: ShareBook, { role, priority }: TaskClass): Resources {
+  const lower = [...book.classesOf(role)].filter(
+    (other) => other.tier === 'preemptible' && other.priority < priority,
+  );
+  if (lower.length === 0) return {};
+  const { ofTasks, tree } = book.entitlements;
+  const entitled = COVERS.reduce<Filling | undefined>(
+    (inner, cover) =>
+      fill(ofTasks[cover].get(ownPath(role)) ?? {}, tree.classesOf.get(role) ?? [], inner),
+    undefined,
+  );
+  return sumOf(
+    lower.map(({ key, resources, count }) =>
+      times(resources, Math.max(0, count - (entitled?.get(key) ?? 0))),
+    ),
+  );
+}
+
+/**
+ * Returns the free room of a pool, plus what the task may preempt in its role, and what is borrowed
+ * at the levels where the role reclaims.
+ */
+function obtainable(book: ShareBook, taskClass: TaskClass): Resources {
+  const { role } = taskClass;
   const { capacity } = book.entitlements.input;
   const parts = [subtract(capacity, book.heldByAll())];
   let hasGuarantee = false;
@@ -51,5 +82,6 @@ function obtainable(book: ShareBook, role: string): Resources {
     );
   }
   const { limits = {} } = guaranteedRoles(book.roles).specs.get(role) ?? {};
-  return capTo(sumOf(parts), boundAfter(limits, book.heldBy(role)));
+  const own = outranked(book, taskClass);
+  return capTo(sumOf([...parts, own]), boundAfter(limits, subtract(book.heldBy(role), own)));
 }

@@ -1,6 +1,5 @@
 name: a job gets its entitlement in a pool from flexible tasks that outrank the rest of their role
 seed: '1'
-failsWith: 'due: a job waits below the entitlement that its Role shows'
 policy: {reclaim: FairShare, afterSeconds: 2, minRunSeconds: 6}
 reference: pools
 actions:
