@@ -3,6 +3,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import {
@@ -206,7 +207,8 @@ function needsInstance({ metadata, spec, status = {} }: JobObject, instance: num
   const desired = desiredInstances({ spec, status });
   if (metadata.deletionTimestamp !== undefined || 'result' in status || desired === 0) return false;
   if (status.gang?.stopping !== undefined || status.gang?.retryAt !== undefined) return false;
-  if (status.conditions?.some(({ reason }) => reason === 'GangTooLarge')) return false;
+  const isTooLarge = status.conditions?.some(({ reason }) => reason === 'GangTooLarge');
+  if (isTooLarge && !keepsFormerTemplate(status)) return false;
   return 'numbers' in status && status.numbers !== undefined
     ? decodeIndexRanges(status.numbers).has(instance)
     : instance < desired;
@@ -214,6 +216,12 @@ function needsInstance({ metadata, spec, status = {} }: JobObject, instance: num
 
 const isUpdating = ({ status = {} }: JobObject): boolean =>
   'update' in status && status.update?.state.startsWith('ROLLING_') === true;
+
+/** True if new instances get an earlier template, as they do while the latest cannot start. */
+function keepsFormerTemplate(status: NonNullable<JobObject['status']>): boolean {
+  if (!('revisions' in status) || status.revisions?.[0] === undefined) return false;
+  return !isSameRevision(status.revisions[0].hash, status.templateHash);
+}
 
 const minAvailableOf = ({ spec }: JobObject): number | undefined =>
   'sla' in spec ? spec.sla?.minAvailable : undefined;
