@@ -63,6 +63,7 @@ const MAX_FAILOVER_SECONDS = 31_536_000;
  * label.
  */
 const MANAGED_BY = { 'app.kubernetes.io/managed-by': 'mezzo' } as const;
+const NOT_MANAGED = 'app.kubernetes.io/managed-by!=mezzo';
 
 /** Stores registrations in Framework objects, so that they survive a restart of the operator. */
 export class FrameworkObjects {
@@ -107,6 +108,20 @@ export class FrameworkObjects {
   /** Lists the objects that users have applied for a subscriber. */
   appliedFor(subscriber: Subscriber): readonly FrameworkObject[] {
     return this.#options.frameworks.list().filter((object) => isAppliedFor(object, subscriber));
+  }
+
+  /**
+   * Asks the API server, because a program that misses its object would lack its settings for good.
+   * Errors: `conflict` if an object is applied for the subscriber.
+   */
+  async assertNoneApplied(subscriber: Subscriber): Promise<void> {
+    const { name, namespace } = subscriber;
+    const { items } = await this.#options.kube.list<FrameworkObject>(FRAMEWORKS, {
+      namespace,
+      labelSelector: NOT_MANAGED,
+    });
+    if (items.some((object) => isAppliedFor(object, subscriber)))
+      throw new OperatorError('conflict', `the Framework of ${name} is not cached yet`);
   }
 
   async claim(

@@ -16,7 +16,10 @@ export interface PlacesOptions {
   /** Number of lease transitions so far. It is part of every new framework id. */
   readonly epoch: number;
   readonly registry: Pick<Registry, 'find' | 'live'>;
-  readonly objects: Pick<FrameworkObjects, 'assertReadable' | 'appliedFor' | 'claim' | 'create'>;
+  readonly objects: Pick<
+    FrameworkObjects,
+    'assertReadable' | 'appliedFor' | 'assertNoneApplied' | 'claim' | 'create'
+  >;
   readonly pods: Pick<World['pods'], 'list'>;
   readonly lifecycle: Pick<Lifecycle, 'recover'>;
 }
@@ -65,6 +68,7 @@ export class Places {
     if (known !== undefined) return ok(known.place);
     const applied = objects.appliedFor({ ...profile, namespace });
     if (applied.length > 0) return await this.#claim(applied, id, profile);
+    await objects.assertNoneApplied({ ...profile, namespace });
     // An earlier master of the same epoch may have assigned the same id.
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const created = await objects.create(id ?? this.#newId(), profile, namespace);
