@@ -234,6 +234,7 @@ export class Stage {
       });
     });
     this.#processes.push(replica);
+    this.facts.operatorClocks.set(identity, replica.clock);
     this.#startedMs.set(identity, this.clock.monotonicMs());
     const started = replica.operator.start();
     // A process exits if it cannot start, or has lost its lease.

@@ -115,6 +115,8 @@ export class StoryFramework extends PretendFramework {
     if (event.type !== 'UPDATE') return;
     const { task_id, state } = event.update.status;
     this.#reported.add(task_id.value);
+    // A task that returns with its node may have been replaced.
+    if (state === 'TASK_RUNNING' && this.#ended.delete(task_id.value)) this.#recount();
     if (!ENDED.test(state) || this.#ended.has(task_id.value)) return;
     this.#ended.add(task_id.value);
     if (state === 'TASK_FINISHED' && this.plan.isAdhoc) this.#finished += 1;

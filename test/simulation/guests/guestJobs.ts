@@ -65,10 +65,11 @@ export const rolloutNodesOf = (api: FakeApiServer, owner: string): readonly stri
     .map((pod) => placeOf(pod));
 
 /** Returns the jobs that would ask for the same Pods. Only their status comes from the operator. */
-export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
+export function guestJobs(api: FakeApiServer) {
   const guests = podsIn(api).filter(isStoryGuest);
   return [...Map.groupBy(guests, jobNameOf)].map(([name = '', pods]) => {
-    const pod = pods[0] as Pod;
+    // In a rollout, the Pod that waits has another size than those that run.
+    const pod = (pods.find((each) => isGated(each) && isActive(each)) ?? pods[0]) as Pod;
     const { labels = {}, annotations = {}, ownerReferences } = pod.metadata;
     const sets = ([...api.all(POD_SETS)] as PodSetObject[]).filter(
       (set) => recordedJobOf(set) === name,
@@ -91,6 +92,7 @@ export function guestJobs(api: FakeApiServer): readonly ServiceJobObject[] {
     };
     const status = { ...sets[0]?.status, finished: [...finished.keys()].join() };
     const { kind } = ownerReferences?.[0]?.kind === 'Job' ? ADHOC_JOBS : SERVICE_JOBS;
-    return { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
+    const job = { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
+    return { ...job, pods: pods.filter(isActive) };
   });
 }

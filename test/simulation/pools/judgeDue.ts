@@ -53,19 +53,29 @@ const reclaimOf = (scene: Scene, job: SharedJob, owner: SharedJob): Policy['recl
     : 'Never';
 
 /** The job fits the guarantee of its own role, and the victim has no part in any guarantee. */
-function byGuarantee(scene: Scene, job: SharedJob, ofCluster = scene.quotas): ReturnType<Right> {
+function byGuarantee(scene: Scene, job: SharedJob): ReturnType<Right> {
   const { role, amounts } = job;
   if (scene.jobs.some((other) => other.role !== role && isWithin(other.role, role)))
     return undefined;
   if (roomFor(amounts, guarantee(scene, role), used(scene, role)) < nextCount(scene, job))
     return undefined;
-  return (owner) =>
-    reclaimOf(scene, job, owner) !== 'Never' &&
-    // The task of a framework counts where it runs, so it uses a guarantee for the cluster there.
-    !scene.quotas
-      .concat(owner.framework ? ofCluster : [])
-      .some((quota) => hasGuarantee(quota) && isWithin(owner.role, quota.role));
+  return (owner) => reclaimOf(scene, job, owner) !== 'Never' && !sharesGuarantee(scene, owner);
 }
+
+const sharesGuarantee = ({ quotas }: Scene, { role }: SharedJob): boolean =>
+  quotas.some((quota) => hasGuarantee(quota) && isWithin(role, quota.role));
+
+/** The task of a framework counts where it runs, so it uses a guarantee for the cluster there. */
+const byPoolGuarantee: Right = ({ scene, job, pool, cases }) => {
+  const mayGo = byGuarantee(onlyPool(scene, pool), job);
+  if (mayGo === undefined) return undefined;
+  return (owner, earlier) => {
+    if (!mayGo(owner, earlier)) return false;
+    const stays = owner.framework && sharesGuarantee(scene, owner);
+    cases.note('guarantee in a pool', stays ? "a framework's task keeps its pool" : undefined);
+    return !stays;
+  };
+};
 
 /** Whether the owner's tasks are all that its role has in the pool, and the job may reclaim a fair share of them. */
 const isPlainGiver = ({ scene, job, pool }: Waiting, owner: SharedJob): boolean =>
@@ -139,8 +149,7 @@ const RIGHTS: { readonly [kind: string]: Right } = {
     job.tier === 'production' || coversInForce(scene, job.role).length === 0
       ? (owner) => outranks(job, owner)
       : undefined,
-  'does not get its guarantee in a pool': ({ scene, job, pool }) =>
-    byGuarantee(onlyPool(scene, pool), job, scene.quotas),
+  'does not get its guarantee in a pool': byPoolGuarantee,
   'does not get the only guarantee of the cluster': ({ scene, job }) => {
     const inPools = poolsNamedBy(scene.quotas).flatMap((pool) => quotasIn(scene.quotas, pool));
     return [...scene.quotas, ...inPools].filter(hasGuarantee).length === 1

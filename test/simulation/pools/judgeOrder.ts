@@ -1,3 +1,4 @@
+import type { Cases } from '../safety/cases.ts';
 import type { NodePool } from '../safety/facts/nodePools.ts';
 import { quotasIn } from '../safety/facts/quotaRules.ts';
 import { NOTICE_MS, type Past, type SharingOracle } from '../sharing/oracle.ts';
@@ -6,20 +7,22 @@ import { heldPlaces, isActive, type Scene, type SharedJob, waitingJobs } from '.
 import { isWithin, sum } from '../untidy/cluster.ts';
 import { agentsIn, poolAt, poolsIn, usablePools } from './poolScene.ts';
 
-/** Returns the pools that the job tries before that of the node, in steps of equal rank. A framework chooses for itself. */
+/** Returns the pools that the job tries before that of the node, in steps of equal rank. */
 function earlierSteps(scene: Scene, job: SharedJob, node: string): readonly NodePool[][] {
   const rankOf = ({ name, order }: NodePool): number => job.poolList?.indexOf(name) ?? order;
-  const usable = job.framework ? [] : usablePools(scene, job);
+  const usable = usablePools(scene, job);
   const earlier = poolsIn(scene).filter(
     (pool) => usable.includes(pool.name) && rankOf(pool) < rankOf(poolAt(scene, node)),
   );
   return [...Map.groupBy(earlier, rankOf).values()];
 }
 
+const mayOffer = (scene: Scene): boolean => waitingJobs(scene).some(({ framework }) => framework);
+
 /** Whether room may be held or offered. The operator records no hold on the room of a Pod that ends anyway. */
 const mayHoldRoom = (scene: Scene, launched: SharedJob): boolean =>
   !scene.pods.every(isActive) ||
-  waitingJobs(scene).some(({ framework }) => framework) ||
+  mayOffer(scene) ||
   scene.jobs.some(
     (job) =>
       job.update !== undefined ||
@@ -49,7 +52,7 @@ function skippedPool(past: Past, launch: Past['launches'][number]): NodePool | u
     past.leaderSinceMs >= scene.nowMs - 2 * NOTICE_MS ||
     (job.gang !== undefined && !isNear(job.waitsSinceMs)) ||
     scenes.some((other) => mayHoldRoom(other, job));
-  if (earlier.length === 0 || isUnsettled) return undefined;
+  if (earlier.length === 0 || job.framework || isUnsettled) return undefined;
   const fullest = later
     .filter((other) => !job.gang || other.job.name !== job.name)
     .reduce((filled, other) => placing(filled, other.job, other.node), scene);
@@ -59,8 +62,13 @@ function skippedPool(past: Past, launch: Past['launches'][number]): NodePool | u
 }
 
 /** A task takes the first of its pools that has room, and a later one only after the fallback time. */
-export const order: SharingOracle = {
+export const order = (cases: Cases): SharingOracle => ({
   *onLaunch({ scene, past, job, pod }) {
+    if (earlierSteps(scene, job, pod.node).length === 0) return;
+    const own = job.framework && 'a framework chooses its pool';
+    cases.note('order of pools', own ?? (mayOffer(scene) ? 'room may be offered' : undefined));
+    cases.note('fallback time', own);
+    if (own) return;
     const created = past.edits.find(
       ({ change }) => change?.kind === 'job' && change.name === job.name,
     );
@@ -87,4 +95,4 @@ export const order: SharingOracle = {
       yield { kind: 'a task skips an earlier pool', job: launch.job, seconds: 0, detail };
     }
   },
-};
+});

@@ -12,7 +12,14 @@ import {
   type Scene,
 } from '../sharing/scene.ts';
 import { copies, sized } from '../sharing/taskClasses.ts';
-import { isWithin, onlyPool, type Resource, sum, waitingCount } from '../untidy/cluster.ts';
+import {
+  isWithin,
+  type Job,
+  onlyPool,
+  type Resource,
+  sum,
+  waitingCount,
+} from '../untidy/cluster.ts';
 import { placesOn, poolsIn, usablePools } from './poolScene.ts';
 import {
   childrenOf,
@@ -37,9 +44,13 @@ type Claim = readonly [kind: string, subject: string, low: number, high: number]
 const mostFor = (scene: Scene, path: string, name: Resource): number =>
   Math.max(limitOf(scene, path, name), productionOf(scene, path)[name]);
 
+const sizesOf = ({ amounts, sizes = [] }: Pick<Job, 'amounts' | 'sizes'>) => [amounts, ...sizes];
+
 function* upperBounds(whole: Scene, pool: string, name: Resource): Generator<Claim> {
   const scene = onlyPool(whole, pool);
-  const able = whole.jobs.filter((job) => usablePools(whole, job).includes(pool));
+  const able = whole.jobs.filter((job) =>
+    sizesOf(job).some((amounts) => usablePools(whole, { ...job, amounts }).includes(pool)),
+  );
   for (const path of scene.roles.keys()) {
     const subject = `${name} of ${path || 'all roles'} in pool ${pool}`;
     const entitled = (path === ROOT ? capacityOf(scene) : shownIn(scene, pool, path))[name];
@@ -59,7 +70,7 @@ function* upperBounds(whole: Scene, pool: string, name: Resource): Generator<Cla
       const here = job.update ? 0 : tasks.filter((pod) => scene.pods.includes(pod)).length;
       return (
         Math.max(0, job.instances - here) *
-        Math.max(...[job, ...tasks].map(({ amounts }) => amounts[name] ?? 0))
+        Math.max(...[job, ...tasks].flatMap(sizesOf).map((amounts) => amounts[name] ?? 0))
       );
     });
     yield ['an entitlement is above the demand', subject, entitled, held + further];
@@ -124,6 +135,8 @@ function* claimsOf(scene: Scene, cases: Cases): Generator<Claim> {
     }
   }
   for (const role of new Set(scene.jobs.map((job) => job.role))) {
+    const isUnknown = scene.jobs.some((job) => job.role === role && hasUnknownDemand(scene, job));
+    cases.note('demand of a role', isUnknown ? 'a framework without REQUEST waits' : undefined);
     yield countedOnce(scene, role);
     for (const pool of pools) yield* lowerBound(scene, pool, role, cases);
   }

@@ -21,7 +21,7 @@ const judgesFor = (cases: Cases): Judges => ({
   due: due(cases),
   hopeless,
   gangs: gangsInPools,
-  pools: order,
+  pools: order(cases),
   shares: shares(cases),
 });
 

@@ -21,6 +21,8 @@ const restsOnGuess = (scene: Scene, { oracle, kind }: Finding): boolean =>
 export function judgeSharing(run: Run, judges?: Judges, describe = describeScene): Judge {
   const { stage, story } = run;
   const referee = new Referee(stage.api, story.policy ?? DEFAULT_POLICY, judges);
+  referee.onDecision = ({ framework }) =>
+    stage.facts.cases.note("taker's demand", framework?.sendsNoRequest ? 'no REQUEST' : undefined);
   let [isBusy, ticks] = [true, 0];
   return {
     onEvent(event) {

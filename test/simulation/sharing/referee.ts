@@ -47,6 +47,7 @@ const frameworkDelayMs = ({ jobs }: Scene): number =>
 /** Follows the API server's writes, and presents events and states to the oracles. */
 export class Referee {
   readonly findings: Finding[] = [];
+  onDecision?: (taker: Scene['jobs'][number]) => void;
   readonly #api: FakeApiServer;
   readonly #oracles: readonly [Oracle, SharingOracle][];
   readonly #watch: SceneWatch;
@@ -209,6 +210,7 @@ export class Referee {
     const whole = this.scene;
     const job = whole.jobs.find((candidate) => candidate.name === name);
     if (job === undefined) return;
+    this.onDecision?.(job);
     const records = added.map((record) => ({
       ...record,
       tasks: whole.pods.filter((pod) => record.victims.some(({ uid }) => uid === pod.uid)),

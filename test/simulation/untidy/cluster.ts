@@ -77,6 +77,8 @@ export interface Job extends Shape {
   readonly update?: { readonly held: Amounts };
   /** The nodes on which the rollout of a guest keeps the room of an old Pod for its successor. */
   readonly rolloutNodes?: readonly string[];
+  /** The sizes of a guest's Pods, which differ in a rollout. */
+  readonly sizes?: readonly Amounts[];
   readonly status: Pick<JobStatus, 'conditions' | 'pending' | 'preemptions' | 'gathering'>;
 }
 
@@ -206,6 +208,7 @@ export function readCluster(api: FakeApiServer): Cluster {
         guestJobs(api).map((job) => ({
           ...readJob(job, roles),
           isGuest: true,
+          sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
           rolloutNodes: rolloutNodesOf(api, job.metadata.name),
         })),
       ),

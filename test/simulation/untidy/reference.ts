@@ -259,12 +259,11 @@ const poolDueFaults: Rule = (cluster, job, agent) =>
     const extra = unreservedPart(cluster, job, agent, name);
     const raised = claimOf(withPoolDues(cluster, job, name), job, name, extra);
     if (extra === 0 || raised.isCovered) return [];
-    const { lacking } = claimOf(withPoolDues(cluster, job, name, isUntainted), job, name, extra);
+    const dues = withPoolDues(cluster, job, name, isUntainted(agent) ? isUntainted : undefined);
+    const { lacking } = claimOf(dues, job, name, extra);
     const isShort =
-      isUntainted(agent) &&
       claimOf(cluster, job, name, extra).lacking > 0 &&
-      extra + ownDuesElsewhere(cluster, job, agent, name) >
-        spareBeside(cluster, agent, name, lacking);
+      extra + ownDuesElsewhere(cluster, job, agent, name) > spareBeside(dues, agent, name, lacking);
     if (!raised.isCrowded && !isShort) return [];
     const pool = poolAround(cluster, agent);
     if (pool !== undefined && claimOf(pool, job, name, extra).isCovered) return [];

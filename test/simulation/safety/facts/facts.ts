@@ -89,6 +89,7 @@ export class Facts {
   readonly gangOwners = new GangOwners();
   /** The frameworks of a story, by name. `suppressedMs` is unset while one takes offers. */
   readonly frameworks = new Map<string, { suppressedMs: number | undefined }>();
+  readonly operatorClocks = new Map<string, { nowMs(): number }>();
   readonly windows = new Windows();
   readonly moves = new MoveClaims();
   /** The versions of the list of all Roles. */

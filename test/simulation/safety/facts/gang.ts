@@ -21,7 +21,7 @@ export interface Gang {
   readonly members: readonly PodRecord[];
   /** The number of members that must run together. Finished instances reduce it. */
   readonly quorum: number;
-  /** Whether further members want to run. Mezzo cannot start guests that do not exist. */
+  /** Whether a member that the gang lacks wants to run. Mezzo cannot start guests that do not exist. */
   readonly isWanted: boolean;
   /** Whether the members are guests of which one may not be evicted. All of them then stay. */
   readonly isProtected: boolean;
@@ -103,14 +103,16 @@ export function readGang(
     size === undefined
       ? quorumOfParts(facts, member, members)
       : Number(size) - (job?.kind === 'ServiceJob' ? 0 : countFinished(pods));
+  const waits = (record: PodRecord): boolean =>
+    record.endedMs === undefined && (record.node === '' || isUnschedulable(record));
+  const isNeeded = (record: PodRecord): boolean =>
+    size !== undefined || quorumOfParts(facts, member, [...members, record]) === quorum;
   if (job === undefined)
     return {
       name: `the gang of ${pod.metadata.name}`,
       members,
       quorum,
-      isWanted: pods.some(
-        (record) => record.endedMs === undefined && (record.node === '' || isUnschedulable(record)),
-      ),
+      isWanted: pods.some((record) => waits(record) && isNeeded(record)),
       isProtected: !mayEvictAll(facts, members),
       coveredUntilMs: Math.max(
         0,

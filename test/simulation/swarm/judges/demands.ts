@@ -57,7 +57,7 @@ function demandOfParts({ jobs }: Scene, gang: GangController): readonly Demand[]
     gang.gated.some((pod) => jobNameOf(pod) === appOf(plan, part)),
   );
   const parts = missing.length > 0 ? missing : elastic.slice(0, 1);
-  if (job === undefined || parts.length === 0) return [];
+  if (job === undefined || parts.length === 0 || gang.awaitsOldPod) return [];
   const tasks = parts.map(({ cpus, gpus = 0, nodeSelector }) => ({
     ...job,
     amounts: { ...job.amounts, ...readAmounts({ cpus, gpus }) },

@@ -114,17 +114,19 @@ function afterMoves(rest: Rest, pod: LivePod): readonly Scene[] {
   const left = dropping(scene, (other) => other === pod);
   // A service that has several nodes keeps two.
   const others = new Set(activeTasks(left, job).map(({ node }) => node));
+  // Its priority gives a task that moves no gathered room.
+  const copy = demandOf(scene, { ...job, priority: -Infinity });
   return scene.agents
     .filter(
       ({ name }) => name !== pod.node && (job.isAdhoc || others.size !== 1 || !others.has(name)),
     )
     .filter((agent) => poolOf(agent).name === facts.certainPoolOf(pod.node))
-    .filter((agent) => canStart(rest, demandOf(scene, job), scene, (other) => other === agent))
+    .filter((agent) => canStart(rest, copy, scene, (other) => other === agent))
     .map(({ name }) => placing(left, job, name));
 }
 
-const mayMoveFor = ({ run }: Rest, { job }: Demand): boolean =>
-  run.story.moves === true && job.mayPreempt && job.tier !== 'revocable';
+const mayMoveFor = ({ run }: Rest, { job: { mayPreempt, tier, framework } }: Demand): boolean =>
+  run.story.moves === true && mayPreempt && tier !== 'revocable' && !framework?.sendsNoRequest;
 
 /** Returns a task whose move would start the demand. A job gets three attempts an hour. */
 function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
@@ -132,8 +134,13 @@ function helperOf(rest: Rest, demand: Demand): LivePod | undefined {
     .flatMap((workload) => (isFor(workload, demand) && workload.status?.preemptions) || [])
     .filter(({ moves, phase }) => moves && phase === 'Abandoned');
   if (!mayMoveFor(rest, demand) || failed.length >= 3) return undefined;
+  // An attempt for another job counts as a task's move of the hour.
+  const isResting = ({ uid }: LivePod): boolean =>
+    rest.facts.moves.since(0).some(({ tasks }) => tasks.some((task) => task.uid === uid)) &&
+    !failed.some(({ moves }) => moves?.some((task) => task.uid === uid));
   return rest.scene.pods.find(
     (pod) =>
+      !isResting(pod) &&
       !pod.name.startsWith(demand.name) &&
       afterMoves(rest, pod).some((next) => canStart(rest, demand, next)) &&
       // A task moves to make room, and not to attract a task with an affinity for it.

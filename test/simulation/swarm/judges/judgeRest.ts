@@ -51,10 +51,11 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
     const job = scene.jobs.find(({ name }) => name === recordedJobOf(workload));
     const waits =
       demands.some((demand) => isFor(workload, demand)) || (job && needsReplacement(rest, job));
+    const isDue = waits || rest.run.gangs.get(recordedJobOf(workload) ?? '')?.awaitsOldPod;
     const faults = [
       ...preemptions.filter(isOpen).map(({ phase }) => `a preemption stays ${phase}`),
       Boolean(gathering?.places?.length) && !(waits && mayEnd) && 'room stays gathered',
-      holdsForSuccessors(workload) && !waits && 'room stays held for a successor',
+      holdsForSuccessors(workload) && !isDue && 'room stays held for a successor',
     ];
     return { subject: workload.metadata.name, fault: faults.find(Boolean) };
   });
@@ -62,19 +63,14 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
 
 /** Children are preempted one by one, and their parent stays. */
 const judgeParts = ({ run }: Rest): readonly Verdict[] =>
-  Array.from(run.gangs.values(), ({ name, plan, placed, missing, gated }) => ({
+  Array.from(run.gangs.values(), ({ name, plan, placed, missing, awaitsOldPod }) => ({
     subject: name,
     fault:
       plan.kind !== 'children' &&
       placed.length > 0 &&
       missing.length > 0 &&
       'a part of a gang runs alone',
-    excuse:
-      gated.length === 0 &&
-      run.stage.facts.live.some(
-        (record) => record.stopped && record.pod.metadata.name.startsWith(name),
-      ) &&
-      'its controller waits for a lost Pod',
+    excuse: awaitsOldPod && 'its controller waits for a lost Pod',
   }));
 
 const QUESTIONS = [

@@ -1,6 +1,7 @@
 import { TASK_FINALIZER } from '../../../../common/model/labels.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
   type AdhocJobObject,
@@ -38,6 +39,10 @@ function isHeld(facts: Facts, { pod, owner, endedMs }: PodRecord): boolean {
     (facts.jobs.get(owner)?.latest?.spec.instances ?? 0)
   );
 }
+
+/** An ended Pod is kept by the clock of its node, which may be ahead. */
+const aheadMs = ({ metadata, status }: Pod): number =>
+  Date.parse(status?.startTime ?? '') - Date.parse(metadata.creationTimestamp ?? '') || 0;
 
 const isStray = (facts: Facts, record: PodRecord): boolean =>
   isActive(record) &&
@@ -88,7 +93,8 @@ export const judgeLeftovers: JudgeOf = ({ stage: { facts }, findings }) => ({
     const found = LEFTOVERS.flatMap(([oracle, kind, find]) =>
       find(facts).map(({ metadata }) => ({ oracle, kind, message: `${kind}: ${metadata.name}` })),
     );
-    if (quietMs > PATIENCE_MS) findings.push(...found);
+    const skews = quietMs > PATIENCE_MS ? (pods(isHeld)(facts) as Pod[]).map(aheadMs) : [];
+    if (quietMs > PATIENCE_MS + Math.max(0, ...skews)) findings.push(...found);
     return found.length === 0;
   },
   onRest: () => facts.cases.note('leftovers'),

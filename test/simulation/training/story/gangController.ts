@@ -63,6 +63,12 @@ export class GangController extends PodOwner {
     );
   }
 
+  /** Whether a missing member gets no Pod until an old one is gone. */
+  get awaitsOldPod(): boolean {
+    const hasNone = (part: PartPlan) => this.#inPart(this.gated, part).length === 0;
+    return this.missing.some(hasNone) && this.pods.some((pod) => pod.metadata.deletionTimestamp);
+  }
+
   protected sync(): void {
     const { plan } = this;
     const { ref, spec, restartsWith = [] } = GANG_KINDS[plan.kind];
