@@ -67,6 +67,24 @@ test('prints the error of a handler and a lost connection if the program handles
   await until('the reason', () => isPrinted('the event stream broke'));
 });
 
+test('returns after a handler has stopped it, even if the stream ignores the abort', async () => {
+  const event = '{"type":"SUBSCRIBED","subscribed":{"framework_id":{"value":"a"}}}';
+  const body = new ReadableStream({
+    start: (stream) => stream.enqueue(Buffer.from(`${event.length}\n${event}`)),
+  });
+  const headers = { 'content-type': 'application/json', 'mesos-stream-id': '1' };
+  const fetched = jest
+    .spyOn(globalThis, 'fetch')
+    .mockResolvedValue(new Response(body, { headers }));
+  ends.push(() => fetched.mockRestore());
+  const client: SchedulerClient = new SchedulerClient({
+    url: 'http://mezzo.invalid',
+    framework: FRAMEWORK,
+    handlers: { onSubscribed: () => client.stop(), onOffers: () => {} },
+  });
+  await expect(client.run()).resolves.toBeUndefined();
+}, 5_000);
+
 test('verifies the configured host name after a redirect to the address of the leader', async () => {
   const authority = createAuthority('test');
   const { key, certificate: cert } = issue(authority, {

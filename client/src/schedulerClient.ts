@@ -372,6 +372,8 @@ export class SchedulerClient {
             await this.#onSubscribed(event, stream.streamId, life.broken);
           } else await this.#events.handle(event);
         }
+        // On Node 22, a read never returns if the response had ended before it was aborted.
+        if (life.signal.aborted) return;
         // Restart the watchdog only here, so that time spent in handlers does not count as silence.
         watchdog.watch();
       }

@@ -36,7 +36,7 @@ export class Transport {
 
   constructor(options: TransportOptions) {
     this.#options = options;
-    if (!/^https?:$/u.test(URL.parse(options.url)?.protocol ?? ''))
+    if (!URL.canParse(options.url) || !/^https?:$/u.test(new URL(options.url).protocol))
       throw new TypeError(
         `url must be like 'http://HOST:PORT' or 'https://HOST:PORT', not '${options.url}'`,
       );

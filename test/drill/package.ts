@@ -24,7 +24,7 @@ const IMPORT = "import { SchedulerClient } from 'mezzo/client'";
 const PATIENCE = { timeoutMs: 20 * 60_000 };
 
 export const installed: Drill = {
-  judges: `the package, installed from a file and from a git URL, does with Node ${NODES.cluster} what the pages promise; Node ${NODES.client} imports its client`,
+  judges: `the package, installed from a file and from a git URL, does with Node ${NODES.cluster} what the pages promise; Node ${NODES.client} runs its client`,
   async run(say) {
     operatorLogs.watch(clusterDir(CLUSTER));
     const [node, oldNode] = await Promise.all([nodeOf(NODES.cluster), nodeOf(NODES.client)]);
@@ -88,9 +88,10 @@ async function useFrom(
     [`Node ${NODES.client} imports the client`]: () =>
       run(oldNode, '--input-type=module', '--eval', IMPORT),
     'its types fit the program of the page': () => checkTypes(folder, program),
-    'npx mezzo up, the program runs a task': async () => {
+    'npx mezzo up, the program runs a task with both Nodes': async () => {
       const cluster = await mezzo('up', '--detach', '--name', CLUSTER, '--nodes', 'fake:2');
-      await runTask(clusterIn(cluster), { node, folder, program });
+      for (const binary of [node, oldNode])
+        await runTask(clusterIn(cluster), { node: binary, folder, program });
     },
     'npx mezzo down': () => mezzo('down', '--name', CLUSTER),
   };
@@ -152,9 +153,8 @@ async function runTask(
   };
   void framework.exited.then(end, end);
   const reports = (state: string): boolean => framework.lines.some((line) => line.includes(state));
-  const { timeoutMs } = PATIENCE;
   try {
-    await until('the program to end', () => hasEnded, timeoutMs);
+    await until('the program to end', () => hasEnded, 2 * 60_000);
   } finally {
     await framework.stop();
   }
