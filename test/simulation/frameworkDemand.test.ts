@@ -259,6 +259,28 @@ describe('beside tasks that end', () => {
     expect(100 - framework.wanted).toBeGreaterThanOrEqual(12);
   });
 
+  test.each(['program', 'leader'])('a restart of the %s costs no victim', async (who) => {
+    await start('FairShare', true);
+    const framework = await subscribe({ wanted: 4 });
+    await pass(2);
+    await addJob(60, '1', ADHOC_JOBS);
+    framework.request((framework.wanted = 50));
+    await pass(25);
+    if (who === 'leader') {
+      void operator.stop();
+      await pass(3);
+      const sharing = { reclaim: 'FairShare', afterMs: 5_000, minRunMs: 0 } as const;
+      operator = await world.startLeader({ config: { identity: 'second', sharing } });
+    }
+    await framework.subscribe(operator, { suppressed_roles: ['a'] });
+    await pass(10);
+    expect(running('a')).toBeLessThan(4);
+    framework.call({ type: 'REVIVE' });
+    framework.request(50);
+    await pass(0.5);
+    expect([running('a'), victims.size]).toEqual([4, 0]);
+  });
+
   test('an idle framework that answers after 10 s keeps no room from a busy one', async () => {
     await start('Never', true);
     (await subscribe({ wanted: 100 })).request(100);

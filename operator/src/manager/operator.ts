@@ -324,7 +324,7 @@ class OperatorProcess implements Operator {
   async #lead(): Promise<void> {
     const { clock, log, metrics, config } = this.#options;
     const { world } = this.#watches;
-    const { loop, audit, preemption, holds } = this.#controllers;
+    const { loop, audit, preemption, frameworks, holds } = this.#controllers;
     this.#quarantine.resume();
     if (!(await this.#watches.refresh())) return;
     // Several watches read every Pod, and the lease must be renewed in between.
@@ -334,6 +334,7 @@ class OperatorProcess implements Operator {
     });
     if (this.#stopping.signal.aborted) return;
     holds.inherit(this.#election.formerRenewal());
+    frameworks.inherit();
     this.#acting = true;
     this.#electedMs = clock.nowMs();
     this.#journal?.start();

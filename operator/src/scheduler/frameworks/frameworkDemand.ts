@@ -2,22 +2,37 @@ import { equalJson } from '../../../../common/model/hash.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { FrameworkTier, TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, lazy } from '../../../../common/model/memo.ts';
-import { fits, isEmpty, type Resources } from '../../../../common/model/resources.ts';
+import {
+  equal,
+  fits,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+} from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import { type Offer, type OfferAnswer, TURN_MS } from '../../offers/types.ts';
 import { groupPlacement } from '../../placement/groupPlacement.ts';
 import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
 import { copiesIn } from '../../placement/roomWhenEmpty.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { isSameList } from '../holds/holdTable.ts';
 import type { Demand } from '../workload.ts';
 import { AnswerHistory } from './answerHistory.ts';
 import { maxCopies, SMALLEST_TASK, unitsOf } from './decideAssumed.ts';
 import { type FrameworkSources, gatherAssumed, gatherEvidence } from './gatherAssumed.ts';
 import { HeldOffers, PATIENCE_MS } from './heldOffers.ts';
-import { frameworkTierOf, groupOfNeed, type Need, type Subscriber, subscriberId } from './needs.ts';
+import {
+  frameworkKey,
+  frameworkTierOf,
+  groupOfNeed,
+  type Need,
+  type Subscriber,
+  subscriberId,
+} from './needs.ts';
 import { lastStoredInstance, storedTasksOf } from './storedRoom.ts';
 import { TemplateClaims } from './templateClaims.ts';
 import { type HeldOn, type WaitingTask, WaitingTasks } from './waitingTasks.ts';
@@ -115,6 +130,38 @@ export class FrameworkDemand {
     this.held.noteAnswer(answer, this.#poolOf(offer), (instance) => heldOn()(instance));
     this.#noteUnused(offer, answer);
     if (this.#tasks.all !== before) this.#publish();
+  }
+
+  /**
+   * Holds the room of a task that ends while the framework reconnects, for an equal waiting task.
+   * Others would take that room out of turn, and be reclaimed. A new leader assumes that one waits.
+   */
+  keepRoomOf({ agent, role, resources, framework }: TaskView): void {
+    const { object, member } = this.#subscriber;
+    const isAway = this.#isResuming || this.#sources.allocation().member(framework) === undefined;
+    if (!isAway || this.#isGone()) return;
+    const heldOn = this.#heldOn();
+    const isHeir = ({ need, instance }: WaitingTask): boolean =>
+      need.role === role &&
+      equal(need.resources, resources) &&
+      (need.agent ?? agent) === agent &&
+      !heldOn(instance);
+    const heir =
+      member === undefined && !this.hasRequested()
+        ? this.#tasks.add({ role, resources, revocable: NO_RESOURCES, source: 'assumed' })
+        : this.#tasks.all.find(isHeir);
+    if (heir === undefined) return;
+    const holder = {
+      role,
+      tier: this.tier,
+      jobKey: frameworkKey(object),
+      instance: heir.instance,
+      framework,
+    };
+    this.#publish(() => (instance) => (instance === heir.instance ? agent : heldOn(instance)));
+    this.#sources
+      .holds()
+      .comingRoom.add({ ...holder, purpose: PURPOSES.comingRoom, agent, resources, victims: [] });
   }
 
   /** Reads what changes without a call of the framework. Each pass begins with this. */
@@ -243,7 +290,12 @@ export class FrameworkDemand {
       this.#tasks.renumber(({ need, instance }) => need.source === 'probe' && !heldOn(instance));
   }
 
-  #publish(): void {
+  #isGone(): boolean {
+    const awayMs = this.#sources.clock.nowMs() - this.#connectedAtMs;
+    return this.#subscriber.object.status?.completed === true || awayMs > PATIENCE_MS;
+  }
+
+  #publish(heldOn = lazy(() => this.#heldOn())): void {
     const { world, clock } = this.#sources;
     const { object, member } = this.#subscriber;
     const { added } = this.held;
@@ -270,10 +322,7 @@ export class FrameworkDemand {
         sinceMs: sinceMs ?? line?.sinceMs ?? clock.nowMs(),
       });
     }
-    const isGone =
-      object.status?.completed === true || clock.nowMs() - this.#connectedAtMs > PATIENCE_MS;
-    const heldOn = lazy(() => this.#heldOn());
-    const pending = [...(isGone ? [] : this.#lines.values())].flatMap((line) =>
+    const pending = [...(this.#isGone() ? [] : this.#lines.values())].flatMap((line) =>
       this.#demandsOf(line, heldOn),
     );
     if (isSameList(pending, this.#pending)) return;

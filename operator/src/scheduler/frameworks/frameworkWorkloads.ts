@@ -4,8 +4,11 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy, memoize } from '../../../../common/model/memo.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS, type FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
 import type { DemandListener, Offer, OfferAnswer } from '../../offers/types.ts';
 import { type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
@@ -18,6 +21,7 @@ import { isOpen } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, WorkloadSource } from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
 import type { FrameworkSources } from './gatherAssumed.ts';
+import { PATIENCE_MS } from './heldOffers.ts';
 import {
   budgetOver,
   frameworkKey,
@@ -71,6 +75,23 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
       if (before === undefined || subscriberId(before) === (after && subscriberId(after))) return;
       this.#demands.delete(subscriberId(before));
       this.#finishing.delete(subscriberId(before));
+    });
+  }
+
+  /** A new leader calls this method before it places anything. */
+  inherit(): void {
+    const { world, clock, allocation } = this.#options;
+    const noteEnd = (pod: Pod): void => {
+      if (!isOfFramework(pod) || !hasEnded(pod) || !hasReclaim(allocation().roles())) return;
+      const task = taskViewOf(pod);
+      // The Pod is held until the framework has acknowledged its end.
+      const isNews = task.held && clock.nowMs() - (task.terminalAtMs ?? 0) < PATIENCE_MS;
+      if (isNews && !isLeaving(task) && task.tier !== 'revocable')
+        this.#open(task.framework)?.keepRoomOf(task);
+    };
+    for (const pod of world.frameworks.size > 0 ? world.pods.list() : []) noteEnd(pod);
+    world.pods.subscribeToChanges((event) => {
+      if (event.kind === 'modified' && !hasEnded(event.previous)) noteEnd(event.object);
     });
   }
 

@@ -35,7 +35,7 @@ export interface FrameworkSources extends ClaimSources {
     AllocationState,
     'member' | 'offersOf' | 'roles' | 'lastTotals' | 'lastFigures'
   >;
-  readonly holds: () => Pick<Holds, 'list'>;
+  readonly holds: () => Pick<Holds, 'list' | 'comingRoom'>;
 }
 
 /** A connected framework in one role. */

@@ -68,6 +68,13 @@ export class WaitingTasks {
     if (!isSameList(all, this.#all)) this.#all = all;
   }
 
+  add(need: Need): WaitingTask {
+    const known = this.#all.find((task) => keyOf(task.need) === keyOf(need));
+    const task = { need: known?.need ?? need, instance: this.#nextInstance() };
+    this.#all = [...this.#all, task];
+    return task;
+  }
+
   /** Removes the task that a launch most likely starts. */
   take({ role, agent }: Offer, launch: AcceptedLaunch, heldOn: HeldOn): WaitingTask | undefined {
     const isSame = (need: Need): boolean =>
