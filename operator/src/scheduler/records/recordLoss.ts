@@ -9,7 +9,7 @@ export interface Loss {
   readonly task: TaskView;
   readonly record: Omit<Preempted, 'pod'>;
   /**
-   * The event to emit. It goes to the victim's workload, or to the Pod if the victim is a guest.
+   * The event to emit. It goes to the victim's workload, or to the Pod of a guest or framework.
    */
   readonly event: { readonly reason: Reason; readonly why: string };
 }
@@ -38,9 +38,10 @@ export async function recordLoss(
       });
   // A guest gets the event even if the record already exists. An earlier call may have stored the
   // record and then failed to emit the event. Only the event shows the cause on a guest's Pod.
-  const [object, subject] = task.pod.guest
-    ? [task.pod, `Pod ${task.pod.metadata.name}`]
-    : [isNew ? workload?.object : undefined, `instance ${task.instance}`];
+  const [object, subject] =
+    task.pod.guest || task.jobKey === undefined
+      ? [task.pod, `Pod ${task.pod.metadata.name}`]
+      : [isNew ? workload?.object : undefined, `instance ${task.instance}`];
   if (object === undefined) return;
   recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
 }
