@@ -1,7 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION, LABEL } from '../../common/model/labels.ts';
 import type { Sharing } from '../../common/model/sharing.ts';
-import { PERSISTENT_VOLUME_CLAIMS, STORAGE_CLASSES } from '../../common/schema/kubeKinds.ts';
+import {
+  EVENTS,
+  PERSISTENT_VOLUME_CLAIMS,
+  STORAGE_CLASSES,
+} from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
 import type { SchedulerEvent } from '../../common/schema/mesos/event.ts';
 import {
@@ -193,6 +197,28 @@ describe('on a full cluster', () => {
     framework.request(1);
     await pass(10);
     expect([running('a'), victims.size]).toEqual([1, 1]);
+  });
+
+  test('a framework that suppresses when idle soon gets room for a task of four victims', async () => {
+    await start('FairShare');
+    await addJob(8);
+    const framework = await subscribe({ cpus: 4, wanted: 1 });
+    framework.call({ type: 'SUPPRESS' });
+    await pass(2);
+    framework.call({ type: 'REVIVE' });
+    await pass(150);
+    expect([running('a'), victims.size]).toEqual([1, 1 + 2 + 4]);
+  });
+
+  test("the Pod of a framework's reclaimed task gets an event", async () => {
+    await start('FairShare');
+    await subscribe({ wanted: 8 }, { tier: 'preemptible' });
+    await pass(1);
+    await addJob(1);
+    await pass(40);
+    expect(JSON.stringify([...world.api.all(EVENTS)])).toMatch(
+      /Pod \S+ on node-\d was preempted by ServiceJob/,
+    );
   });
 
   test('many preemptions at a time are stored so that earlier releases can read them', async () => {

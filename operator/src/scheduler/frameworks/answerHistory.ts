@@ -21,9 +21,11 @@ export class AnswerHistory {
   /** Its last task that is not revocable. */
   lastTask: Resources | undefined;
   hasBorrowed = false;
+  /** True once it has suppressed the role. While it does not, it then probably has work. */
+  suppressesWhenIdle = false;
   backOff: RoomBackOff | undefined;
   /** The last offer of held room, if it stayed unused. */
-  declined: { readonly pool: string; readonly resources: Resources } | undefined;
+  declined: Readonly<{ pool: string; resources: Resources; wasRequested: boolean }> | undefined;
   readonly #role: RolePath;
   readonly #clock: Clock;
   /** By pool, because a framework may decline one kind of node and need another. */
@@ -39,7 +41,8 @@ export class AnswerHistory {
 
   /** The end of the back-off, while it lasts. */
   get pausedUntilMs(): number | undefined {
-    const endMs = backOffEndMs(this.backOff, this.#revivedAtMs);
+    const wasTooSmall = this.suppressesWhenIdle && this.declined?.wasRequested === false;
+    const endMs = backOffEndMs(this.backOff, wasTooSmall ? Infinity : this.#revivedAtMs);
     return this.#clock.nowMs() < endMs ? endMs : undefined;
   }
 

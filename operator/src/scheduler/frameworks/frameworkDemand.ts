@@ -168,6 +168,8 @@ export class FrameworkDemand {
   refresh(object: FrameworkObject): void {
     const { allocation, clock } = this.#sources;
     const connected = allocation().member(subscriberId(object));
+    for (const role of connected?.suppressedRoles ?? [])
+      this.historyOf(role).suppressesWhenIdle = true;
     this.#isResuming &&=
       connected?.roles.every((role) => connected.suppressedRoles.includes(role)) ?? true;
     const member = this.#isResuming ? undefined : connected;

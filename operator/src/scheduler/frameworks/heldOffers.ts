@@ -107,7 +107,12 @@ export class HeldOffers {
     const [{ agent, role }] = offers;
     const history = this.#owner.historyOf(role);
     const offered = this.#holdsIn(offers);
-    const declined = { pool, resources: sumOf(offers.map(({ resources }) => resources)) };
+    const wasRequested = this.#owner.tasks.all[0]?.need.source === 'requested';
+    const declined = {
+      pool,
+      wasRequested,
+      resources: sumOf(offers.map(({ resources }) => resources)),
+    };
     const used = sumOf(launches.map(({ resources }) => resources));
     for (const launch of launches) {
       const task = this.#owner.tasks.take(offers[0], launch, heldOn);
