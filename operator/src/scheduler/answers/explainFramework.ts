@@ -184,7 +184,8 @@ function describeBackOff(demand: FrameworkDemand, role: RolePath): string | unde
   const { pausedUntilMs, backOff } = demand.historyOf(role);
   if (pausedUntilMs === undefined) return undefined;
   const until = isoTime(pausedUntilMs);
-  const advice = until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE has shortened';
+  const advice =
+    until === backOff?.until ? 'REVIVE shortens' : 'its REVIVE or earlier SUPPRESS has shortened';
   return `no room is made for it until ${until}, because it left held room unused: ${advice} this back-off`;
 }
 

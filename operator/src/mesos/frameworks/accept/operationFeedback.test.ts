@@ -99,6 +99,7 @@ class Master {
     return {
       ...kube,
       get: (...call) => kube.get(...call),
+      list: (...call) => kube.list(...call),
       create: (...call) => write(`create ${call[0].kind}`, () => kube.create(...call)),
       update: (...call) => write(`update ${call[0].kind}`, () => kube.update(...call)),
       patch: (...call) => write(`patch ${call[0].kind}`, () => kube.patch(...call)),

@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { inFrameworkWords } from '../../../../common/model/frameworkWords.ts';
-import type { Sharing } from '../../../../common/model/sharing.ts';
-import { FEED_COLUMNS } from '../../../../common/schema/http/feed.ts';
+import { inFrameworkWords } from '../../common/model/frameworkWords.ts';
+import type { Sharing } from '../../common/model/sharing.ts';
+import { FEED_COLUMNS } from '../../common/schema/http/feed.ts';
 import {
   FRAMEWORKS,
   type FrameworkObject,
   POOLS,
   QUOTAS,
   SERVICE_JOBS,
-} from '../../../../common/schema/mezzoKinds.ts';
-import { plainWorld } from '../../../../test/simulation/exampleWorld.ts';
-import { PretendFramework } from '../../../../test/support/pretendFramework.ts';
-import { SENTENCES } from '../../placement/vetoes.ts';
+} from '../../common/schema/mezzoKinds.ts';
+import { SENTENCES } from '../../operator/src/placement/vetoes.ts';
+import { PretendFramework } from '../support/pretendFramework.ts';
+import { plainWorld } from './exampleWorld.ts';
 
 const entry = (value: number, more = {}) => ({
   resources: [{ name: 'cpus', type: 'SCALAR', scalar: { value } }],
