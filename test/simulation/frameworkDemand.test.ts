@@ -221,6 +221,20 @@ describe('on a full cluster', () => {
     );
   });
 
+  test("a task leaves an offer whose room the framework's first turn would break up", async () => {
+    await start('Never');
+    await addJob(1, '3');
+    const framework = await subscribe({ wanted: 3 });
+    await pass(1);
+    Object.assign(framework, { wanted: 2, delayMs: 5_000 }).request(2);
+    framework.call({ type: 'REVIVE' });
+    await pass(0.1);
+    const template = { image: 'shop:1', resources: { cpus: '2', mem: '64Mi' } };
+    world.make(SERVICE_JOBS, 'late', { role: 'b', instances: 1, template });
+    await pass(6);
+    expect([running('a'), running('b')]).toEqual([5, 1]);
+  });
+
   test('many preemptions at a time are stored so that earlier releases can read them', async () => {
     await start('Never');
     await addJob(64, '125m');

@@ -7,7 +7,14 @@ import {
 import type { TaskGroup } from '../../../../../common/model/job.ts';
 import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import { poolOf } from '../../../../../common/model/pools.ts';
-import { fits, type Resources, sumOf, times } from '../../../../../common/model/resources.ts';
+import {
+  fits,
+  max,
+  type Resources,
+  subtract,
+  sumOf,
+  times,
+} from '../../../../../common/model/resources.ts';
 import { FRAMEWORKS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { ShareTree } from '../../../allocator/shareTree.ts';
 import { taskTableOf } from '../../../capacity/taskTable.ts';
@@ -28,7 +35,7 @@ import type { GatheredState } from '../gatherPreemption.ts';
  *
  * 1. The framework is unlikely to use the offer (`FrameworkDemand.taskSizeFor`).
  * 2. The task could preempt what the offer would become.
- * 3. Its role would have a turn before the last task of the offer, by guarantees and shares.
+ * 3. By guarantees and shares, its role would have a turn while the offer still had room for it.
  */
 
 /** An offer, and the tasks that it would become. */
@@ -128,9 +135,10 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
         holderOf(offer),
         tools.demands.get(offer.framework)?.tier ?? 'production',
       ];
-      order.credit(holder, size);
+      const displaced = displacedBy(tools, group, { offer, size, total });
+      order.credit(holder, displaced);
       const isFirst = order.compare(waiter, holder) < 0;
-      order.charge(holder, size);
+      order.charge(holder, displaced);
       const mayTake =
         isFirst || ruleFor(group, { role: offer.role, tier, priority: 0 }) !== undefined;
       if (!mayTake || offer.framework === own) kept.push(offer);
@@ -141,6 +149,15 @@ function keptFrom(tools: PlanTools, forecast: Forecast, group: TaskGroup): reado
     }
   }
   return kept;
+}
+
+/** Returns the last tasks of an offer, whose room the group's task needs. */
+function displacedBy({ demands }: PlanTools, group: TaskGroup, { offer, size, total }: Turn) {
+  const demand = demands.get(offer.framework);
+  // A framework that has shown no task may only be hoarding.
+  if (!demand?.hasRequested() && !demand?.historyOf(offer.role).lastTask) return size;
+  const beside = copiesIn(subtract(offer.resources, group.resources), size);
+  return max(size, subtract(total, times(size, beside)));
 }
 
 /** No role's name begins with a space. */
