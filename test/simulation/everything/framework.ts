@@ -12,6 +12,8 @@ import { isTerminal, podsIn } from '../podFacts.ts';
 import type { Verdict } from '../swarm/judges/judge.ts';
 import { buildJobSpec, buildPodTemplate, type JobPlan } from '../untidy/changes.ts';
 
+type Plan = Partial<JobPlan> & Pick<JobPlan, 'role' | 'cpus'>;
+
 const ENDED = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN|UNREACHABLE)$/;
 const RENEW_MS = 300_000;
 
@@ -48,8 +50,9 @@ export class StoryFramework extends PretendFramework {
   #leader: Operator | undefined;
   #isSubscribing = false;
 
-  constructor(api: FakeApiServer, plan: JobPlan, namespace = 'tenants') {
-    super(api.clock, plan.role);
+  constructor(api: FakeApiServer, given: Plan, namespace = 'tenants') {
+    super(api.clock, given.role);
+    const plan = { name: 'framework', instances: 0, ...given };
     const { name, cpus, gpus, memGi = 1 / 16, tier = 'preemptible' } = plan;
     [this.#api, this.plan, this.name, this.cpus] = [api, plan, name, cpus];
     this.#namespace = namespace;
@@ -67,6 +70,10 @@ export class StoryFramework extends PretendFramework {
     const metadata = this.#want(plan.instances);
     const object = { apiVersion: API_VERSION, kind: FRAMEWORKS.kind, metadata, spec };
     api.create(FRAMEWORKS, object, { by: 'user' });
+  }
+
+  addTasks(count: number): void {
+    this.scale(this.instances + count);
   }
 
   scale(instances: number): void {
