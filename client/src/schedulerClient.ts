@@ -41,6 +41,8 @@ export interface SchedulerClientOptions {
    * reconnections. Without it, each subscription starts with offers for all roles.
    */
   readonly suppressedRoles?: readonly string[];
+  /** True if every subscription starts with `suppressedRoles`, for a program that reconciles first. */
+  readonly resubscribesSuppressed?: boolean;
   /** Restricts the agents that are offered, and on which Mezzo makes room. */
   readonly offerConstraints?: OfferConstraints;
   /** Default: `jsonCodec`. */

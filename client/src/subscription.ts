@@ -5,15 +5,18 @@ export class Subscription {
   #framework: FrameworkInfo;
   /** Undefined for a program that expects offers after each subscription. */
   #suppressed: readonly string[] | undefined;
+  readonly #alwaysSuppressed: readonly string[] | undefined;
   #constraints: OfferConstraints | undefined;
 
   constructor(first: {
     readonly framework: FrameworkInfo;
     readonly suppressedRoles?: readonly string[];
+    readonly resubscribesSuppressed?: boolean;
     readonly offerConstraints?: OfferConstraints;
   }) {
     this.#framework = first.framework;
     this.#suppressed = first.suppressedRoles;
+    this.#alwaysSuppressed = first.resubscribesSuppressed ? first.suppressedRoles : undefined;
     this.#constraints = first.offerConstraints;
   }
 
@@ -50,7 +53,7 @@ export class Subscription {
       ...(id && { framework_id: id }),
       subscribe: {
         framework_info: { ...this.#framework, ...(id && { id }) },
-        ...(this.#suppressed && { suppressed_roles: this.#suppressed }),
+        ...(this.#suppressed && { suppressed_roles: this.#alwaysSuppressed ?? this.#suppressed }),
         ...(this.#constraints && { offer_constraints: this.#constraints }),
       },
     };

@@ -6,7 +6,10 @@ import type { Agent, TaskUpdate } from './taskSpec.ts';
 
 /** Handlers are called one at a time, and a returned promise is awaited. */
 export interface TaskRunnerOptions
-  extends Omit<SchedulerClientOptions, 'framework' | 'handlers' | 'knownTasks' | 'suppressedRoles'>,
+  extends Omit<
+      SchedulerClientOptions,
+      'framework' | 'handlers' | 'knownTasks' | 'suppressedRoles' | 'resubscribesSuppressed'
+    >,
     Pick<SchedulerHandlers, 'onSubscribed' | 'onDisconnected' | 'onInverseOffers' | 'onFault'> {
   /** Defaults: the user `nobody`, the role `*`, and a failover time-out of a week. */
   readonly framework: Pick<FrameworkInfo, 'name'> & Partial<Omit<FrameworkInfo, 'roles'>>;

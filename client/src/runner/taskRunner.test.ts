@@ -72,6 +72,8 @@ test('requests what waits, also from a new leader, and suppresses when nothing w
   mezzo.calls.length = 0;
   await mezzo.killLeader();
   await until('the second request', isRequested);
+  // It would have to decline offers, also of held room, until it has reconciled.
+  expect(mezzo.callsOf('SUBSCRIBE').at(-1)).toContain('"suppressed_roles":["*"]');
   mezzo.calls.length = 0;
   runner.cancel('large');
   await until('SUPPRESS', () => mezzo.callsOf('SUPPRESS').length > 0);

@@ -60,6 +60,7 @@ export class TaskRunner {
       ...options,
       framework: this.#framework,
       suppressedRoles: [role],
+      resubscribesSuppressed: true,
       handlers: {
         ...options,
         onSubscribed: (id) => this.#onSubscribed(id),
