@@ -42,6 +42,10 @@ export interface Workload<Task extends Demand = Demand> {
   readonly priority: number;
   /** Preemption tries to leave the workload at least this many ready tasks. */
   readonly minAvailable?: number | undefined;
+  /** Returns how many live Pods the workload's service needs for its rollout, or 0 outside of one. */
+  readonly rolloutSize?: (() => number) | undefined;
+  /** True if its author allows no second try. Its tasks are evicted after other spare tasks. */
+  readonly hasNoRetries?: boolean | undefined;
   readonly gang?: TaskGroup['gang'];
   /** The placement rules that the workload's Pods do not show. */
   readonly rules?: Pick<TaskGroup, 'constraints' | 'needsLinux'>;
@@ -133,8 +137,8 @@ export interface Workloads {
    */
   gathering(): readonly Workload[];
   /**
-   * A counter that changes whenever the tier, priority, gang, rules or `minAvailable` of any workload
-   * may have changed.
+   * A counter that changes whenever the tier, priority, gang, rules, `minAvailable`, `rolloutSize` or
+   * `hasNoRetries` of any workload may have changed.
    */
   readonly version: number;
 }
