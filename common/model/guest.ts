@@ -11,6 +11,8 @@ export const NAMESPACE_ROLE = 'mezzo.dev/role';
 export const NAMESPACE_ADMIT = 'mezzo.dev/admit';
 /** The label that keeps Mezzo from evicting a namespace's databases, if its value is `true`. */
 export const NAMESPACE_PROTECT_STATEFUL = 'mezzo.dev/protect-stateful';
+/** The label that names the tier for a namespace's Pods. Its only value is `preemptible`. */
+export const NAMESPACE_TIER = 'mezzo.dev/tier';
 
 /** The settings of a guest. Each may be a label or an annotation of the Pod; the label wins. */
 export const GUEST_SETTING = {
@@ -114,6 +116,10 @@ export interface GuestGang {
 export interface Guest {
   readonly role: RolePath;
   readonly tier: Tier;
+  /** True if the Pod, its owner or its namespace names the tier. */
+  readonly isTierNamed?: true | undefined;
+  /** True while it owns a Pod that has not ended. */
+  readonly ownsPods?: true | undefined;
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
   readonly owner: GuestOwner;

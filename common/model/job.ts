@@ -72,6 +72,10 @@ export interface TaskGroup {
    * production only by default: a framework that names no tier, and a guest that nothing would replace.
    */
   readonly onlyReclaims?: boolean;
+  /** Set for guests; see `Guest.isTierNamed`. */
+  readonly isTierNamed?: boolean | undefined;
+  /** True if nobody chose the rank by which the group preempts, as for a protected database. */
+  readonly isRankedByDefault?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
   readonly neverPreempts?: string;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */

@@ -14,7 +14,7 @@ interface TierFacts {
 }
 
 /** Reads a setting of a guest from its labels, or else from its annotations. */
-export const settingOf = ({ metadata }: Pod, key: string): string | undefined =>
+export const settingOf = ({ metadata }: Pick<Pod, 'metadata'>, key: string): string | undefined =>
   (metadata.labels?.[key] ?? metadata.annotations?.[key])?.trim() || undefined;
 
 /** The names under which kube-scheduler runs. GKE gives the second to Pods that name none. */

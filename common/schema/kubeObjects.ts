@@ -174,6 +174,8 @@ export interface Pod extends KubeObject {
   readonly awaitedNode?: string | undefined;
   /** Derived too: why reclaim may not get the room of this preemptible Pod back. */
   readonly protectedBy?: string | undefined;
+  /** Derived too: the user's PodDisruptionBudget over this task, if that needs any Pods. */
+  readonly budget?: { readonly name: string; readonly desiredHealthy: number } | undefined;
   readonly spec: Omit<PodRules, 'containers' | 'initContainers'> & {
     readonly nodeName?: string;
     readonly containers: readonly Container[];

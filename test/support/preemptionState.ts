@@ -101,8 +101,8 @@ export interface ClusterSetting {
   readonly budgets?: readonly DisruptionBudget[];
   readonly refused?: ReadonlyMap<string, string>;
   readonly refusedBefore?: readonly string[];
-  /** How many tasks each job can lose. */
-  readonly spare?: Readonly<Record<string, number>>;
+  /** The `sla.minAvailable` of each service. */
+  readonly minAvailable?: Readonly<Record<string, number>>;
 }
 
 /** The state of a preemption pass, in which the tasks that are being deleted will end. */
@@ -110,7 +110,7 @@ export function preemptionState(cluster: ClusterSetting): PreemptionState {
   const { agents, tasks, roles = [], offers = [], budgets = [], refused = new Map() } = cluster;
   const standingOf = (task: TaskView) => ({
     ...task,
-    spare: cluster.spare?.[task.jobUid ?? ''] ?? Number.POSITIVE_INFINITY,
+    minAvailable: cluster.minAvailable?.[task.jobUid ?? ''],
   });
   const index = new TaskIndex();
   index.update(

@@ -30,6 +30,9 @@ export interface GuestFacts extends ReadingFacts {
   readonly admits: boolean;
   /** True if the namespace has the label that protects its databases. */
   readonly protectsStateful?: boolean;
+  /** True if the namespace names the tier `preemptible`. */
+  readonly namesTier?: boolean;
+  readonly ownsPods?: boolean;
   readonly roles: () => RoleTable['roleOf'];
   /** The Pod that owns this Pod, or its controller. */
   readonly parent: Pod | undefined;
@@ -72,6 +75,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     role,
     tier,
     priority,
+    ...stakeFields(settings, tier, facts),
     ...ownerFields(pod, reading),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
@@ -92,6 +96,17 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
 const ownerFields = (pod: Pod, reading: Guest['reading']): Pick<Guest, 'owner' | 'reading'> => ({
   owner: reading?.member?.owner ?? guestOwnerOf(pod),
   ...(reading && { reading }),
+});
+
+const stakeFields = (
+  settings: Settings,
+  tier: Terms['tier'],
+  { namesTier, ownsPods }: GuestFacts,
+): Pick<Guest, 'isTierNamed' | 'ownsPods'> => ({
+  ...((settings.tier !== undefined || (namesTier && tier === 'preemptible')) && {
+    isTierNamed: true,
+  }),
+  ...(ownsPods && { ownsPods }),
 });
 
 const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'> =>

@@ -1,4 +1,4 @@
-import { isServing } from '../placement/preemption/victimOrder.ts';
+import { isServing } from '../placement/preemption/quorums.ts';
 import type { OwnerObject } from '../tasks/ownerKinds.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { replicaSetOf } from './decideSuccession.ts';

@@ -4,6 +4,7 @@ import {
   type Guest,
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
+  NAMESPACE_TIER,
   NO_AGENT,
   podSetKeyOf,
 } from '../../../common/model/guest.ts';
@@ -19,7 +20,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { isNodeReady } from '../capacity/agents.ts';
 import { gatherRoles } from '../capacity/namespaceRoles.ts';
-import { protectingBudget } from '../placement/protectingBudget.ts';
+import { budgetOfPod, protectingBudget } from '../placement/protectingBudget.ts';
 import type { Cache } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
@@ -77,6 +78,7 @@ const settingsOf = (namespace: KubeObject | undefined) => ({
   queues: namespace?.metadata.annotations?.[NAMESPACE_QUEUES],
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
   protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
+  namesTier: namespace !== undefined && settingOf(namespace, NAMESPACE_TIER) === 'preemptible',
 });
 
 function rolesNamedBy(namespace: KubeObject): readonly (string | undefined)[] {
@@ -126,6 +128,7 @@ function withTerms(
     ...settingsOf(world.namespaces.get({ name: namespace })),
     roles: () => gatherRoles(world),
     parent: parentOf(world, pod, reading),
+    ownsPods: ownsPods(world, pod),
     isNodeDown: node !== undefined && !isNodeReady(node),
     hasOwnNode: former?.guest?.hasOwnNode ?? isCreatedOnNode(pod),
     hadGate: former !== undefined && (hasAdmissionGate(former) || former.guest?.isUngated === true),
@@ -139,12 +142,17 @@ function withTerms(
   return { ...pod, guest, metadata: { ...pod.metadata, annotations: annotationsOf(pod, guest) } };
 }
 
-/** Returns the Pod with a current `protectedBy`, so that no guarantee counts on its room. */
+const ownsPods = ({ pods }: Sources, { metadata }: Pod): boolean =>
+  pods.byIndex('dependsOn', `Pod/${cacheKey(metadata)}`).some(isLive);
+
+/** Returns the Pod with a current `budget` and `protectedBy`, so that no guarantee counts on its room. */
 function withProtection(world: Sources, pod: Pod): Pod {
   const { guest, metadata } = pod;
-  const isPreemptible = (guest?.tier ?? metadata.labels?.[LABEL.tier]) === 'preemptible';
-  const protectedBy = isPreemptible ? protectionOf(world, pod) : undefined;
-  return protectedBy === pod.protectedBy ? pod : { ...pod, protectedBy };
+  const tier = guest?.tier ?? metadata.labels?.[LABEL.tier];
+  const protectedBy = tier === 'preemptible' ? protectionOf(world, pod) : undefined;
+  const budget = tier === undefined ? undefined : budgetOfPod(world, pod);
+  const isSame = protectedBy === pod.protectedBy && equalJson(budget, pod.budget);
+  return isSame ? pod : { ...pod, protectedBy, budget };
 }
 
 function protectionOf(world: Sources, pod: Pod): string | undefined {
@@ -227,7 +235,9 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
         revise('dependsOn', `Namespace/${namespace.metadata.name}`);
   });
   world.budgets.subscribe((event) => {
-    if (isSpecChange(event) && isUserBudget(event.object))
+    const before = event.kind === 'modified' ? event.previous.status : undefined;
+    const isResized = before?.desiredHealthy !== event.object.status?.desiredHealthy;
+    if ((isSpecChange(event) || isResized) && isUserBudget(event.object))
       revise('dependsOn', `Namespace/${event.object.metadata.namespace}`);
   });
   world.nodes.subscribe((event) => {
@@ -237,5 +247,9 @@ export function followGuests(world: Sources, pods: Pick<Cache<Pod>, 'revise'>): 
   world.pods.subscribe((event) => {
     if (event.kind !== 'modified' || !equalJson(event.object.guest, event.previous.guest))
       revise('dependsOn', `Pod/${cacheKey(event.object.metadata)}`);
+    const name = parentNameOf(event.object);
+    const parent = name && world.pods.get({ ...keyOf(event.object), name });
+    if (parent && parent.guest && (parent.guest.ownsPods === true) !== ownsPods(world, parent))
+      pods.revise(keyOf(parent), (held) => withGuest(world, held, held));
   });
 }

@@ -1,9 +1,11 @@
 import type { RolePath } from '../../../common/model/ids.ts';
-import { type PendingTask, TIER_RANK } from '../../../common/model/job.ts';
+import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
 import { amountOf, type Resources } from '../../../common/model/resources.ts';
 
-/** The data needed to sort the jobs of a role that has `jobOrder: fair`. */
+/** The data needed to sort the jobs of a role. Shares matter only under `jobOrder: fair`. */
 export interface JobShares {
+  /** Returns how many waiting tasks of the group's service are essential. Default: none. */
+  readonly lackedBy?: (group: TaskGroup) => number;
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
   isFair(role: RolePath): boolean;
@@ -20,6 +22,7 @@ export interface JobShares {
  */
 export interface Turn {
   readonly task: PendingTask;
+  readonly isEssential: boolean;
   /** The job's dominant share before the task starts. */
   readonly share: number;
   /** The dominant share of the job's past use (`JobShares.averageOf`). */
@@ -29,15 +32,17 @@ export interface Turn {
 /** Returns the sort keys for the next task of a job. */
 export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const { role, jobUid } = task.group;
-  if (!shares.isFair(role)) return { task, share: 0, pastShare: 0 };
+  const isEssential = (shares.lackedBy?.(task.group) ?? 0) > 0;
+  if (!shares.isFair(role)) return { task, isEssential, share: 0, pastShare: 0 };
   const share = shareOf(shares.heldBy(jobUid), shares);
-  return { task, share, pastShare: shareOf(shares.averageOf(jobUid), shares) };
+  return { task, isEssential, share, pastShare: shareOf(shares.averageOf(jobUid), shares) };
 }
 
-/** Orders a role's queue: by tier, then priority, then share, then past use, then waiting time. */
+/** Orders a role's queue: by tier and priority, essential tasks first, then by share, past use and waiting time. */
 export const byTurn = (left: Turn, right: Turn): number =>
   TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
   right.task.group.priority - left.task.group.priority ||
+  Number(right.isEssential) - Number(left.isEssential) ||
   left.share - right.share ||
   left.pastShare - right.pastShare ||
   byUrgency(left.task, right.task);

@@ -1,7 +1,7 @@
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { selects } from '../../../common/model/labelSelector.ts';
-import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
+import type { DisruptionBudget, Pod } from '../../../common/schema/kubeObjects.ts';
 import { USER_BUDGETS } from '../tasks/rules/jobBudget.ts';
 import { groupPlacement } from './groupPlacement.ts';
 
@@ -24,6 +24,15 @@ export const protectingBudget = (
 ): string | undefined =>
   blockingBudgets(sources, namespace).find(({ spec }) => selects(spec?.selector, labels))?.metadata
     .name;
+
+export function budgetOfPod(sources: Sources, { metadata }: Pod): Pod['budget'] {
+  const { namespace = '', labels = {} } = metadata;
+  const budget = blockingBudgets(sources, namespace).find(({ spec }) =>
+    selects(spec?.selector, labels),
+  );
+  const { desiredHealthy = 0 } = budget?.status ?? {};
+  return budget && desiredHealthy > 0 ? { name: budget.metadata.name, desiredHealthy } : undefined;
+}
 
 export const blockingBudgets = ({ budgets }: Sources, namespace: string) =>
   budgets.byIndex(USER_BUDGETS, namespace).filter((budget) => !allowsEverything(budget));

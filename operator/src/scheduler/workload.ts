@@ -6,6 +6,7 @@ import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/c
 import type { GatheringRecord } from '../../../common/schema/crd/gathering.ts';
 import type { RecentMoveRecord, TaskMoveRecord } from '../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { OwnerTerms } from '../tasks/essential.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 
 /**
@@ -112,6 +113,18 @@ export type OfferOutcome =
 
 export const roleOfInstance = ({ role, framework }: Workload, instance: number): RolePath =>
   framework?.roleOf(instance) ?? role;
+
+export const ownerTermsOf = ({
+  minAvailable,
+  rolloutSize,
+  hasNoRetries,
+  gang,
+}: Workload): OwnerTerms => ({
+  minAvailable,
+  rolloutSize: rolloutSize?.(),
+  hasNoRetries,
+  ...(gang && { gang }),
+});
 
 export interface Mobility {
   /** The needs of the task's replacement, apart from its claims. */

@@ -1,3 +1,4 @@
+import { GRADE, GRADES, type Grade, withGraded } from '../../../common/model/grade.ts';
 import { entryOf } from '../../../common/model/memo.ts';
 import {
   add,
@@ -12,7 +13,14 @@ import { pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { RoleSpec } from '../allocator/types.ts';
 import { COVERS, type Cover, type Entitlements, ownPath, topOf } from './decideEntitlements.ts';
 import type { PoolShare, Totals } from './pools/decidePoolEntitlements.ts';
-import { type CountedClass, counted, type Filling, fill, type TaskClass } from './taskClasses.ts';
+import {
+  type CountedClass,
+  counted,
+  countFrom,
+  type Filling,
+  fill,
+  type TaskClass,
+} from './taskClasses.ts';
 
 /** Whether a class is beyond each bound, for the takers whose paths part from its own at `parent`. */
 type Excesses = { readonly parent: string | undefined } & { [cover in Cover]?: boolean };
@@ -67,17 +75,25 @@ export class ShareBook {
     const running = this.#unread.size === 0 ? undefined : this.#unread.get(topOf(path));
     if (running === undefined) return;
     this.#unread.delete(topOf(path));
-    for (const taskClass of running) this.change(taskClass, taskClass.count);
+    for (const tasks of running) {
+      let entered = 0;
+      for (const grade of tasks.graded ? GRADES.toReversed() : [GRADE.spare]) {
+        const more = countFrom(tasks, grade) - entered;
+        if (more > 0 || grade === GRADE.spare) this.change(tasks, more, grade);
+        entered += more;
+      }
+    }
   }
 
   /** Adds tasks of a class, or removes them if `by` is negative. */
-  change(taskClass: TaskClass, by: number): void {
+  change(taskClass: TaskClass, by: number, grade = taskClass.grade): void {
     const { role, key, pools } = taskClass;
     this.#read(role);
     const misplaced = this.misplacedOf(taskClass);
     const classes = this.#classes.get(role) ?? new Map<string, CountedClass>();
-    const size = max(taskClass.resources, classes.get(key)?.resources ?? {});
-    classes.set(key, counted(taskClass, (classes.get(key)?.count ?? 0) + by, size));
+    const { resources: known = {}, count = 0, graded } = classes.get(key) ?? {};
+    const sum = counted(taskClass, count + by, max(taskClass.resources, known));
+    classes.set(key, grade || graded ? { ...sum, graded: withGraded(graded, grade, by) } : sum);
     this.#classes.set(role, classes);
     this.#fillings.delete(role);
     for (const judged of this.#judgedUnder.get(topOf(role))?.splice(0) ?? [])
@@ -99,10 +115,14 @@ export class ShareBook {
     return wanted?.minCount ?? minCount;
   }
 
-  /** Returns how many tasks of a class run here although they are entitled in another pool. */
+  /** Returns how many tasks of a class run here although they are entitled in another pool. Exempt tasks belong where they run. */
   misplacedOf(taskClass: TaskClass): number {
     const belonging = this.scope?.belonging.get(taskClass.key);
-    return belonging === undefined ? 0 : Math.max(0, this.countOf(taskClass) - belonging);
+    if (belonging === undefined) return 0;
+    return Math.max(
+      0,
+      this.countOf(taskClass) - Math.max(belonging, this.countOf(taskClass, GRADE.exempt)),
+    );
   }
 
   /** Returns the tasks of a flexible class in all pools, less the number that are covered. */
@@ -141,9 +161,11 @@ export class ShareBook {
     return excesses;
   }
 
-  countOf({ role, key }: TaskClass): number {
+  /** Returns the number of tasks in the class, of at least the grade `from`. */
+  countOf({ role, key }: TaskClass, from?: Grade): number {
     this.#read(role);
-    return this.#classes.get(role)?.get(key)?.count ?? 0;
+    const tasks = this.#classes.get(role)?.get(key);
+    return tasks === undefined ? 0 : countFrom(tasks, from);
   }
 
   classesOf(role: string): Iterable<CountedClass> {
@@ -172,9 +194,12 @@ export class ShareBook {
     return subtract(this.heldBy(path), this.entitlementOf(path));
   }
 
-  /** Whether the class has more tasks than the bound of its role covers. */
+  /** Whether the class has more tasks of its grade or above than the bound of its role covers. */
   exceeds(taskClass: TaskClass, cover: Cover): boolean {
-    return this.countOf(taskClass) > (this.covered(taskClass.role, cover).get(taskClass.key) ?? 0);
+    return (
+      this.countOf(taskClass, taskClass.grade) >
+      (this.covered(taskClass.role, cover).get(taskClass.key) ?? 0)
+    );
   }
 
   /** Returns the tasks of a role that are within a bound, or within one inside it. */
@@ -191,6 +216,7 @@ export class ShareBook {
           : all,
       ),
       inner && this.covered(role, inner),
+      { isShare: cover !== 'guaranteed' },
     ));
   }
 

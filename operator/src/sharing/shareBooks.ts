@@ -73,7 +73,10 @@ export class ShareBooks {
       return new ShareBook(
         rolesWith(roles)(share),
         share.entitlements,
-        here.map((tasks) => counted(runningClassOf(tasks, routeOf), tasks.count)),
+        here.map((tasks) => ({
+          ...counted(runningClassOf(tasks, routeOf), tasks.count),
+          graded: tasks.graded,
+        })),
         { ...share, written: rolesIn(roles, name), cluster: this },
       );
     };

@@ -1,4 +1,5 @@
 import { dominantShare } from '../../../common/model/dominantShare.ts';
+import { GRADE } from '../../../common/model/grade.ts';
 import { add, amountOf, isEmpty, subtract, times } from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
@@ -12,6 +13,10 @@ import { leadsOutOf, type ShareBook } from './shareBook.ts';
 import { type Bound, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
 export type { Level, ReclaimRule };
+
+/** No fair share takes an exempt task, so in its role it ranks as if its share covered it. */
+const isExemptFrom = (cover: Cover, { grade }: TaskClass): boolean =>
+  grade === GRADE.exempt && cover !== 'guaranteed';
 
 /**
  * The rules of reclaim for one waiting instance, or for the missing members of a gang. Its own
@@ -38,7 +43,9 @@ export class Taker {
       : policies.has('Guarantee')
         ? ['guaranteed']
         : [];
-    const own = inForce.findIndex((cover) => book.wouldCover(taskClass, cover));
+    const own = inForce.findIndex(
+      (cover) => isExemptFrom(cover, taskClass) || book.wouldCover(taskClass, cover),
+    );
     this.#respected = own < 0 ? inForce : inForce.slice(0, own);
     this.#respectsAlternates = this.#respected.length > 0 && !wouldBeAlternate(book, taskClass);
   }
@@ -99,10 +106,12 @@ export class Taker {
     return isDue ? this.ruleFor(victim) : this.ruleForDetour(victim);
   }
 
-  /** Whether a higher priority lets the instance preempt a task of this class in its own role. */
+  /** Whether a higher priority or grade lets the instance preempt a task of this class in its own role. */
   outranks(victim: TaskClass): boolean {
     if (this.#respectsAlternates && isAlternate(this.#bookOf(victim), victim)) return false;
-    return this.#respected.every((cover) => this.#bookOf(victim).exceeds(victim, cover));
+    return this.#respected.every(
+      (cover) => !isExemptFrom(cover, victim) && this.#bookOf(victim).exceeds(victim, cover),
+    );
   }
 
   /**

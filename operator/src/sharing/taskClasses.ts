@@ -1,5 +1,7 @@
 import { isAuxiliary, partMinimumOf } from '../../../common/model/gang.ts';
+import { GRADE, GRADES, type Grade, type GradeCounts } from '../../../common/model/grade.ts';
 import { type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
+import { memoize } from '../../../common/model/memo.ts';
 import {
   amountOf,
   equal,
@@ -23,11 +25,37 @@ export interface TaskClass extends Pick<TaskGroup, 'role' | 'tier' | 'priority' 
   readonly pools?: readonly string[] | undefined;
   /** The pool in which the tasks run, where that matters. */
   readonly pool?: string | undefined;
+  /** The grade of the one task in question. It is no part of the key. Default: spare. */
+  readonly grade?: Grade | undefined;
 }
 
 export interface CountedClass extends TaskClass {
   readonly count: number;
+  /** Set for running tasks, unless all are spare. */
+  readonly graded?: GradeCounts | undefined;
 }
+
+/** Returns the number of tasks that have at least this grade. */
+export const countFrom = (
+  { count, graded }: Pick<CountedClass, 'count' | 'graded'>,
+  grade: Grade = GRADE.spare,
+): number => (grade === GRADE.spare ? count : Math.max(0, Math.min(count, graded?.[grade] ?? 0)));
+
+const inGrades = memoize((taskClass: TaskClass) =>
+  GRADES.map((grade) => ({ ...taskClass, grade })),
+);
+
+/** Equal arguments give the same object, which can be the key of a cache. */
+export const inGrade = (taskClass: TaskClass, grade: Grade): TaskClass =>
+  grade === GRADE.spare ? taskClass : (inGrades(taskClass)[grade] as TaskClass);
+
+/** Returns an entry for each grade that a class has. Its count includes the higher grades. */
+const byGrade = (tasks: CountedClass): CountedClass | readonly CountedClass[] =>
+  tasks.graded === undefined
+    ? tasks
+    : GRADES.map((grade) => ({ ...tasks, grade, count: countFrom(tasks, grade) })).filter(
+        ({ count }, at, all) => count > (all[at + 1]?.count ?? 0),
+      );
 
 export function classOf(
   { role, tier, priority, gang }: Pick<TaskGroup, 'role' | 'tier' | 'priority' | 'gang'>,
@@ -97,10 +125,11 @@ export const areSameClasses = (left: readonly CountedClass[], right: readonly Co
 export const usesDevices = ({ resources }: TaskClass): boolean =>
   Object.keys(resources).some(isDevice);
 
-/** The order in which classes fill an entitlement: by tier, priority, devices, fewer pools, size. */
+/** The order in which classes fill an entitlement: by tier, priority, grade, devices, fewer pools, size. */
 export const byPrecedence = (left: TaskClass, right: TaskClass): number =>
   TIER_RANK[right.tier] - TIER_RANK[left.tier] ||
   right.priority - left.priority ||
+  (right.grade ?? 0) - (left.grade ?? 0) ||
   Number(usesDevices(right)) - Number(usesDevices(left)) ||
   (left.pools?.length ?? 1) - (right.pools?.length ?? 1) ||
   amountOf(right.resources, 'cpus') * right.minCount -
@@ -148,22 +177,31 @@ export type Filling = ReadonlyMap<string, number>;
 
 /**
  * Fills a bound with whole tasks, class by class. Production tasks, and those that `inner` covers,
- * come first and are covered even beyond the bound.
+ * come first and are covered even beyond the bound. Exempt tasks use up a fair share (`isShare`) even
+ * if they do not fit, because they will stay.
  * Guarantees: of all subsets of the other tasks that fit, the result has the lexicographically
  * greatest counts. So adding a task never lowers it, and removing an uncovered task leaves it as is.
  */
-export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Filling): Filling {
+export function fill(
+  bound: Bound,
+  classes: Iterable<CountedClass>,
+  inner?: Filling,
+  { isShare = false } = {},
+): Filling {
   const all = [...classes];
   const joint = Map.groupBy(
     all.filter(({ jointKey }) => jointKey),
     ({ jointKey }) => jointKey,
   );
-  const ordered = all.filter(({ count }) => count > 0).sort(byPrecedence);
   const first = ({ key, tier, count }: CountedClass): number =>
     tier === 'production' ? count : (inner?.get(key) ?? 0);
+  const present = all.filter(({ count }) => count > 0);
   let left = bound;
-  for (const taskClass of ordered)
+  for (const taskClass of present)
     if (first(taskClass) > 0) left = boundAfter(left, taskClass.resources, first(taskClass));
+  const ordered = present
+    .flatMap((tasks) => (tasks.tier === 'production' ? tasks : byGrade(tasks)))
+    .sort(byPrecedence);
   const counts = new Map<string, number>();
   for (const taskClass of ordered) {
     const { key, resources, count, minCount } = taskClass;
@@ -176,12 +214,13 @@ export function fill(bound: Bound, classes: Iterable<CountedClass>, inner?: Fill
       if (isCovered) left = boundAfter(left, rest);
     }
     const before = counts.get(key) ?? first(taskClass);
-    if (parts.length > 1 && before < minCount) continue;
+    const isLeftOut = parts.length > 1 && before < minCount;
     // A gang that has lost a member keeps its standing while it waits for the replacement.
     const fitting = Math.min(Math.max(count, minCount), before + countCovered(resources, left));
-    const covered = fitting < minCount ? before : fitting;
+    const covered = isLeftOut || fitting < minCount ? before : Math.max(before, fitting);
+    const used = isShare && taskClass.grade === GRADE.exempt ? Math.max(covered, count) : covered;
     counts.set(key, covered);
-    if (covered !== before) left = boundAfter(left, resources, covered - before);
+    if (used !== before) left = boundAfter(left, resources, used - before);
   }
   return counts;
 }

@@ -158,6 +158,9 @@ export const ownerKindOf = (owner: GuestOwner | undefined): OwnerKind =>
     ? (OWNER_KINDS[owner.kind] as OwnerKind)
     : UNKNOWN;
 
+export const isKnownOwner = (owner: GuestOwner | undefined): boolean =>
+  owner !== undefined && Object.hasOwn(OWNER_KINDS, owner.kind);
+
 /** Until its LeaderWorkerSet is read, for example, a member looks like any Pod of a StatefulSet. */
 const mayChangeOwner = ({ reading, owner }: Guest): boolean =>
   reading?.isRead === false && reading.of.kind !== owner.kind;

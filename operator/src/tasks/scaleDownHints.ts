@@ -12,6 +12,9 @@ const DAEMON_POD = 'cluster-autoscaler.kubernetes.io/daemonset-pod';
 /** Karpenter may evict any Pod that does not have this annotation. */
 const DO_NOT_DISRUPT = 'karpenter.sh/do-not-disrupt';
 
+export const forbidsDisruption = ({ metadata: { annotations = {} } }: Pod): boolean =>
+  annotations[SAFE_TO_EVICT] === 'false' || annotations[DO_NOT_DISRUPT] === 'true';
+
 /**
  * True if the task has placement rules that an autoscaler cannot see in the Pod. Evicting such a
  * task could cause a loop:

@@ -69,7 +69,8 @@ export const OTHER_CODES: readonly ReasonSection[] = [
     where: 'In `rule` of `status.preemptions` and `status.preempted`.',
     reasons: {
       TierAboveVictims: 'A production task needed the room of a lower tier.',
-      PriorityWithinRole: 'A task of the same role and tier has a higher priority.',
+      PriorityWithinRole:
+        'A task of the same role and tier has a higher priority, or is essential while the victim is spare.',
       ReclaimGuarantee: 'Another role took back its guarantee.',
       ReclaimFairShare: 'Another role took back its fair share.',
       OwnerNeedsCpu: 'The owners of lent CPU needed it.',

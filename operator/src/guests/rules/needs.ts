@@ -2,12 +2,12 @@ import {
   ADMITTED_AS,
   ADMITTED_LABEL,
   GUEST_SETTING,
+  NAMESPACE_PROTECT_STATEFUL,
   podSetKeyOf,
 } from '../../../../common/model/guest.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
-import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
@@ -16,7 +16,7 @@ import { formatResources } from '../../../../common/schema/quantity.ts';
 import { poolListOf } from '../../placement/guestRules.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { type AdmittedAs, admittedAsOf } from '../../tasks/admittedAs.ts';
-import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { serviceOfGuest } from '../../tasks/essential.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
 import type { GuestPod } from './members.ts';
 import { readSettings } from './settings.ts';
@@ -42,7 +42,7 @@ export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Alw
 function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
-  const { owner } = pod.guest;
+  const service = serviceOfGuest(pod);
   const jobKey = podSetKeyOf(namespace, pod.guest.set);
   const placement = { ...readPlacement(pod, namespace), countsLostPods: true };
   const constraints = poolListOf(pod);
@@ -55,7 +55,7 @@ function readNeeds(pod: GuestPod): Needs {
     spread: isService(pod),
     ...(constraints.length > 0 && { constraints }),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
-    ...(ownerKindOf(owner).isService && { service: ownerKeyOf(namespace, owner) }),
+    ...(service && { service, isTierNamed: pod.guest.isTierNamed }),
     ...rightsOf(pod),
   };
   const claims = pod.spec.volumes?.flatMap(
@@ -73,9 +73,15 @@ function readNeeds(pod: GuestPod): Needs {
  * A Pod without a controller is production by default only because nothing would replace it, so it
  * preempts nothing by tier. A protected database does, or it might not return after an eviction.
  */
-function rightsOf(pod: GuestPod): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts'> {
+function rightsOf(
+  pod: GuestPod,
+): Pick<TaskGroup, 'onlyReclaims' | 'neverPreempts' | 'isRankedByDefault'> {
   const isByDefault = pod.guest.tier === 'production' && !settingOf(pod, GUEST_SETTING.tier);
+  const { tier, isTierNamed } = pod.guest;
+  const isRaised =
+    pod.protectedBy === NAMESPACE_PROTECT_STATEFUL && readSettings(pod).priority === undefined;
   return {
+    ...((tier === 'production' ? !isTierNamed : isRaised) && { isRankedByDefault: true }),
     ...(isByDefault && controllerOf(pod) === undefined && { onlyReclaims: true }),
     ...(pod.spec.preemptionPolicy === 'Never' && {
       neverPreempts: 'its PriorityClass has preemptionPolicy Never',

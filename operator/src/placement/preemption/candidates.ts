@@ -1,4 +1,6 @@
 import { type Gang } from '../../../../common/model/gang.ts';
+import { GRADE } from '../../../../common/model/grade.ts';
+import { NAMESPACE_TIER } from '../../../../common/model/guest.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -24,6 +26,7 @@ import type { EvictionLimit } from './budgets.ts';
 import { delayOn } from './delay.ts';
 import type { Forecast } from './forecast.ts';
 import type { Rights } from './rights.ts';
+import type { PreemptionRule } from './rules.ts';
 import { type Screening, screenAgents } from './screenAgents.ts';
 import { byPromise, COUNT, MAX_VICTIMS, type Option, optionOf } from './searchVictims.ts';
 import { type PreemptionState } from './state.ts';
@@ -98,7 +101,7 @@ export class Candidates {
   readonly group: TaskGroup;
   readonly forecast: Forecast;
   /**
-   * True once the search has seen a possible victim that a disruption budget covers, or whose
+   * True once the search has seen a possible victim that is exempt, that a disruption budget covers, or whose
    * eviction the API server recently refused.
    */
   hasMetLimit = false;
@@ -166,6 +169,24 @@ export class Candidates {
       .stayingOf(task.jobUid)
       .map(({ pod }) => budgets.refusalOf(pod))
       .find(Boolean);
+  }
+
+  /** Completes the message "preemption is blocked …" if the task is spared only because it is exempt. */
+  exemptionOf(task: TaskView): string | undefined {
+    const { grade, why, isForBudget } = this.forecast.essentials.judge(task);
+    if (grade !== GRADE.exempt || this.#rights.ruleFor(task) !== undefined) return undefined;
+    const remedy = isForBudget
+      ? 'relax that budget'
+      : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;
+    return `by Pods that are essential, such as ${task.key}, which ${why}; ${remedy} or add capacity`;
+  }
+
+  #ruleFor(task: TaskView): PreemptionRule | undefined {
+    const rule = this.#heedsBudgets
+      ? this.#rights.ruleFor(task)
+      : this.#rights.ruleWithConsent(task);
+    this.hasMetLimit ||= this.#rights.hasMetExempt;
+    return rule;
   }
 
   domainOf(agent: AgentId, label: string): string | undefined {
@@ -323,7 +344,7 @@ export class Candidates {
    * whole. In that case, the gang's disruption budget must allow the eviction of all members.
    */
   #mayStop(task: TaskView): boolean {
-    if (this.#rights.ruleFor(task) === undefined) return false;
+    if (this.#ruleFor(task) === undefined) return false;
     const { order } = this.#state;
     const { gang } = order.standingOf(task);
     if (gang && task.pod.guest && !this.#mayBreakGuests(task, gang)) return false;
@@ -336,14 +357,17 @@ export class Candidates {
   /**
    * Whether a guest that belongs to a gang may be evicted. If the gang would fall below its minimum,
    * all members stop, so every member must be a possible victim. Checking one member is not enough:
-   * the guests of a gang can differ in tier, priority and `isEvictable`.
+   * the guests of a gang can differ in tier, priority, grade and `isEvictable`.
    */
-  #mayBreakGuests({ jobUid, tier, priority }: TaskView, gang: Gang): boolean {
+  #mayBreakGuests(task: TaskView, gang: Gang): boolean {
+    const { jobUid, tier, priority } = task;
+    const { quorums } = this.forecast.index;
+    const grade = Math.max(GRADE.withoutRetries, quorums.stakeOf(task).grade);
     const members = this.forecast.stayingOf(jobUid);
     const mayStop = (member: TaskView): boolean =>
-      member.tier === tier && member.priority === priority
+      member.tier === tier && member.priority === priority && quorums.stakeOf(member).grade <= grade
         ? member.pod.guest?.isEvictable === true
-        : this.#rights.ruleFor(member) !== undefined;
+        : this.#ruleFor(member) !== undefined;
     return spareAmong(gang, members) > 0 || members.every(mayStop);
   }
 

@@ -150,9 +150,16 @@ describe('the choice of victims', () => {
     expect(decide(vip(1), on(3, aged))).toEqual(['A: t3']);
   });
   test('spares the tasks that a job needs for sla.minAvailable', () => {
-    const cluster = on(4, [...tasks('kept', 3), task('other', 1, { role: 'small' })], {
-      spare: { kept: 1 },
-    });
+    const cluster = on(
+      4,
+      [
+        ...tasks('kept', 3, { jobKey: 'ServiceJob/apps/kept' }),
+        task('other', 1, { role: 'small' }),
+      ],
+      {
+        minAvailable: { kept: 1 },
+      },
+    );
     expect(decide(vip(1), cluster, 2)).toEqual(['A: kept0', 'A: other']);
   });
   test('takes from the role that is furthest above its share, whatever its priorities', () => {

@@ -120,7 +120,13 @@ function draftOneByOne(
   const result = (noPlan?: NoPlan) => ({ drafts, rules, noPlan, changesAtMs, lastResortFrom });
 
   function draftIn({ agents: scope, terms }: SearchStep): 'done' | 'next' | 'again' {
-    const rightsNow = () => new Rights(state, group, { ...wanted, ...terms, fairShareVictims });
+    const rightsNow = () =>
+      new Rights(state, group, {
+        ...wanted,
+        ...terms,
+        fairShareVictims,
+        moreVictimsAtMs: changesAtMs,
+      });
     let rights = rightsNow();
     if (terms.isLastResort && !rights.hasLastResort(changesAtMs)) return 'next';
     if (terms.detour === 'last' && !rights.isGuaranteed) return 'next';

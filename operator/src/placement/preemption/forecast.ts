@@ -1,3 +1,4 @@
+import type { Grade } from '../../../../common/model/grade.ts';
 import { type AgentId, JOBS_FRAMEWORK, type OfferId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -28,6 +29,7 @@ import { unreserved } from '../quotaUse.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
+import { Essentials } from './essentials.ts';
 import { PossibleAgents } from './possibleAgents.ts';
 import type { RunningClass, TaskIndex } from './taskIndex.ts';
 
@@ -79,6 +81,7 @@ export interface Placed {
 export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
   readonly index: TaskIndex;
+  readonly essentials: Essentials;
   readonly cluster: SeenCluster | undefined;
   readonly anchors: Anchors | undefined;
   /**
@@ -107,12 +110,13 @@ export class Forecast {
   /**
    * Queues changes to the roles' usage until `#shares` exists. The getter `shares` applies them.
    */
-  readonly #unbooked: (readonly [RunningClass | Placed, 1 | -1])[] = [];
+  readonly #unbooked: (readonly [RunningClass | Placed, 1 | -1, Grade])[] = [];
 
   constructor(input: ForecastInput) {
     this.agents = agentsById(withoutPodLimits(input.agents));
     this.#input = input;
     this.index = input.index;
+    this.essentials = new Essentials(input.index.quorums);
     this.cluster = input.cluster;
     this.anchors =
       input.cluster && new Anchors(input.cluster, (group) => this.contextOf(group).rules);
@@ -146,15 +150,15 @@ export class Forecast {
     return this.#shares;
   }
 
-  #book(task: RunningClass | Placed, by: 1 | -1): void {
+  #book(task: RunningClass | Placed, by: 1 | -1, grade: Grade): void {
     const books = this.#shares;
     if (books === undefined) {
       const [last, lastBy] = this.#unbooked.at(-1) ?? [];
       if (last === task && lastBy === -by) this.#unbooked.pop();
-      else this.#unbooked.push([task, by]);
+      else this.#unbooked.push([task, by, grade]);
     } else if ('group' in task)
-      books.in(poolOf(task.agent).name).change(books.classOfWaiting(task.group), by);
-    else books.in(task.pool).change(books.classOfRunning(task), by);
+      books.in(poolOf(task.agent).name).change(books.classOfWaiting(task.group), by, grade);
+    else books.in(task.pool).change(books.classOfRunning(task), by, grade);
   }
 
   /** Returns the agents that could run a task of the group if they had no other tasks. */
@@ -348,7 +352,7 @@ export class Forecast {
       agent: allocation.agent,
       reserved: allocation.reserved ?? NO_RESOURCES,
     };
-    if (placed.isWhole) this.#book(placed, by);
+    if (placed.isWhole) this.#book(placed, by, this.essentials.place(group, by));
     this.#quotaNow &&= withTask(this.#quotaNow, task, by);
     this.anchors?.change(placed, by);
     this.#simulation.nominate(group, task.agent, by, task);
@@ -422,7 +426,7 @@ export class Forecast {
     if (isGone) this.#gone.add(task);
     if (task.deleting) return isGone;
     const taskClass = this.index.classOf(task);
-    this.#book(taskClass, isGone ? -1 : 1);
+    this.#book(taskClass, isGone ? -1 : 1, this.essentials.setRemoved(task, isGone));
     if (taskClass.minCount > 1 || task.pod.guest?.gang)
       this.#gangVictims[isGone ? 'add' : 'delete'](task);
     return isGone;

@@ -1,3 +1,4 @@
+import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
@@ -5,13 +6,13 @@ import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { type Level, Taker } from '../../sharing/taker.ts';
-import type { TaskClass } from '../../sharing/taskClasses.ts';
+import { inGrade, type TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Placed } from './forecast.ts';
 import { ruleForMember } from './ruleForMember.ts';
-import { type PreemptionRule, ruleFor } from './rules.ts';
+import { arePeers, type PreemptionRule, type Rank, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
-import type { RunningClass, TaskKind } from './taskIndex.ts';
+import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
 
 /** The circumstances that limit which tasks a waiting instance may preempt. */
 export interface Terms {
@@ -32,6 +33,8 @@ export interface Terms {
    * enough, it asks `hasLastResort` whether to try the others.
    */
   readonly isLastResort?: boolean;
+  /** The time at which more borrowed tasks become possible victims. Exempt tasks wait for it. */
+  readonly moreVictimsAtMs?: number;
   /**
    * Set if the instance starts outside of the pool that owes it room. `Taker.ruleForDetour` judges
    * the first such search, and `Taker.ruleForLastDetour` the last.
@@ -72,8 +75,12 @@ export const booksFor = (
 ): ShareBooks | undefined =>
   group.tier === 'preemptible' || group.onlyReclaims ? forecast.shares : undefined;
 
-function takerIn(books: ShareBooks, group: TaskGroup, pool: string | undefined): Taker {
-  const taskClass = books.classOfWaiting(group);
+function takerIn(
+  books: ShareBooks,
+  group: TaskGroup,
+  { pool, grade }: Pick<TaskClass, 'pool' | 'grade'>,
+): Taker {
+  const taskClass = { ...books.classOfWaiting(group), grade };
   let first: Taker | undefined;
   for (const name of pool === undefined ? books.poolsOf(group) : [pool]) {
     const taker = new Taker(books.in(name), taskClass);
@@ -103,6 +110,9 @@ export class Rights {
    * Unset if the instance cannot reclaim.
    */
   readonly taker: Taker | undefined;
+  /** True once a task was ruled out only because it is exempt. */
+  hasMetExempt = false;
+  readonly #grade: Grade;
   readonly #state: PreemptionState;
   readonly #books: ShareBooks | undefined;
   readonly #group: TaskGroup;
@@ -115,7 +125,9 @@ export class Rights {
     this.#state = state;
     this.#group = group;
     this.#terms = terms;
-    this.taker = this.#books && takerIn(this.#books, group, terms.pool);
+    this.#grade = state.forecast.essentials.gradeOfWaiting(group);
+    this.taker =
+      this.#books && takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade });
   }
 
   get pool(): string | undefined {
@@ -219,10 +231,15 @@ export class Rights {
 
   #mayHaveVictims({ rank, staying, classes }: TaskKind): boolean {
     if (staying === 0 || this.#terms.stopsNothing) return false;
-    if (this.taker === undefined) return ruleFor(this.#group, rank) !== undefined;
+    if (this.taker === undefined && !arePeers(this.#group, rank))
+      return ruleFor(this.#group, rank) !== undefined;
     if (rank.tier !== 'preemptible' && rank.role !== this.#group.role) return false;
     for (const taskClass of classes.values())
-      if (taskClass.staying > 0 && this.#ruleForClass(taskClass) !== undefined) return true;
+      if (
+        taskClass.staying > 0 &&
+        this.#ruleForClass(taskClass, lowestGradeIn(taskClass)) !== undefined
+      )
+        return true;
     return false;
   }
 
@@ -243,13 +260,41 @@ export class Rights {
 
   /** Returns the rule that allows the group to preempt the task, or undefined if none does. */
   ruleFor(task: TaskView): PreemptionRule | undefined {
+    const rule = this.ruleWithConsent(task);
+    if (rule === undefined || !this.#needsConsent(rule)) return rule;
+    if (this.#state.forecast.essentials.judge(task).grade !== GRADE.exempt) return rule;
+    this.hasMetExempt = true;
+    return rule === 'TierAboveVictims' ? this.#ruleForGuarantee(task) : undefined;
+  }
+
+  /** Whether the rule takes no exempt task: it is for a fair share, or for a rank that nobody chose. */
+  #needsConsent(rule: PreemptionRule): boolean {
+    return (
+      rule === 'ReclaimFairShare' ||
+      (rule !== 'ReclaimGuarantee' && this.#group.isRankedByDefault === true)
+    );
+  }
+
+  /** A task that is production by default takes exempt tasks only as any other would: for a guarantee. */
+  #ruleForGuarantee(task: TaskView): PreemptionRule | undefined {
+    const { pool } = this.#state.forecast.index.classOf(task);
+    const group = { ...this.#group, onlyReclaims: true };
+    const rights = new Rights(this.#state, group, { ...this.#terms, pool, isLastResort: true });
+    const rule = rights.ruleFor(task);
+    this.changesAtMs = Math.min(this.changesAtMs, rights.changesAtMs);
+    return rule;
+  }
+
+  /** Like `ruleFor`, but as if the task were not exempt. */
+  ruleWithConsent(task: TaskView): PreemptionRule | undefined {
     const { forecast, order } = this.#state;
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || task.deleting || task.jobKey === this.#group.jobKey) return undefined;
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
-    if (this.taker === undefined) return ruleFor(this.#group, order.standingOf(task));
-    const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running));
+    const { grade } = forecast.essentials.judge(task);
+    if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
+    const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     const { minRunMs } = this.taker.sharingWith(task.role);
@@ -265,12 +310,15 @@ export class Rights {
   mayDisplace({ group: held, agent, isWhole }: Placed): boolean {
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
-    if (!this.taker || !this.#books) return ruleFor(this.#group, held) !== undefined;
     const { forecast } = this.#state;
+    const grade = forecast.essentials.gradeOfWaiting(held, { isPlaced: isWhole });
+    const allows = (rule: PreemptionRule | undefined) =>
+      rule !== undefined && !(grade === GRADE.exempt && this.#needsConsent(rule));
+    if (!this.taker || !this.#books) return allows(this.#ruleByRank(held, grade));
     const booked = isWhole ? undefined : forecast.place(held, agent);
-    const rule = this.#ruleForVictim(this.#books.classOfWaiting(held));
+    const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
     if (booked) forecast.unplace(booked);
-    if (rule === undefined || rule === 'PriorityWithinRole' || !times) return rule !== undefined;
+    if (!allows(rule) || rule === 'PriorityWithinRole' || !times) return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
   }
 
@@ -291,8 +339,29 @@ export class Rights {
     return members === taskClass.minCount && (booked ?? 0) > members;
   }
 
-  #ruleForClass(running: RunningClass): PreemptionRule | undefined {
-    return this.#ruleForVictim((this.#books as ShareBooks).classOfRunning(running));
+  /** Within a role and priority, an essential task ranks above the spare ones. */
+  #ruleByRank(victim: Rank, grade: Grade | undefined): PreemptionRule | undefined {
+    const takesSpare =
+      isEssential(this.#grade) && !isEssential(grade) && arePeers(this.#group, victim);
+    return takesSpare ? 'PriorityWithinRole' : ruleFor(this.#group, victim);
+  }
+
+  #ruleForClass(running: RunningClass, grade: Grade): PreemptionRule | undefined {
+    if (this.#books === undefined) return this.#ruleByRank(running, grade);
+    return this.#ruleForVictim(inGrade(this.#books.classOfRunning(running), grade));
+  }
+
+  /**
+   * A guarantee takes an exempt task only as a last resort. It first waits for the other tasks that
+   * are too young, unless they have started since it became due.
+   */
+  #defers(victim: TaskClass, dueMs = Number.NEGATIVE_INFINITY): boolean {
+    const { isLastResort, moreVictimsAtMs = Number.POSITIVE_INFINITY } = this.#terms;
+    if (victim.grade !== GRADE.exempt) return false;
+    return (
+      !isLastResort ||
+      moreVictimsAtMs <= dueMs + (this.taker as Taker).sharingWith(victim.role).minRunMs
+    );
   }
 
   #ruleForVictim(victim: TaskClass): PreemptionRule | undefined {
@@ -300,9 +369,9 @@ export class Rights {
     const { times, fairShareVictims = 1, isLastResort = false, detour } = this.#terms;
     const isOwn = victim.role === this.#group.role && detour === undefined;
     if (isOwn) {
-      const rule = ruleFor(this.#group, victim);
+      const rule = this.#ruleByRank(victim, victim.grade);
       if (rule !== undefined && taker.outranks(victim)) return rule;
-      this.sparesLowerPriority ||= rule !== undefined;
+      this.sparesLowerPriority ||= ruleFor(this.#group, victim) !== undefined;
     }
     const dueMs = times && times.sinceMs + taker.sharingWith(victim.role).afterMs;
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
@@ -311,7 +380,8 @@ export class Rights {
     const rule = isOwn ? taker.ruleInOwnRole(victim) : ruleInOtherRole(taker, victim, detour);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
-    if (rule === 'ReclaimGuarantee' || fairShareVictims > 0) return rule;
+    if (rule === 'ReclaimGuarantee') return this.#defers(victim, dueMs) ? undefined : rule;
+    if (fairShareVictims > 0) return rule;
     this.isPaced = true;
     this.#hasCome((times?.nowMs ?? 0) + PACE_CHECK_MS);
     return undefined;

@@ -39,3 +39,13 @@ export function ruleFor(waiting: Rank, running: Rank): PreemptionRule | undefine
   if (waiting.tier !== running.tier || waiting.role !== running.role) return undefined;
   return running.priority < waiting.priority ? 'PriorityWithinRole' : undefined;
 }
+
+/**
+ * Whether a waiting task, if it is essential, may take the room of a running one, if that is spare.
+ * Production is never evicted for an equal priority.
+ */
+export const arePeers = (waiting: Rank, running: Rank): boolean =>
+  waiting.tier === 'preemptible' &&
+  running.tier === waiting.tier &&
+  running.role === waiting.role &&
+  running.priority === waiting.priority;

@@ -134,7 +134,7 @@ export interface FailedSearch {
 }
 
 /**
- * Explains why `searchAgents` has failed. If the search met a disruption budget or a refused
+ * Explains why `searchAgents` has failed. If the search met an exempt task, a disruption budget or a refused
  * eviction, this function repeats the search without those restrictions. If the second search finds
  * room, the restrictions are the cause.
  */
@@ -154,8 +154,19 @@ function whyBlocked(candidates: Candidates, { victims }: Found): NoPlan {
   const causes = victims
     .filter((task, at) => !isAllowed(limits, victims.slice(0, at), task))
     .map((task) => candidates.limitOf(task)?.cause);
+  // Whether a task is essential depends on the victims before it.
+  for (const task of victims) {
+    const exemption = causes.length === 0 ? candidates.exemptionOf(task) : undefined;
+    if (exemption !== undefined) causes.push(exemption);
+    candidates.forecast.toggle(task);
+  }
+  for (const _task of victims) candidates.forecast.undo();
   const why = `preemption is blocked ${[...new Set(causes)].slice(0, 2).join('; it is also blocked ')}`;
   if (causes.length > 0) return { kind: 'blocked', why };
+  const [ofGang] = victims
+    .flatMap(({ pod, jobUid }) => (pod.guest?.gang ? candidates.forecast.stayingOf(jobUid) : []))
+    .flatMap((member) => candidates.exemptionOf(member) ?? []);
+  if (ofGang !== undefined) return { kind: 'blocked', why: `preemption is blocked ${ofGang}` };
   // The disruption budgets allow all of these victims, yet the search with budgets failed. Either a
   // budget protects other members of a victim's gang, or that search reached its step limit.
   const cause = victims.map((task) => candidates.limitOf(task)?.cause).find(Boolean);

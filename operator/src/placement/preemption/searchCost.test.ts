@@ -27,7 +27,7 @@ test('only a changed agent is examined again for a known shape of task', () => {
 test('the index reads only the new tasks of a changed agent', () => {
   const index = new TaskIndex();
   let reads = 0;
-  const standingOf = (task: TaskView) => ({ ...task, spare: ++reads });
+  const standingOf = (task: TaskView) => ({ ...task, minAvailable: ++reads });
   index.update([[LARGE.id, TASKS.slice(0, 11)]], standingOf, 0);
   index.update([[LARGE.id, TASKS.slice(2)]], standingOf, 0);
   expect([reads, index.kinds().length, index.stockOn(LARGE.id).used]).toEqual([

@@ -2,6 +2,7 @@ import { attached } from '../../../../common/model/attached.ts';
 import { stableJson } from '../../../../common/model/hash.ts';
 import { amountOf, type Resources } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { type AgentObstacle, mayBeCausedByVictims } from './agentObstacle.ts';
 import type { EvictionLimit } from './budgets.ts';
@@ -150,12 +151,12 @@ function reprieve(search: VictimSearch, chosen: readonly TaskView[]): readonly T
 }
 
 /** The index in a `Damage` at which the number of victims is stored. */
-export const COUNT = 5;
+export const COUNT = 8;
 /**
  * The index in a `Damage` that favors victims from roles with a high share. See
  * `VictimOrder.placeOf`.
  */
-const ROLES = 6;
+const ROLES = 9;
 
 /**
  * Returns a function that gives the least possible damage if a given task is the next victim. The
@@ -237,6 +238,7 @@ function kindOf(task: TaskView): string {
       reserved,
       task.state.state,
       readySinceMs === undefined,
+      stakeOf(task),
     ]);
   kinds.set(task, kind);
   return kind;

@@ -1,6 +1,12 @@
+import {
+  GRADES,
+  type Grade,
+  type GradeCounts,
+  isEssential,
+} from '../../../../common/model/grade.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { type AgentId, agentId, JOBS_FRAMEWORK, rolePath } from '../../../../common/model/ids.ts';
-import type { TaskGroup, Tier } from '../../../../common/model/job.ts';
+import type { Tier } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL } from '../../../../common/model/pools.ts';
 import {
@@ -18,8 +24,10 @@ import { backingOf } from '../../allocator/backing.ts';
 import type { Allocation, AllocatorAgent } from '../../allocator/types.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { RunningTasks } from '../../sharing/shareBooks.ts';
-import { type CountedClass, classOf } from '../../sharing/taskClasses.ts';
+import { type CountedClass, classOf, countFrom } from '../../sharing/taskClasses.ts';
+import { type OwnerTerms, type Stake, stakeOf } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { Quorums } from './quorums.ts';
 import type { Rank } from './rules.ts';
 import { type JobRules, twinKey, twinOf } from './twins.ts';
 
@@ -27,9 +35,7 @@ import { type JobRules, twinKey, twinOf } from './twins.ts';
  * The current role, tier, priority and gang of a task, read from its job. The task's Pod shows only
  * the values from the time of its creation.
  */
-export interface Standing extends Rank, Pick<TaskGroup, 'gang'> {
-  /** How many ready tasks the job can lose before it falls below `sla.minAvailable`. */
-  readonly spare: number;
+export interface Standing extends Rank, OwnerTerms {
   /** The task can own other Pods, which are deleted with it. Counts the live ones. Default: 0. */
   readonly dependants?: number;
   readonly rules?: JobRules | undefined;
@@ -43,9 +49,15 @@ export interface RunningClass extends CountedClass, RunningTasks {
   count: number;
   /** The number of tasks that are not being deleted. */
   staying: number;
+  /** Counts only the staying tasks. */
+  graded?: GradeCounts | undefined;
   /** The creation time of the newest task in this class. That task may have ended since. */
   newestMs: number;
 }
+
+/** Returns the grade of the first task that a class would give up. */
+export const lowestGradeIn = ({ staying, graded }: RunningClass): Grade =>
+  GRADES.findLast((grade) => countFrom({ count: staying, graded }, grade) === staying) as Grade;
 
 /**
  * A *kind* is a set of tasks with the same current role, tier and priority. They also count against
@@ -71,7 +83,7 @@ export interface Stock {
   readonly lower: Resources;
   /** Per resource, the largest amount of any single task in `lower`. */
   readonly largest: Resources;
-  /** The roles of the tasks counted in `lower`. Omits tasks whose job has `sla.minAvailable`. */
+  /** The roles of the tasks counted in `lower`. Omits those that are likely to be essential. */
   readonly roles: readonly string[];
   /** One entry for each of `tasks`, in the same order. */
   readonly entries: readonly Entry[];
@@ -86,6 +98,7 @@ interface Entry {
   readonly kind: TaskKind;
   readonly running: RunningClass;
   readonly standing: Standing;
+  readonly stake: Stake;
 }
 
 const MAX_CACHED_AMOUNTS = 4;
@@ -96,6 +109,7 @@ const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: []
  * agents that changed, so that no decision has to visit every task.
  */
 export class TaskIndex {
+  readonly quorums = new Quorums();
   readonly #stocks = new Map<AgentId, Stock>();
   readonly #kinds = new Map<string, TaskKind>();
   readonly #byJob = new Map<string | undefined, Map<TaskView, Entry>>();
@@ -117,7 +131,7 @@ export class TaskIndex {
 
   /**
    * Replaces the tasks of the given agents. The caller must pass a new `version` whenever
-   * `standingOf` may give a different tier, priority or gang for any task.
+   * `standingOf` may give a different `Standing` for any task.
    */
   update(
     tasksByAgent: Iterable<readonly [AgentId, readonly TaskView[]]>,
@@ -127,6 +141,7 @@ export class TaskIndex {
     if (version !== this.#standingsVersion) this.#rerank(standingOf);
     this.#standingsVersion = version;
     for (const [agent, tasks] of tasksByAgent) this.#setTasks(agent, tasks, standingOf);
+    this.quorums.regrade();
     for (const { kind, running } of this.#emptied.splice(0)) {
       if (running.count === 0) kind.classes.delete(running.id);
       if (kind.tasks.size === 0 && this.#kinds.delete(kindKey(kind.rank, kind.chargedTier)))
@@ -298,7 +313,7 @@ export class TaskIndex {
     };
     running.newestMs = Math.max(running.newestMs, task.createdAtMs);
     kind.classes.set(id, running);
-    const entry = { task, kind, running, standing };
+    const entry = { task, kind, running, standing, stake: stakeOf(task, standing) };
     this.#count(entry, 1);
     return entry;
   }
@@ -326,6 +341,7 @@ export class TaskIndex {
     this.size += by;
     running.count += by;
     if (!task.deleting) running.staying += by;
+    if (!task.deleting) this.quorums.count(task, entry, by);
     if (running.count === 0) this.#emptied.push(entry);
     kind.tasks[by === 1 ? 'add' : 'delete'](task);
     const ofJob = this.#byJob.get(task.jobUid) ?? new Map<TaskView, Entry>();
@@ -346,14 +362,18 @@ const isAlike = (left: Standing, right: Standing): boolean =>
   left.gang?.minCount === right.gang?.minCount &&
   equalJson(left.gang?.parts, right.gang?.parts) &&
   equalJson(left.rules, right.rules) &&
-  Number.isFinite(left.spare) === Number.isFinite(right.spare);
+  left.minAvailable === right.minAvailable &&
+  left.rolloutSize === right.rolloutSize &&
+  left.hasNoRetries === right.hasNoRetries;
 
 function stockOf(tasks: readonly TaskView[], entries: readonly Entry[]): Stock {
   const lower = entries.filter(
     (entry) => entry.kind.rank.tier !== 'production' && !entry.task.deleting,
   );
   const amounts = lower.map(({ running }) => running.resources);
-  const unbound = lower.filter(({ standing }) => !Number.isFinite(standing.spare));
+  const unbound = lower.filter(
+    ({ standing, stake }) => !standing.minAvailable && !isEssential(stake.grade),
+  );
   return {
     tasks,
     entries,

@@ -1,16 +1,16 @@
+import { GRADE, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { TIER_RANK } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
-import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { spareAmong } from '../gangParts.ts';
 import { compareDamage, type Damage } from './damage.ts';
+import { Essentials } from './essentials.ts';
 import type { Forecast } from './forecast.ts';
-import { countLastGroups } from './lastGroups.ts';
 import { RoleShares } from './roleShares.ts';
 import type { Standing } from './taskIndex.ts';
 
@@ -28,15 +28,13 @@ export class VictimOrder {
   readonly #roles: readonly RoleSpec[];
   readonly #wasRefused: (uid: string) => boolean;
   readonly standingOf: (task: TaskView) => Standing;
-  /** The number of ready tasks that each job loses in the forecast, by job uid. */
-  readonly #lost = new Map<string | undefined, number>();
+  /** Knows only the victims that are decided. That of the forecast also has those that are being tried. */
+  readonly #essentials: Essentials;
   /** How many members of each gang are victims in the forecast, by job uid. */
   readonly #lostMembers = new Map<string | undefined, number>();
   /** How many more members each gang can lose, by `#quorumKey`. */
   readonly #spare = new Map<string, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
-  /** The number of ready Pods in each PodSet of a Deployment or StatefulSet, by job uid. */
-  readonly #replicas = new Map<string | undefined, number>();
   /** The shares in each pool. The key of the whole cluster is undefined. */
   readonly #shares = new Map<string | undefined, RoleShares>();
 
@@ -49,6 +47,7 @@ export class VictimOrder {
     this.#wasRefused = wasRefused;
     this.#forecast = forecast;
     this.#roles = roles;
+    this.#essentials = new Essentials(forecast.index.quorums);
     this.standingOf = standingOf;
   }
 
@@ -102,7 +101,7 @@ export class VictimOrder {
    * and the number of tasks that its job can still lose.
    */
   noteLoss(task: TaskView, by: 1 | -1): void {
-    if (isServing(task)) this.#lost.set(task.jobUid, (this.#lost.get(task.jobUid) ?? 0) + by);
+    this.#essentials.setRemoved(task, by === 1);
     this.#sharesIn(undefined).noteLoss(task, by);
     const pool = this.#poolAt(task.agent);
     if (pool !== undefined) this.#sharesIn(pool).noteLoss(task, by);
@@ -117,15 +116,17 @@ export class VictimOrder {
    * 1. fewer production tasks;
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
-   * 4. fewer losses of needed tasks. A job needs its `sla.minAvailable`, a gang needs its minimum
-   *    size, and a service needs its last ready Pod or group. Each Pod owned by a victim counts too;
-   * 5. no task that may take longer than `MAX_WAIT_MS` to stop;
-   * 6. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
-   * 7. roles that are further above their share;
-   * 8. lower priorities. Two roles never tie in step 7, so this compares priorities within a role;
-   * 9. a greater `gain`: the freed room also fits other waiting tasks (`Candidates.#gainOn`);
-   * 10. less `crowding`: the agent has fewer tasks of the preempting job, so that the job spreads;
-   * 11. younger tasks, then smaller tasks.
+   * 4. fewer essential tasks. Each Pod owned by a victim counts too;
+   * 5. fewer tasks that only a drain or a rollout needs, and then fewer without retries;
+   * 6. fewer members of gangs that fall below their minimum size;
+   * 7. no task that may take longer than `MAX_WAIT_MS` to stop;
+   * 8. fewer tasks. If a gang falls below its minimum size, each of its members counts once;
+   * 9. roles that are further above their share;
+   * 10. lower priorities. Two roles never tie in step 9, so this compares priorities within a role;
+   * 11. a greater `gain`: the freed room also fits other waiting tasks (`Candidates.#gainOn`);
+   * 12. fewer tasks from agents that have less than their part of a service, so that it stays spread;
+   * 13. less `crowding`: the agent has fewer tasks of the preempting job, so that the job spreads;
+   * 14. younger tasks, then smaller tasks.
    * Guarantees: adding a victim always increases the damage.
    */
   damageOf(victims: readonly TaskView[], crowding = 0, gain = 0): Damage {
@@ -143,18 +144,22 @@ export class VictimOrder {
       size += amountOf(task.resources, 'cpus') * 4 + amountOf(task.resources, 'mem') / 2 ** 20;
     }
     const gangs = this.#gangsAmong(victims);
-    const needed = this.#neededAmong(victims) + gangs.needed;
+    const { essential, margin, withoutRetries, sparse } = this.#lossesAmong(victims);
     const count = victims.length + gangs.further;
     return [
       production,
       refused,
       tier,
-      needed,
+      essential,
+      margin,
+      withoutRetries,
+      gangs.needed,
       slow,
       count,
       roles,
       priorities,
       -gain,
+      sparse,
       crowding,
       -oldestMs,
       size,
@@ -182,34 +187,18 @@ export class VictimOrder {
     return cost;
   }
 
-  readonly #lastGroupsAmong = countLastGroups(
-    () => this.#forecast.index.kinds().flatMap(({ tasks }) => [...tasks].filter(isServing)),
-    ({ jobUid }) => (this.#lostMembers.get(jobUid) ?? 0) > 0,
-  );
-
-  #neededAmong(victims: readonly TaskView[]): number {
-    let needed = this.#lastGroupsAmong(victims);
-    for (const [at, task] of victims.entries()) {
-      const { spare: ofJob, dependants = 0 } = this.standingOf(task);
-      const spare = Math.min(ofJob, this.#spareReplicas(task));
-      needed += dependants;
-      if (spare === Number.POSITIVE_INFINITY || !isServing(task)) continue;
-      const before = victims
-        .slice(0, at)
-        .filter((victim) => victim.jobUid === task.jobUid && isServing(victim));
-      if (before.length + (this.#lost.get(task.jobUid) ?? 0) >= spare) needed += 1;
+  #lossesAmong(victims: readonly TaskView[]) {
+    const losses = { essential: 0, margin: 0, withoutRetries: 0, sparse: 0 };
+    const before: TaskView[] = [];
+    for (const task of victims) {
+      const { grade, isMargin } = this.#essentials.judge(task, before);
+      if (isEssential(grade)) losses[isMargin ? 'margin' : 'essential'] += 1;
+      if (grade === GRADE.withoutRetries) losses.withoutRetries += 1;
+      if (task.pod.guest?.ownsPods) losses.essential += this.standingOf(task).dependants ?? 0;
+      if (this.#essentials.isOnSparseAgent(task, before)) losses.sparse += 1;
+      before.push(task);
     }
-    return needed;
-  }
-
-  /** Returns how many ready Pods a Deployment or StatefulSet can lose and still serve. */
-  #spareReplicas({ pod, jobUid }: TaskView): number {
-    if (!ownerKindOf(pod.guest?.owner).isService) return Number.POSITIVE_INFINITY;
-    const ready =
-      this.#replicas.get(jobUid) ??
-      this.#forecast.index.tasksOfJob(jobUid).filter(isServing).length;
-    this.#replicas.set(jobUid, ready);
-    return ready - 1;
+    return losses;
   }
 
   /** See `RoleShares.placeOf`. The shares are those in the agent's pool. */
@@ -248,7 +237,3 @@ function startOf({ pod, createdAtMs, startedAtMs }: TaskView): number {
   const arrivedMs = timeOf(pod.status?.startTime) ?? createdAtMs;
   return createdAtMs + Math.max(0, (startedAtMs ?? arrivedMs) - arrivedMs);
 }
-
-/** Whether a task counts towards its job's `sla.minAvailable`. */
-export const isServing = (task: TaskView): boolean =>
-  task.readySinceMs !== undefined && !task.deleting && !task.terminal;

@@ -1,12 +1,19 @@
+import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { add, fits, type Resources, subtract, sumOf } from '../../../../common/model/resources.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import { totalFor } from '../../capacity/roomFor.ts';
 import { brokenConstraint } from '../../placement/constraints.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
 import { kindsByBranch } from '../../placement/preemption/rights.ts';
-import { type Rank, ruleFor } from '../../placement/preemption/rules.ts';
-import type { Stock, TaskIndex, TaskKind } from '../../placement/preemption/taskIndex.ts';
+import { arePeers, type Rank, ruleFor } from '../../placement/preemption/rules.ts';
+import {
+  lowestGradeIn,
+  type Stock,
+  type TaskIndex,
+  type TaskKind,
+} from '../../placement/preemption/taskIndex.ts';
 import { LIMIT_CHECKS, type QuotaUse, quotaVeto, withTask } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -39,10 +46,13 @@ export class FixedTasks {
     const role = quotaVeto(simulation.quota, group, LIMIT_CHECKS)?.limitOf;
     // A task in a reservation needs no quota.
     if (role === undefined || simulation.hosts.length > 0) return false;
+    const withSpare = this.#kindsWithSpare(group);
     const mayStop = (rank: Rank): boolean =>
       ruleFor(group, rank) !== undefined ||
       (rank.tier !== 'production' && rank.role !== group.role && stopsLowerTiers(subject));
-    const fixed = this.#kindsIn(role).filter(({ rank }) => !mayStop(rank));
+    const fixed = this.#kindsIn(role).filter(
+      (kind) => !mayStop(kind.rank) && !withSpare.includes(kind),
+    );
     let use: QuotaUse = { roles: simulation.quota?.roles ?? [], consumed: new Map(), kept: [] };
     for (const [tier, kinds] of Map.groupBy(fixed, ({ chargedTier }) => chargedTier)) {
       const resources = sumOf(kinds.map(this.#heldBy));
@@ -56,7 +66,9 @@ export class FixedTasks {
     const { group, context, changes } = subject;
     const stopsLower = stopsLowerTiers(subject);
     const roomOf = stopsLower ? this.#besideProduction : this.#besideAll;
-    const isPeer = (kind: TaskKind): boolean => isOutranked(kind, group);
+    const withSpare = this.#kindsWithSpare(group);
+    const isPeer = (kind: TaskKind): boolean =>
+      isOutranked(kind, group) || withSpare.includes(kind);
     const hasPeers = this.#kindsIn(group.role).some(isPeer);
     const roomOn = (here: WithStock) =>
       hasPeers ? add(roomOf(here), this.#sumOn(here.stock, isPeer)) : roomOf(here);
@@ -71,9 +83,19 @@ export class FixedTasks {
         fits(group.resources, roomOn(here)) &&
         !brokenConstraint(group.constraints, here.agent.attributes, countOf) &&
         fitsWhenEmpty(here.agent, context),
-      stamp: () => `${stopsLower} ${values.join()}`,
+      stamp: () => `${stopsLower} ${withSpare.length} ${values.join()}`,
       bound: hasPeers ? undefined : { needed: group.resources, roomOf },
     });
+  }
+
+  /** Returns the kinds with a spare task whose room the group may take because it is essential. */
+  #kindsWithSpare(group: TaskGroup): readonly TaskKind[] {
+    if (!isEssential(new Essentials(this.#index.quorums).gradeOfWaiting(group))) return [];
+    return this.#kindsIn(group.role).filter(
+      ({ rank, classes }) =>
+        arePeers(group, rank) &&
+        [...classes.values()].some((each) => !isEssential(lowestGradeIn(each))),
+    );
   }
 
   #kindsIn(role: string): readonly TaskKind[] {

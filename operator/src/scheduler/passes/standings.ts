@@ -4,10 +4,9 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { gangOfMember } from '../../placement/gangParts.ts';
 import type { Standing, TaskIndex } from '../../placement/preemption/taskIndex.ts';
-import { isServing } from '../../placement/preemption/victimOrder.ts';
 import type { World } from '../../runtime/world.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import type { Workloads } from '../workload.ts';
+import { type TaskView } from '../../tasks/taskView.ts';
+import { ownerTermsOf, type Workloads } from '../workload.ts';
 
 export interface IndexSources {
   readonly world: World;
@@ -39,10 +38,8 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
     if (workload?.uid !== jobUid) return undefined;
     // A new leader does not know whether a PodSet is a gang until it has read the PodSet's Pods.
     if (workload.isPendingKnown === false && isPodSetKey(jobKey)) return undefined;
-    const { role, tier, priority, gang, rules, minAvailable = 0 } = workload;
-    const serving = () => world.pods.byIndex('jobUid', jobUid).map(taskViewOf).filter(isServing);
-    const spare = minAvailable > 0 ? serving().length - minAvailable : Number.POSITIVE_INFINITY;
-    return { role, tier, priority, spare, rules, ...(gang && { gang }) };
+    const { role, tier, priority, rules } = workload;
+    return { role, tier, priority, rules, ...ownerTermsOf(workload) };
   };
   return ({ pod, key, jobKey, jobUid, role, tier, priority }) => {
     let job = jobUid === undefined ? undefined : byJob.get(jobUid);
@@ -55,7 +52,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
       // Pod.
       const { size, childResources } = pod.guest?.gang ?? {};
       const gang = size && !childResources ? { gang: { minCount: size } } : {};
-      return { role, tier, priority, spare: Number.POSITIVE_INFINITY, ...gang };
+      return { role, tier, priority, ...gang };
     }
     // Each guest keeps its own role, tier and priority, because the members of a gang may differ.
     if (pod.guest !== undefined)
@@ -65,7 +62,7 @@ export function standingsIn({ world, workloads }: IndexSources): (task: TaskView
         role,
         tier,
         priority,
-        dependants: dependantsOf(world, key),
+        dependants: pod.guest.ownsPods ? dependantsOf(world, key) : 0,
       };
     const isSame = job.role === role && (job.tier === 'revocable') === (tier === 'revocable');
     const isLent = tier === 'revocable' || job.tier === 'revocable';

@@ -1,13 +1,18 @@
-import type { PendingTask } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import { sumOf } from '../../../../common/model/resources.ts';
 import type { ShareTree } from '../../allocator/shareTree.ts';
 import type { PastUse } from '../../capacity/pastUse.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { World } from '../../runtime/world.ts';
+import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/essential.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
+import { ownerTermsOf, type Workloads } from '../workload.ts';
 
 export interface JobShareSources {
   readonly world: World;
+  readonly workloads: Workloads;
   readonly shareTree: () => ShareTree;
   readonly jobUse: Pick<PastUse['jobs'], 'held' | 'average'>;
 }
@@ -20,12 +25,15 @@ type Launch = { readonly task: PendingTask };
  * in the cache yet.
  */
 export function gatherJobShares(
-  { world, shareTree, jobUse }: JobShareSources,
+  { world, workloads, shareTree, jobUse }: JobShareSources,
   launching: ReadonlyMap<string, Launch>,
 ): JobShares {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const lacked = new Map<TaskGroup, number>();
   let byJob: ReadonlyMap<string, readonly Launch[]> | undefined;
   return {
+    lackedBy: (group) =>
+      entryOf(lacked, group, () => countLacked({ world, workloads }, group, launching)),
     total: shareTree().total,
     isFair: (role) => roleOf.get(role)?.spec.jobOrder === 'fair',
     heldBy(jobUid) {
@@ -36,4 +44,27 @@ export function gatherJobShares(
     },
     averageOf: (jobUid) => jobUse.average(jobUid),
   };
+}
+
+/** Reads the Pods, because the index of tasks is only as new as the last pass. */
+function countLacked(
+  { world: { pods }, workloads }: Pick<JobShareSources, 'world' | 'workloads'>,
+  group: TaskGroup,
+  launching: ReadonlyMap<string, Launch>,
+): number {
+  const [key, workload] = [serviceOf(group), workloads.get(group.jobKey)];
+  if (key === undefined || workload === undefined) return 0;
+  const wantedBeside = (stake: Partial<Stake>): number =>
+    Math.max(...quorumsOfWaiting(group, key, stake).map((quorum) => quorum.wanted));
+  let wanted = Math.max(wantedBeside({}), workload.minAvailable ?? 0);
+  const live = new Set<string>();
+  for (const pod of pods.byIndex(group.service ? 'guestOwner' : 'jobUid', key)) {
+    const task = chargedTaskOf(pod);
+    if (task === undefined || task.terminal || task.deleting || pod.guest?.isWaiting) continue;
+    if (live.size === 0) wanted = wantedBeside(stakeOf(task, ownerTermsOf(workload)));
+    if (live.add(pod.metadata.name).size >= wanted) return 0;
+  }
+  for (const { task } of launching.values())
+    if (serviceOf(task.group) === key) live.add(task.podName);
+  return wanted - live.size;
 }

@@ -1,5 +1,5 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
-import type { PendingTask } from '../../../../common/model/job.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { fits, isEmpty, min, type Resources, sumOf } from '../../../../common/model/resources.ts';
 import type { TurnOptions } from '../../allocator/types.ts';
 import type { Hold } from '../../capacity/hold.ts';
@@ -8,6 +8,7 @@ import { type GangInput, withoutWaitingGangs } from '../../placement/gangStarts.
 import { type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
 import { Matcher, type MatchInput, type Miss, type Placement } from '../../placement/matcher.ts';
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
+import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
 import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
@@ -57,6 +58,8 @@ class Placing {
   readonly #blocked = new Set<Line>();
   /** The resources of the placed tasks, by the uid of their job. */
   readonly #added = new Map<string, Resources>();
+  /** The number of placed tasks, by their service. */
+  readonly #replicas = new Map<string | undefined, number>();
   /** The production lines that have placed a task in their last turn, and have more. */
   readonly #starting = new Set<Line>();
   readonly #queues: PoolQueues;
@@ -182,7 +185,7 @@ class Placing {
     const turnIn = [...hadTurnIn, pool];
     const result = this.#try(line, line.demands[at] as Demand, turnIn);
     const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
-    if (isPlaced && this.#input.jobShares.isFair(line.group.role))
+    if (isPlaced && (cursor.isEssential || this.#input.jobShares.isFair(line.group.role)))
       this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
     const [next] = hasMoved ? [{ ...cursor, hadTurnIn: turnIn }] : this.#cursorOf(line, at + 1);
     if (next === undefined) return isPlaced;
@@ -211,6 +214,7 @@ class Placing {
     else {
       this.#placed.set(demand, found);
       this.#input.nextInLine?.notePlaced(task.group);
+      this.#replicas.set(serviceOf(task.group), this.#replicasOf(task.group) + 1);
       this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
     }
     return found.kind;
@@ -245,7 +249,13 @@ class Placing {
   #turnOf(task: PendingTask): Turn {
     const { jobShares } = this.#input;
     const heldBy = (uid: string) => sumOf([jobShares.heldBy(uid), this.#added.get(uid) ?? {}]);
-    return nextTurnOf(task, { ...jobShares, heldBy });
+    const lackedBy = (group: TaskGroup) =>
+      (jobShares.lackedBy?.(group) ?? 0) - this.#replicasOf(group);
+    return nextTurnOf(task, { ...jobShares, heldBy, lackedBy });
+  }
+
+  #replicasOf(group: TaskGroup): number {
+    return this.#replicas.get(serviceOf(group)) ?? 0;
   }
 
   #mayStart(task: PendingTask): boolean {

@@ -1,5 +1,6 @@
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import { arePeers } from '../../placement/preemption/rules.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { Preempted, Workloads } from '../workload.ts';
@@ -25,7 +26,10 @@ export async function recordLoss(
   const workload = task.jobKey === undefined ? undefined : workloads.get(task.jobKey);
   const preempted = workload?.records.preempted ?? [];
   const isNew = !preempted.some(({ id, pod }) => id === record.id && pod === task.key);
-  const reclaimed = record.rule.startsWith('Reclaim') ? task : undefined;
+  // Only a higher tier or priority may use the quota that the victim's job keeps for a rollback.
+  const preemptor = workloads.get(record.by);
+  const isForPeer = preemptor && workload && arePeers(preemptor, workload);
+  const reclaimed = record.rule.startsWith('Reclaim') || isForPeer ? task : undefined;
   if (isNew)
     await workload
       ?.saveRecords(

@@ -1,0 +1,111 @@
+import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { type Quorum, quorumsOfWaiting, type Stake, serviceOf } from '../../tasks/essential.ts';
+import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { gradingQuorumOf, isServing, Members, NO_MEMBERS, Quorums, quorumsOf } from './quorums.ts';
+
+/** Says which tasks are essential, while a search removes and places tasks. */
+export class Essentials {
+  readonly #quorums: Quorums;
+  /** The removed members and the number of placed ones, by the key of their quorum. */
+  readonly #removed = new Map<string, Members>();
+  readonly #placed = new Map<string, number>();
+
+  constructor(quorums: Quorums) {
+    this.#quorums = quorums;
+  }
+
+  /** Removes a task, or puts it back. Returns the grade whose count in its class changes. */
+  setRemoved(task: TaskView, isRemoved: boolean): Grade {
+    const stake = this.#quorums.stakeOf(task);
+    for (const { key } of quorumsOf(stake))
+      entryOf(this.#removed, key, () => new Members()).change(task, isRemoved ? 1 : -1);
+    const quorum = gradingQuorumOf(stake);
+    if (quorum === undefined) return stake.grade;
+    return this.#liveIn(quorum.key) + Number(isRemoved) <= quorum.wanted
+      ? quorum.grade
+      : GRADE.spare;
+  }
+
+  /** Places a task of the group, or takes it out again. Returns its grade. */
+  place(group: TaskGroup, by: 1 | -1): Grade {
+    const grade = this.gradeOfWaiting(group, { isPlaced: by === -1 });
+    for (const { key } of this.#quorumsFor(group))
+      this.#placed.set(key, (this.#placed.get(key) ?? 0) + by);
+    return grade;
+  }
+
+  /** A waiting task is essential if it would be essential once it runs. So it cannot be taken back. */
+  gradeOfWaiting(group: TaskGroup, { isPlaced = false } = {}): Grade {
+    const short = this.#quorumsFor(group).find(
+      ({ key, wanted }) => this.#liveIn(key) - Number(isPlaced) < wanted,
+    );
+    return short?.grade ?? GRADE.spare;
+  }
+
+  /**
+   * Returns the highest grade of a running task, and its cause. `isMargin` is true if only a drain or
+   * a rollout needs the task. The tasks in `beside` count as removed.
+   */
+  judge(task: TaskView, beside: readonly TaskView[] = []): Loss {
+    const stake = this.#quorums.stakeOf(task);
+    let [cause, isMargin]: [Stake | Quorum, boolean] = [stake, !isEssential(stake.grade)];
+    for (const quorum of quorumsOf(stake)) {
+      const left = this.#leftWithout(task, quorum.key, beside);
+      if (left < quorum.wanted && quorum.grade > cause.grade) cause = quorum;
+      isMargin &&= left >= quorum.minimum;
+    }
+    return { grade: cause.grade, why: cause.why, isMargin, isForBudget: cause === stake.budget };
+  }
+
+  /** True if the task's agent has fewer tasks of its service than the others have on average. */
+  isOnSparseAgent(task: TaskView, beside: readonly TaskView[]): boolean {
+    const key = this.#quorums.stakeOf(task).service?.key ?? '';
+    const [all, removed] = [this.#quorums.membersOf(key), this.#removedFrom(key)];
+    if (all.byAgent.size < 2) return false;
+    const more = this.#stayingAmong(beside, key);
+    const on = ({ byAgent }: Members): number => byAgent.get(task.agent) ?? 0;
+    const here = on(all) - on(removed) - more.filter(({ agent }) => agent === task.agent).length;
+    return here * all.byAgent.size < all.tasks.size - removed.tasks.size - more.length;
+  }
+
+  /** Counts the members that could stand for the task. Only a ready one can stand for a ready one. */
+  #leftWithout(task: TaskView, key: string, beside: readonly TaskView[]): number {
+    const [all, removed] = [this.#quorums.membersOf(key), this.#removedFrom(key)];
+    let lost = [task, ...beside];
+    if (ownerKindOf(task.pod.guest?.owner).servesInGangs) {
+      const broken = new Set([...lost, ...removed.tasks].map(({ jobUid }) => jobUid));
+      lost = [...all.tasks].filter(({ jobUid }) => broken.has(jobUid));
+    }
+    lost = this.#stayingAmong(lost, key);
+    return isServing(task)
+      ? all.ready - removed.ready - lost.filter(isServing).length
+      : all.tasks.size - removed.tasks.size - lost.length;
+  }
+
+  #stayingAmong(tasks: readonly TaskView[], key: string): TaskView[] {
+    const [all, removed] = [this.#quorums.membersOf(key), this.#removedFrom(key)];
+    return tasks.filter((task) => all.tasks.has(task) && !removed.tasks.has(task));
+  }
+
+  #removedFrom(key: string): Members {
+    return this.#removed.get(key) ?? NO_MEMBERS;
+  }
+
+  #liveIn(key: string): number {
+    const staying = this.#quorums.membersOf(key).tasks.size - this.#removedFrom(key).tasks.size;
+    return staying + (this.#placed.get(key) ?? 0);
+  }
+
+  #quorumsFor(group: TaskGroup) {
+    const key = serviceOf(group);
+    return key === undefined ? [] : quorumsOfWaiting(group, key, this.#quorums.stakeIn(key));
+  }
+}
+
+interface Loss extends Pick<Stake, 'grade' | 'why'> {
+  readonly isMargin: boolean;
+  readonly isForBudget: boolean;
+}

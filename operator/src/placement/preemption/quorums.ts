@@ -1,0 +1,127 @@
+import {
+  GRADE,
+  type Grade,
+  type GradeCounts,
+  isEssential,
+  withGraded,
+} from '../../../../common/model/grade.ts';
+import type { AgentId } from '../../../../common/model/ids.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
+import type { Quorum, Stake } from '../../tasks/essential.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+
+/** The running tasks of one class, whose counts by grade `Quorums` keeps current. */
+export interface GradedClass extends TaskClass {
+  readonly id: string;
+  graded?: GradeCounts | undefined;
+}
+
+/** A set of tasks, with the counts that a quorum needs. */
+export class Members {
+  readonly tasks = new Set<TaskView>();
+  readonly byAgent = new Map<AgentId, number>();
+  ready = 0;
+
+  change(task: TaskView, by: 1 | -1): void {
+    if (this.tasks.has(task) === (by === 1)) return;
+    this.tasks[by === 1 ? 'add' : 'delete'](task);
+    if (isServing(task)) this.ready += by;
+    adjust(this.byAgent, task.agent, by);
+  }
+}
+
+/** The tasks of one quorum that are not being deleted. */
+class QuorumMembers extends Members {
+  /** The members that have their grade from this quorum. */
+  readonly byClass = new Map<GradedClass, number>();
+  /** What the quorum has added to the counts of those classes. */
+  allotted: readonly (readonly [GradedClass, Grade, count: number])[] = [];
+}
+
+export const NO_MEMBERS = new Members();
+const SPARE: Stake = { grade: GRADE.spare };
+
+export const quorumsOf = ({ budget, service }: Stake): readonly Quorum[] =>
+  [budget, service].filter((quorum) => quorum !== undefined);
+
+/** Returns the quorum that grades a task in its class. It is only one, so that no task counts twice. */
+export const gradingQuorumOf = ({ grade, budget, service }: Stake): Quorum | undefined =>
+  isEssential(grade) ? undefined : (budget ?? service);
+
+/** Whether a task counts as available in its service. */
+export const isServing = (task: TaskView): boolean =>
+  task.readySinceMs !== undefined && !task.deleting && !task.terminal;
+
+/**
+ * Counts the members of each quorum, and the essential tasks of each class. It singles out no replica:
+ * that replica would close its node to a large task, although any other could stay in its place.
+ */
+export class Quorums {
+  readonly #stakes = new Map<TaskView, Stake>();
+  readonly #members = new Map<string, QuorumMembers>();
+  readonly #changed = new Set<string>();
+
+  stakeOf(task: TaskView | undefined): Stake {
+    return (task && this.#stakes.get(task)) ?? SPARE;
+  }
+
+  membersOf(key: string): Members {
+    return this.#members.get(key) ?? NO_MEMBERS;
+  }
+
+  /** Returns the stake of any one member. */
+  stakeIn(key: string): Stake {
+    return this.stakeOf(this.#members.get(key)?.tasks.values().next().value);
+  }
+
+  /** Adds or removes a task that is not being deleted. Call `regrade` after the last change. */
+  count(
+    task: TaskView,
+    { stake, running }: { readonly stake: Stake; readonly running: GradedClass },
+    by: 1 | -1,
+  ): void {
+    if (by === 1) this.#stakes.set(task, stake);
+    else this.#stakes.delete(task);
+    const grading = gradingQuorumOf(stake);
+    if (grading === undefined) running.graded = withGraded(running.graded, stake.grade, by);
+    for (const quorum of quorumsOf(stake)) {
+      const members = entryOf(this.#members, quorum.key, () => new QuorumMembers());
+      members.change(task, by);
+      if (quorum === grading) adjust(members.byClass, running, by);
+      this.#changed.add(quorum.key);
+    }
+  }
+
+  /** Allots the wanted tasks of each changed quorum to its classes, in their fixed order. */
+  regrade(): void {
+    for (const key of this.#changed) {
+      const members = this.#members.get(key) as QuorumMembers;
+      const quorum = quorumsOf(this.stakeIn(key)).find((each) => each.key === key);
+      book(members, -1);
+      let left = quorum?.wanted ?? 0;
+      members.allotted = [...members.byClass]
+        .sort(([one], [other]) => byPrecedence(one, other) || comparePaths(one.id, other.id))
+        .map(([running, all]) => {
+          const count = Math.min(all, left);
+          left -= count;
+          return [running, quorum?.grade ?? GRADE.spare, count];
+        });
+      book(members, 1);
+      if (members.tasks.size === 0) this.#members.delete(key);
+    }
+    this.#changed.clear();
+  }
+}
+
+function book({ allotted }: QuorumMembers, by: 1 | -1): void {
+  for (const [running, grade, count] of allotted)
+    running.graded = withGraded(running.graded, grade, by * count);
+}
+
+function adjust<Key>(counts: Map<Key, number>, key: Key, by: number): void {
+  const count = (counts.get(key) ?? 0) + by;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}

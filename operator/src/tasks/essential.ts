@@ -1,0 +1,126 @@
+/**
+ * Decides which tasks are *essential*: losing one ends a service, or destroys work for good. All
+ * others are *spare*. A Pod is essential by itself (`BY_ITSELF`), or because a quorum needs it.
+ */
+
+import { GRADE, type Grade } from '../../../common/model/grade.ts';
+import { isPodSetKey } from '../../../common/model/guest.ts';
+import type { TaskGroup } from '../../../common/model/job.ts';
+import { controllerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isKnownOwner, ownerKindOf } from './ownerKinds.ts';
+import { forbidsDisruption } from './scaleDownHints.ts';
+import { ownerKeyOfPod } from './shownJob.ts';
+import type { TaskView } from './taskView.ts';
+
+/** The Pods of a service or a disruption budget. Any of them may go, as long as enough stay. */
+export interface Quorum {
+  readonly key: string;
+  readonly minimum: number;
+  /** The minimum, plus the Pods without which no drain or rollout could go on. */
+  readonly wanted: number;
+  /** The grade of the wanted Pods. */
+  readonly grade: Grade;
+  /** Completes "Pod NAME …" for a wanted Pod. */
+  readonly why: string;
+}
+
+/** What the owner of a task would lose with it. */
+export interface Stake {
+  /** The grade that the task has however many others run. */
+  readonly grade: Grade;
+  /** Completes "Pod NAME …" for a Pod that is essential by itself. */
+  readonly why?: string | undefined;
+  readonly service?: Quorum | undefined;
+  readonly budget?: Quorum | undefined;
+}
+
+/** What a workload says about its tasks, beyond what their Pods show. */
+export interface OwnerTerms extends Pick<TaskGroup, 'gang'> {
+  readonly minAvailable?: number | undefined;
+  readonly rolloutSize?: number | undefined;
+  readonly hasNoRetries?: boolean | undefined;
+}
+
+const BY_ITSELF: readonly (readonly [why: string, applies: (guest: Pod) => boolean])[] = [
+  ['owns other Pods', ({ guest }) => guest?.ownsPods === true],
+  ['tells autoscalers not to disrupt it', forbidsDisruption],
+  ['has no controller that is known to repeat it', (pod) => !isRepeated(pod)],
+];
+
+function isRepeated(pod: Pod): boolean {
+  const controller = controllerOf(pod);
+  const isExecutor = controller?.kind === 'Pod' && pod.metadata.labels?.[SPARK_RUN] !== undefined;
+  return (
+    controller !== undefined && (isReplica(pod) || isExecutor || isKnownOwner(pod.guest?.owner))
+  );
+}
+
+/** Returns the key that the tasks of one service share, or undefined for other work. */
+export const serviceOf = (
+  task: { readonly [field in 'jobKey' | 'jobUid' | 'service']?: string | undefined },
+) => (task.jobKey?.startsWith('ServiceJob/') ? task.jobUid : task.service);
+
+/** A named tier is consent to reclaim. Mezzo's own jobs count as named. */
+const essentialGradeOf = ({
+  jobKey,
+  isTierNamed,
+}: Pick<TaskGroup, 'jobKey' | 'isTierNamed'>): Grade =>
+  isPodSetKey(jobKey) && !isTierNamed ? GRADE.exempt : GRADE.essential;
+
+export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerms = {}): Stake {
+  const { minAvailable = 0, rolloutSize = 0, gang, hasNoRetries } = terms;
+  const essential = essentialGradeOf({ jobKey, isTierNamed: pod.guest?.isTierNamed });
+  const why = pod.guest && BY_ITSELF.find(([, applies]) => applies(pod))?.[0];
+  const key = serviceOf({ jobKey, jobUid, service: serviceOfGuest(pod) });
+  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
+  const wanted = Math.max(minimum, minAvailable + 1, rolloutSize);
+  const purpose = wanted > minimum ? 'roll out or be drained' : 'serve';
+  return {
+    grade: why ? essential : GRADE[hasNoRetries ? 'withoutRetries' : 'spare'],
+    why,
+    service:
+      key === undefined
+        ? undefined
+        : {
+            key,
+            minimum,
+            wanted,
+            grade: essential,
+            why: `is needed for its service to ${purpose}`,
+          },
+    budget:
+      pod.budget &&
+      budgetQuorum(`${pod.metadata.namespace}/${pod.budget.name}`, pod.budget.desiredHealthy),
+  };
+}
+
+/** Returns the quorums that a waiting task of the service `key` joins, given the stake of a running one. */
+export function quorumsOfWaiting(
+  group: TaskGroup,
+  key: string,
+  { budget, service }: Partial<Stake>,
+): readonly Pick<Quorum, 'key' | 'wanted' | 'grade'>[] {
+  const wanted = Math.max(service?.wanted ?? 1, group.gang?.minCount ?? 0);
+  return [...(budget ? [budget] : []), { key, wanted, grade: essentialGradeOf(group) }];
+}
+
+/** Returns the `ownerKeyOf` a guest's service. */
+export const serviceOfGuest = (pod: Pod): string | undefined =>
+  isReplica(pod) || ownerKindOf(pod.guest?.owner).servesInGangs ? ownerKeyOfPod(pod) : undefined;
+
+/** No consent lets a fair share take the last disruption, because every drain would then stop. */
+const budgetQuorum = (name: string, minimum: number): Quorum => ({
+  key: `PodDisruptionBudget ${name}`,
+  minimum,
+  wanted: minimum + 1,
+  grade: GRADE.exempt,
+  why: `is needed for PodDisruptionBudget ${name} to allow one disruption`,
+});
+
+function isReplica(pod: Pod): boolean {
+  const owner = pod.guest?.owner;
+  if (!owner || !controllerOf(pod) || (pod.spec.restartPolicy ?? 'Always') !== 'Always')
+    return false;
+  return ownerKindOf(owner).isService || !isKnownOwner(owner);
+}
