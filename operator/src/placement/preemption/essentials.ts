@@ -45,6 +45,14 @@ export class Essentials {
     return short?.grade ?? GRADE.spare;
   }
 
+  /** Returns how many waiting tasks of the group are essential. */
+  lackedBy(group: TaskGroup): number {
+    return Math.max(
+      0,
+      ...this.#quorumsFor(group).map(({ key, wanted }) => wanted - this.#liveIn(key)),
+    );
+  }
+
   /**
    * Returns the highest grade of a running task, and its cause. `isMargin` is true if only a drain or
    * a rollout needs the task. The tasks in `beside` count as removed.

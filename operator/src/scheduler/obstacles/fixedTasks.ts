@@ -90,7 +90,7 @@ export class FixedTasks {
 
   /** Returns the kinds with a spare task whose room the group may take because it is essential. */
   #kindsWithSpare(group: TaskGroup): readonly TaskKind[] {
-    if (!isEssential(new Essentials(this.#index.quorums).gradeOfWaiting(group))) return [];
+    if (new Essentials(this.#index.quorums).lackedBy(group) === 0) return [];
     return this.#kindsIn(group.role).filter(
       ({ rank, classes }) =>
         arePeers(group, rank) &&

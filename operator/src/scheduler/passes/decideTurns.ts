@@ -16,6 +16,8 @@ export interface Contender {
   readonly stopsNothing?: boolean;
   /** True if one of the tasks is the successor of a task that an update has stopped. */
   readonly isSuccessor?: boolean;
+  /** True if the tasks are essential, and other groups of their rank wait. */
+  readonly isEssential?: boolean;
   /** True if the group searches in the room of other holds, so that each plan needs a hold. */
   readonly displaces?: boolean;
 }
@@ -70,6 +72,37 @@ export function decideTurns(
   ).toSorted(
     (left, right) => Number(right.isSuccessor === true) - Number(left.isSuccessor === true),
   );
+}
+
+const rankOf = ({ tasks: [{ group }] }: Contender): string =>
+  `${group.role} ${group.tier} ${group.priority}`;
+
+/** Where groups of one rank compete, a service asks only for its essential tasks until they have room. */
+export function withEssentials(
+  contenders: readonly Contender[],
+  lackedBy: (group: TaskGroup) => number,
+): readonly Contender[] {
+  const byRank = Map.groupBy(contenders, rankOf);
+  return contenders.map((contender) => {
+    const [first, ...rest] = contender.tasks;
+    const lacked = byRank.get(rankOf(contender))?.length === 1 ? 0 : lackedBy(first.group);
+    if (lacked <= 0) return contender;
+    const isWhole = first.group.gang !== undefined || contender.isSuccessor;
+    return {
+      ...contender,
+      isEssential: true,
+      tasks: [first, ...(isWhole ? rest : rest.slice(0, lacked - 1))],
+    };
+  });
+}
+
+/** Gives the first turns of each rank to its successors and essential groups. Each rank keeps its turns. */
+export function essentialsFirst(turns: readonly Contender[]): readonly Contender[] {
+  const urgencyOf = ({ isSuccessor, isEssential }: Contender) =>
+    isSuccessor ? 2 : Number(isEssential === true);
+  const lastFirst = turns.toReversed().sort((left, right) => urgencyOf(left) - urgencyOf(right));
+  const byRank = Map.groupBy(lastFirst, rankOf);
+  return turns.map((turn) => byRank.get(rankOf(turn))?.pop() as Contender);
 }
 
 /**

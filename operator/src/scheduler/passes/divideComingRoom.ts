@@ -93,8 +93,12 @@ function divideIn(
     order.credit(role, add(resources, revocable));
   const queues = new Set(waiting.filter(({ length }) => length > 0));
   const nextOf = (queue: readonly PendingTask[]) => queue.at(-1) as PendingTask;
+  const needOf = ({ group }: PendingTask) => Math.sign(forecast.essentials.lackedBy(group));
   const inOrder = (left: PendingTask, right: PendingTask): number =>
-    order.compare(left.group.role, right.group.role) || byUrgency(left, right);
+    order.compare(left.group.role, right.group.role) ||
+    right.group.priority - left.group.priority ||
+    needOf(right) - needOf(left) ||
+    byUrgency(left, right);
   const planned: PlannedTask[] = [];
   gathered.beside(gathered.gatherers, () => {
     while (queues.size > 0 && forecast.visits < maxVisits) {

@@ -1,6 +1,7 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey, isWhole } from '../../capacity/hold.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { worstOf } from '../../runtime/tryEach.ts';
@@ -11,7 +12,13 @@ import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { VersionWatch } from './clusterVersion.ts';
-import { type Contender, decideTurns, queuesOf } from './decideTurns.ts';
+import {
+  type Contender,
+  decideTurns,
+  essentialsFirst,
+  queuesOf,
+  withEssentials,
+} from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { inPlanOrder } from './gangs.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
@@ -191,7 +198,10 @@ export class PreemptionPasses {
     const inUse = new Set(contenders.flatMap(({ queues }) => queues));
     for (const known of [this.#roomPlans, this.#outcomes])
       for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
-    return contenders;
+    const essentials = new Essentials(this.#tools.index.quorums);
+    for (const task of waiting)
+      if (purposeOf(task)?.covers === 'whole') essentials.place(task.group, 1);
+    return withEssentials(contenders, (group) => essentials.lackedBy(group));
   }
 
   *#findHopeless(pass: Pass, version: number): Generator<void, void> {
@@ -278,10 +288,13 @@ export class PreemptionPasses {
   }
 
   /** Promising groups go first, so that a backlog does not delay them. */
-  *#inOrder(contenders: readonly Contender[]): Generator<Contender> {
+  #inOrder(contenders: readonly Contender[]): readonly Contender[] {
     const parts = Map.groupBy(contenders, (contender) => this.#isPromising(contender));
-    for (const isPromising of [true, false])
-      yield* decideTurns(parts.get(isPromising) ?? [], this.#roomPlans);
+    return essentialsFirst(
+      [true, false].flatMap((isPromising) =>
+        decideTurns(parts.get(isPromising) ?? [], this.#roomPlans),
+      ),
+    );
   }
 
   /** True for a production group, unless its last search has failed. */
