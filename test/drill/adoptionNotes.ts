@@ -59,10 +59,6 @@ export const ADOPTION_NOTES: { readonly [page: string]: Notes } = {
         first: `${ready('shop', 'web', 7)} && ${PODS_THAT_STAY} > before.txt`,
       },
       'helm install…': INSTALL,
-      'mezzo doctor --admit shop': {
-        why: 'it must exit with 1, because of the database',
-        instead: 'mezzo doctor --admit shop; test $? = 1',
-      },
       'mezzo doctor': { first: `${EQUAL_SHARES} && ${NOTHING_RESTARTED}` },
       'kubectl delete namespace mezzo-system': {
         first: `${EQUAL_SHARES} && ${NOTHING_RESTARTED} && ${NO_GATE_LEFT}`,

@@ -114,7 +114,7 @@ function typedInRow(
 }
 
 const READ_ONLY_COMMAND =
-  /^(kubectl( -n \S+)? (get|describe|logs)|mezzo (job why|role tree|survey|task history|top|what-if)|curl)\b/;
+  /^(kubectl( -n \S+)? (get|describe|logs)|mezzo (doctor --admit|job why|role tree|survey|task history|top|what-if)|curl)\b/;
 
 /** Whether a command is read-only, and so can be retried until it prints the expected output. */
 export const isReadOnly = (command: string): boolean =>

@@ -15,11 +15,11 @@ function admit(fact: Partial<PodFact>, previewed: Partial<PreviewedPod> = {}) {
     facts: { ...HEALTHY, pods: [pod({ ...fact, isPreemptible: false })] },
     unread: {},
   };
-  return decideAdmission(
-    snapshot,
-    { name: fact.namespace ?? 'shop' },
-    { pods, victims: [], truncated: false },
-  );
+  return decideAdmission(snapshot, [{ name: fact.namespace ?? 'shop' }], {
+    pods,
+    victims: [],
+    truncated: false,
+  });
 }
 
 test.each<[string, boolean, Partial<PodFact>, Partial<PreviewedPod>]>([
@@ -42,6 +42,27 @@ test('--admit says that a namespace is admitted already, and counts the victims 
   ).toMatch(
     /admitted already, and 1 Pod can.*2 Pods would be stopped.*may not list 2.*ended at its limit/s,
   );
+});
+
+test('--admit keeps Pods of the same name in two namespaces apart', () => {
+  const names = ['default', 'shop'];
+  const pods = names.map((namespace) => pod({ namespace, title: `Deployment ${namespace}/web` }));
+  const previewed = names.map((namespace) => ({
+    namespace,
+    name: 'web-1',
+    role: namespace,
+    isPreemptible: namespace === 'shop',
+  }));
+  const admission = decideAdmission(
+    { facts: { ...HEALTHY, pods }, unread: {} },
+    names.map((name) => ({ name })),
+    { pods: previewed, victims: [], truncated: false },
+  );
+  expect(admission.owners).toMatchObject([
+    { owner: 'Deployment default/web', evictable: [] },
+    { owner: 'Deployment shop/web', evictable: ['web-1'] },
+  ]);
+  expect(describeAdmission(admission)).toContain('on namespaces default, shop, 1 Pod could');
 });
 
 const RELEASED = {

@@ -28,11 +28,11 @@ If a permission is missing or the operator is down, it names the checks that cou
 
 const ADMISSION = `## Before you admit a namespace
 
-\`mezzo doctor --admit NAMESPACE\` shows what the label \`mezzo.dev/admit=true\` would do. It counts the evictable Pods of each owner, and lists the Pods that would be
-stopped now: in the namespace, or elsewhere for its pending Pods.
+\`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. It counts the evictable Pods of each owner, and lists the Pods that would be
+stopped now: in these namespaces, or elsewhere for their pending Pods.
 
 The operator makes this prediction with the rules by which it preempts, so it must be running. It assumes that all delays are over. It does not know what frameworks without a REQUEST want,
-or which evictions a webhook will refuse. Pending Pods of other namespaces count only once those are admitted, so ask again before each label.`;
+or which evictions a webhook will refuse. Pending Pods of other namespaces count only if those are admitted. So name all namespaces that you will label, and set their other labels first.`;
 
 const USERS = `In these checks, an administrator is a subject that is bound to the permission \`admit\` on \`podsets.mezzo.dev\`. Users are all other people and groups in RBAC bindings,
 and the service accounts of namespaces that have a role. Permissions from outside RBAC, such as a cloud's IAM, are not seen.`;

@@ -15,10 +15,13 @@ import { PROTECT_DATABASES, protectionOf } from './podFact.ts';
 import { isAdmitted } from './tenants.ts';
 
 /** A Pod as the operator would treat it. */
-type AdmittedPod = PodFact & PreviewedPod;
+type AdmittedPod = PodFact & Omit<PreviewedPod, 'namespace'>;
 
 export interface Admission extends Report, Omit<AdmissionPreview, 'pods'> {
+  /** The first of `namespaces`. */
   readonly namespace: string;
+  readonly namespaces: readonly string[];
+  /** True if all of them have the label already. */
   readonly isAdmitted: boolean;
   /** The Pods of other controllers, by owner and role. */
   readonly owners: readonly {
@@ -80,7 +83,7 @@ export const ADMISSION_CHECKS: readonly AdmissionCheck[] = [
   },
 ];
 
-/** The ordinary checks that also run, as if this were the only namespace and had the label. */
+/** The ordinary checks that also run, as if these were the only namespaces and had the label. */
 export const PRECONDITIONS: readonly string[] = [
   'GateMissing',
   'UnknownRole',
@@ -89,21 +92,25 @@ export const PRECONDITIONS: readonly string[] = [
   'NamespaceWithoutRole',
 ];
 
-/** Joins the operator's prediction with the Pods of the namespace in the snapshot. */
+/** Joins the operator's prediction with the Pods of the namespaces in the snapshot. */
 export function decideAdmission(
   { facts, unread }: Snapshot,
-  namespace: Metadata,
+  asked: readonly Metadata[],
   { pods: previewed, ...stops }: AdmissionPreview,
 ): Admission {
-  const namespaces = [{ ...namespace, labels: { ...namespace.labels, [NAMESPACE_ADMIT]: 'true' } }];
+  const first = asked[0]?.name ?? '';
+  const namespaces = asked.map((metadata) => ({
+    ...metadata,
+    labels: { ...metadata.labels, [NAMESPACE_ADMIT]: 'true' },
+  }));
   const checks = Object.values(CHECKS)
     .flat()
     .filter(({ name }) => PRECONDITIONS.includes(name));
   const before = runChecks(checks, { facts: { ...facts, namespaces }, unread });
-  const byName = new Map(facts.pods?.map((pod) => [pod.name, pod]));
+  const byName = new Map(facts.pods?.map((pod) => [`${pod.namespace}/${pod.name}`, pod]));
   const pods = previewed
-    .flatMap((pod) => {
-      const fact = byName.get(pod.name);
+    .flatMap(({ namespace = first, ...pod }) => {
+      const fact = byName.get(`${namespace}/${pod.name}`);
       return fact === undefined ? [] : { ...fact, ...pod };
     })
     .sort((left, right) =>
@@ -120,8 +127,9 @@ export function decideAdmission(
   );
   return {
     ok: before.ok && !own.some(isSerious),
-    namespace: namespace.name,
-    isAdmitted: isAdmitted(namespace),
+    namespace: first,
+    namespaces: asked.map(({ name }) => name),
+    isAdmitted: asked.every(isAdmitted),
     owners: Array.from(
       groupBy(pods, ({ title, role }) => `${title} ${role}`).values(),
       (group) => ({

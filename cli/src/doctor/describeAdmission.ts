@@ -25,24 +25,28 @@ function shortTable<T>(
   return rows.length === 0 ? [] : [formatTable(columns, shown, style) + rest];
 }
 
-function describeStops({ victims, hiddenVictims = 0, truncated }: Admission): string {
+function describeStops({ namespaces, victims, hiddenVictims = 0, truncated }: Admission): string {
   const length = victims.length + hiddenVictims;
+  const where = namespaces.length === 1 ? 'in it or for it' : 'in them or for them';
   return [
     length === 0
-      ? 'No Pod would be stopped in it or for it at the present demand. Pods of other namespaces count as demand once those are admitted.'
-      : `${countPods({ length })} would be stopped in it or for it at the present demand, once the delays of reclaim are over.`,
+      ? `No Pod would be stopped ${where} at the present demand.`
+      : `${countPods({ length })} would be stopped ${where} at the present demand, once the delays of reclaim are over.`,
     ...(hiddenVictims > 0 ? [`This service account may not list ${hiddenVictims} of them.`] : []),
     ...(truncated ? ['The search ended at its limit, so more Pods may be stopped.'] : []),
+    'Admitting further namespaces can change this, so name all that you will label after --admit.',
   ].join('\n');
 }
 
 export function describeAdmission(admission: Admission, style: TableStyle = {}): string {
-  const { namespace, isAdmitted, owners, victims } = admission;
+  const { namespaces, isAdmitted, owners, victims } = admission;
+  const [plural, verb] = namespaces.length === 1 ? ['', 'is'] : ['s', 'are'];
+  const names = namespaces.join(', ');
   const count = countPods(owners.flatMap(({ evictable }) => evictable));
   return [
     isAdmitted
-      ? `Namespace ${namespace} is admitted already, and ${count} can be evicted for other roles.`
-      : `With mezzo.dev/admit=true on namespace ${namespace}, ${count} could be evicted for other roles.`,
+      ? `Namespace${plural} ${names} ${verb} admitted already, and ${count} can be evicted for other roles.`
+      : `With mezzo.dev/admit=true on namespace${plural} ${names}, ${count} could be evicted for other roles.`,
     ...shortTable(OWNER_COLUMNS, owners, style),
     describeStops(admission),
     ...shortTable(VICTIM_COLUMNS, victims, style),

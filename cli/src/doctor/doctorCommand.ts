@@ -43,20 +43,29 @@ function findNamespace(
   );
 }
 
-async function previewAdmission(call: Call, name: string): Promise<Answer> {
-  const snapshot = await gatherSnapshot(call, name);
-  const namespace = findNamespace(snapshot, name);
+async function previewAdmission(call: Call, names: readonly string[]): Promise<Answer> {
+  const snapshot = await gatherSnapshot(call, names);
+  const namespaces = names.map((name) => findNamespace(snapshot, name));
   const { facts, unread } = snapshot;
   const fail = (why: unknown): never => {
-    throw new Error(`cannot predict the admission of ${name}: ${errorMessage(why)}`);
+    throw new Error(`cannot predict the admission of ${names.join(', ')}: ${errorMessage(why)}`);
   };
   if (unread.pods !== undefined) fail(unread.pods);
   if (facts.leaders !== undefined && unread.statuses !== undefined)
     fail(`${unread.statuses}; run \`mezzo doctor\``);
+  const [namespace, ...others] = names;
+  // An older operator refuses the field `others`.
   const preview = await askLeader<AdmissionPreview>(call, facts.release, '/api/what-if/admit', {
-    namespace: name,
-  }).catch(fail);
-  const admission = decideAdmission(snapshot, namespace, preview);
+    namespace,
+    ...(others.length > 0 && { others }),
+  }).catch((error: unknown) =>
+    fail(
+      !/unrecognized|unknown field/i.test(errorMessage(error))
+        ? error
+        : `${errorMessage(error)}; an older operator takes only one namespace`,
+    ),
+  );
+  const admission = decideAdmission(snapshot, namespaces, preview);
   return answerOf(call, admission, describeAdmission(admission, call.style));
 }
 
@@ -65,14 +74,15 @@ export const DOCTOR_COMMAND: CommandEntry = {
   does: 'checks the installation, its security, and the roles and quotas; prints what needs attention, with remedies; exits with 1 on a serious finding',
   options: [
     [
-      '--admit <namespace>',
-      'instead: show what the label mezzo.dev/admit=true would do to this namespace',
+      '--admit <namespace...>',
+      'instead: show what the label mezzo.dev/admit=true would do to these namespaces together',
     ],
     [OPERATOR_NAMESPACE[0], 'namespace where Mezzo is installed; by default it is found'],
     ...OPERATOR_OPTIONS.filter((option) => option !== OPERATOR_NAMESPACE),
   ],
   run(call) {
     const { admit } = call.options;
-    return admit === undefined ? examine(call) : previewAdmission(call, String(admit));
+    if (admit === undefined) return examine(call);
+    return previewAdmission(call, [...new Set([admit].flat().join().split(','))]);
   },
 };

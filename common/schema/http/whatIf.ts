@@ -51,11 +51,16 @@ export interface ReclaimPreview {
 
 export const WHAT_IF_ADMIT_PATH = `${WHAT_IF_PATH}/admit`;
 
-/** A namespace that is supposed to have the label `mezzo.dev/admit=true`. */
-export const ImaginedAdmission = z.strictObject({ namespace: Name });
+/** The namespaces that are supposed to have the label `mezzo.dev/admit=true`. */
+export const ImaginedAdmission = z.strictObject({
+  namespace: Name,
+  others: z.array(Name).max(200).default([]),
+});
 
 /** A live Pod of another controller, once its namespace is admitted. */
 export interface PreviewedPod {
+  /** Unset in the answer of an operator that takes only one namespace. */
+  readonly namespace?: string | undefined;
   readonly name: string;
   readonly role: string;
   /** True if it runs below the tier production, and may be evicted for other work. */
@@ -66,7 +71,7 @@ export interface PreviewedPod {
   readonly obstacle?: string | undefined;
 }
 
-/** Its victims are stopped in the namespace or for it, by any rule of preemption. */
+/** Its victims are stopped in the namespaces or for them, by any rule of preemption. */
 export interface AdmissionPreview extends ReclaimPreview {
   readonly pods: readonly PreviewedPod[];
 }

@@ -101,7 +101,7 @@ export interface AppOptions {
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   /** Returns undefined while the waiting tasks are unknown. */
-  readonly whatIfAdmit?: (namespace: string) => Promise<AdmissionPreview> | undefined;
+  readonly whatIfAdmit?: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
   readonly selfChecks?: SelfChecks | undefined;
   /** Absent if usage data is not available. */
   readonly usage?: Pick<UsageBoard, 'usedBy'>;

@@ -34,22 +34,24 @@ interface Sources {
 const CONCURRENT_READS = 8;
 
 /**
- * Predicts what the label `mezzo.dev/admit=true` on a namespace would do: the terms of its Pods, and
- * the tasks that would be stopped in it or for it. Changes nothing.
+ * Predicts what the label `mezzo.dev/admit=true` on namespaces would do: the terms of their Pods, and
+ * the tasks that would be stopped in them or for them. Changes nothing.
  */
 export async function previewAdmission(
   sources: Sources,
-  namespace: string,
+  namespaces: readonly string[],
 ): Promise<AdmissionPreview> {
   const { world, preemption, clock, sliceMs = Infinity } = sources;
-  const real = [...world.pods.byIndex('dependsOn', `Namespace/${namespace}`)];
+  const real = namespaces.flatMap((name) => world.pods.byIndex('dependsOn', `Namespace/${name}`));
   const { staying, gated } = membersAmong(
     await inSlices(admitEach(world, real), { clock, sliceMs }),
   );
   const queued = new Set(membersAmong(real).gated.map(({ metadata }) => metadata.uid));
   const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
   const refusals = await gatherJobRefusals(sources, staying);
-  const waiting = await gatherDemand(sources, namespace, added);
+  let waiting: readonly PendingTask[] = [];
+  for (const [namespace = '', pods] of Map.groupBy(added, ({ metadata }) => metadata.namespace))
+    waiting = waiting.concat(await gatherDemand(sources, namespace, pods));
   const running = staying.flatMap((pod) => liveTaskOf(pod) ?? []);
   const { victims, truncated } = await preemption.previewSupposed({ running, waiting, refusals });
   const budgets = new Budgets(world.budgets.list(), new Map());
@@ -58,7 +60,7 @@ export async function previewAdmission(
     pods: [...staying, ...gated].map((pod) => describePod(pod, budgets, refusals)),
     victims: victims.flatMap(({ forJob = '', ...victim }) => {
       const sides = [parseKey(victim.pod), parseJobKey(forJob)];
-      if (!sides.some((side) => side.namespace === namespace)) return [];
+      if (!sides.some(({ namespace = '' }) => namespaces.includes(namespace))) return [];
       const taker = ofSet.get(forJob) ?? world.pods.byIndex('podSet', forJob)[0];
       return { ...victim, forJob: (taker && ownerKeyOfPod(taker)) ?? forJob };
     }),
@@ -80,10 +82,11 @@ function describePod(
   budgets: Budgets,
   refusals: ReadonlyMap<string, string>,
 ): PreviewedPod {
-  const { name, uid = '' } = pod.metadata;
+  const { namespace, name, uid = '' } = pod.metadata;
   const { role, tier, isEvictable, fault } = pod.guest;
   const limit = isEvictable && pod.protectedBy !== undefined ? budgets.limitOf(pod) : undefined;
   return {
+    namespace,
     name,
     role,
     isPreemptible: isEvictable && tier !== 'production' && !refusals.has(uid),

@@ -112,7 +112,7 @@ export interface ControllerSet {
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
   whatIf(imagined: ImaginedJob): Promise<WhatIf>;
-  whatIfAdmit(namespace: string): Promise<AdmissionPreview>;
+  whatIfAdmit(...namespaces: string[]): Promise<AdmissionPreview>;
   readonly feed: Feed;
   viewInput(): ViewInput;
   readonly launcher: LaunchQueue;
@@ -191,8 +191,8 @@ export function createControllerSet(options: ControllerSetOptions): ControllerSe
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ ...options, allocation, shares, sizing, demands }),
-    whatIfAdmit: (namespace) =>
-      previewAdmission({ world, kube, clock, preemption, sliceMs: config.workSliceMs }, namespace),
+    whatIfAdmit: (...names) =>
+      previewAdmission({ world, kube, clock, preemption, sliceMs: config.workSliceMs }, names),
     whatIf: (imagined) =>
       whatIf(
         { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },

@@ -84,7 +84,7 @@ export interface Operator {
   readonly whatIf: ControllerSet['whatIf'];
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly whatIfReclaim: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
-  readonly whatIfAdmit: (namespace: string) => Promise<AdmissionPreview> | undefined;
+  readonly whatIfAdmit: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
   readonly views: Views;
   /** The data feed that the console reads. */
   readonly feed: ControllerSet['feed'];
@@ -154,8 +154,8 @@ class OperatorProcess implements Operator {
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;
-  readonly whatIfAdmit: Operator['whatIfAdmit'] = (namespace) =>
-    this.#knowsWaiting() ? this.#controllers.whatIfAdmit(namespace) : undefined;
+  readonly whatIfAdmit: Operator['whatIfAdmit'] = (...namespaces) =>
+    this.#knowsWaiting() ? this.#controllers.whatIfAdmit(...namespaces) : undefined;
   readonly views: Views;
   readonly feed: Operator['feed'];
   readonly kube: KubeApi;

@@ -120,3 +120,28 @@ test.each<Story>([
   expect(stopped()).toHaveLength(story.stops);
   expect(preview?.victims.map(({ pod }) => pod).sort()).toEqual(stopped());
 });
+
+test('the preview of three namespaces comes true in the order of the first hour', async () => {
+  const sharing = { reclaim: 'FairShare', afterMs: 2000, minRunMs: 0 } as const;
+  const world = await GuestWorld.start({ nodes: [6, 6], roles: {}, config: { sharing } });
+  const teams = ['data', 'ml', 'shop'];
+  for (const team of teams) {
+    world.role(team);
+    world.namespace(team, team, 'counted');
+    world.protectStateful(team);
+  }
+  world.run(StatefulSet, 'shop/db', 2);
+  await world.deploy('shop/web', 7);
+  await world.pass(15);
+  world.run(Deployment, 'data/etl', 5);
+  await world.pass(15);
+  world.run(Deployment, 'ml/train', 5);
+  await world.pass(15);
+  const before = world.pods.map(podKey);
+  const [preview] = await Promise.all([world.leader.operator.whatIfAdmit(...teams), world.pass(5)]);
+  for (const team of teams) world.namespace(team, team, 'admitted');
+  await world.pass(90);
+  const stopped = before.filter((key) => !world.pods.map(podKey).includes(key)).sort();
+  expect(stopped).toEqual(Array.from({ length: 5 }, () => expect.stringContaining('shop/web')));
+  expect(preview?.victims.map(({ pod }) => pod).sort()).toEqual(stopped);
+});

@@ -52,10 +52,10 @@ export const askLeader = <T>(
   );
 
 /**
- * Reads all that the checks need, and changes nothing. With `podsOf`, it reads only the Pods of that
- * namespace. Errors: no API server answers, the login fails, or `--operator-namespace` is wrong.
+ * Reads all that the checks need, and changes nothing. With `podsOf`, it reads only the Pods of these
+ * namespaces. Errors: no API server answers, the login fails, or `--operator-namespace` is wrong.
  */
-export async function gatherSnapshot(call: Call, podsOf?: string): Promise<Snapshot> {
+export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Promise<Snapshot> {
   const inventory = new Inventory(call.cluster);
   // Fails once if there is no cluster, and logs in once before the concurrent reads.
   await inventory.list(NAMESPACES, () => undefined, { fieldSelector: 'metadata.name=default' });
@@ -121,15 +121,18 @@ async function chooseRelease(
   return found ?? { namespace: await homeOf(call).namespace() };
 }
 
-function readSetUp(list: List, release: Release, podsOf: string | undefined) {
+function readSetUp(list: List, release: Release, podsOf: readonly string[] | undefined) {
   const namespaces = list(NAMESPACES, {}, ({ metadata }: KubeObject) =>
     metadata.deletionTimestamp ? undefined : metadata,
   );
   const roles = list<Facts['roles'][number]>(ROLES);
   const pods = namespaces.then(async (all) => {
     const homes = homesOf({ release, namespaces: all, roles: await orNone(roles) });
-    const scope = { ...LIVE_PODS, ...(podsOf !== undefined && { namespace: podsOf }) };
-    return list(PODS, scope, (pod: Pod) => podFactOf(pod, homes.get(pod.metadata.namespace)));
+    const factOf = (pod: Pod) => podFactOf(pod, homes.get(pod.metadata.namespace));
+    const lists: Facts['pods'][] = [];
+    for (const scope of podsOf?.map((namespace) => ({ namespace })) ?? [{}])
+      lists.push(await list(PODS, { ...LIVE_PODS, ...scope }, factOf));
+    return lists.flat();
   });
   return {
     namespaces,

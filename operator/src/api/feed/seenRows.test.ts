@@ -125,3 +125,12 @@ test.each([
     expect(body).not.toContain('salaries');
   },
 );
+
+test('a preview of several admissions needs the permission in each namespace', async () => {
+  const body = { namespace: 'apps', others: ['payroll'] };
+  const response = await api.post(body, { authorization: 'Bearer viewer' }, '/api/what-if/admit');
+  expect([response.status, await response.text()]).toEqual([
+    403,
+    expect.stringContaining('in namespace payroll'),
+  ]);
+});

@@ -49,13 +49,14 @@ export async function answerAdmission(
     sendError(caller.response, 400, faultOf(question.error, 'question'));
     return;
   }
-  const { namespace } = question.data;
-  const pods = { ref: PODS, namespace };
-  const visibility = await reviewVisibility(context, caller, [pods]);
+  const namespaces = [...new Set([question.data.namespace, ...question.data.others])];
+  const lists = namespaces.map((namespace) => ({ ref: PODS, namespace }));
+  const visibility = await reviewVisibility(context, caller, lists);
   if (visibility === undefined) return;
-  if (visibility.sees(pods))
-    await sendVisible(context, caller, await context.whatIfAdmit?.(namespace));
-  else sendError(caller.response, 403, `You may not list pods in namespace ${namespace}`);
+  const hidden = lists.find((pods) => !visibility.sees(pods));
+  if (hidden === undefined)
+    await sendVisible(context, caller, await context.whatIfAdmit?.(...namespaces));
+  else sendError(caller.response, 403, `You may not list pods in namespace ${hidden.namespace}`);
 }
 
 /** Names only the tasks and jobs that the caller may list, and counts the other tasks. */
