@@ -8,6 +8,7 @@ import {
   POOLS,
   QUOTAS,
   SERVICE_JOBS,
+  type ServiceJobObject,
 } from '../../common/schema/mezzoKinds.ts';
 import { SENTENCES } from '../../operator/src/placement/vetoes.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
@@ -177,4 +178,19 @@ test('advises no larger agent for an idle framework', async () => {
 test('no veto speaks of a job, and names stay as they are', () => {
   expect(inFrameworkWords(Object.values(SENTENCES).join())).not.toMatch(/job|instance/);
   expect(inFrameworkWords('role job on instance-1')).toBe('role job on instance-1');
+});
+
+test('names the share if a task is beyond it', async () => {
+  const { world, pass, summaries, request } = await arrive('FairShare', 2);
+  world.api.delete(POOLS, { name: 'main' });
+  const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
+  world.make(SERVICE_JOBS, 'own', { role: 'spark', instances: 3, template });
+  await pass(5);
+  request(entry(1));
+  await pass(20);
+  const share = expect.stringContaining('role spark already has its share of cpus');
+  const jobs = [...world.api.all(SERVICE_JOBS)] as ServiceJobObject[];
+  expect([...summaries(), ...jobs.flatMap(({ status }) => status?.pending?.summary ?? [])]).toEqual(
+    [share, share],
+  );
 });

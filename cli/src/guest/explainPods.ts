@@ -38,7 +38,7 @@ export function explainPods({ pods, ...facts }: PodFacts): string {
   if (unbound.length === 0) {
     const phases = countEach(pods.map(({ status }) => status?.phase ?? 'Pending'));
     const counts = [...phases].map(([phase, count]) => `${count} ${phase}`);
-    return `no Pod waits for a node (${counts.join(', ')})`;
+    return `no Pod waits for a node (${counts.join(', ') || 'it has no Pods now'})`;
   }
   const others = countEach(unbound.filter((pod) => !waitsForMezzo(pod)).map(otherObstacleOf));
   return [

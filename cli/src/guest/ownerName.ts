@@ -6,6 +6,7 @@ const SHORT_KINDS = new Map([
   ['po', 'pod'],
   ['deploy', 'deployment'],
   ['sts', 'statefulset'],
+  ['cj', 'cronjob'],
   ['ds', 'daemonset'],
   ['rs', 'replicaset'],
   ['lws', 'leaderworkerset'],

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { ownedPod } from '../../../test/support/ownedPod.ts';
 import { Cluster } from '../cluster.ts';
+import { WHY_COMMAND } from '../job/whyCommand.ts';
 import { whyPods } from './whyPods.ts';
 
 const gates = [ADMISSION_GATE];
@@ -18,6 +19,14 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     ownedPod('web-d', { gates: [...gates, 'example.com/other'] }),
     ownedPod('db-0', { owner: 'StatefulSet/db', gates: [] }),
     ownedPod('build', { owner: '', gates }),
+    ownedPod('settle-1-a', { owner: 'Job/settle-1', gates: [] }),
+    ownedPod('settle-2-a', { owner: 'Job/settle-2', gates: [] }),
+  ],
+  'cronjobs.batch/settle': [{ metadata: { uid: 'settle' } }],
+  'cronjobs.batch/idle': [{ metadata: { uid: 'idle' } }],
+  'jobs.batch': [
+    { metadata: { uid: 'uid-settle-1', ownerReferences: [{ uid: 'settle', controller: true }] } },
+    { metadata: { uid: 'uid-settle-2' } },
   ],
   'podsets.mezzo.dev': [
     {
@@ -31,7 +40,8 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     { ...event('2026-01-03T00:00:00Z', 'waiting counts'), reason: 'JobDeadline' },
   ],
 };
-const cluster = { list: (kind: string) => Promise.resolve(OBJECTS[kind]) } as unknown as Cluster;
+const read = (kind: string) => Promise.resolve(OBJECTS[kind] ?? []);
+const cluster = { list: read, find: read } as unknown as Cluster;
 
 test.each([
   [
@@ -43,6 +53,17 @@ test.each([
   ['sts/db', '1 Pod waits for kube-scheduler, not for Mezzo'],
   ['build', '1 Pod waits: its gang is incomplete'],
   ['job/web', undefined],
+  ['cronjob/web', undefined],
+  ['cronjobs.mezzo.dev/settle', undefined],
+  ['cronjob/idle', 'no Pod waits for a node (it has no Pods now)'],
 ])('explains %s', async (name, text) => {
   expect((await whyPods(cluster, name))?.text).toBe(text);
 });
+
+test.each(['cronjob/settle', 'cj/settle', 'cronjob.batch/settle', 'settle'])(
+  'job why %s finds a CronJob of Kubernetes',
+  async (name) => {
+    const answer = await WHY_COMMAND.run({ cluster, args: [name], options: {}, now: new Date() });
+    expect(answer?.text).toBe('1 Pod waits for kube-scheduler, not for Mezzo');
+  },
+);

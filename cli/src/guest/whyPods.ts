@@ -1,6 +1,6 @@
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
-import { guestOwnerOf } from '../../../common/schema/guestOwner.ts';
+import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Cluster } from '../cluster.ts';
@@ -14,16 +14,18 @@ type Listed<T> = T & KubeObject;
 const ownersOf = (pod: Pod) => [guestOwnerOf(pod), gangOwnerOf(pod) ?? []].flat();
 
 /**
- * Explains why a Pod, or the Pods of an owner, wait. Returns undefined if the name matches no Pod.
+ * Explains why a Pod, or the Pods of an owner, wait. Returns undefined if the name matches nothing.
  * It reads only what the user may read, and does not call the operator.
  */
 export async function whyPods(cluster: Cluster, name: string): Promise<Answer | undefined> {
-  const pods = (await cluster.list<Listed<Pod>>('pods')).filter(
+  const all = await cluster.list<Listed<Pod>>('pods');
+  const named = all.filter(
     (pod) =>
       isNamedBy(name, { kind: 'Pod', name: pod.metadata.name }) ||
       ownersOf(pod).some((owner) => isNamedBy(name, owner)),
   );
-  if (pods.length === 0) return undefined;
+  const pods = named.length > 0 ? named : await podsOfCronJob(cluster, name, all);
+  if (pods === undefined) return undefined;
   const gated = pods.filter(waitsForMezzo);
   const sets = gated.length === 0 ? [] : await pendingSetsOf(cluster, gated);
   // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
@@ -34,6 +36,18 @@ export async function whyPods(cluster: Cluster, name: string): Promise<Answer | 
     gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
   const text = explainPods({ pods, sets, events });
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
+}
+
+/** Returns the Pods of the Jobs of a CronJob of Kubernetes, or undefined if `text` names none. */
+async function podsOfCronJob(cluster: Cluster, text: string, pods: readonly Pod[]) {
+  const name = text.slice(text.indexOf('/') + 1);
+  if (!isNamedBy(text, { kind: 'CronJob', name }) || text.includes('.mezzo.dev/')) return undefined;
+  const [cron] = await cluster.find<KubeObject>(`cronjobs.batch/${name}`);
+  if (cron === undefined) return undefined;
+  const runs = (await cluster.list<Listed<Pick<Pod, 'metadata'>>>('jobs.batch'))
+    .filter((job) => controllerOf(job)?.uid === cron.metadata.uid)
+    .map(({ metadata }) => metadata.uid);
+  return pods.filter((pod) => runs.includes(controllerOf(pod)?.uid));
 }
 
 /** The fault may be that of another member. */

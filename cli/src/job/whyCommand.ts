@@ -26,6 +26,6 @@ async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
 
 export const WHY_COMMAND: CommandEntry = {
   usage: 'job why <job>',
-  does: 'why a job is in its state, and why instances wait; also takes a Pod or its owner, such as pod/web-0 or deployment/web',
+  does: 'why a job is in its state, and why instances wait; also takes a Pod or its owner, such as pod/web-0, deployment/web or cronjob/report',
   run: why,
 };

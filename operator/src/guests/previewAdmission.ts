@@ -60,7 +60,7 @@ export async function previewAdmission(
     pods: [...staying, ...gated].map((pod) => describePod(pod, budgets, refusals)),
     victims: victims.flatMap(({ forJob = '', ...victim }) => {
       const sides = [parseKey(victim.pod), parseJobKey(forJob)];
-      if (!sides.some(({ namespace = '' }) => namespaces.includes(namespace))) return [];
+      if (!sides.some(({ namespace }) => namespaces.includes(namespace))) return [];
       const taker = ofSet.get(forJob) ?? world.pods.byIndex('podSet', forJob)[0];
       return { ...victim, forJob: (taker && ownerKeyOfPod(taker)) ?? forJob };
     }),

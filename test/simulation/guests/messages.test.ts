@@ -51,6 +51,55 @@ describe('a waiting Pod is told', () => {
     },
   );
 
+  test.each([
+    { own: 2, count: 1, plan: {}, says: 'role web already has its share of cpus' },
+    {
+      own: 1,
+      count: 1,
+      plan: { cpus: 2 },
+      says: 'role web has too little left of its share of cpus',
+    },
+    {
+      own: 0,
+      count: 4,
+      plan: GANG,
+      says: 'role web would hold more than its share of cpus',
+    },
+  ])('that $says', async ({ own, count, plan, says }) => {
+    const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
+    await world.deploy('batch/sum', 2);
+    if (own > 0) await world.deploy('web/shop', own);
+    world.run(BatchJob, 'web/report', count, plan);
+    await world.pass(30);
+    expect(world.podSets('web').find(({ pending }) => pending)?.pending?.summary).toContain(says);
+  });
+
+  test.each([
+    { holder: 'web/sum', plan: {} },
+    { holder: 'batch/sum', plan: { tier: 'production' } },
+  ])('of no share if a larger one would not help ($holder)', async ({ holder, plan }) => {
+    const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
+    await world.deploy(holder, 3, plan);
+    world.run(BatchJob, 'web/report', 2);
+    await world.pass(30);
+    expect(world.podSets('web').find(({ pending }) => pending)?.pending?.summary).not.toContain(
+      'share',
+    );
+  });
+
+  test("of no reclaim while its gang exceeds its own role's limit", async () => {
+    const world = await GuestWorld.start({ nodes: [], config: { sharing } });
+    world.apply({ kind: 'node', name: 'node-1', cpus: 16, gpus: 8 });
+    world.quota('web', { limits: { cpus: 4 } });
+    await world.deploy('web/shop', 1);
+    await world.deploy('batch/sum', 7, { gpus: 1 });
+    world.run(BatchJob, 'web/train', 4, { gpus: 1, ...GANG });
+    await world.pass(30);
+    const summary = world.podSets('web').find(({ pending }) => pending)?.pending?.summary;
+    expect(summary).toContain('the Quota of role web leaves too little cpus');
+    expect(summary).not.toMatch(/share|reclaimed/);
+  });
+
   test('no time for a reclaim that a budget blocks', async () => {
     const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
     world.namespace('apps', 'batch', 'admitted');

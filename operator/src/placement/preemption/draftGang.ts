@@ -99,10 +99,15 @@ export function draftGang(
     (ms, drafted) => Math.min(ms, drafted.changesAtMs),
     Number.POSITIVE_INFINITY,
   );
-  const ofQuota = describeLimits(forecast, batches, ordered);
+  const veto = exceededLimit(forecast, batches, ordered);
+  const where = veto?.pool === undefined ? '' : ` in pool ${veto.pool}`;
+  const ofQuota =
+    veto &&
+    `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${where} now`;
   const noPlan = {
     ...whyNoGang(wanted, tried, ofQuota ?? describeLack(forecast, search.nearest)),
     briefly: whyNoGang(wanted, tried, ofQuota ?? '').why,
+    limitOf: veto?.limitOf,
   };
   return { rules: new Map(), drafts: [], noPlan, changesAtMs };
 }
@@ -131,12 +136,12 @@ function rankDomains(
   return { domains, tooSmall };
 }
 
-/** Names the limit of the cluster, or else of the first pool, that is too low for the members. */
-function describeLimits(
+/** Finds the limit of the cluster, or else of the first pool, that is too low for the members. */
+function exceededLimit(
   forecast: Forecast,
   batches: readonly MemberBatch[],
   domains: readonly Domain[],
-): string | undefined {
+) {
   const pools = domains.map(poolsAmong).flatMap((among) => (among.length === 1 ? among : []));
   const { quota } = forecast;
   const { group } = batches[0] as MemberBatch;
@@ -153,11 +158,7 @@ function describeLimits(
       return only && !other ? { ...group, resources: sizeOfBatches([batch]), pool: only.name } : [];
     }),
   ];
-  const veto = requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
-  const where = veto?.pool === undefined ? '' : ` in pool ${veto.pool}`;
-  return (
-    veto && `, and the Quota of role ${veto.limitOf} leaves too little ${veto.resource}${where} now`
-  );
+  return requests.map((request) => quotaVeto(quota, request)).find((found) => found?.limitOf);
 }
 
 /**

@@ -22,6 +22,8 @@ export interface NoPlan {
   readonly why: string;
   /** A shorter form of `why`, for a pending report that already lists the obstacles. */
   readonly briefly?: string;
+  /** The role whose limit is too low for a gang's missing members together. */
+  readonly limitOf?: string | undefined;
 }
 
 /** Once the search has found room, it compares at most this many further agents. */

@@ -1,6 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
+import { amountOf, subtract } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
 import { needsReclaim } from '../../placement/preemption/rules.ts';
@@ -8,6 +8,7 @@ import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
 import { fitsWhenEmpty } from '../../placement/roomWhenEmpty.ts';
 import { describeShare } from '../../sharing/describeShare.ts';
+import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
@@ -43,28 +44,55 @@ export function explainShare(
   if (noPlan?.kind === 'blocked') return undefined;
   figures.helpfulLabel ??= helpfulLabel(sources, group, books) ?? '';
   if (figures.helpfulLabel !== '') return suggestPool(figures.helpfulLabel);
-  return books.hasPools ? describeUsedShare(books, group, figures) : undefined;
+  return describeUsedShare(books, group, figures);
 }
 
-/** Applies if the group's only pool lacks a resource that the role shares with other roles. */
-function describeUsedShare(
-  books: ShareBooks,
-  group: TaskGroup,
-  { heldBack }: Figures,
-): string | undefined {
-  const [pool, ...others] = books.poolsOf(group);
-  if (pool === undefined || others.length > 0) return undefined;
+/** Applies if the group is beyond its role's share in every pool that it can use. */
+function describeUsedShare(books: ShareBooks, group: TaskGroup, figures: Figures) {
+  const { role } = group;
+  const pools = books.poolsOf(group);
+  const byPool = pools.map((pool) => usedUpIn(books, pool, group, figures));
+  if (pools.length === 0 || byPool.some(({ length }) => length === 0)) return undefined;
+  const usedUp = byPool.flat();
+  const where =
+    pools.length === 1
+      ? `pool ${pools[0]}, the only pool that the task can use`
+      : 'each pool that the task can use';
+  const what = books.hasPools ? where : usedUp.map(({ name }) => name).join(' and ');
+  const has = usedUp.every(({ held }) => held === 0)
+    ? 'would hold more than'
+    : usedUp.some(({ left }) => left <= 0)
+      ? 'already has'
+      : 'has too little left of';
+  return `role ${role} ${has} its share of ${what} (see mezzo role tree)`;
+}
+
+/** Returns the scarce resources of a pool of which a larger share would give the group more. */
+function usedUpIn(books: ShareBooks, pool: string, group: TaskGroup, { heldBack }: Figures) {
   const { role, resources } = group;
-  const book = books.in(pool);
-  const held = (name: string) => amountOf(book.heldBy(role), name);
-  const left = (name: string) => amountOf(book.entitlementOf(role), name) - held(name);
-  const usedUp = heldBack
-    .flatMap(({ shortfall = {} }) => Object.keys(shortfall))
-    .filter((name) => held(name) > 0 && held(name) < amountOf(book.heldByAll(), name))
-    .filter((name) => left(name) < amountOf(resources, name));
-  if (usedUp.length === 0) return undefined;
-  const has = usedUp.some((name) => left(name) <= 0) ? 'already has' : 'has too little left of';
-  return `role ${role} ${has} its share of pool ${pool}, the only pool that the task can use (see mezzo role tree)`;
+  // An entitlement ends at the demand that is counted, so it says nothing about other tasks.
+  if (!books.waitingIn(pool).some((tasks) => tasks.role === role)) return [];
+  const [book, waiting] = [books.in(pool), books.classOfWaiting(group)];
+  const count = Math.max(1, book.minCountOf(waiting) - book.countOf(waiting));
+  const free = subtract(book.entitlements.input.capacity, book.heldByAll());
+  return Object.keys(resources)
+    .sort()
+    .flatMap((name) => {
+      const needed = count * amountOf(resources, name);
+      const held = amountOf(book.heldBy(role), name);
+      const left = amountOf(book.entitlementOf(role), name) - held;
+      const isScarce =
+        heldBack.some(({ shortfall = {} }) => name in shortfall) ||
+        (count > 1 && amountOf(free, name) < needed);
+      return isScarce && left < needed && isShared(book, role, name) ? { name, held, left } : [];
+    });
+}
+
+function isShared(book: ShareBook, role: string, resource: string): boolean {
+  for (const other of book.classes())
+    if (other.role !== role && other.tier === 'preemptible' && resource in other.resources)
+      return true;
+  return false;
 }
 
 /**

@@ -101,6 +101,7 @@ function explainFrom(
     why !== undefined ||
     preemption.whyNot(group)?.kind === 'noAgent' ||
     quotaVeto(simulation.quota, group)?.limitOf === group.role ||
+    noPlan?.limitOf === group.role ||
     figures.exceedsAllowed;
   const owed =
     isServed || isHindered
