@@ -109,6 +109,7 @@ export const HEALTHY: Basics & Facts = {
   roles: [role()],
   quotas: [quota()],
   pools: [],
+  budgets: [],
   work: [],
   agents: [],
 };

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { CHECKS, decideReport } from '../../cli/src/doctor/decideReport.ts';
 import { describeReport } from '../../cli/src/doctor/describeReport.ts';
 import type { Facts } from '../../cli/src/doctor/facts.ts';
+import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { suggestPool } from '../../common/model/pools.ts';
 import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
@@ -18,6 +19,7 @@ import {
   SHOP,
   work,
 } from '../support/doctorFacts.ts';
+import { ownedPod } from '../support/ownedPod.ts';
 
 const reportOn = (change: Partial<Facts>) =>
   decideReport({ facts: { ...HEALTHY, ...change }, unread: {} });
@@ -39,6 +41,56 @@ const agents = (reason: string) => ({
 });
 const ANN = { kind: 'User', name: 'ann' };
 const OLD_CRDS = { crds: [{ name: 'roles', isInstalled: true, lacks: ['spec.sharing'] }] };
+
+const ago = (minutes: number) => new Date(NOW_MS - minutes * 60_000).toISOString();
+/** Builds Pods of one owner from `STATE MINUTES [REVISION]`. */
+const replicas = (
+  states: readonly string[],
+  { namespace = 'shop', restartPolicy = 'Always' } = {},
+) => ({
+  pods: states.flatMap((text, at) => {
+    const [state, minutes, revision = 'old'] = text.split(' ');
+    const labels = { app: 'web', 'pod-template-hash': revision };
+    const shape = { namespace, labels, owner: `ReplicaSet/web-${revision}` };
+    const { metadata, spec } = ownedPod(`web-${at}`, {
+      ...shape,
+      ...(state === 'waits' && { gates: [] }),
+    });
+    const since = ago(Number(minutes));
+    const status = {
+      conditions: [
+        { type: 'Ready', status: state === 'ready' ? 'True' : 'False', lastTransitionTime: since },
+      ],
+      containerStatuses:
+        state === 'crashes'
+          ? [{ restartCount: 9, state: { waiting: { reason: 'CrashLoopBackOff' } } }]
+          : [],
+    };
+    const object = {
+      metadata: { ...metadata, creationTimestamp: state === 'waits' ? since : ago(90) },
+      spec: { ...spec, restartPolicy },
+      ...(state !== 'waits' && { status }),
+    };
+    return podFactOf(object as never, undefined) ?? [];
+  }),
+});
+const budget = (disruptionsAllowed: number, app = 'web') => ({
+  budgets: [
+    {
+      metadata: { namespace: 'shop', name: 'web' },
+      spec: { selector: { matchLabels: { app } } },
+      status: { disruptionsAllowed, currentHealthy: 1, desiredHealthy: 1 },
+    },
+  ],
+});
+const serviceJob = (more: object) => ({ work: [work({ kind: 'ServiceJob', ...more })] });
+const heldUpdate = (minutes: number) => ({
+  ...replicas(['ready 60']),
+  ...serviceJob({
+    updateStartedAt: ago(minutes),
+    conditions: condition('Ready False UpdateHeld', 'no room'),
+  }),
+});
 
 const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
@@ -98,6 +150,12 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['PoolWithoutNodes', { work: [work(waiting(1, 'pool gpu/t4 has no nodes'))] }],
   ['WorkStarves', { pods: [pod({ node: undefined })], work: [work(waiting(30))] }],
   ['WorkStarves', { work: [work({ ...waiting(30), tier: 'production' })] }],
+  ['ServiceDown', replicas(['waits 2'])],
+  ['ServiceDown', replicas(['starts 10', 'waits 10 new'])],
+  ['ServiceDown', { pods: [], ...serviceJob(waiting(30)) }],
+  ['RolloutStuck', replicas(['ready 60', 'starts 10 new'])],
+  ['RolloutStuck', heldUpdate(2)],
+  ['BudgetSpent', { ...replicas(['ready 60', 'waits 2']), ...budget(0) }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],
   ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
   ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
@@ -143,6 +201,19 @@ test('every check has a row above, and SECURITY.md names each check of security'
 test.each<[string, Partial<Facts>]>([
   ['a cluster without node agents and journal', {}],
   ['an operator outside the cluster', { parts: [], ...granting(grant(OPERATOR, 'create pods')) }],
+  ['a service that has just been created', replicas(['waits 1'])],
+  ['a service that is starting', replicas(['starts 9', 'waits 60'])],
+  ['a ServiceJob that has just been created', serviceJob(waiting(1))],
+  ['a ServiceJob that is scaled to 0', serviceJob({})],
+  ['a revocable service', serviceJob({ ...waiting(9), tier: 'revocable' })],
+  ['a service outside Mezzo', replicas(['waits 9'], { namespace: 'other' })],
+  ['a batch Pod that waits', replicas(['waits 9'], { restartPolicy: 'Never' })],
+  ['surplus replicas', { ...replicas(['ready 60', 'waits 9']), ...budget(1) }],
+  ['a budget of other Pods', { ...replicas(['ready 60', 'waits 9']), ...budget(0, 'db') }],
+  ['a budget that is meant to allow nothing', { ...replicas(['ready 60']), ...budget(0) }],
+  ['a budget during a drain', { ...replicas(['ready 60', 'starts 1']), ...budget(0) }],
+  ['a rollout that advances', replicas(['ready 60', 'ready 1 new', 'waits 9 new'])],
+  ['an update that has just begun', heldUpdate(1)],
   ['a quiet watch', health({ watches: { nodes: 150 } })],
   ['a node that is down', agents('NodeNotReady')],
   [
@@ -225,4 +296,12 @@ test('asks for no role in a namespace that the plan leaves out as an add-on', ()
     ...granting(grant(OPERATOR, 'create pods', 'monitoring')),
   });
   expect(findings).toEqual([]);
+});
+
+test.each([
+  [['ready 60', 'waits 3 new'], /RolloutStuck.*shop\/web: role shop is at its limit.*raise the/s],
+  [['crashes 1'], /ServiceDown.*shop\/web: Pod web-0 is not ready: CrashLoopBackOff/s],
+])('names the cause for the Pods %j', (states, text) => {
+  const sets = [work(waiting(3, 'role shop is at its limit'))];
+  expect(describeReport(reportOn({ ...replicas(states), work: sets }))).toMatch(text);
 });

@@ -3,6 +3,7 @@ import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';
 import { NAMESPACE_CHECKS } from './checks/namespaces.ts';
 import { SECURITY_CHECKS } from './checks/security.ts';
+import { SERVICE_CHECKS } from './checks/services.ts';
 import { SHARING_CHECKS } from './checks/sharing.ts';
 import type { Basics, Facts, Snapshot } from './facts.ts';
 
@@ -10,6 +11,7 @@ import type { Basics, Facts, Snapshot } from './facts.ts';
 export const CHECKS = {
   Installation: INSTALLATION_CHECKS,
   Namespaces: NAMESPACE_CHECKS,
+  Services: SERVICE_CHECKS,
   'Roles, quotas and waiting work': SHARING_CHECKS,
   Security: SECURITY_CHECKS,
 } as const;

@@ -60,7 +60,7 @@ async function previewAdmission(call: Call, names: readonly string[]): Promise<A
     ...(others.length > 0 && { others }),
   }).catch((error: unknown) =>
     fail(
-      !/unrecognized|unknown field/i.test(errorMessage(error))
+      !/unrecognized/i.test(errorMessage(error))
         ? error
         : `${errorMessage(error)}; an older operator takes only one namespace`,
     ),

@@ -1,4 +1,5 @@
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
+import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
 import type { Condition, KubeObject } from '../objects.ts';
@@ -36,6 +37,20 @@ export interface Work {
   readonly tier?: string | undefined;
   readonly conditions: readonly Condition[];
   readonly pending?: { readonly since?: string; readonly summary: string } | undefined;
+  /** When the last update of a ServiceJob began. */
+  readonly updateStartedAt?: string | undefined;
+}
+
+/** The state of a Pod that belongs to a service. */
+export interface Replica {
+  /** In the form of `Work.title`. It differs from the Pod's owner in a LeaderWorkerSet. */
+  readonly service: string;
+  readonly labels: { readonly [key: string]: string };
+  readonly isReady: boolean;
+  /** Since when the Pod is ready, unready or without a node. */
+  readonly sinceMs: number;
+  /** What Kubernetes says about a Pod that is not ready. */
+  readonly cause: string | undefined;
 }
 
 /** A live Pod. */
@@ -51,6 +66,7 @@ export interface PodFact
   readonly namesLowerTier: boolean;
   /** True for a guest that may be evicted for other roles. */
   readonly isPreemptible: boolean;
+  readonly replica?: Replica | undefined;
 }
 
 export interface ResourceQuota {
@@ -105,6 +121,7 @@ export interface Facts {
   readonly namespaces: readonly Metadata[];
   readonly resourceQuotas: readonly ResourceQuota[];
   readonly pods: readonly PodFact[];
+  readonly budgets: readonly DisruptionBudget[];
   readonly roles: readonly RoleObject[];
   readonly quotas: readonly QuotaObject[];
   readonly pools: readonly PoolObject[];

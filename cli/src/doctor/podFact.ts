@@ -8,13 +8,14 @@ import {
 } from '../../../common/model/guest.ts';
 import { TIERS } from '../../../common/model/job.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
+import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { defaultTier, evictability, settingOf } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { podRecordOf } from '../inventory/podRecord.ts';
 import type { Case } from './check.ts';
-import type { PodFact } from './facts.ts';
+import type { PodFact, Replica } from './facts.ts';
 
 /** What the terms of a Pod depend on in its namespace. */
 export interface Home {
@@ -47,6 +48,35 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     isGated: pod.spec.schedulingGates?.some((gate) => gate.name === ADMISSION_GATE) === true,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
     isPreemptible: !isTask && node !== undefined && home !== undefined && isPreemptible(pod, home),
+    replica:
+      !isSystem && serves(pod)
+        ? replicaOf(pod, titleOf(namespace, gangOwnerOf(pod) ?? owner))
+        : undefined,
+  };
+}
+
+function serves(pod: Pod): boolean {
+  const controller = controllerOf(pod);
+  if (controller?.apiVersion === API_VERSION) return controller.kind === 'ServiceJob';
+  return controller !== undefined && (pod.spec.restartPolicy ?? 'Always') === 'Always';
+}
+
+/** Without a probe, a Pod that keeps crashing is ready for a moment after each restart. */
+const RESTARTS_OF_A_LOOP = 5;
+
+function replicaOf({ metadata, spec, status }: Pod, service: string): Replica {
+  const [ready, scheduled] = ['Ready', 'PodScheduled'].map((wanted) =>
+    status?.conditions?.find(({ type }) => type === wanted),
+  );
+  const stopped = status?.containerStatuses?.find(({ state }) => state?.waiting);
+  const isLooping = (stopped?.restartCount ?? 0) >= RESTARTS_OF_A_LOOP;
+  const since = (isLooping ? scheduled : (ready ?? scheduled))?.lastTransitionTime;
+  return {
+    service,
+    labels: metadata.labels ?? {},
+    isReady: ready?.status === 'True',
+    sinceMs: Date.parse(since ?? metadata.creationTimestamp ?? ''),
+    cause: spec.nodeName ? (stopped?.state?.waiting?.reason ?? ready?.message) : scheduled?.message,
   };
 }
 

@@ -11,6 +11,7 @@ import { spanText } from '../../table.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Facts, Work } from '../facts.ts';
 import { tenantsOf } from '../tenants.ts';
+import { downServices } from './services.ts';
 
 /** The time after which the alert RoleStarved fires. */
 const STARVED_MS = 30 * 60_000;
@@ -191,13 +192,16 @@ export const SHARING_CHECKS: readonly Check[] = [
     severity: 'warning',
     problem: 'Work has waited for half an hour, and either is production or has nothing running.',
     remedy: 'Remove the cause that the message names, give the role a guarantee, or add nodes.',
-    needs: ['statuses', 'work', 'pods'],
-    find({ work, pods, nowMs }) {
+    needs: ['statuses', 'work', 'pods', 'namespaces'],
+    find(facts) {
+      const { work, pods, nowMs } = facts;
+      const down = new Set(downServices(facts).map(({ where }) => where));
       const running = new Set(pods.flatMap(({ title, node }) => (node === undefined ? [] : title)));
       return work
         .filter(
           (entry) =>
             refusalOf(entry) === undefined &&
+            !down.has(entry.title) &&
             !lacksReclaim(entry) &&
             labelForPool(entry) === undefined,
         )

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../../../common/model/errorMessage.ts';
 import type { GuestOwner } from '../../../../common/model/guest.ts';
 import { HEALTH_PATH, type OperatorHealth } from '../../../../common/schema/http/operatorHealth.ts';
-import { NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
+import { DISRUPTION_BUDGETS, NAMESPACES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import {
   ADHOC_JOBS,
@@ -137,6 +137,7 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
   return {
     namespaces,
     pods,
+    budgets: list<Facts['budgets'][number]>(DISRUPTION_BUDGETS),
     resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
     roles,
     quotas: list<Facts['quotas'][number]>(QUOTAS),
@@ -161,7 +162,9 @@ interface WorkObject extends KubeObject {
     readonly tier?: string;
     readonly jobTemplate?: { readonly spec?: { readonly role?: string } };
   };
-  readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>>;
+  readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>> & {
+    readonly update?: { readonly startedAt?: string };
+  };
 }
 
 const workOf = ({
@@ -177,4 +180,5 @@ const workOf = ({
   tier: spec.tier,
   conditions: status?.conditions ?? [],
   pending: status?.pending,
+  updateStartedAt: status?.update?.startedAt,
 });
