@@ -24,6 +24,7 @@ import { postgres } from './postgres.ts';
 import { processes } from './processes.ts';
 import { readers } from './readers.ts';
 import { restore } from './restore.ts';
+import { secondDay } from './secondDay/secondDay.ts';
 import { soak } from './soak/soak.ts';
 import { stage } from './stage.ts';
 import { storeDrill } from './stores/storeDrill.ts';
@@ -56,6 +57,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   processes,
   readers,
   restore,
+  'second-day': secondDay,
   soak,
   spark,
   stage,

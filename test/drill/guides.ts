@@ -62,7 +62,7 @@ export const guides: Drill = {
 };
 
 /** Runs all steps, continuing after failures. Resolves with the lines of the failed steps. */
-async function follow(
+export async function follow(
   shell: GuideShell,
   page: string,
   steps: readonly Step[],
@@ -100,7 +100,7 @@ async function faultIn(shell: GuideShell, step: Step): Promise<string | undefine
   }
 }
 
-async function startCluster(only: string, say: Say): Promise<void> {
+export async function startCluster(only: string, say: Say): Promise<void> {
   say(`a new cluster (--only ${only})`);
   const flags = ['--detach', '--nodes=real:2', `--name=${CLUSTER}`, `--only=${only}`];
   await exec('npm', ['run', 'up', '--', ...flags], { cwd: REPOSITORY, timeoutMs: UP_MS });
@@ -110,7 +110,7 @@ async function startCluster(only: string, say: Say): Promise<void> {
  * Creates a temporary folder with links to the files of this checkout, so that commands do not
  * create files in the checkout.
  */
-async function checkout(): Promise<string> {
+export async function checkout(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'reader-'));
   const names = (await readdir(REPOSITORY)).filter(
     (name) => !/^(\.|dist$|node_modules$)/.test(name),
@@ -119,7 +119,7 @@ async function checkout(): Promise<string> {
   return folder;
 }
 
-async function readersEnvironment(say: Say): Promise<NodeJS.ProcessEnv> {
+export async function readersEnvironment(say: Say): Promise<NodeJS.ProcessEnv> {
   const programs = await ensureAssets(['kubectl', 'helm', 'ctr'], { log: say });
   const bin = await mkdtemp(join(tmpdir(), 'bin-'));
   await symlink(join(REPOSITORY, 'cli', 'mezzo.mjs'), join(bin, 'mezzo'));
