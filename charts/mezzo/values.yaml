@@ -138,6 +138,7 @@ operator:
   affinity: {}
   # Empty: spread over zones and nodes, as far as possible.
   topologySpreadConstraints: []
+  # Empty, here and for the other components: the chart's class, which ranks above all tenants. The operator then makes room for the Pod.
   priorityClassName: ""
   runtimeClassName: ""
   terminationGracePeriodSeconds: 30

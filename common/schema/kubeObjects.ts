@@ -170,7 +170,7 @@ export interface Pod extends KubeObject {
   readonly guest?: Guest | undefined;
   /** Derived too: the role that pays for a task whose recorded role excludes its namespace. */
   readonly payer?: RolePath | undefined;
-  /** Derived too: the node on which this Pod of a DaemonSet waits for room. */
+  /** Derived too: the node on which this Pod of a DaemonSet or of the chart waits for room. */
   readonly awaitedNode?: string | undefined;
   /** Derived too: why reclaim may not get the room of this preemptible Pod back. */
   readonly protectedBy?: string | undefined;

@@ -116,5 +116,24 @@ const MOVED_SINCE_8C42A8D9: Reasons = {
   ),
 };
 
+const MOVED_SINCE_12068233 = because(
+  "another class: that of Mezzo's own Pods exists whatever operator.priorityClasses names",
+  [
+    'apiVersion = "scheduling.k8s.io/v1"',
+    'kind = "PriorityClass"',
+    'metadata.labels.app.kubernetes.io/component = "operator"',
+    'metadata.labels.app.kubernetes.io/instance = "mezzo"',
+    'metadata.labels.app.kubernetes.io/managed-by = "Helm"',
+    'metadata.labels.app.kubernetes.io/part-of = "mezzo"',
+    'metadata.labels.app.kubernetes.io/version = "0.1.0"',
+    'metadata.labels.helm.sh/chart = "mezzo-0.1.0"',
+    'preemptionPolicy = "Never"',
+  ].map((effect) => `still there: PriorityClass ${effect}`),
+);
+
 /** Effects of released values that today's chart has in another way, each with that way. */
-export const MOVED: Reasons = { ...MOVED_UNTIL_8C42A8D9, ...MOVED_SINCE_8C42A8D9 };
+export const MOVED: Reasons = {
+  ...MOVED_UNTIL_8C42A8D9,
+  ...MOVED_SINCE_8C42A8D9,
+  ...MOVED_SINCE_12068233,
+};

@@ -56,6 +56,7 @@ export class ControllersByHand {
       mayAct: () => !this.#stopping.signal.aborted,
       signal: this.#stopping.signal,
       observePod: () => undefined,
+      revisePod: () => undefined,
       relistPods: () => Promise.resolve(),
     });
     this.set.holds.successors.inherit();

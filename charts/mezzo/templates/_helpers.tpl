@@ -25,6 +25,11 @@
 {{- end -}}
 {{- end -}}
 
+{{/* The default PriorityClass of the chart's Pods. */}}
+{{- define "mezzo.ownClass" -}}
+{{- printf "%s-own-pods" (include "mezzo.clusterName" .) -}}
+{{- end -}}
+
 {{/* The default PriorityClass of revocable tasks. */}}
 {{- define "mezzo.revocableClass" -}}
 {{- printf "%s-revocable" (include "mezzo.clusterName" .) -}}

@@ -1,4 +1,4 @@
-suite: priority classes of tiers
+suite: priority classes
 release: {name: mezzo, namespace: mezzo-system}
 tests:
   - it: has one for borrowers, which is the lowest and makes nobody else go
@@ -27,3 +27,23 @@ tests:
     set: {operator.priorityClasses: {revocable: low}}
     asserts:
       - hasDocuments: {count: 0}
+  - it: ranks Mezzo's own Pods first, and lets kube-scheduler preempt nothing for them
+    template: templates/policy/own-pods.yaml
+    documentIndex: 0
+    asserts:
+      - equal: {path: value, value: 1000000000}
+      - equal: {path: preemptionPolicy, value: Never}
+  - it: gives that class to each component
+    templates: [templates/operator/deployment.yaml, templates/guests/watchdog.yaml, templates/agent/daemonset.yaml, templates/console/deployment.yaml]
+    set: {console.enabled: true}
+    asserts:
+      - equal: {path: spec.template.spec.priorityClassName, value: mezzo-system-mezzo-own-pods}
+  - it: upgrades two operators without further room
+    template: templates/operator/deployment.yaml
+    asserts:
+      - equal: {path: spec.strategy.rollingUpdate, value: {maxSurge: 0, maxUnavailable: 1}}
+  - it: keeps a single operator until its successor is ready
+    template: templates/operator/deployment.yaml
+    set: {operator.replicas: 1}
+    asserts:
+      - equal: {path: spec.strategy.rollingUpdate, value: {maxSurge: 1, maxUnavailable: 0}}

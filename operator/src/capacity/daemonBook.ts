@@ -9,6 +9,7 @@ import { resourcesFromKube } from '../../../common/schema/quantity.ts';
 import type { Cache, CacheEvent } from '../runtime/cache.ts';
 import { agentOfPod, hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
+import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { hasEnded } from './ledger.ts';
 import { CORDONED, taintsOf } from './taintsOf.ts';
 
@@ -55,7 +56,10 @@ export class DaemonBook {
   }
 
   /** Returns the Pod with a current `awaitedNode`; the same object if nothing changed. */
-  readonly withAwaitedNode = (pod: Pod): Pod => {
+  readonly withAwaitedNode = (pod: Pod, former?: Pod): Pod => {
+    // One of the chart's Pods keeps the node that `OwnPods` has chosen.
+    if (former?.awaitedNode && daemonSetOf(pod) === undefined && isUnschedulable(pod))
+      return { ...pod, awaitedNode: former.awaitedNode };
     const target = targetOf(pod);
     const awaitedNode = target !== undefined && this.#canRun(pod, target) ? target : undefined;
     return awaitedNode === pod.awaitedNode ? pod : { ...pod, awaitedNode };
@@ -128,7 +132,7 @@ export class DaemonBook {
   }
 }
 
-const daemonSetOf = ({ metadata }: Pod): string | undefined =>
+export const daemonSetOf = ({ metadata }: Pod): string | undefined =>
   metadata.ownerReferences?.find(({ kind }) => kind === 'DaemonSet')?.uid;
 
 const isMovableTask = (pod: Pod): boolean =>
@@ -159,7 +163,7 @@ const DEFAULT_SCHEDULER = 'default-scheduler';
 const PASSING_CAUSES = /Insufficient|Too many pods|untolerated taint/;
 
 /** True if kube-scheduler refuses the Pod for a cause that room does not remove, such as a missing volume. */
-const hasOtherObstacle = ({ status }: Pod): boolean =>
+export const hasOtherObstacle = ({ status }: Pod): boolean =>
   status?.conditions?.some(
     ({ reason, message = '' }) => reason === 'Unschedulable' && !PASSING_CAUSES.test(message),
   ) === true;

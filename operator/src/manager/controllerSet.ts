@@ -38,6 +38,7 @@ import { createFrameworkReservations } from '../reservations/frameworkReservatio
 import { createReservationController } from '../reservations/reservationController.ts';
 import { reservedNow } from '../reservations/reservedByAgent.ts';
 import { createVolumeController } from '../reservations/volumes/volumeController.ts';
+import type { Cache } from '../runtime/cache.ts';
 import type { ChangeCauses } from '../runtime/changeCauses.ts';
 import { Channel, type Controller, watch } from '../runtime/controller.ts';
 import { inSlices } from '../runtime/inSlices.ts';
@@ -91,6 +92,7 @@ export interface ControllerSetOptions {
   readonly signal: AbortSignal;
   /** Puts a Pod that was read from the server into the cache. */
   readonly observePod: (pod: Pod) => void;
+  readonly revisePod: Cache<Pod>['revise'];
   /** Replaces the contents of the Pod cache with a fresh list. */
   readonly relistPods: () => Promise<unknown>;
 }
@@ -289,6 +291,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
       watch(world.podSets, ({ object }) => (isPreempting(object) ? [keyOfPodSet(object)] : [])),
     ],
     moves: config.move ? { ...config.sharing, readClaims: readers.readClaims } : undefined,
+    ownPods: { ...options, namespace: config.namespace, readClaims: readers.readClaims },
     delayMs: config.preemptionDelayMs,
     topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,

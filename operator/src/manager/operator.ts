@@ -394,6 +394,7 @@ class OperatorProcess implements Operator {
       mayAct: () => this.#acting && this.#election.isLeader(),
       signal: this.#stopping.signal,
       observePod: (pod) => this.#watches.observe(PODS, pod),
+      revisePod: this.#watches.revisePod,
       relistPods: () => this.#watches.relist(PODS),
     });
   }

@@ -80,6 +80,8 @@ export class Watches {
   #reflectors: { readonly kind: string; readonly reflector: Reflector<KubeObject> }[] = [];
   readonly #ownerReads: OwnerReads;
   readonly world: World;
+  /** Changes a derived field of a cached Pod. */
+  readonly revisePod: Cache<Pod>['revise'];
   readonly causes: ChangeCauses;
 
   constructor(options: WatchesOptions) {
@@ -105,6 +107,7 @@ export class Watches {
       podSets: this.#cache<kinds.PodSetObject>(kinds.POD_SETS),
       stages: this.#cache<kinds.StageObject>(kinds.STAGES),
     };
+    this.revisePod = (key, revised) => nodesAndPods.pods.revise(key, revised);
     followGuests(this.world, nodesAndPods.pods);
     this.#ownerReads = new OwnerReads({ ...options, world: this.world, pods: nodesAndPods.pods });
     this.causes = new ChangeCauses(mezzoCaches(this.world));
@@ -215,7 +218,7 @@ export class Watches {
     const pods = this.#cache<Pod>(PODS, {
       ...podCache,
       decode(raw, former) {
-        const pod = daemons.withAwaitedNode(podCache.decode(raw, former));
+        const pod = daemons.withAwaitedNode(podCache.decode(raw, former), former);
         return devices?.withCharge(pod) ?? pod;
       },
     });

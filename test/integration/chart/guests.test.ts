@@ -172,6 +172,16 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
+test("only Pods in Mezzo's namespace may have the PriorityClass of its own Pods", async () => {
+  const spec = { priorityClassName: `${SYSTEM}-mezzo-own-pods` };
+  const createIn = (namespace: string) => verdict(tryExempt({ namespace, spec }));
+  await eventually(async () =>
+    expect(await createIn('team')).toMatch(/only for the Pods of Mezzo/),
+  );
+  expect(await createIn('plain')).toMatch(/only for the Pods of Mezzo/);
+  expect(await createIn(SYSTEM)).toBe(ALLOWED);
+});
+
 describe('the admission policies', () => {
   /** Policies come into effect one by one, and read the Pods for evictions from a cache. */
   const check = async (state: State, expected: string, act: (pod: Pod) => Promise<unknown>) => {

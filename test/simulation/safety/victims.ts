@@ -1,6 +1,6 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, PODS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import { isEvicted, isRunning } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
@@ -38,6 +38,7 @@ export const victims = (books: Books): Check => ({
         message: `${change.by} deleted ${podKey(victim.pod)}, so no budget could refuse that`,
       };
     const needsNoTaker =
+      makesWayForMezzo(facts, victim) ||
       followsItsGang(facts, victim) ||
       isOverLimit(books, victim) ||
       repaysForDatabase(books, victim.pod) ||
@@ -135,6 +136,16 @@ const hasOwnBudget = ({ jobs }: Facts, { owner = '' }: PodRecord): boolean =>
     .get(owner)
     ?.since(0)
     .some(({ spec }) => 'sla' in spec) === true;
+
+/** Whether kube-scheduler has no room for one of the chart's Pods, which go before all lower tiers. */
+const makesWayForMezzo = ({ api }: Facts, { tier }: PodRecord): boolean =>
+  tier !== 'production' &&
+  (api.list(PODS, { namespace: 'mezzo-system' }).items as PodRecord['pod'][]).some(
+    ({ metadata, spec, status }) =>
+      !spec.nodeName &&
+      /^(operator|agent)$/.test(metadata.labels?.['app.kubernetes.io/component'] ?? '') &&
+      status?.conditions?.some(({ message }) => message?.includes('Insufficient')),
+  );
 
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;

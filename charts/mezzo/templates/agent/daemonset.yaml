@@ -36,9 +36,7 @@ spec:
       {{- with .Values.agent.runtimeClassName }}
       runtimeClassName: {{ . }}
       {{- end }}
-      {{- with .Values.agent.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
+      priorityClassName: {{ .Values.agent.priorityClassName | default (include "mezzo.ownClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -32,9 +32,7 @@ spec:
       {{- with .Values.console.runtimeClassName }}
       runtimeClassName: {{ . }}
       {{- end }}
-      {{- with .Values.console.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
+      priorityClassName: {{ .Values.console.priorityClassName | default (include "mezzo.ownClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

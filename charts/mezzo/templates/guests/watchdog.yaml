@@ -26,9 +26,7 @@ spec:
       enableServiceLinks: false
       # Time to remove the last gates when Mezzo is deleted.
       terminationGracePeriodSeconds: 20
-      {{- with .Values.operator.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
+      priorityClassName: {{ .Values.operator.priorityClassName | default (include "mezzo.ownClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

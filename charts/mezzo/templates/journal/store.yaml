@@ -111,9 +111,7 @@ spec:
       {{- with $store.runtimeClassName }}
       runtimeClassName: {{ . }}
       {{- end }}
-      {{- with $store.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
+      priorityClassName: {{ $store.priorityClassName | default (include "mezzo.ownClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

@@ -18,8 +18,14 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
+      {{- if gt (int .Values.operator.replicas) 1 }}
+      # A new replica takes the room of an old one while another leads, so an upgrade needs no free room.
+      maxSurge: 0
+      maxUnavailable: 1
+      {{- else }}
       maxSurge: 1
       maxUnavailable: 0
+      {{- end }}
   template:
     metadata:
       labels:
@@ -38,9 +44,7 @@ spec:
       {{- with .Values.operator.runtimeClassName }}
       runtimeClassName: {{ . }}
       {{- end }}
-      {{- with .Values.operator.priorityClassName }}
-      priorityClassName: {{ . }}
-      {{- end }}
+      priorityClassName: {{ .Values.operator.priorityClassName | default (include "mezzo.ownClass" $) }}
       {{- with include "mezzo.pullSecrets" . }}
       {{- . | nindent 6 }}
       {{- end }}

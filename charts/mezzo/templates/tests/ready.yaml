@@ -66,6 +66,7 @@ spec:
   serviceAccountName: {{ $name }}
   automountServiceAccountToken: true
   enableServiceLinks: false
+  priorityClassName: {{ include "mezzo.ownClass" . }}
   {{- with include "mezzo.pullSecrets" . }}
   {{- . | nindent 2 }}
   {{- end }}

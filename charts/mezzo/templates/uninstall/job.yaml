@@ -195,7 +195,8 @@ spec:
             {{- . | nindent 12 }}
             {{- end }}
           resources:
-            requests: {cpu: 10m, memory: 64Mi}
+            # It must fit on a full node: the operator that would make room, and the PriorityClass, may be gone.
+            requests: {cpu: "0", memory: "0"}
             limits: {memory: 256Mi}
           securityContext:
             {{- include "mezzo.containerSecurityContext" . | nindent 12 }}

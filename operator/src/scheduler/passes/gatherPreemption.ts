@@ -47,6 +47,8 @@ export function gatherPreemption(
     readonly holds: Pick<Holds, 'requests'> & {
       readonly gathered: Pick<Holds['gathered'], 'gatherers'>;
     };
+    /** Set for a Pod that no role pays for. */
+    readonly ignoresQuota?: true;
   },
   refusals: EvictionRefusals,
   imagined?: Parameters<Shares['read']>[1],
@@ -60,7 +62,7 @@ export function gatherPreemption(
     ? () => sources.shares.read(current, imagined, roles)
     : undefined;
   const requests = allocation.unspent(holds.requests());
-  const forecast = forecastOf(sources, roles, { shares, requests });
+  const forecast = forecastOf(sources, sources.ignoresQuota ? [] : roles, { shares, requests });
   const order = new VictimOrder(forecast, roles, standingsIn(sources), refusals.wasRefused);
   const gated = () => world.pods.byIndex('unboundGuest', 'gated');
   const budgets = new Budgets(world.budgets.list(), refusals.answers, gated);

@@ -42,6 +42,7 @@ import {
 } from './frameworks/frameworkPasses.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
+import { type OwnPodOptions, OwnPods } from './ownPods.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
 import { previewReclaim, previewSupposed } from './previewReclaim.ts';
 import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
@@ -72,6 +73,8 @@ export interface PreemptionOptions
   readonly protectHolds?: (agent: string) => Promise<void>;
   /** If omitted, no task is moved. */
   readonly moves?: MoveOptions | undefined;
+  /** If omitted, no room is made for the chart's Pods. */
+  readonly ownPods?: OwnPodOptions;
   /** These watches enqueue each workload that has an unfinished preemption. */
   readonly watches: readonly Watch[];
 }
@@ -142,6 +145,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const moves = options.moves && new MovePasses(tools, options.moves);
   const passes = new PreemptionPasses(tools, moves);
   const frameworkPasses = frameworks && new FrameworkPasses(tools, frameworks);
+  const ownPods =
+    options.ownPods && new OwnPods(tools, options.ownPods, (...args) => evictAll(tools, ...args));
   const inherited = lazy(() => droppableRecords(options.world, options.workloads));
   let isConsidering = false;
   return {
@@ -158,7 +163,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       inherited();
       try {
         frameworks?.workloads.refresh();
-        await tryEach([passes, frameworkPasses], async (each) => await each?.run());
+        await tryEach([ownPods, passes, frameworkPasses], async (each) => await each?.run());
       } finally {
         isConsidering = false;
       }
@@ -293,8 +298,8 @@ function withShareAfter(
  */
 async function evictAll(
   tools: PlanTools,
-  preemptor: Workload,
-  { id, rule, instance }: Preemption,
+  preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>,
+  { id, rule, instance }: Pick<Preemption, 'id' | 'rule' | 'instance'>,
   victims: readonly TaskView[],
 ): Promise<string | undefined> {
   const why = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;

@@ -1,0 +1,133 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
+import { NO_RESOURCES } from '../../../../common/model/resources.ts';
+import { tolerates } from '../../../../common/model/taints.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { daemonSetOf, hasOtherObstacle } from '../../capacity/daemonBook.ts';
+import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
+import { taintsOf } from '../../capacity/taintsOf.ts';
+import { readPlacement } from '../../placement/podRules/placementOf.ts';
+import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
+import type { Cache } from '../../runtime/cache.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
+import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import type { PlanTools } from './applyPlans.ts';
+import { gatherPreemption } from './gatherPreemption.ts';
+
+export interface OwnPodOptions {
+  /** The namespace of the release. No tenant may create Pods there. */
+  readonly namespace: string;
+  readonly revisePod: Cache<Pod>['revise'];
+  /** Resolves with undefined if the Pod's claims let it start nowhere. */
+  readonly readClaims: (pod: Pod) => Promise<Pick<TaskGroup, 'constraints'> | undefined>;
+}
+
+type Evict = (
+  preemptor: Pick<Workload, 'key' | 'object'>,
+  cause: Pick<Preemption, 'id' | 'rule' | 'instance'>,
+  victims: readonly TaskView[],
+) => Promise<unknown>;
+
+const COMPONENTS = new Set(['operator', 'watchdog', 'agent', 'journal', 'console', 'test']);
+/** The node agents of all nodes may wait at once. They take turns. */
+const MAX_PODS_PER_PASS = 5;
+
+/**
+ * Makes room for the chart's Pods, as for production tasks that no role pays for. kube-scheduler
+ * does not preempt for them, because it would take essential Pods, and Jobs would count failures.
+ *
+ * A waiting Pod is charged to its `awaitedNode`, so no task gets that room. Nothing is stored: each
+ * pass plans again, and then finds the room of the earlier victims.
+ */
+export class OwnPods {
+  readonly #tools: PlanTools;
+  readonly #options: OwnPodOptions;
+  readonly #evict: Evict;
+  #next = 0;
+
+  constructor(tools: PlanTools, options: OwnPodOptions, evict: Evict) {
+    this.#evict = evict;
+    this.#tools = tools;
+    this.#options = options;
+  }
+
+  async run(): Promise<void> {
+    const waiting = this.#ownAmong(UNSCHEDULABLE).toSorted((left, right) =>
+      left.metadata.name < right.metadata.name ? -1 : 1,
+    );
+    const from = this.#next < waiting.length ? this.#next : 0;
+    this.#next = from + MAX_PODS_PER_PASS;
+    await tryEach(waiting.slice(from, this.#next), (pod) => this.#makeRoom(pod));
+  }
+
+  #ownAmong(index: typeof UNSCHEDULABLE | typeof TERMINATING): readonly Pod[] {
+    return this.#tools.world.pods
+      .byIndex(index, index)
+      .filter(({ metadata }) => metadata.namespace === this.#options.namespace)
+      .filter((pod) => COMPONENTS.has(componentOf(pod)));
+  }
+
+  async #makeRoom(listed: Pod): Promise<void> {
+    const tools = this.#tools;
+    const claims = await this.#options.readClaims(listed);
+    const pod = tools.world.pods.get(keyOf(listed));
+    if (pod === undefined || !isUnschedulable(pod)) return;
+    // `DaemonBook` has chosen the node of a DaemonSet's Pod.
+    const isDaemon = daemonSetOf(pod) !== undefined;
+    const inherited = isDaemon ? undefined : this.#nodeOfPredecessor(pod);
+    const fallback = isDaemon ? pod.awaitedNode : inherited;
+    if (inherited || !claims || hasOtherObstacle(pod)) return this.#charge(pod, fallback);
+    this.#charge(pod, undefined);
+    const group = groupOf(pod, claims);
+    const state = gatherPreemption(
+      { ...tools, ignoresQuota: true },
+      tools.refusedEvictions.current(),
+    );
+    const [plan] = decidePreemption(state, group, { tasks: 1 }).plans;
+    this.#charge(pod, plan?.agent.id ?? fallback);
+    if (plan === undefined) return;
+    tools.rescind(plan.rescind);
+    const cause = { id: `own.${pod.metadata.uid}`, rule: 'TierAboveVictims', instance: 0 };
+    await this.#evict({ key: group.jobKey, object: pod }, cause, plan.victims);
+  }
+
+  /** Returns an open node on which a Pod of the same component is ending, as in an upgrade. */
+  #nodeOfPredecessor(pod: Pod): string | undefined {
+    const { world, clock } = this.#tools;
+    return this.#ownAmong(TERMINATING)
+      .filter((old) => componentOf(old) === componentOf(pod))
+      .filter((old) => !isStuckTerminating(old, clock.nowMs()))
+      .flatMap(({ spec }) => world.nodes.get({ name: spec.nodeName ?? '' }) ?? [])
+      .find((node) => tolerates(pod.spec.tolerations ?? [], taintsOf(node)))?.metadata.name;
+  }
+
+  #charge(pod: Pod, awaitedNode: string | undefined): void {
+    this.#options.revisePod(keyOf(pod), (held) =>
+      held.awaitedNode === awaitedNode ? held : { ...held, awaitedNode },
+    );
+  }
+}
+
+const componentOf = ({ metadata }: Pod): string =>
+  metadata.labels?.['app.kubernetes.io/component'] ?? '';
+
+function groupOf(pod: Pod, { constraints }: Pick<TaskGroup, 'constraints'>): TaskGroup {
+  const { namespace = '', name } = pod.metadata;
+  const jobKey = `Pod/${namespace}/${name}`;
+  return {
+    jobKey,
+    jobUid: jobKey,
+    role: DEFAULT_ROLE,
+    tier: 'production',
+    // It outranks no production task of that role.
+    priority: Number.MIN_SAFE_INTEGER,
+    resources: podRequests(pod),
+    revocable: NO_RESOURCES,
+    constraints,
+    placement: readPlacement(pod, namespace),
+  };
+}

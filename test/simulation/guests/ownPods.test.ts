@@ -1,0 +1,82 @@
+import { expect, test } from '@jest/globals';
+import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+const component = (name: string) => ({ labels: { 'app.kubernetes.io/component': name } });
+
+/** One node has a single replica, which is the youngest Pod, and three Pods of a backlog. */
+async function fullCluster() {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const backlog = await world.launch(BatchJob, 'batch/backlog', 3);
+  await world.pass(5);
+  const shop = await world.deploy('web/shop', 1);
+  backlog.scale(6);
+  await world.pass(5);
+  return { world, backlog, shop };
+}
+
+test.each([
+  { when: 'on a full cluster', prepare: () => undefined },
+  {
+    when: 'whatever the quotas are',
+    prepare: (world: GuestWorld) => {
+      world.quota('batch', { guarantees: { cpus: 2 } });
+      world.quota('web', { guarantees: { cpus: 2 } });
+    },
+  },
+])("Mezzo's own Pod takes the room of spare Pods $when", async ({ prepare }) => {
+  const { world, backlog, shop } = await fullCluster();
+  prepare(world);
+  const own = world.run(Deployment, 'mezzo-system/own', 1, { ...component('operator'), cpus: 2 });
+  await world.until(() => own.running.length === 1, 60);
+  await world.pass(30);
+  expect([backlog.running.length, backlog.created, shop.created]).toEqual([1, 8, 1]);
+});
+
+test('the node agent takes the room of a spare Pod on its node', async () => {
+  const world = await GuestWorld.start({ nodes: [2, 2] });
+  const backlog = world.run(Deployment, 'batch/backlog', 6);
+  await world.until(() => backlog.running.length === 4);
+  const matchFields = [{ key: 'metadata.name', operator: 'In', values: ['node-2'] }];
+  const required = { nodeSelectorTerms: [{ matchFields }] };
+  const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: required } };
+  const agent = world.run(DaemonSet, 'mezzo-system/agent', 1, {
+    ...component('agent'),
+    podSpec: { affinity },
+  });
+  await world.pass(60);
+  expect([agent.running.length, backlog.running.length, backlog.created]).toEqual([1, 3, 7]);
+});
+
+test('a replaced operator takes the room of its predecessor, and evicts nothing', async () => {
+  const world = await GuestWorld.start({ nodes: [3] });
+  const own = await world.deploy('mezzo-system/own', 1, component('operator'));
+  const backlog = world.run(Deployment, 'batch/backlog', 6);
+  await world.pass(5);
+  for (const pod of own.running) own.deletePod(pod);
+  await world.pass(60);
+  expect([own.running.length, backlog.running.length, backlog.created]).toEqual([1, 2, 6]);
+});
+
+test.each([
+  { pod: 'in another namespace', path: 'plain/own', plan: {} },
+  { pod: 'that fits on no node', path: 'mezzo-system/own', plan: { cpus: 5 } },
+  {
+    pod: 'that selects no node',
+    path: 'mezzo-system/own',
+    plan: { podSpec: { nodeSelector: { disk: 'ssd' } } },
+  },
+])('nothing is evicted for an operator $pod', async ({ path, plan }) => {
+  const { world, backlog, shop } = await fullCluster();
+  world.run(Deployment, path, 1, { ...component('operator'), ...plan });
+  await world.pass(60);
+  expect([backlog.running.length, backlog.created, shop.created]).toEqual([3, 6, 1]);
+});
+
+test("no production Pod is evicted for Mezzo's own", async () => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  const shop = await world.deploy('web/shop', 2, { tier: 'production' });
+  world.run(Deployment, 'mezzo-system/own', 1, component('operator'));
+  await world.pass(60);
+  expect([shop.running.length, shop.created]).toEqual([2, 2]);
+});
