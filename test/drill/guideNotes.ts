@@ -29,7 +29,12 @@ export const COURSES: readonly Course[] = [
   },
   {
     only: 'cluster',
-    reads: [['docs/guide/install.md'], ['docs/guide/gate.md'], ['docs/guide/upgrade.md']],
+    reads: [
+      ['docs/guide/install.md'],
+      ['docs/guide/gate.md'],
+      ['docs/reference/early-releases.md'],
+      ['docs/guide/upgrade.md'],
+    ],
   },
   { only: 'mezzo', reads: [['docs/guide/dividing.md']] },
   ...JOB_COURSES,
@@ -62,6 +67,7 @@ export const NOTES: { readonly [page: string]: Notes } = {
     },
   },
   'docs/guide/gate.md': {},
+  'docs/reference/early-releases.md': {},
   'docs/guide/upgrade.md': {
     values: { 'node NODE': 'node mezzo-node-1', 'NAME-': 'cpu-model.id-' },
     commands: {
