@@ -22,3 +22,5 @@ export const isShareWarning = ({ type }: { readonly type: string }): boolean =>
 
 /** The words by which `mezzo doctor` recognises, in the reason of waiting work, that reclaim is off. */
 export const NOT_TAKEN_BACK = 'is not taken back unless';
+/** The words by which it recognises that essential Pods hold the room. */
+export const ARE_ESSENTIAL = 'Pods that are essential';

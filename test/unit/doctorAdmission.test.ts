@@ -65,6 +65,13 @@ test('--admit keeps Pods of the same name in two namespaces apart', () => {
   expect(describeAdmission(admission)).toContain('on namespaces default, shop, 1 Pod could');
 });
 
+test('--admit tells essential Pods from spare ones', () => {
+  expect(describeAdmission(admit({}, { isEssential: true }))).toMatch(
+    /SPARE +ESSENTIAL\n.* 1 +0 +1\n\nEssential Pods/,
+  );
+  expect(describeAdmission(admit({}))).toMatch(/ 1 +1 +0\n\nNo Pod/);
+});
+
 const RELEASED = {
   role: 'shop',
   tier: 'preemptible',

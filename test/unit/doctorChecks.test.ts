@@ -118,6 +118,13 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['MisspeltSetting', lab({ labels: { 'mezzo.dev/admit': 'yes' } })],
   ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/protect-stateful': 'true' } })],
   ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/roles': 'shop' } })],
+  ['MisspeltSetting', lab({ labels: { 'mezzo.dev/tier': 'production' } })],
+  ['MisspeltSetting', lab({ annotations: { 'mezzo.dev/tier': 'preemptable' } })],
+  ['MisspeltSetting', lab({ labels: { 'mezzo.dev/tiers': 'preemptible' } })],
+  [
+    'EssentialPodsKeepRoom',
+    { pods: [], work: [work(waiting(30, 'blocked by Pods that are essential'))] },
+  ],
   ['OutOfReach', { work: [work({ kind: 'ServiceJob', namespace: 'other' })] }],
   ['NamespaceWithoutRole', { pods: [pod({ namespace: 'default' })] }],
   ['UnknownNamespace', { roles: [role({ namespaces: ['shop', 'shpo'] })] }],
@@ -214,6 +221,10 @@ test.each<[string, Partial<Facts>]>([
   ['a budget during a drain', { ...replicas(['ready 60', 'starts 1']), ...budget(0) }],
   ['a rollout that advances', replicas(['ready 60', 'ready 1 new', 'waits 9 new'])],
   ['an update that has just begun', heldUpdate(1)],
+  [
+    'a namespace that names its tier',
+    lab({ labels: { 'mezzo.dev/tier': 'preemptible', 'mezzo.dev/stage': 'a' } }),
+  ],
   ['a quiet watch', health({ watches: { nodes: 150 } })],
   ['a node that is down', agents('NodeNotReady')],
   [

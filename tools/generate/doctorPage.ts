@@ -28,7 +28,7 @@ If a permission is missing or the operator is down, it names the checks that cou
 
 const ADMISSION = `## Before you admit a namespace
 
-\`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. It counts the evictable Pods of each owner, and lists the Pods that would be
+\`mezzo doctor --admit NAMESPACE…\` shows what the label \`mezzo.dev/admit=true\` would do. It counts the evictable Pods of each owner, [spare and essential](../concepts/essential.md), and lists the Pods that would be
 stopped now: in these namespaces, or elsewhere for their pending Pods.
 
 The operator makes this prediction with the rules by which it preempts, so it must be running. It assumes that all delays are over. It does not know what frameworks without a REQUEST want,

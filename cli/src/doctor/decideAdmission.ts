@@ -30,6 +30,8 @@ export interface Admission extends Report, Omit<AdmissionPreview, 'pods'> {
     readonly running: number;
     readonly waiting: number;
     readonly evictable: readonly string[];
+    /** The evictable Pods that are not spare. */
+    readonly essential: readonly string[];
   }[];
 }
 
@@ -138,6 +140,7 @@ export function decideAdmission(
         running: group.filter(({ node }) => node !== undefined).length,
         waiting: group.filter(({ node }) => node === undefined).length,
         evictable: group.flatMap(({ name, isPreemptible }) => (isPreemptible ? name : [])),
+        essential: group.flatMap(({ name, isEssential }) => (isEssential ? name : [])),
       }),
     ),
     ...stops,

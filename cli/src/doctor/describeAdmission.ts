@@ -12,7 +12,12 @@ const OWNER_COLUMNS: readonly Column<Admission['owners'][number]>[] = [
   ['RUNNING', ({ running }) => running],
   ['WAITING', ({ waiting }) => waiting, 'minor'],
   ['EVICTABLE', ({ evictable }) => evictable.length],
+  ['SPARE', ({ evictable, essential }) => evictable.length - essential.length, 'minor'],
+  ['ESSENTIAL', ({ essential }) => essential.length],
 ];
+
+const ABOUT_ESSENTIAL =
+  'Essential Pods are evicted last. A fair share takes them only if they or their namespace name the tier preemptible.';
 
 function shortTable<T>(
   columns: readonly Column<T>[],
@@ -48,6 +53,7 @@ export function describeAdmission(admission: Admission, style: TableStyle = {}):
       ? `Namespace${plural} ${names} ${verb} admitted already, and ${count} can be evicted for other roles.`
       : `With mezzo.dev/admit=true on namespace${plural} ${names}, ${count} could be evicted for other roles.`,
     ...shortTable(OWNER_COLUMNS, owners, style),
+    ...(owners.some(({ essential }) => essential.length > 0) ? [ABOUT_ESSENTIAL] : []),
     describeStops(admission),
     ...shortTable(VICTIM_COLUMNS, victims, style),
     describeReport(admission, style),

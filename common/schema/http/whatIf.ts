@@ -65,6 +65,8 @@ export interface PreviewedPod {
   readonly role: string;
   /** True if it runs below the tier production, and may be evicted for other work. */
   readonly isPreemptible: boolean;
+  /** True if it is preemptible and essential. Among equal replicas, the choice is arbitrary. */
+  readonly isEssential?: boolean | undefined;
   /** Why its settings are refused, so that its replacement would stay gated. */
   readonly refusal?: string | undefined;
   /** The PodDisruptionBudget or Job that limits or prevents its eviction. */

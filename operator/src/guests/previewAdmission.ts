@@ -53,11 +53,20 @@ export async function previewAdmission(
   for (const [namespace = '', pods] of Map.groupBy(added, ({ metadata }) => metadata.namespace))
     waiting = waiting.concat(await gatherDemand(sources, namespace, pods));
   const running = staying.flatMap((pod) => liveTaskOf(pod) ?? []);
-  const { victims, truncated } = await preemption.previewSupposed({ running, waiting, refusals });
+  const { victims, truncated, essential } = await preemption.previewSupposed({
+    running,
+    waiting,
+    refusals,
+  });
   const budgets = new Budgets(world.budgets.list(), new Map());
   const ofSet = new Map(added.map((pod) => [podSetKeysOf(pod)[0], pod]));
   return {
-    pods: [...staying, ...gated].map((pod) => describePod(pod, budgets, refusals)),
+    pods: [...staying, ...gated]
+      .map((pod) => describePod(pod, budgets, refusals))
+      .map((pod) => ({
+        ...pod,
+        isEssential: pod.isPreemptible && essential.has(`${pod.namespace}/${pod.name}`),
+      })),
     victims: victims.flatMap(({ forJob = '', ...victim }) => {
       const sides = [parseKey(victim.pod), parseJobKey(forJob)];
       if (!sides.some(({ namespace }) => namespaces.includes(namespace))) return [];

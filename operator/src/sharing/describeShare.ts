@@ -1,5 +1,7 @@
+import { GRADE } from '../../../common/model/grade.ts';
+import { NAMESPACE_TIER } from '../../../common/model/guest.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
-import { NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
+import { ARE_ESSENTIAL, NOT_TAKEN_BACK } from '../../../common/model/sharing.ts';
 import type { ShareBook } from './shareBook.ts';
 import { type Level, Taker } from './taker.ts';
 import type { TaskClass } from './taskClasses.ts';
@@ -10,7 +12,7 @@ const MAX_NAMED_ROLES = 3;
  * Names the roles that borrow the room which a waiting instance is owed, and the setting that
  * decides when it comes back. Returns undefined if the instance is owed nothing. `canHelp` is
  * false for a role whose tasks all run where their room is of no use to the instance. If evictions
- * are blocked, as by a disruption budget, the sentence promises no time.
+ * are blocked, as by a disruption budget or essential Pods, the sentence promises no time.
  */
 export function describeShare(
   book: ShareBook,
@@ -28,7 +30,11 @@ export function describeShare(
       taker.isBorrowed(taskClass) &&
       canHelp(taskClass.role),
   );
-  const first = borrowed.find((taskClass) => taker.ruleFor(taskClass) !== undefined) ?? borrowed[0];
+  const due = borrowed.filter((taskClass) => taker.ruleFor(taskClass) !== undefined);
+  const coming = due.find(
+    (taskClass) => !isExempt(book, taskClass) || taker.ruleFor(taskClass) === 'ReclaimGuarantee',
+  );
+  const first = coming ?? due[0] ?? borrowed[0];
   if (first === undefined) return undefined;
   const level = taker.levelTo(first.role);
   const roles = [...new Set(borrowed.map(({ role }) => role))].filter(
@@ -38,9 +44,14 @@ export function describeShare(
   const owed = level.isGuaranteed ? 'guarantee' : 'fair share';
   const where = pool === undefined ? '' : ` in pool ${pool}`;
   const fact = `role ${waiting.role} is below its ${owed}${where} while ${borrowers} capacity`;
-  if (taker.ruleFor(first) === undefined) return `${fact}, ${howToTurnOn(level)}`;
-  return isBlocked ? fact : `${fact}, ${whenItComes(level)}`;
+  if (due.length === 0) return `${fact}, ${howToTurnOn(level)}`;
+  return isBlocked ? fact : `${fact}, ${coming ? whenItComes(level) : ONLY_WITH_CONSENT}`;
 }
+
+const ONLY_WITH_CONSENT = `which is held by ${ARE_ESSENTIAL}: a fair share takes them only if their namespace has the label ${NAMESPACE_TIER}=preemptible and their disruption budgets keep one disruption`;
+
+const isExempt = (book: ShareBook, taskClass: TaskClass): boolean =>
+  book.countOf(taskClass, GRADE.exempt) === book.countOf(taskClass);
 
 const borrowedByBook = new WeakMap<ShareBook, readonly TaskClass[]>();
 
@@ -51,6 +62,8 @@ function borrowedIn(book: ShareBook): readonly TaskClass[] {
   const all = [...book.classes()].filter(
     (taskClass) => taskClass.tier === 'preemptible' && book.exceeds(taskClass, 'entitled'),
   );
+  // The last class of a role stands for it, so that is exempt only if all are.
+  all.sort((left, right) => Number(isExempt(book, right)) - Number(isExempt(book, left)));
   const borrowed = [...new Map(all.map((taskClass) => [taskClass.role, taskClass])).values()];
   borrowedByBook.set(book, borrowed);
   return borrowed;

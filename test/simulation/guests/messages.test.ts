@@ -1,4 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
+import { ARE_ESSENTIAL } from '../../../common/model/sharing.ts';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Buildbot, Deployment } from './controllers.ts';
 import { isEvicted } from './guestFacts.ts';
@@ -98,6 +100,39 @@ describe('a waiting Pod is told', () => {
     const summary = world.podSets('web').find(({ pending }) => pending)?.pending?.summary;
     expect(summary).toContain('the Quota of role web leaves too little cpus');
     expect(summary).not.toMatch(/share|reclaimed/);
+  });
+
+  test.each([
+    { kind: 'Job', plan: {} },
+    { kind: 'gang', plan: { annotations: { 'mezzo.dev/gang-size': '2' } } },
+  ])('of essential Pods, with a remedy that works and no promise ($kind)', async ({ plan }) => {
+    const config = { sharing: { ...sharing, afterMs: 30_000, minRunMs: 70_000 } };
+    const world = await GuestWorld.start({ nodes: [4], config });
+    for (const name of 'abcd') await world.deploy(`batch/${name}`, 1);
+    const report = world.run(BatchJob, 'web/report', 2, plan);
+    const why = () => world.podSets('web')[0]?.pending?.summary;
+    // First its own wait is not over, and then the others have not run long enough.
+    for (const seconds of [15, 30, 50]) {
+      await world.pass(seconds);
+      expect(why()).not.toContain('may be reclaimed');
+      expect(why()).toMatch(RegExp(`${ARE_ESSENTIAL}.*mezzo.dev/tier=preemptible`));
+    }
+    expect(why()).toMatch(/on namespace batch.*role web is below its fair share/);
+    const labels = { 'mezzo.dev/tier': 'preemptible' };
+    world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { labels } });
+    await world.until(() => report.running.length === 2, 60);
+  });
+
+  test("of a budget's last disruption", async () => {
+    const world = await GuestWorld.start({ nodes: [4], config: { sharing } });
+    world.namespace('apps', 'batch', 'admitted');
+    await world.deploy('apps/cache', 4, { tier: 'preemptible' });
+    world.budget('cache', { minAvailable: 3 });
+    world.run(Deployment, 'web/shop', 1);
+    await world.pass(30);
+    expect(world.podSets('web')[0]?.pending?.summary).toMatch(
+      /are essential.*apps\/cache to allow one disruption; relax that budget.*borrows capacity$/,
+    );
   });
 
   test('no time for a reclaim that a budget blocks', async () => {

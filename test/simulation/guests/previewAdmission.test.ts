@@ -81,12 +81,21 @@ test.each<Story>([
     },
   },
   {
-    name: 'a budget allows one eviction',
+    name: 'a budget allows two evictions, and keeps one',
     stops: 1,
-    obstacle: /PodDisruptionBudget shop\/keep, which allows only 1 eviction/,
+    obstacle: /PodDisruptionBudget shop\/keep, which allows only 2 eviction/,
     build(world) {
-      world.budget('shop/keep', { minAvailable: 7 }, { app: 'holder' });
+      world.budget('shop/keep', { minAvailable: 6 }, { app: 'holder' });
       return crowd('shop', 'web')(world);
+    },
+  },
+  {
+    name: 'its services keep their only replicas',
+    stops: 2,
+    async build(world) {
+      await world.deploy('shop/wide', 3);
+      for (const name of 'abcde') await world.deploy(`shop/${name}`, 1);
+      world.run(Deployment, 'web/waiter', 6);
     },
   },
   {
@@ -142,6 +151,9 @@ test('the preview of three namespaces comes true in the order of the first hour'
   for (const team of teams) world.namespace(team, team, 'admitted');
   await world.pass(90);
   const stopped = before.filter((key) => !world.pods.map(podKey).includes(key)).sort();
+  const essential = preview?.pods.filter(({ isEssential }) => isEssential) ?? [];
+  expect(essential.map(({ namespace }) => namespace)).toEqual(['data', 'shop']);
+  expect(stopped).not.toContain(`shop/${essential[1]?.name}`);
   expect(stopped).toEqual(Array.from({ length: 5 }, () => expect.stringContaining('shop/web')));
   expect(preview?.victims.map(({ pod }) => pod).sort()).toEqual(stopped);
 });

@@ -2,6 +2,7 @@ import {
   NAMESPACE_ADMIT,
   NAMESPACE_PROTECT_STATEFUL,
   NAMESPACE_ROLE,
+  NAMESPACE_TIER,
 } from '../../../../common/model/guest.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { findRole } from '../../../../common/schema/givenRoles.ts';
@@ -31,9 +32,13 @@ function whyIgnored(
     .toLowerCase()
     .replace(/^mezzo[^/]*\//, 'mezzo.dev/')
     .replace(/admi(tted|ssion)$/, 'admit');
-  const meant = [NAMESPACE_ROLE, ...SWITCHES].find((known) => resembles(withDomain, known));
+  const meant = [NAMESPACE_ROLE, NAMESPACE_TIER, ...SWITCHES].find((known) =>
+    resembles(withDomain, known),
+  );
   if (meant !== undefined && meant !== key)
     return `the ${kind} ${key} is no setting, but ${meant} is`;
+  if (key === NAMESPACE_TIER && value.trim() !== 'preemptible')
+    return `${key} is "${value}", but a namespace can name only "preemptible"; set other tiers on its Pods`;
   if (!SWITCHES.includes(key)) return undefined;
   if (kind === 'annotation') return `${key} is an annotation, but must be a label`;
   return value === 'true' || value === 'false'

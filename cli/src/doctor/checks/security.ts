@@ -113,7 +113,8 @@ export const SECURITY_CHECKS: readonly Check[] = [
   check({
     name: 'NamespacesWritable',
     severity: 'warning',
-    problem: 'Users may change a Namespace, and so choose its role and whether its Pods are gated.',
+    problem:
+      'Users may change a Namespace, and so choose its role, whether its Pods are gated, and which of them can be reclaimed.',
     remedy: UNBIND,
     needs: ['grants', 'namespaces', 'roles'],
     // A RoleBinding can give this permission for its own Namespace.

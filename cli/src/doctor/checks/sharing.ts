@@ -2,6 +2,7 @@ import { namesMissingPool, suggestedPoolIn } from '../../../../common/model/pool
 import type { Reason } from '../../../../common/model/reason.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import {
+  ARE_ESSENTIAL,
   GUARANTEE_OCCUPIED,
   NOT_TAKEN_BACK,
   UNLIMITED_PRODUCTION,
@@ -60,6 +61,8 @@ const refusalOf = ({ conditions }: Work) =>
   conditions.find((condition) => isUnready(condition) && REFUSALS.has(condition.reason));
 const lacksReclaim = ({ pending }: Work): boolean =>
   pending?.summary.includes(NOT_TAKEN_BACK) === true;
+const meetsEssential = ({ pending }: Work): boolean =>
+  pending?.summary.includes(ARE_ESSENTIAL) === true;
 
 const labelForPool = ({ pending }: Work) => suggestedPoolIn(pending?.summary ?? '');
 /** Such a Quota is in effect, except in the pools that its message names. */
@@ -157,6 +160,18 @@ export const SHARING_CHECKS: readonly Check[] = [
         .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
   }),
   check({
+    name: 'EssentialPodsKeepRoom',
+    severity: 'warning',
+    problem: 'Work does not get its share or room back, because essential Pods hold it.',
+    remedy:
+      "Label their namespace `mezzo.dev/tier=preemptible`, which can take its services to 0, or add nodes. The label does not give up a PodDisruptionBudget's last disruption: relax such a budget.",
+    needs: ['statuses', 'work'],
+    find: ({ work }) =>
+      work
+        .filter(meetsEssential)
+        .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
+  }),
+  check({
     name: 'PoolWouldHelp',
     severity: 'warning',
     problem: 'Work waits for a kind of node of which other roles hold more than their share.',
@@ -203,6 +218,7 @@ export const SHARING_CHECKS: readonly Check[] = [
             refusalOf(entry) === undefined &&
             !down.has(entry.title) &&
             !lacksReclaim(entry) &&
+            !meetsEssential(entry) &&
             labelForPool(entry) === undefined,
         )
         .filter(

@@ -13,6 +13,7 @@ import {
   sumOf,
 } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
+import { ARE_ESSENTIAL } from '../../../../common/model/sharing.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { mainDeviceOf } from '../commonSizes.ts';
@@ -178,7 +179,7 @@ export class Candidates {
     const remedy = isForBudget
       ? 'relax that budget'
       : `allow their eviction with the label ${NAMESPACE_TIER}=preemptible on namespace ${task.pod.metadata.namespace},`;
-    return `by Pods that are essential, such as ${task.key}, which ${why}; ${remedy} or add capacity`;
+    return `by ${ARE_ESSENTIAL}, such as ${task.key}, which ${why}; ${remedy} or add capacity`;
   }
 
   #ruleFor(task: TaskView): PreemptionRule | undefined {

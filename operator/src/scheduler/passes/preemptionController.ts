@@ -44,7 +44,7 @@ import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
 import { type OwnPodOptions, OwnPods } from './ownPods.ts';
 import { PreemptionPasses } from './preemptionPasses.ts';
-import { previewReclaim, previewSupposed } from './previewReclaim.ts';
+import { previewReclaim, previewSupposed, type SupposedPreview } from './previewReclaim.ts';
 import { hasRoomForGang, proposeRoom } from './proposeRoom.ts';
 import { type ProposedVictims, proposeVictims, type VictimQuestion } from './proposeVictims.ts';
 import { ReclaimPace } from './reclaimPace.ts';
@@ -92,7 +92,7 @@ export interface PreemptionController extends Controller {
   /** Returns the roles' entitlements and use of resources. The data may be a few seconds old. */
   shares(): ShareBooks;
   previewReclaim(policy: ImaginedPolicy): Promise<ReclaimPreview>;
-  previewSupposed(tasks: SupposedTasks): Promise<ReclaimPreview>;
+  previewSupposed(tasks: SupposedTasks): Promise<SupposedPreview>;
   /**
    * Returns the plans that a pass would make for the group's tasks, and changes nothing. It ignores
    * waiting times and minimum run times.

@@ -1,3 +1,4 @@
+import { isEssential } from '../../../../common/model/grade.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { commonAncestor, isWithin } from '../../../../common/model/rolePaths.ts';
 import { DEFAULT_SHARING } from '../../../../common/model/sharing.ts';
@@ -15,8 +16,10 @@ import {
   type PreemptionPlan,
 } from '../../placement/preemption/decidePreemption.ts';
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
 import { hasVictims } from '../../placement/preemption/rights.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { byGroup, inPlanOrder } from './gangs.ts';
@@ -52,18 +55,32 @@ export function* previewReclaim(
   return (yield* searchVictims(tools, state, isByPolicy)) ?? atOnce(previewReclaim(tools, policy));
 }
 
+export interface SupposedPreview extends ReclaimPreview {
+  /** The keys of the supposed running tasks that are left once all spare ones have gone. */
+  readonly essential: ReadonlySet<string>;
+}
+
 /** Like `previewReclaim`, but for other tasks under the present policies, and for every rule. */
 export function* previewSupposed(
   real: PlanTools,
   supposed: SupposedTasks,
-): Generator<void, ReclaimPreview> {
+): Generator<void, SupposedPreview> {
   const tools = supposeTasks(real, supposed);
   yield* tools.shares.catchUp();
   const refused = tools.refusedEvictions.current();
   const answers = new Map([...refused.answers, ...supposed.refusals]);
   const state = gatherPreemption(tools, { ...refused, answers });
   // Nothing else writes to the index of these tools, so the search runs to its end.
-  return (yield* searchVictims(tools, state, () => true)) as ReclaimPreview;
+  const preview = (yield* searchVictims(tools, state, () => true)) as ReclaimPreview;
+  const stays = (task: TaskView): number => Number(!state.forecast.isGone(task));
+  const essentials = new Essentials(tools.index.quorums);
+  const essential = new Set<string>();
+  for (const task of supposed.running.toSorted((left, right) => stays(left) - stays(right))) {
+    if (isEssential(essentials.judge(task).grade)) essential.add(task.key);
+    else essentials.setRemoved(task, true);
+    yield;
+  }
+  return { ...preview, essential };
 }
 
 type PlanFilter = (plan: PreemptionPlan, group: TaskGroup) => boolean;
