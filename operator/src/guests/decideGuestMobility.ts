@@ -1,6 +1,8 @@
+import { isEssential } from '../../../common/model/grade.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Mobility, Workload } from '../scheduler/workload.ts';
+import { stakeOf } from '../tasks/essential.ts';
 import { hasClaims } from '../tasks/hasClaims.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -10,16 +12,15 @@ import { ordinalOf } from './rules/owners.ts';
 import { readSettings } from './rules/settings.ts';
 
 /** Decides how a guest would move. Returns undefined unless Mezzo would place its replacement. */
-export function decideGuestMobility(
-  { pod }: TaskView,
-  gang: Workload['gang'],
-): Mobility | undefined {
+export function decideGuestMobility(task: TaskView, gang: Workload['gang']): Mobility | undefined {
+  const { pod } = task;
   if (!isGuestPod(pod) || controllerOf(pod) === undefined || hasOtherScheduler(pod))
     return undefined;
   const { guest } = pod;
   if (!guest.isEvictable || guest.hasOwnNode || guest.gang?.childResources) return undefined;
   const isPlainService = ownerKindOf(guest.owner).isService && !guest.gang && !hasClaims(pod);
-  if (!(readSettings(pod).movable ?? isPlainService)) return undefined;
+  if (!(readSettings(pod).movable ?? (isPlainService && !isEssential(stakeOf(task).grade))))
+    return undefined;
   return {
     group: { ...needsOf(pod).group, ...(gang && { gang }) },
     order: isService(pod) || guest.gang ? 'OneByOne' : 'StopFirst',

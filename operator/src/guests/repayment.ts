@@ -1,8 +1,10 @@
+import { isEssential } from '../../../common/model/grade.ts';
 import { isEmpty } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
+import { Essentials } from '../placement/preemption/essentials.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import type { World } from '../runtime/world.ts';
 import type { TaskView } from '../tasks/taskView.ts';
@@ -32,6 +34,15 @@ const lowestAndYoungestFirst = (left: TaskView, right: TaskView): number =>
   left.priority - right.priority ||
   right.createdAtMs - left.createdAtMs ||
   (left.key < right.key ? -1 : 1);
+
+/** Yields the victims one by one, because each eviction can make a later task essential. */
+function* spareFirst(tasks: readonly TaskView[], essentials: Essentials): Generator<TaskView> {
+  const last: TaskView[] = [];
+  for (const task of tasks.toSorted(lowestAndYoungestFirst))
+    if (isEssential(essentials.judge(task).grade)) last.push(task);
+    else yield task;
+  yield* last;
+}
 
 /** Evicts other guests of its role for one protected Pod that has passed a limit. */
 export class Repayment {
@@ -71,12 +82,16 @@ export class Repayment {
     const candidates = tasks.filter(
       (task) => task.role === after.role && canRepay(task) && !isLeaving(task),
     );
-    for (const task of candidates.toSorted(lowestAndYoungestFirst)) {
+    const essentials = Essentials.among(
+      tasks.filter((task) => task.role === after.role && !isLeaving(task)),
+    );
+    for (const task of spareFirst(candidates, essentials)) {
       const debt = debtsWithout(leaving).find(({ isReducedBy }) => isReducedBy(task));
       if (debt === undefined) continue;
       const why = `the protected Pod ${after.key} ${this.#cause} and ${debt.overrun}`;
       if (!(await this.#evict(task, why))) continue;
       leaving.push(task);
+      essentials.setRemoved(task, true);
       stopped.add(uidOf(task));
     }
     const [unpaid] = debtsWithout(leaving);

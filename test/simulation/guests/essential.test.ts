@@ -4,6 +4,7 @@ import { BatchJob, Deployment, SparkApplication, StatefulSet } from './controlle
 import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 import { PodOwner } from './podOwner.ts';
+import { resize } from './resize.ts';
 
 const start = (nodes: readonly number[], minRunMs = 0) =>
   GuestWorld.start({
@@ -194,4 +195,16 @@ describe.each([
     await world.pass(20);
     expect(counts(backlog, api)).toEqual([3, 1]);
   });
+});
+
+test('spare Pods make up for a protected database that has grown past the limit', async () => {
+  const world = await GuestWorld.start({ nodes: [8], limits: { web: 5 } });
+  world.protectStateful('web');
+  const database = await world.launch(StatefulSet, 'web/db', 1);
+  const workers = await world.launch(BatchJob, 'web/workers', 2);
+  await world.pass(5);
+  const api = await world.deploy('web/api', 2);
+  resize(world.api, database.pods[0], '3');
+  await world.pass(60);
+  expect([api.created, ...counts(database, workers, api)]).toEqual([3, 1, 1, 1]);
 });

@@ -72,6 +72,10 @@ test.each<Scene>([
   { name: 'the only replica', replicas: 1, plan: MOVABLE },
   { name: 'a Pod that is only counted', isCounted: true, plan: MOVABLE },
   { name: 'a Pod that is not movable', plan: { labels: { 'mezzo.dev/movable': 'false' } } },
+  {
+    name: 'a Pod that forbids disruption',
+    plan: { annotations: { 'karpenter.sh/do-not-disrupt': 'true' } },
+  },
   { name: 'a Job', Owner: BatchJob },
   { name: 'a gang', plan: GANG },
   { name: 'a Pod with a claim', plan: CLAIM, volumeOn: ['node-1', 'node-2'] },

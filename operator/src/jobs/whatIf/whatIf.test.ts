@@ -173,7 +173,11 @@ describe('a what-if query', () => {
         offers: 0,
       },
     });
-    expect(await ask('1')).not.toHaveProperty('preempts');
+    // Only the first instance of a service is essential.
+    expect((await ask('1', { instances: 3 })).preempts?.inAll).toEqual({
+      instances: 1,
+      victims: 1,
+    });
     const stopped = all.world.pods.list().filter((pod) => pod.metadata.deletionTimestamp);
     expect(stopped).toEqual([]);
   });

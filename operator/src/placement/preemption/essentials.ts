@@ -1,7 +1,14 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
-import { type Quorum, quorumsOfWaiting, type Stake, serviceOf } from '../../tasks/essential.ts';
+import {
+  type OwnerTerms,
+  type Quorum,
+  quorumsOfWaiting,
+  type Stake,
+  serviceOf,
+  stakeOf,
+} from '../../tasks/essential.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { gradingQuorumOf, isServing, Members, NO_MEMBERS, Quorums, quorumsOf } from './quorums.ts';
@@ -15,6 +22,18 @@ export class Essentials {
 
   constructor(quorums: Quorums) {
     this.#quorums = quorums;
+  }
+
+  /** For a decision outside of a pass. `tasks` must have all members of the quorums in question. */
+  static among(
+    tasks: Iterable<TaskView>,
+    termsOf?: (task: TaskView) => OwnerTerms | undefined,
+  ): Essentials {
+    const quorums = new Quorums();
+    for (const task of tasks)
+      if (!task.deleting && !task.terminal)
+        quorums.count(task, { stake: stakeOf(task, termsOf?.(task)) }, 1);
+    return new Essentials(quorums);
   }
 
   /** Removes a task, or puts it back. Returns the grade whose count in its class changes. */

@@ -79,17 +79,18 @@ export class Quorums {
   /** Adds or removes a task that is not being deleted. Call `regrade` after the last change. */
   count(
     task: TaskView,
-    { stake, running }: { readonly stake: Stake; readonly running: GradedClass },
+    { stake, running }: { readonly stake: Stake; readonly running?: GradedClass },
     by: 1 | -1,
   ): void {
     if (by === 1) this.#stakes.set(task, stake);
     else this.#stakes.delete(task);
     const grading = gradingQuorumOf(stake);
-    if (grading === undefined) running.graded = withGraded(running.graded, stake.grade, by);
+    if (running && grading === undefined)
+      running.graded = withGraded(running.graded, stake.grade, by);
     for (const quorum of quorumsOf(stake)) {
       const members = entryOf(this.#members, quorum.key, () => new QuorumMembers());
       members.change(task, by);
-      if (quorum === grading) adjust(members.byClass, running, by);
+      if (running && quorum === grading) adjust(members.byClass, running, by);
       this.#changed.add(quorum.key);
     }
   }

@@ -11,7 +11,7 @@ function borrowing(
   use: Partial<Omit<BorrowingTask, 'task'>> = {},
 ): BorrowingTask {
   const usual = { tier: 'revocable', priority: 0, deleting: false, terminal: false } as const;
-  const idle = { usedMillis: 0, usedBytes: 0, isGreedy: false };
+  const idle = { usedMillis: 0, usedBytes: 0, isGreedy: false, isEssential: false };
   return { task: { key, createdAtMs: 0, ...usual, ...task }, ...idle, ...use };
 }
 
@@ -44,6 +44,14 @@ test('under memory pressure, first evicts a task that uses more memory than it r
 test('does not evict a nearly idle task for CPU, even if it has the lowest priority', () => {
   const busy = borrowing('busy', { priority: 5 }, { usedMillis: 900 });
   expect(chosen(CPU, [borrowing('idle', {}, { usedMillis: 15 }), busy])).toEqual(['busy']);
+});
+
+test('evicts an essential task last in its priority', () => {
+  const tasks = [
+    borrowing('only replica', {}, { usedMillis: 900, isEssential: true }),
+    borrowing('worker', {}, { usedMillis: 100 }),
+  ];
+  expect(chosen(CPU, tasks)).toEqual(['worker', 'only replica']);
 });
 
 test('never evicts a task that is not revocable', () => {

@@ -18,6 +18,7 @@ export interface BorrowingTask {
    * enforces the request.
    */
   readonly isGreedy: boolean;
+  readonly isEssential: boolean;
 }
 
 export interface Revocation<Task extends BorrowingTask> {
@@ -36,7 +37,7 @@ const NOTICEABLE_MILLIS = 50;
 /**
  * Decides which revocable task on a node to evict. The tasks are ordered by these criteria:
  * 1. Under memory pressure only: tasks that use more memory than they requested.
- * 2. The lowest priority.
+ * 2. The lowest priority, and within it the spare tasks.
  * 3. The highest use of the scarce resource, so that few evictions are enough.
  * 4. The newest task.
  *
@@ -67,6 +68,7 @@ export function decideRevocation<Task extends BorrowingTask>(
     (a, b) =>
       isFirst(b) - isFirst(a) ||
       a.task.priority - b.task.priority ||
+      Number(a.isEssential) - Number(b.isEssential) ||
       usedOf(b) - usedOf(a) ||
       b.task.createdAtMs - a.task.createdAtMs ||
       (a.task.key < b.task.key ? -1 : 1),

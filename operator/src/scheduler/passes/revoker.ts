@@ -1,3 +1,4 @@
+import { isEssential } from '../../../../common/model/grade.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { add, amountOf } from '../../../../common/model/resources.ts';
@@ -11,6 +12,7 @@ import { PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import { Budgets, refusalCause } from '../../placement/preemption/budgets.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { World } from '../../runtime/world.ts';
@@ -19,7 +21,7 @@ import { hasHealthCheck } from '../../tasks/starved.ts';
 import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { killTask } from '../../tasks/taskWrites.ts';
 import { recordLoss } from '../records/recordLoss.ts';
-import type { Workloads } from '../workload.ts';
+import { ownerTermsOf, type Workloads } from '../workload.ts';
 import { type BorrowingTask, decideRevocation, type RevocationNeed } from './decideRevocation.ts';
 
 export interface RevokerOptions {
@@ -114,7 +116,15 @@ export class Revoker {
     });
   }
 
-  #borrowing(node: string): readonly Borrower[] {
+  #isEssential(task: TaskView): boolean {
+    const { world, workloads } = this.#options;
+    const workload = workloads.get(task.jobKey ?? '');
+    const siblings = world.pods.byIndex('jobUid', task.jobUid ?? '').map(taskViewOf);
+    const essentials = Essentials.among(siblings, () => workload && ownerTermsOf(workload));
+    return isEssential(essentials.judge(task).grade);
+  }
+
+  #borrowing(node: string): readonly Omit<Borrower, 'isEssential'>[] {
     return this.#options.world.pods
       .byIndex('node', node)
       .filter(hasNode)
@@ -137,7 +147,11 @@ export class Revoker {
   async #revoke(node: string, need: Need): Promise<void> {
     const { log, world, recorder } = this.#options;
     const owner = this.#ownerOf(node, need);
-    const revocation = decideRevocation(needOf(need, owner), this.#borrowing(node));
+    const borrowers = this.#borrowing(node).map((each) => ({
+      ...each,
+      isEssential: this.#isEssential(each.task),
+    }));
+    const revocation = decideRevocation(needOf(need, owner), borrowers);
     if (revocation === undefined) return;
     const { victims, why } = revocation;
     let firstBlocked: string | undefined;
