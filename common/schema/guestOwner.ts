@@ -13,17 +13,27 @@ function sparkApplication({ metadata: { labels = {} } }: Pod): GuestOwner | unde
   return run ? { kind: 'SparkApplication', name: labels['spark-app-name'] || run } : undefined;
 }
 
-/** A Deployment names its ReplicaSets after itself and the hash of the template. */
-function deployment(pod: Pod): GuestOwner | undefined {
+/** The label in which Argo Rollouts writes the hash of a template. */
+export const ROLLOUT_HASH = 'rollouts-pod-template-hash';
+
+/** The kinds that name their ReplicaSets after themselves and the hash in this label. */
+const HASH_LABELS = { Deployment: 'pod-template-hash', Rollout: ROLLOUT_HASH } as const;
+
+function ownerOfReplicaSet(pod: Pod, owner: keyof typeof HASH_LABELS): GuestOwner | undefined {
   const { kind, name = '' } = controllerOf(pod) ?? {};
-  const suffix = `-${pod.metadata.labels?.['pod-template-hash']}`;
+  const suffix = `-${pod.metadata.labels?.[HASH_LABELS[owner]]}`;
   return kind === 'ReplicaSet' && name.endsWith(suffix)
-    ? { kind: 'Deployment', name: name.slice(0, -suffix.length) }
+    ? { kind: owner, name: name.slice(0, -suffix.length) }
     : undefined;
 }
 
-/** Returns the workload of a guest from the Pod alone, so no other kind has to be watched. */
-export function guestOwnerOf(pod: Pod): GuestOwner {
-  const { kind, name } = sparkApplication(pod) ?? deployment(pod) ?? controllerOf(pod) ?? UNOWNED;
+/** Returns the owner in the stored name of a guest's PodSet. For a Rollout, that is the ReplicaSet. */
+export function namingOwnerOf(pod: Pod): GuestOwner {
+  const { kind, name } =
+    sparkApplication(pod) ?? ownerOfReplicaSet(pod, 'Deployment') ?? controllerOf(pod) ?? UNOWNED;
   return { kind, name };
 }
+
+/** Returns the workload of a guest from the Pod alone, so no other kind has to be watched. */
+export const guestOwnerOf = (pod: Pod): GuestOwner =>
+  ownerOfReplicaSet(pod, 'Rollout') ?? namingOwnerOf(pod);

@@ -5,7 +5,7 @@ import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
 import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
-import { ownerKindOf } from '../tasks/ownerKinds.ts';
+import { isReplica, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { countLacking, type GuestGangPlan } from './decideGuestGang.ts';
 import { fitsIn, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
@@ -141,7 +141,9 @@ function withExtraPods(
 ): readonly GuestDemand[] {
   if (rollout === undefined) return pending;
   const held = new Set(own.map(({ instance }) => instance));
-  const extra = pending.filter(({ task }) => !held.has(task.instance)).slice(rollout.missing);
+  const extra = pending
+    .filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance))
+    .slice(rollout.missing);
   const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]

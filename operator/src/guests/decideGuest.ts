@@ -4,7 +4,12 @@ import { type RolePath, rolePath } from '../../../common/model/ids.ts';
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import { parseTime } from '../../../common/model/timestamps.ts';
 import { givenRoles } from '../../../common/schema/givenRoles.ts';
-import { controllerOf, guestOwnerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
+import {
+  controllerOf,
+  guestOwnerOf,
+  namingOwnerOf,
+  SPARK_RUN,
+} from '../../../common/schema/guestOwner.ts';
 import { defaultTier, evictability, hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../common/schema/podRequests.ts';
@@ -183,7 +188,7 @@ function gangOf(
 ): string | undefined {
   if (gangName !== undefined) return gangName;
   if (parent?.guest?.gang?.childResources !== undefined) return readSettings(parent).gangName;
-  const { kind, name } = guestOwnerOf(pod);
+  const { kind, name } = namingOwnerOf(pod);
   return gang && [kind, name, pod.metadata.labels?.[SPARK_RUN] ?? []].flat().join('/');
 }
 
@@ -193,7 +198,7 @@ function gangOf(
  */
 export function setNameOf(pod: Pod, terms: Terms, gang: string | undefined): string {
   if (gang !== undefined) return objectName(GANG_PREFIX + gang, terms.role);
-  const { kind, name } = guestOwnerOf(pod);
+  const { kind, name } = namingOwnerOf(pod);
   const size = kind === 'StatefulSet' ? undefined : requestsAsked(pod.spec);
   return objectName(`${kind}-${name}`, [terms, size, pod.metadata.labels?.[SPARK_RUN]]);
 }

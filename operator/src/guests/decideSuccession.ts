@@ -77,7 +77,7 @@ export function blockedVacancy({
   ofOwner,
 }: SuccessionFacts): { readonly vacancy: Vacancy; readonly instance: number } | undefined {
   const { succession } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
-  if (succession?.isNumbered !== true || typeof owner !== 'object') return undefined;
+  if (!succession.isNumbered || typeof owner !== 'object') return undefined;
   if (owner.spec?.podManagementPolicy === 'Parallel') return undefined;
   const instance = Math.min(...ofOwner.gated.map(({ guest }) => guest.instance));
   if (vacancies.some((vacancy) => vacancy.instance === instance)) return undefined;
@@ -94,7 +94,7 @@ export function blockedVacancy({
 
 function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
   const { succession, gangs } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
-  if (owner === undefined || succession === undefined) return vacancies;
+  if (owner === undefined) return vacancies;
   if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];
   // The cache may not show yet that an old Pod was evicted for its successor.
   const old = new Set(vacancies.map((vacancy) => vacancy.old.pod.metadata.uid));
@@ -129,7 +129,7 @@ function takersOf(
 ): readonly GuestPod[] {
   const { succession, gangs } = ownerKindOf(old.pod.guest?.owner);
   if (gangs) return gated.filter((pod) => followsMember(pod, old) && !pod.guest.fault);
-  const isNumbered = succession?.isNumbered === true;
+  const { isNumbered } = succession;
   const mayFollow = (pod: GuestPod) => !isNumbered || pod.guest.instance === instance;
   const { same = [], other = [] } = Object.groupBy(
     gated.filter((pod) => mayFollow(pod) && !pod.guest.fault && !hasOtherScheduler(pod)),
@@ -151,6 +151,10 @@ export function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
   );
 }
 
+/** True while a service has live or waiting replicas of several ReplicaSets. */
+export const hasRevisions = ({ gated, staying }: Members): boolean =>
+  new Set([...gated, ...staying].map(replicaSetOf)).size > 1;
+
 /** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
 export function isRollingOut({ gated, staying, leaving }: Members): boolean {
   if (gated[0]?.guest.owner.kind !== 'Deployment') return false;
@@ -163,11 +167,23 @@ export const replicaSetOf = (pod: GuestPod): string => controllerOf(pod)?.name ?
  * A Deployment of one replica cannot shrink without losing its service, and `maxUnavailable: 0`
  * forbids shrinking. The new Pods of these Deployments look for room like any other Pod.
  */
+function canShrink({ spec }: OwnerObject): boolean {
+  const { maxUnavailable = '25%' } = spec?.strategy?.rollingUpdate ?? {};
+  return (spec?.replicas ?? 1) > 1 && Number.parseInt(String(maxUnavailable), 10) !== 0;
+}
+
+/**
+ * Returns how many live Pods a service needs for its rollout: one that serves and one that is being
+ * replaced, or one more than its replicas if it cannot shrink.
+ */
+export function decideRolloutSize(ofOwner: Members, owner: SuccessionFacts['owner']): number {
+  if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
+  return owner === undefined || canShrink(owner) ? 2 : (owner.spec?.replicas ?? 1) + 1;
+}
+
 function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Rollout | undefined {
-  if (typeof owner !== 'object' || !isRollingOut(ofOwner)) return undefined;
-  const { replicas = 1, strategy } = owner.spec ?? {};
-  const { maxUnavailable = '25%' } = strategy?.rollingUpdate ?? {};
-  if (replicas < 2 || Number.parseInt(String(maxUnavailable), 10) === 0) return undefined;
+  if (typeof owner !== 'object' || !isRollingOut(ofOwner) || !canShrink(owner)) return undefined;
+  const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;
   return {
     deployment: owner,

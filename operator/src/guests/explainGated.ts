@@ -14,6 +14,7 @@ import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { admittedAsOf } from '../tasks/admittedAs.ts';
+import { isReplica } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
@@ -145,9 +146,9 @@ function* notesOn({ members, gang }: PodSetQueue, nowMs: number): Generator<stri
 
 /** A Deployment that may stop no Pod before a new one runs needs room for both. */
 function rolloutNote({ pods, nodes }: World, waiting: GuestPod): readonly string[] {
-  if (waiting.guest.owner.kind !== 'Deployment') return [];
+  if (waiting.guest.owner.kind !== 'Deployment' || !isReplica(waiting)) return [];
   const { gated, staying, leaving } = membersAmong(
-    pods.byIndex('guestOwner', ownerKeyOfPod(waiting) ?? ''),
+    pods.byIndex('guestOwner', ownerKeyOfPod(waiting) ?? '').filter(isReplica),
   );
   // The waiting replicas of the old revision get the note too, because any of them may be shown.
   const running = new Set(staying.map(replicaSetOf));

@@ -27,6 +27,7 @@ import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
+import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { isUserBudget } from '../tasks/rules/jobBudget.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -205,7 +206,11 @@ function annotationsOf(pod: Pod, guest: Guest): Record<string, string> {
   const kept = Object.entries(annotations).filter(
     ([key]) => !OF_TASKS.has(key) || valid.includes(key),
   );
-  if (ordinalOf(pod, guest.reading) !== undefined && leavesRoom({ ...pod, guest }))
+  if (
+    ordinalOf(pod, guest.reading) !== undefined &&
+    !disruptionTargetOf(pod) &&
+    leavesRoom({ ...pod, guest })
+  )
     kept.push([ANNOTATION.intent, 'restart']);
   return Object.fromEntries(kept);
 }

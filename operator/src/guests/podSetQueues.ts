@@ -26,7 +26,12 @@ import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
-import { applySuccession, gatherOwner, type SuccessionOptions } from './successions.ts';
+import {
+  applySuccession,
+  gatherOwner,
+  gatherRolloutSize,
+  type SuccessionOptions,
+} from './successions.ts';
 
 export interface QueueOptions extends SuccessionOptions {
   readonly clock: Clock;
@@ -128,7 +133,9 @@ export class PodSetQueues {
       nowMs,
     });
     const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
-    workloads.set(key, this.#viewOf(queue));
+    const view = this.#viewOf(queue);
+    workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
+    workloads.set(key, view);
     scheduler.sync(key);
     return queue;
   }

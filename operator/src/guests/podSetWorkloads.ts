@@ -38,6 +38,12 @@ export const keyOfPodSet = ({ metadata }: PodSetObject): string =>
 export const isPreempting = ({ status }: PodSetObject): boolean =>
   status?.preemptions?.some(isOpen) === true;
 
+const serviceOf = ({ metadata: { namespace = '' }, spec: { owner } }: PodSetObject) => ({
+  namespace,
+  owner,
+  key: ownerKeyOf(namespace, owner),
+});
+
 const preemptingAmong = filterOnce(isPreempting);
 const gatheringAmong = filterOnce(({ status }: PodSetObject) => status?.gathering !== undefined);
 
@@ -49,6 +55,8 @@ export class PodSetWorkloads implements WorkloadSource {
   readonly #options: Options;
   readonly #views = new Map<string, PodSetView>();
   readonly #workloads = new WeakMap<PodSetObject, Workload>();
+  /** The sizes above 0, by the key of the owner. */
+  readonly #rolloutSizes = new Map<string, number>();
   version = 0;
 
   constructor(options: Options) {
@@ -61,6 +69,25 @@ export class PodSetWorkloads implements WorkloadSource {
     else this.#views.set(key, view);
     const object = this.objectOf(key);
     if (object) this.#workloads.delete(object);
+  }
+
+  /**
+   * Sets the size for all PodSets of this one's owner, unless `sizeOf` does not know it. Call it before
+   * `set`, because only the former view names the owner of a PodSet that has lost its last Pod.
+   */
+  setRolloutSize(
+    key: string,
+    view: PodSetView | undefined,
+    sizeOf: (service: ReturnType<typeof serviceOf>) => number | undefined,
+  ): void {
+    const { object } = view ?? this.#views.get(key) ?? {};
+    if (object === undefined) return;
+    const service = serviceOf(object);
+    const size = sizeOf(service);
+    if (size === undefined || size === (this.#rolloutSizes.get(service.key) ?? 0)) return;
+    if (size === 0) this.#rolloutSizes.delete(service.key);
+    else this.#rolloutSizes.set(service.key, size);
+    this.version += 1;
   }
 
   /** Returns the stored object of a PodSet, or the one that would be stored. */
@@ -94,6 +121,7 @@ export class PodSetWorkloads implements WorkloadSource {
     const key = keyOfPodSet(object);
     const view = this.#views.get(key);
     const { role, tier, priority } = (view?.object ?? object).spec;
+    const service = serviceOf(view?.object ?? object);
     const { preemptions = [], preempted = [], gathering, moves } = object.status ?? {};
     return {
       key,
@@ -104,6 +132,7 @@ export class PodSetWorkloads implements WorkloadSource {
       tier,
       priority,
       gang: view?.gang,
+      rolloutSize: () => this.#rolloutSizes.get(service.key) ?? 0,
       isBlocked: view?.isBlocked,
       deadlineMs: view?.deadlineMs,
       createdAtMs: view?.createdAtMs,

@@ -14,6 +14,7 @@ import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
+import { isReplica } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import type { TaskView } from '../tasks/taskView.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
@@ -95,7 +96,9 @@ export class StuckRollouts {
   #dueDemands({ pending, tickets }: PodSetQueue): readonly GuestDemand[] {
     const nowMs = this.#options.clock.nowMs();
     return pending.filter(
-      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
+      ({ task, pod }) =>
+        isReplica(pod) &&
+        nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
     );
   }
 
@@ -113,7 +116,7 @@ export class StuckRollouts {
     return {
       deployment,
       hasVacancy,
-      ofOwner: membersAmong(pods),
+      ofOwner: membersAmong(pods.filter(isReplica)),
       current: replicaSetOf(pod),
       beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
     };

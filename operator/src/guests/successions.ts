@@ -1,13 +1,16 @@
+import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { World } from '../runtime/world.ts';
 import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
-import { type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
+import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import {
   blockedVacancy,
+  decideRolloutSize,
   decideSuccession,
+  hasRevisions,
   isRollingOut,
   type SuccessionFacts,
   type SuccessionPlan,
@@ -27,8 +30,9 @@ export async function gatherOwner(
   key: string,
 ): Promise<SuccessionFacts['owner']> {
   const { owner, ofOwner, vacancies } = readOwnerPods(options, key);
-  const { ref } = ownerKindOf(owner).succession ?? {};
-  if (!owner || !ref || (vacancies.length === 0 && !isRollingOut(ofOwner))) return undefined;
+  const { ref } = ownerKindOf(owner).succession;
+  const isChanging = vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner);
+  if (!owner || !ref || !isChanging) return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
   const group =
@@ -62,13 +66,29 @@ function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
   const owner =
     world.pods.byIndex('podSet', key).find((pod) => !awaitsOwner(pod))?.guest?.owner ??
     all.find(({ jobKey }) => jobKey === key)?.old.pod.guest?.owner;
-  const ownerKey = owner && ownerKindOf(owner).succession && ownerKeyOf(namespace, owner);
+  const ownerKey = owner && ownerKeyOf(namespace, owner);
   const isOfOwner = ({ old: { pod } }: Vacancy): boolean =>
     pod.guest !== undefined &&
     ownerKeyOf(pod.metadata.namespace ?? '', pod.guest.owner) === ownerKey;
-  return {
-    owner,
-    ofOwner: membersAmong(ownerKey === undefined ? [] : world.pods.byIndex('guestOwner', ownerKey)),
-    vacancies: all.filter(isOfOwner),
-  };
+  const vacancies = all.filter(isOfOwner);
+  const { isService, succession } = ownerKindOf(owner);
+  const pods =
+    ownerKey && (isService || vacancies.length > 0)
+      ? world.pods.byIndex('guestOwner', ownerKey)
+      : [];
+  const ofOwner = membersAmong(succession.isMember ? pods : pods.filter(isReplica));
+  return { owner, ofOwner, vacancies };
+}
+
+/** Returns the rollout size of a PodSet's owner, or undefined if the owner must be read for that. */
+export function gatherRolloutSize(
+  { pods }: World,
+  { namespace, owner }: { readonly namespace: string; readonly owner: GuestOwner },
+  object: SuccessionFacts['owner'],
+): number | undefined {
+  const { isService, succession } = ownerKindOf(owner);
+  if (!isService) return 0;
+  const replicas = pods.byIndex('guestOwner', ownerKeyOf(namespace, owner)).filter(isReplica);
+  const size = decideRolloutSize(membersAmong(replicas), object);
+  return size > 0 && succession.ref && object === undefined ? undefined : size;
 }

@@ -60,6 +60,7 @@ import { StandIns } from '../scheduler/standIns/standIns.ts';
 import type { WorkloadSource, Workloads } from '../scheduler/workload.ts';
 import { createEndRecorder } from '../tasks/endRecorder.ts';
 import { createLauncher, type LaunchQueue } from '../tasks/launcher.ts';
+import { withOwnEvictions } from '../tasks/ownEvictions.ts';
 import { Feed } from '../views/feed/feed.ts';
 import type { ViewInput } from '../views/gatherViews.ts';
 import { guestControllers } from './guestControllers.ts';
@@ -126,6 +127,12 @@ const ALLOCATE = { minAllocatable: MIN_ALLOCATABLE, mode: 'mezzo' } as const;
 
 /** Builds the controllers. They know each other only through the values passed here. */
 export function createControllerSet(options: ControllerSetOptions): ControllerSet {
+  return wireControllers({ ...options, ...withOwnEvictions(options.kube) });
+}
+
+type WiringOptions = ControllerSetOptions & ReturnType<typeof withOwnEvictions>;
+
+function wireControllers(options: WiringOptions): ControllerSet {
   const { world, kube, clock, log, recorder, causes, usage, webhook, config } = options;
   const { priorityClasses, runner, clusterPicksUser } = config;
   const podSettings = { priorityClasses, runner, clusterPicksUser };
@@ -227,7 +234,7 @@ function wireAudit(options: ControllerSetOptions, loop: AllocationLoop): LedgerA
 }
 
 /** Builds the allocation cycle, the job scheduler, and the sources of capacity that is not free. */
-function createAllocation(options: ControllerSetOptions, ownSources: readonly WorkloadSource[]) {
+function createAllocation(options: WiringOptions, ownSources: readonly WorkloadSource[]) {
   const { world, clock, log, recorder, config, signal } = options;
   const launcher = wireLauncher(options, () => ({ loop, placeholders, standIns }));
   const bindings = new AssumedBindings(world);
@@ -239,7 +246,7 @@ function createAllocation(options: ControllerSetOptions, ownSources: readonly Wo
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings(options, takers);
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
-  const holds = new Holds(sources, [new VolumeHolds(sources)]);
+  const holds = new Holds({ ...options, ...sources }, [new VolumeHolds(sources)]);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
     ...options,

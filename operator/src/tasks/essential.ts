@@ -8,7 +8,7 @@ import { isPodSetKey } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { controllerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { isKnownOwner, ownerKindOf } from './ownerKinds.ts';
+import { isKnownOwner, isReplica, ownerKindOf } from './ownerKinds.ts';
 import { forbidsDisruption } from './scaleDownHints.ts';
 import { ownerKeyOfPod } from './shownJob.ts';
 import type { TaskView } from './taskView.ts';
@@ -117,10 +117,3 @@ const budgetQuorum = (name: string, minimum: number): Quorum => ({
   grade: GRADE.exempt,
   why: `is needed for PodDisruptionBudget ${name} to allow one disruption`,
 });
-
-function isReplica(pod: Pod): boolean {
-  const owner = pod.guest?.owner;
-  if (!owner || !controllerOf(pod) || (pod.spec.restartPolicy ?? 'Always') !== 'Always')
-    return false;
-  return ownerKindOf(owner).isService || !isKnownOwner(owner);
-}

@@ -1,13 +1,15 @@
 /**
  * Everything that Mezzo knows of the controllers that own guests. `OWNER_KINDS` has one row for each
- * kind. A kind without a row gets `UNKNOWN`, which promises nothing about its Pods.
+ * kind. A kind without a row gets `UNKNOWN`, and its Pods are judged by what they show.
  * Source: Kueue, `pkg/controller/jobframework/interface.go`; the controllers in Kubernetes.
  */
-import type { Guest, GuestOwner } from '../../../common/model/guest.ts';
+
+import { type Guest, type GuestOwner, isInfrastructure } from '../../../common/model/guest.ts';
 import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { disruptionTargetOf } from './endCause.ts';
+import { disruptionOf, disruptionTargetOf } from './endCause.ts';
 import type { GangKind } from './gangKinds/gangKind.ts';
 import { JOB_SET } from './gangKinds/jobSet.ts';
 import { MPI_JOB, PYTORCH_JOB } from './gangKinds/kubeflow.ts';
@@ -51,20 +53,21 @@ export interface OwnerKind {
   readonly servesInGangs?: true;
   /** True if the owner creates all its Pods without waiting for one of them to start. */
   readonly createsAllAtOnce: boolean;
-  /** Set if the owner replaces Pods that it has lost, and their room is held for the successors. */
-  readonly succession?: Succession;
+  /** How the owner replaces the Pods whose room is held (`leavesRoom`). */
+  readonly succession: Succession;
   /** Set if the owner describes gangs. It applies only if `--gangs-of` names the kind. */
   readonly gangs?: GangKind;
 }
 
 interface Succession {
-  readonly ref: ResourceRef;
+  /** Unset if Mezzo does not read the owner. Only time then shows that no successor comes. */
+  readonly ref?: ResourceRef;
   /** True if the successor has the name and the number of its predecessor. */
   readonly isNumbered: boolean;
   /** The longest time that the owner may need to create a successor, after the old Pod has ended. */
   readonly holdMs: number;
-  /** True if the Pod is leaving, or has ended, in a way after which a successor may come. */
-  readonly leavesRoom: (pod: Pod) => boolean;
+  /** Set if room is held for the lost members of gangs, and not for replicas. */
+  readonly isMember?: (guest: Guest) => boolean;
   /** Returns the number of Pods that the owner wants to run now. `gangs` says it for each part. */
   readonly wanted?: (owner: OwnerObject) => number;
 }
@@ -103,33 +106,24 @@ const ownerOfGangs = (gangs: GangKind, holdMs = 60_000): OwnerKind => ({
     ref: gangs.ref,
     isNumbered: false,
     holdMs,
-    leavesRoom: (pod) => pod.guest?.gang?.parts !== undefined && isLost(pod),
+    isMember: ({ gang }) => gang?.parts !== undefined,
   },
 });
+
+const UNREAD: Succession = { isNumbered: false, holdMs: 30_000 };
 
 const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
   Deployment: {
     isService: true,
     createsAllAtOnce: true,
-    succession: {
-      ref: DEPLOYMENTS,
-      isNumbered: false,
-      holdMs: 60_000,
-      leavesRoom: isDeleted,
-      wanted: replicasOf,
-    },
+    succession: { ref: DEPLOYMENTS, isNumbered: false, holdMs: 60_000, wanted: replicasOf },
   },
-  ReplicaSet: { isService: true, createsAllAtOnce: true },
+  ReplicaSet: { isService: true, createsAllAtOnce: true, succession: UNREAD },
+  Rollout: { isService: true, createsAllAtOnce: true, succession: UNREAD },
   StatefulSet: {
     isService: true,
     createsAllAtOnce: false,
-    succession: {
-      ref: STATEFUL_SETS,
-      isNumbered: true,
-      holdMs: 60_000,
-      leavesRoom: isDeleted,
-      wanted: replicasOf,
-    },
+    succession: { ref: STATEFUL_SETS, isNumbered: true, holdMs: 60_000, wanted: replicasOf },
   },
   Job: {
     isService: false,
@@ -139,7 +133,7 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
       isNumbered: false,
       holdMs: JOB_HOLD_MS,
       // Only a gang is harmed if the replacement has to wait.
-      leavesRoom: (pod) => pod.guest?.gang !== undefined && isLost(pod),
+      isMember: ({ gang }) => gang !== undefined,
       wanted: activePodsOf,
     },
   },
@@ -151,7 +145,7 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
   MPIJob: ownerOfGangs(MPI_JOB),
 };
 
-const UNKNOWN: OwnerKind = { isService: false, createsAllAtOnce: false };
+const UNKNOWN: OwnerKind = { isService: false, createsAllAtOnce: false, succession: UNREAD };
 
 export const ownerKindOf = (owner: GuestOwner | undefined): OwnerKind =>
   owner !== undefined && Object.hasOwn(OWNER_KINDS, owner.kind)
@@ -165,9 +159,28 @@ export const isKnownOwner = (owner: GuestOwner | undefined): boolean =>
 const mayChangeOwner = ({ reading, owner }: Guest): boolean =>
   reading?.isRead === false && reading.of.kind !== owner.kind;
 
-/** True if a guest's room is held for a successor. The room of an evicted Pod is meant for others. */
-export const leavesRoom = (pod: Pod): boolean =>
-  (pod.guest?.isEvictable === true || pod.guest?.isProtected === true) &&
-  disruptionTargetOf(pod) === undefined &&
-  !mayChangeOwner(pod.guest) &&
-  ownerKindOf(pod.guest.owner).succession?.leavesRoom(pod) === true;
+/**
+ * True for a guest that is a replica of a service: it never ends by itself, and a controller keeps it
+ * up. A Deployment has its replicas in ReplicaSets; Flink attaches other Pods to it directly.
+ */
+export function isReplica(pod: Pod): boolean {
+  if (pod.guest === undefined || (pod.spec.restartPolicy ?? 'Always') !== 'Always') return false;
+  const [kind, controller] = [ownerKindOf(pod.guest.owner), controllerOf(pod)];
+  if (kind.isService) return controller?.kind !== DEPLOYMENTS.kind;
+  return kind === UNKNOWN && controller !== undefined && !isInfrastructure(pod);
+}
+
+/**
+ * True if a guest's room is held for a successor, unless Mezzo has evicted the guest. That is so for
+ * a replica that is deleted or evicted, and for a member of a gang that is deleted or fails.
+ */
+export function leavesRoom(pod: Pod): boolean {
+  const { guest } = pod;
+  if (!(guest?.isEvictable || guest?.isProtected) || mayChangeOwner(guest)) return false;
+  const { isMember } = ownerKindOf(guest.owner).succession;
+  const isDisrupted = disruptionTargetOf(pod) !== undefined;
+  if (isMember) return isMember(guest) && isLost(pod) && !isDisrupted;
+  // A Pod that is lost with its node, or that its kubelet has ended, has nothing left to pass on.
+  const hasNothing = isDisrupted && (guest.isLost || disruptionOf(pod) === undefined);
+  return isDeleted(pod) && isReplica(pod) && !hasNothing;
+}

@@ -5,6 +5,8 @@ import { memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
+import { disruptionOf } from './endCause.ts';
+import { jobOfPod } from './jobOfPod.ts';
 import type { TaskView } from './taskView.ts';
 
 /** Where an update found room for the task that replaces a stopped task, and what it needs. */
@@ -22,6 +24,15 @@ export interface Successor {
 /** True if an update or a restart has stopped the Pod in order to replace it. */
 export const isReplaced = ({ metadata }: Pick<Pod, 'metadata'>): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
+
+/** True if a drain evicts a task of a ServiceJob. A move looks the same. */
+export function isDrainedService(pod: Pod): boolean {
+  const { deletionTimestamp, annotations } = pod.metadata;
+  if (deletionTimestamp === undefined || !jobOfPod(pod)?.key.startsWith('ServiceJob/'))
+    return false;
+  const intent = annotations?.[ANNOTATION.intent] ?? 'kill';
+  return intent === 'drain' || (intent === 'kill' && disruptionOf(pod)?.cause === 'drained');
+}
 
 const Amounts = z.record(z.string(), z.string());
 const Stored = z.object({

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { keyOf } from '../../../common/model/keys.ts';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
@@ -87,7 +88,11 @@ describe('controllers with their own clocks and counters', () => {
   test("an ordered StatefulSet gives a member's room to an earlier member that waits", async () => {
     const { world, db, rival } = await contendedStatefulSet();
     const [first, , last] = db.running as [Pod, Pod, Pod];
+    const node = { name: first.spec.nodeName ?? '' };
+    world.api.patch(NODES, node, 'merge', { spec: { unschedulable: true } });
     evictPod(world.api, keyOf(first), { by: 'user' });
+    await world.pass(20);
+    world.api.patch(NODES, node, 'merge', { spec: { unschedulable: false } });
     await world.until(() => rival.running.length === 1 && db.gated.length === 1, 20);
     db.deletePod(last);
     await world.until(() => db.running.some(({ metadata }) => metadata.name === 'db-0'), 15);

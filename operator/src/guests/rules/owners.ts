@@ -21,7 +21,7 @@ export const parentNameOf = (pod: Pod, reading = pod.guest?.reading): string | u
 /** Returns the kind of the Pod's owner, if the operator may always read that kind. */
 export function readableOwnerOf(pod: Pod): ResourceRef | undefined {
   const { succession, gangs } = ownerKindOf(guestOwnerOf(pod));
-  const ref = gangs ? undefined : succession?.ref;
+  const ref = gangs ? undefined : succession.ref;
   return ref?.group === controllerOf(pod)?.apiVersion.split('/')[0] ? ref : undefined;
 }
 

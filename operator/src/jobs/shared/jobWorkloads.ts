@@ -160,6 +160,7 @@ export class JobWorkloads implements WorkloadSource {
       gang: gangOf(job),
       rules: rulesOf(spec),
       isUpdating: isUpdating(job),
+      rolloutSize: () => rolloutSizeOf(job),
       deadlineMs: kind === 'AdhocJob' ? (nowMs) => deadlineIn(world, job, nowMs) : undefined,
       mobilityOf: (task) => decideMobility({ kind, job, next: this.memory.get(key)?.next }, task),
       isPendingKnown: this.#reconciled.has(key),
@@ -226,5 +227,9 @@ function keepsFormerTemplate(status: NonNullable<JobObject['status']>): boolean 
 const minAvailableOf = ({ spec }: JobObject): number | undefined =>
   'sla' in spec ? spec.sla?.minAvailable : undefined;
 
+/** An update replaces one task beside those that must serve. */
+const rolloutSizeOf = (job: JobObject): number =>
+  isUpdating(job) ? Math.max(1, minAvailableOf(job) ?? 0) + 1 : 0;
+
 const standingOf = (job: JobObject): string =>
-  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${gangOf(job)?.minCount} ${JSON.stringify(rulesOf(job.spec))}`;
+  `${job.spec.tier} ${job.spec.priority} ${minAvailableOf(job)} ${rolloutSizeOf(job)} ${gangOf(job)?.minCount} ${JSON.stringify(rulesOf(job.spec))}`;

@@ -8,7 +8,7 @@ import { seenPodOf } from '../../placement/seenPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 
-/** A Deployment or StatefulSet that has Pods waiting behind the gate. */
+/** A service that has Pods waiting behind the gate. */
 export interface WaitingService {
   readonly waiting: readonly Pod[];
   /** When Mezzo last released one of the service's Pods into a vacancy. */

@@ -11,7 +11,7 @@ import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { seenNodeOf } from '../../placement/gather/seenCluster.ts';
 import { quotaUseOf } from '../../placement/quotaChecks.ts';
 import type { World } from '../../runtime/world.ts';
-import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import { isReplica } from '../../tasks/ownerKinds.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { decideMissedVacancies, type FreeAgent } from './decideMissedVacancies.ts';
 import { FIRST_SUCCESSOR, type OldGuest } from './replacements.ts';
@@ -30,10 +30,8 @@ const ownerKey = ({ metadata, guest }: Vacancy['old']['pod']): string =>
 const podSetOf = ({ metadata, guest }: Pod): string =>
   podSetKeyOf(metadata.namespace ?? '', guest?.set ?? '');
 
-function isOfService(pod: Pod): boolean {
-  const { isService, succession } = ownerKindOf(pod.guest?.owner);
-  return isService && succession !== undefined && !pod.guest?.fault && !hasOtherScheduler(pod);
-}
+const isOfService = (pod: Pod): boolean =>
+  isReplica(pod) && !pod.guest?.fault && !hasOtherScheduler(pod);
 
 /** Returns the guests that probably ended while no operator ran; see `decideMissedVacancies`. */
 export function gatherMissedVacancies(sources: Sources, awayFromMs: number): readonly OldGuest[] {
@@ -48,7 +46,9 @@ export function gatherMissedVacancies(sources: Sources, awayFromMs: number): rea
     .filter((pod) => isOfService(pod) && !withHolds.has(podSetOf(pod)));
   const byOwner = Map.groupBy(needy, ownerKey);
   const services = [...byOwner].map(([owner, waiting]) => {
-    const placed = pods.byIndex('guestOwner', owner).filter(({ spec }) => spec.nodeName);
+    const placed = pods
+      .byIndex('guestOwner', owner)
+      .filter((pod) => pod.spec.nodeName && isReplica(pod));
     const successors = placed.filter(({ guest }) => (guest?.instance ?? 0) >= FIRST_SUCCESSOR);
     const { metadata, guest } = waiting[0] as Pod;
     const { status } = podSets.get({ ...metadata, name: guest?.set ?? '' }) ?? {};

@@ -53,6 +53,8 @@ export interface HoldsOptions {
   readonly world: World;
   readonly clock: Clock;
   readonly workloads: Workloads;
+  /** True if this process has evicted the Pod with this uid. */
+  readonly hasEvicted?: (uid: string) => boolean;
   /** Whether tasks are moved to make room. */
   readonly move?: boolean | undefined;
   readonly allocation: () => Pick<

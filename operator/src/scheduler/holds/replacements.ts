@@ -3,6 +3,7 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
+import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey } from '../../capacity/hold.ts';
@@ -10,10 +11,16 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
+import { disruptionOf } from '../../tasks/endCause.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs } from '../../tasks/podTimes.ts';
-import { isReplaced, type Successor, successorOf } from '../../tasks/successor.ts';
-import { chargedTaskOf } from '../../tasks/taskView.ts';
+import {
+  isDrainedService,
+  isReplaced,
+  type Successor,
+  successorOf,
+} from '../../tasks/successor.ts';
+import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** The replacement of one old task by a successor. It lasts until the successor is placed. */
@@ -28,6 +35,8 @@ export interface Replacement {
    * and an update can still retry or roll back.
    */
   readonly hasFailed: boolean;
+  /** True if the old task was evicted, but not for other work of Mezzo. */
+  readonly isEvicted?: boolean;
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
   readonly stoppedMs: number;
   endedMs?: number;
@@ -42,7 +51,7 @@ export interface Replacement {
   isForRollout?: boolean;
   /** True if the successor has been unable to start in the room that is held for it. */
   isUnusable?: boolean;
-  /** True if the successor of a job's task has given up its held room. It keeps its quota. */
+  /** True if the successor has given up its held room. It keeps its quota. */
   hasLeftRoom?: boolean;
   /** The ReplicaSet for whose Pods Mezzo evicted the guest. A new leader does not know it. */
   heir?: string | undefined;
@@ -63,6 +72,7 @@ export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 interface Sources {
   readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
   readonly clock: Clock;
+  readonly hasEvicted?: (uid: string) => boolean;
 }
 
 /** Maximum time for which room is held for the successor after the old task has ended. */
@@ -71,8 +81,8 @@ const MAX_REPLACEMENTS = 10_000;
 
 /**
  * Tracks the replacements that are in progress, by watching Pods. A replacement begins when an
- * update stops a task, or when a guest leaves a vacancy. It ends when the instance has a live Pod
- * again.
+ * update or a drain stops a service's task, or when a guest leaves a vacancy. It ends when the
+ * instance has a live Pod again.
  */
 export class Replacements {
   /** The keys come from `holdKey`. */
@@ -106,6 +116,8 @@ export class Replacements {
     // Read the old Pods first. Each old Pod adds a replacement, and the Pod of its successor must
     // come later to delete that replacement.
     for (const pod of [...old.toSorted(byGeneration), ...others]) this.#see(pod);
+    for (const [key, replacement] of this.byInstance)
+      if (this.#mayBeTaken(replacement)) this.byInstance.delete(key);
     const live = others
       .filter(this.#mayHaveTakenQuota())
       .flatMap((pod) => chargedTaskOf(pod) ?? [])
@@ -126,6 +138,16 @@ export class Replacements {
           starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
         );
     }
+  }
+
+  /** True if the former leader may have evicted the guest, because it then took Pods of the PodSet. */
+  #mayBeTaken({ old: { pod }, isEvicted }: Replacement): boolean {
+    if (!isEvicted || pod.guest === undefined) return false;
+    const { status } =
+      this.#sources.world.podSets.get({ ...pod.metadata, name: pod.guest.set }) ?? {};
+    const { preempted = [], moves = [], gang } = status ?? {};
+    const fromMs = (killRequestedMs(pod) ?? 0) - MAX_VACANT_MS;
+    return gang !== undefined || [...preempted, ...moves].some(({ at }) => parseTime(at) >= fromMs);
   }
 
   /**
@@ -159,10 +181,10 @@ export class Replacements {
       const { jobKey, old, stoppedMs } = replacement;
       // Skip a Pod that still exists: `inherit` reads it again from the cache.
       if (world.pods.get(old.pod.metadata)?.metadata.uid === old.pod.metadata.uid) continue;
-      const { holdMs = 0 } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+      const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
       const isRecent =
         clock.monotonicMs() - stoppedMs < holdMs && world.pods.byIndex('podSet', jobKey).length > 0;
-      if (!isRecent) continue;
+      if (!isRecent || (replacement.isEvicted && this.#stored.has(old.pod.metadata.uid))) continue;
       const key = this.#stored.get(old.pod.metadata.uid) ?? { jobKey, instance: old.instance };
       const renumbered = { ...old, instance: key.instance };
       this.byInstance.set(holdKey(key), { ...replacement, jobKey: key.jobKey, old: renumbered });
@@ -173,11 +195,21 @@ export class Replacements {
   }
 
   /** Adds a guest's replacement, with the successor on `agent`. Returns the replacement's key. */
-  addGuest(task: OldGuest, agent: AgentId): Pick<Hold, 'jobKey' | 'instance'> {
+  addGuest(
+    task: OldGuest,
+    agent: AgentId,
+    more?: Partial<Replacement>,
+  ): Pick<Hold, 'jobKey' | 'instance'> {
     const { resources, revocable } = task;
     const { jobKey, instance } = this.#keyFor(task);
     const old = { ...task, instance };
-    this.#add({ jobKey, old, successor: { agent, resources, revocable }, hasFailed: false });
+    this.#add({
+      jobKey,
+      old,
+      successor: { agent, resources, revocable },
+      hasFailed: false,
+      ...more,
+    });
     return { jobKey, instance };
   }
 
@@ -187,7 +219,7 @@ export class Replacements {
    * gets an unused number, unless a former leader has already stored a key.
    */
   #keyFor({ pod, jobKey = '', instance }: OldGuest): Pick<Hold, 'jobKey' | 'instance'> {
-    if (ownerKindOf(pod.guest?.owner).succession?.isNumbered === true) return { jobKey, instance };
+    if (ownerKindOf(pod.guest?.owner).succession.isNumbered) return { jobKey, instance };
     const { uid = '' } = pod.metadata;
     const stored = this.#stored.get(uid);
     if (stored !== undefined) return stored;
@@ -201,14 +233,21 @@ export class Replacements {
   }
 
   #isOld(pod: Pod): boolean {
-    return isReplaced(pod) || leavesRoom(pod) || hasFailedWithoutQuota(this.#sources.world, pod);
+    return (
+      isReplaced(pod) ||
+      isDrainedService(pod) ||
+      leavesRoom(pod) ||
+      hasFailedWithoutQuota(this.#sources.world, pod)
+    );
   }
 
   #see(pod: Pod): void {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
     const { jobKey } = old;
-    if (leavesRoom(pod)) this.addGuest(old, old.agent);
+    if (leavesRoom(pod)) this.#seeVacancy(old);
+    else if (isDrainedService(pod))
+      this.#add({ jobKey, old, successor: old, hasFailed: false, isEvicted: true });
     else if (this.#isOld(pod))
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
     else {
@@ -220,12 +259,22 @@ export class Replacements {
     }
   }
 
-  #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed'>): void {
+  /** If Mezzo has evicted the guest for its own rollout, the replacement exists already. */
+  #seeVacancy(old: TaskView): void {
+    const { uid = '' } = old.pod.metadata;
+    const { cause } = disruptionOf(old.pod) ?? {};
+    if (cause === undefined) this.addGuest(old, old.agent);
+    else if (!this.#sources.hasEvicted?.(uid) && !this.#stored.has(uid))
+      // Kubernetes itself evicts a Pod only if the room is closed, or is meant for another Pod.
+      this.addGuest(old, old.agent, { isEvicted: true, hasLeftRoom: cause !== 'drained' });
+  }
+
+  #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed' | 'isEvicted'>): void {
     const key = holdKey({ jobKey: facts.jobKey, instance: facts.old.instance });
     const stoppedMs = this.#sources.clock.monotonicMs();
     const wasOverCommitted = isOverCommitted(this.#sources.world, facts.old.role);
     this.version += 1;
-    this.byInstance.set(key, { ...facts, stoppedMs, wasOverCommitted, hasLapsed: false });
+    this.byInstance.set(key, { stoppedMs, wasOverCommitted, hasLapsed: false, ...facts });
   }
 }
 
@@ -254,6 +303,8 @@ function isNews(event: CacheEvent<Pod>): boolean {
   if (object.guest !== undefined)
     return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;
+  if (isDrainedService(object))
+    return previous.metadata.deletionTimestamp === undefined && !hasEnded(previous);
   return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
 }
 

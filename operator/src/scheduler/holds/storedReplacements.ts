@@ -3,11 +3,13 @@
  * so it records the deleted guest in the PodSet's `status.successors`. A new leader reads these
  * records.
  */
+
 import type { z } from 'zod';
 import { type Guest, type GuestGang, podSetKeyOf } from '../../../../common/model/guest.ts';
 import { agentId, rolePath } from '../../../../common/model/ids.ts';
 import { selects } from '../../../../common/model/labelSelector.ts';
 import { MAX_STORED_BUDGETS, type SuccessorRecord } from '../../../../common/schema/crd/podSet.ts';
+import { ROLLOUT_HASH } from '../../../../common/schema/guestOwner.ts';
 import type { DisruptionBudget } from '../../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
@@ -22,6 +24,7 @@ export interface OldTask
   extends Pick<TaskView, 'instance' | 'agent' | 'role' | 'tier' | 'jobUid'>,
     Pick<TaskView, 'resources' | 'revocable' | 'terminal' | 'terminalAtMs'> {
   readonly reserved?: TaskView['reserved'];
+  readonly priority?: number;
   readonly generation?: number;
   readonly createdAtMs?: number;
   /** Set if the task was read from a record. `pod` then lacks its labels. */
@@ -39,9 +42,11 @@ export interface OldTask
 
 const REVISION = 'controller-revision-hash';
 
-/** Returns the StatefulSet or Deployment revision that a Pod runs. */
+/** Returns the revision of its owner that a Pod runs. */
 export const revisionOf = ({ metadata }: Pick<OldTask['pod'], 'metadata'>): string | undefined =>
-  metadata.labels?.[REVISION] ?? metadata.labels?.[POD_TEMPLATE_HASH];
+  metadata.labels?.[REVISION] ??
+  metadata.labels?.[POD_TEMPLATE_HASH] ??
+  metadata.labels?.[ROLLOUT_HASH];
 
 const budgetsBeside = ({ pod }: OldTask, all: readonly DisruptionBudget[]) =>
   all.filter((each) => each.metadata.namespace === pod.metadata.namespace && isUserBudget(each));

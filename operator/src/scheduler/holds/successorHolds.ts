@@ -20,7 +20,7 @@ import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
-import { openVictimsOf } from '../records/preemptionRecords.ts';
+import { movedPodsOf, openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { type Dependencies, QUOTAS } from './holdTable.ts';
@@ -80,15 +80,34 @@ export function agentTakingSuccessors(
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
 
-/** A successor is promised as much as was checked before Mezzo stopped its old task. */
+const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
+  pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
+
+/** True if a replica keeps its quota without its room, until its successor has had time to start. */
+const keepsOnlyQuota = (replacement: Replacement): boolean =>
+  isOfReplica(replacement) &&
+  replacement.isRoomless === true &&
+  !replacement.isUnusable &&
+  !replacement.isPresumed;
+
+/** True if a guest has ended, and neither room nor quota is left to keep for its successor. */
+const isSpent = (replacement: Replacement): boolean =>
+  replacement.old.pod.guest !== undefined &&
+  replacement.endedMs !== undefined &&
+  !keepsOnlyQuota(replacement);
+
+/** A successor is promised what was checked before Mezzo stopped its old task, or what that task had. */
 function promiseOf(
-  { old, successor, heir, hasFailed, isUnusable }: Replacement,
+  replacement: Replacement,
   whole: HoldRequest & Pick<PromisedStart, 'tier' | 'priority' | 'revocable'>,
 ): PromisedStart | undefined {
+  const { old, successor, heir, hasFailed, isUnusable } = replacement;
   const isPlanned = old.pod.guest ? heir !== undefined && !isUnusable : !hasFailed;
-  if (!isPlanned || whole.victims.some(({ pod }) => isLostWithNode(pod))) return undefined;
+  const isKept = keepsOnlyQuota(replacement) && whole.role === old.role && whole.tier === old.tier;
+  if (!(isPlanned || isKept) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
+    return undefined;
   const checked = successor.needsVictims ? old : successor;
-  const resources = old.pod.guest ? whole.resources : min(whole.resources, checked.resources);
+  const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;
   return promisedStart({ ...whole, resources }, whole, whole.victims);
 }
 
@@ -114,11 +133,13 @@ interface Options {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
+  readonly hasEvicted?: (uid: string) => boolean;
   readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'unspent'>;
 }
 
 /**
- * When an update stops a task, this class holds the task's room and quota for its successor.
+ * When a service's task leaves, this class holds its room and quota for its successor, unless Mezzo
+ * took them for other work.
  *
  * The holds survive a change of leader. For a job, they are read from the annotations of the old
  * Pod, and the job keeps that Pod until the successor exists. Mezzo cannot keep the Pod of a guest,
@@ -142,12 +163,14 @@ export class SuccessorHolds implements HoldSource {
     book.table.poll(() => [this.#replacements.version]);
     const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
     if (byJob.size === 0) return;
-    const victims = openVictimsOf(book.table.poll(() => workloads.preempting()));
+    const preempting = book.table.poll(() => workloads.preempting());
+    const [victims, moved] = [openVictimsOf(preempting), movedPodsOf(preempting)];
     for (const [jobKey, replacements] of byJob) {
       const [workload] = book.table.poll(() => [workloads.get(jobKey)]);
       for (const replacement of replacements) {
         const { old, hasLapsed, isForRollout, isUnusable, hasLeftRoom } = replacement;
-        const isVictim = victims.has(old.pod.metadata.uid);
+        const { uid } = old.pod.metadata;
+        const isVictim = victims.has(uid) || (replacement.isEvicted === true && moved.has(uid));
         const flags = [isVictim, hasLapsed, isForRollout, isUnusable, hasLeftRoom];
         const request = book.table.row(replacement, [flags, factsOf(workload, old)], (on) => {
           const startMs = { monotonic: clock.monotonicMs(), wall: clock.nowMs() };
@@ -170,7 +193,7 @@ export class SuccessorHolds implements HoldSource {
   ): void {
     const { old, successor, stoppedMs, endedMs, claimedMs = Infinity, dueMs = 0 } = replacement;
     on.topics.push(QUOTAS, old.agent, successor.agent, cacheKey(old.pod.metadata));
-    const { holdMs = 0 } = ownerKindOf(old.pod.guest?.owner).succession ?? {};
+    const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
     const waits = [
       MAX_VACANT_MS,
       MAX_PREEMPTING_VACANT_MS,
@@ -198,15 +221,19 @@ export class SuccessorHolds implements HoldSource {
     if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
     replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
     this.#noteClaim(replacement, pending);
+    this.#noteClosedNode(replacement, pending);
     // If the old task is also the victim of a preemption, the preemptor gets its room and quota.
     // A task that is lost with its node counts in no quota, so any other task may get that quota.
     replacement.hasLapsed ||= isVictim || (live !== undefined && isLostWithNode(live.pod));
-    const isGuest = old.pod.guest !== undefined;
-    if ((isVictim && isGuest) || this.#isOver(replacement, workload, pending)) return 'over';
+    if (
+      this.#isForfeited(replacement, workload, isVictim) ||
+      this.#isOver(replacement, workload, pending)
+    )
+      return 'over';
     // Prefer the size of the pending task. The job's template may have changed again since the
     // update stopped the old task.
     const { resources, revocable } = pending?.task.group ?? successor;
-    const { role, tier } = workload ?? old;
+    const { role, tier, priority = 0 } = workload ?? old;
     const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
     const ending = live === undefined ? [] : [live];
     const keepsQuota = this.#keepsQuota(replacement, pending);
@@ -214,15 +241,23 @@ export class SuccessorHolds implements HoldSource {
     const whole = { ...target, ...quota, instance, resources, revocable, victims: ending };
     const request = this.#requestOf(whole, replacement, keepsQuota);
     replacement.isRoomless = request === undefined;
-    const isKept = workload && !isVictim && !(request && isWhole(request));
-    replacement.promise = isKept
-      ? promiseOf(replacement, { ...whole, priority: workload.priority })
-      : undefined;
+    const isKept = !isVictim && !(request && isWhole(request));
+    replacement.promise = isKept ? promiseOf(replacement, { ...whole, priority }) : undefined;
     if (live === undefined && (request === undefined || holdsNothing(request)))
       replacement.hasLapsed = true;
-    // If the guest has ended and there is no room to hold for its successor, end the hold. Other
-    // tasks then get any room that becomes free later.
-    return request === undefined && isGuest && live === undefined ? 'over' : request;
+    return request ?? (isSpent(replacement) ? 'over' : undefined);
+  }
+
+  /** True if Mezzo has taken the room, or if the replacement of an evicted task must queue. */
+  #isForfeited(
+    { old, isEvicted }: Replacement,
+    workload: Workload | undefined,
+    isVictim: boolean,
+  ): boolean {
+    if (!isEvicted) return isVictim && old.pod.guest !== undefined;
+    if (isVictim || isOverCommitted(this.#options.world, old.role)) return true;
+    // A job's gang restarts as a whole, and an extra instance may have replaced the task already.
+    return !old.pod.guest && (workload?.gang !== undefined || !workload?.needs(old.instance));
   }
 
   /** Returns what a successor of this rank takes over from its old task. */
@@ -275,18 +310,12 @@ export class SuccessorHolds implements HoldSource {
 
   /** Holds room on `agent` for the successor of a guest. Call it just before evicting the guest. */
   expect(task: TaskView, agent: Hold['agent'], heir: string): Pick<Hold, 'jobKey' | 'instance'> {
-    const hold = this.#replacements.addGuest(task, agent);
-    Object.assign(this.#replacements.byInstance.get(holdKey(hold)) ?? {}, { heir });
-    return hold;
+    return this.#replacements.addGuest(task, agent, { heir });
   }
 
   /** Holds the room of a guest that probably ended while no operator ran. */
   presume(old: OldGuest): void {
-    const key = holdKey(this.#replacements.addGuest(old, old.agent));
-    Object.assign(this.#replacements.byInstance.get(key) ?? {}, {
-      isPresumed: true,
-      hasLapsed: true,
-    });
+    this.#replacements.addGuest(old, old.agent, { isPresumed: true, hasLapsed: true });
   }
 
   /** Gives a vacancy to another PodSet of the same owner, or to a Pod with another number. */
@@ -309,13 +338,14 @@ export class SuccessorHolds implements HoldSource {
   }
 
   /**
-   * Call this when an instance cannot start in its held room. The hold then ends. During a rollout
-   * the hold is only marked as unusable, because a rollback may still need the room.
+   * Call this when an instance cannot start in its held room. A service then keeps only its quota.
+   * During a rollout the hold is only marked as unusable, because a rollback may still need the room.
    */
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
-    else if (replacement === undefined || replacement.old.pod.guest) this.release(hold);
+    else if (!replacement || (replacement.old.pod.guest && !isOfReplica(replacement)))
+      this.release(hold);
     else replacement.hasLeftRoom = true;
     this.#replacements.version += 1;
   }
@@ -330,6 +360,14 @@ export class SuccessorHolds implements HoldSource {
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
     this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
     this.#replacements.version += 1;
+  }
+
+  /** An autoscaler taints the node that it drains. A hold there would keep the successor from preempting. */
+  #noteClosedNode(replacement: Replacement, pending: Demand | undefined): void {
+    const { world } = this.#options;
+    const node = replacement.isEvicted && world.nodes.get({ name: replacement.old.agent });
+    if (node && pending && !allowsNode(world, pending.task.group, node))
+      replacement.hasLeftRoom = true;
   }
 
   #noteClaim(replacement: Replacement, pending: Demand | undefined): void {
@@ -379,7 +417,7 @@ export class SuccessorHolds implements HoldSource {
         : { purpose: PURPOSES.predecessor };
     const part = { ...whole, ...terms, agent: old.agent, resources };
     if (this.#hasRoom(part, replacement)) return part;
-    if (live !== undefined || old.pod.guest !== undefined) return undefined;
+    if (live !== undefined || isGuest || replacement.isEvicted) return undefined;
     // There is no room to hold, so request an empty hold. With this hold, the successor may preempt
     // on another agent without waiting for the reclaim delay again.
     return { ...part, resources: NO_RESOURCES };
@@ -428,7 +466,7 @@ export class SuccessorHolds implements HoldSource {
   #isOverForGuest(replacement: Replacement, vacantMs: number): boolean {
     const { old, stoppedMs, isForRollout, isUnusable = false } = replacement;
     const { isService, succession } = ownerKindOf(old.pod.guest?.owner);
-    const { holdMs = 0, isNumbered } = succession ?? {};
+    const { holdMs, isNumbered } = succession;
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
     const live = this.#liveTask(replacement);
     // The guest is still not terminating, so the eviction that `expect` announced has failed.
@@ -436,7 +474,7 @@ export class SuccessorHolds implements HoldSource {
     // End the hold if the old Pod is stuck terminating and the successor gets a new name. Such a
     // successor need not wait for the old Pod, and can start on another agent.
     const isStuck = live && isStuckTerminating(live.pod, this.#options.clock.nowMs());
-    if (isStuck === true && isNumbered === false) return true;
+    if (isStuck === true && !isNumbered) return true;
     // If the guest belongs to a Kubernetes Job, end an unusable hold now. A Job's `holdMs` is long,
     // and the guest's gang must learn soon whether it will stay incomplete.
     if (isUnusable && !isService) return true;

@@ -170,3 +170,11 @@ export const openVictimsOf = (workloads: readonly Workload[]): ReadonlySet<strin
       .flatMap(({ records }) => records.preemptions.filter(isOpen))
       .flatMap(({ victims }) => victims.map(({ uid }) => uid)),
   );
+
+/** Returns the uids of the Pods that the unfinished moves of these workloads stop. */
+export const movedPodsOf = (workloads: readonly Workload[]): ReadonlySet<string | undefined> =>
+  new Set(
+    workloads
+      .flatMap(({ records }) => records.preemptions.filter(isOpen))
+      .flatMap(({ moves = [] }) => moves.map(({ uid }) => uid)),
+  );

@@ -23,6 +23,7 @@ export function guestSeriesOf({ guest, metadata }: Pod): GuestSeries | undefined
     case 'StatefulSet':
     case 'DaemonSet':
     case 'ReplicaSet':
+    case 'Rollout':
       return { key, isRun: false };
     case 'Job':
       return { key: key.replace(SCHEDULED_TIME, '-*'), isRun: true };

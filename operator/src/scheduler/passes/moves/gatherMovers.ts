@@ -76,7 +76,7 @@ export function mayStopOne(world: World, workload: Workload, task: TaskView): bo
 
 /** A lost Pod exists until its node is deleted. Some owners, such as a StatefulSet, wait for that. */
 function isReplaced(lost: Pod, peers: readonly Pod[], { gang }: Workload): boolean {
-  return lost.guest && !ownerKindOf(lost.guest.owner).succession?.isNumbered
+  return lost.guest && !ownerKindOf(lost.guest.owner).succession.isNumbered
     ? peers.length >= (gang?.minCount ?? 0)
     : peers.some((pod) => taskViewOf(pod).instance === taskViewOf(lost).instance);
 }

@@ -1,0 +1,122 @@
+import { describe, expect, test } from '@jest/globals';
+import { DEPLOYMENTS, NODES, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { evictPod } from '../../support/fakeApi/podSubresources.ts';
+import { keyOf } from '../jobs.ts';
+import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { GuestWorld } from './guestWorld.ts';
+import { type OwnerOptions, PodOwner } from './podOwner.ts';
+
+/** An operator that Mezzo does not know. It creates a Pod once the former one is gone. */
+class Database extends PodOwner {
+  protected override readonly restartPolicy = 'Always';
+
+  protected sync(): void {
+    const ref = { ...REPLICA_SETS, group: 'example.com', kind: 'Database', plural: 'databases' };
+    if (this.created === 0) this.api.register({ ref });
+    while (this.pods.length < this.replicas)
+      this.createPod(`${this.name}-${this.created}`, this.ownerObject(ref, this.name));
+  }
+}
+
+/** One revision of an Argo Rollout, with a name such as `web-5f7c9d`. */
+class ArgoReplicaSet extends PodOwner {
+  protected override readonly restartPolicy = 'Always';
+
+  protected sync(): void {
+    const owner = this.ownerObject(REPLICA_SETS, this.name);
+    const labels = { 'rollouts-pod-template-hash': this.name.slice('web-'.length) };
+    this.keepActive(this.pods, this.replicas, () =>
+      this.createPod(`${this.name}-${this.created}`, owner, labels),
+    );
+  }
+}
+
+class FlinkTaskManagers extends PodOwner {
+  protected sync(): void {
+    const owner = this.ownerObject(DEPLOYMENTS, 'flink');
+    this.keepActive(this.pods, this.replicas, () =>
+      this.createPod(`${this.name}-${this.created}`, owner),
+    );
+  }
+}
+
+const OWNERS: Record<string, new (options: OwnerOptions) => PodOwner> = {
+  Deployment,
+  StatefulSet,
+  Database,
+};
+const NODE_SPECS = {
+  open: {},
+  cordoned: { unschedulable: true },
+  tainted: { taints: [{ key: 'karpenter.sh/disrupted', effect: 'NoSchedule' }] },
+};
+
+/** Starts a service in the role `web`. Returns a function that lists its running Pods. */
+async function serve(world: GuestWorld, kind: string, replicas: number, stopSeconds = 20) {
+  const Owner = OWNERS[kind];
+  const owner = Owner && (await world.launch(Owner, 'web/web', replicas, { stopSeconds }));
+  if (!owner) await world.serve('web', 'web', replicas, { stopSeconds });
+  return () => owner?.running ?? world.runningTasks('web');
+}
+
+function drain({ api }: GuestWorld, [pod]: readonly Pod[], spec: object): void {
+  api.patch(NODES, { name: pod?.spec.nodeName ?? '' }, 'merge', { spec });
+  evictPod(api, keyOf(pod as Pod), { by: 'drain' });
+}
+
+describe.each([...Object.keys(OWNERS), 'ServiceJob'])('an evicted Pod of a %s', (kind) => {
+  test.each([
+    ['open', 'the same'],
+    ['open', 'a new'],
+    ['cordoned', 'the same'],
+    ['cordoned', 'a new'],
+    ['tainted', 'the same'],
+  ] as const)('keeps its quota from a backlog: %s node, %s leader', async (node, leader) => {
+    const world = await GuestWorld.start({ nodes: [8, 8], limits: { web: 3 } });
+    const running = await serve(world, kind, 3);
+    const backlog = world.run(BatchJob, 'web/backlog', 4);
+    await world.pass(5);
+    if (leader === 'a new') world.replaceLeader();
+    drain(world, running(), NODE_SPECS[node]);
+    await world.pass(30);
+    expect([running().length, backlog.gated.length, backlog.created]).toEqual([3, 4, 4]);
+  });
+});
+
+test('the replacement of an evicted Pod uses free room before that Pod has ended', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const running = await serve(world, 'Deployment', 1);
+  drain(world, running(), NODE_SPECS.open);
+  await world.pass(4);
+  expect(running()).toHaveLength(1);
+});
+
+test('the ReplicaSets of an Argo Rollout pass their room on, and free it after a scale-down', async () => {
+  const world = await GuestWorld.start({ nodes: [16], limits: { web: 4 } });
+  const stable = await world.launch(ArgoReplicaSet, 'web/web-5f7c9d', 4);
+  const backlog = world.run(BatchJob, 'web/backlog', 4);
+  const canary = world.run(ArgoReplicaSet, 'web/web-86b4d5', 0);
+  await world.pass(5);
+  for (const step of [1, 2, 3, 4]) {
+    stable.scale(4 - step);
+    canary.scale(step);
+    await world.until(() => canary.running.length === step);
+  }
+  expect(backlog.created).toBe(4);
+  expect(canary.pods[0]?.metadata.annotations?.['mezzo.dev/admitted-as']).toContain(
+    '"replicaset-web-86b4d5-',
+  );
+  canary.scale(3);
+  await world.until(() => backlog.running.length === 1, 40);
+});
+
+test('Pods that a Deployment controls directly are no rollout, and reclaim their share', async () => {
+  const sharing = { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } as const;
+  const world = await GuestWorld.start({ nodes: [8], config: { sharing } });
+  const flink = await world.deploy('web/flink', 2);
+  await world.deploy('batch/other', 6);
+  const workers = world.run(FlinkTaskManagers, 'web/worker', 2);
+  await world.pass(30);
+  expect([workers.running.length, flink.created]).toEqual([2, 2]);
+});
