@@ -24,6 +24,8 @@ export interface Chapter {
   readonly emptied: ReadonlySet<string>;
   /** The Pods of `outside` that started during the step while the operator was being replaced. */
   readonly takenInOutage: number;
+  /** The most units that the Job of `home` has on one open node now. */
+  readonly spareUnits: number;
 }
 
 export const ABSENT: OwnerStatus = { ready: 0, isWhole: false, failures: 0 };

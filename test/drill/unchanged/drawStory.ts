@@ -42,14 +42,15 @@ const WAITING = 2;
 
 /**
  * Draws the story of a seed. `home` starts on an empty cluster, the other teams fill it, and four
- * or five things happen before the pressure ends.
+ * to six things happen before the pressure ends.
  * Guarantees: the work of `home` could finish on the story's nodes if it were alone.
  */
 export function drawStory(seed: number): Story {
   const dice = diceOf(seed);
   const home = drawHome(dice);
   const used = unitsOf(home.filter(({ kind }) => kind !== 'CronJob'));
-  const unitsPerNode = Math.ceil(used / 2) + dice.pick([0, 0, 1]);
+  let unitsPerNode = Math.ceil(used / 2) + dice.pick([0, 0, 1]);
+  while (!canFinish(home, capacityOf({ unitsPerNode }))) unitsPerNode += 1;
   const capacity = capacityOf({ unitsPerNode });
   const spare = capacity - used;
   const reclaim = dice.pick(['Never', 'FairShare', 'Guarantee', 'Guarantee'] as const);
@@ -59,7 +60,9 @@ export function drawStory(seed: number): Story {
   const steps: Step[] = [{ kind: 'create', workloads: home }, arrival('backlog', spare + WAITING)];
   if (dice.chance(0.6)) steps.push(arrival('outside', WAITING));
   const claimAt = reclaim === 'Never' ? undefined : dice.between(1, 4);
+  const [drainAt, node] = [dice.between(1, 6), dice.between(0, 1)];
   for (let index = 0; index <= 4; index += 1) {
+    if (index === drainAt) steps.push({ kind: 'drain', node }, { kind: 'uncordon', node });
     if (index === claimAt)
       steps.push({
         ...arrival('claimant', claim),
@@ -86,9 +89,11 @@ function drawHome(dice: Dice): readonly Workload[] {
   ]);
   return [...kinds].map((kind) => {
     const { name, max, traits } = KINDS[kind];
-    const replicas = dice.between(Math.min(2, max), max);
+    const serves = isService({ kind });
+    const replicas = serves && dice.chance(0.35) ? 1 : dice.between(Math.min(2, max), max);
+    const size = serves && replicas < 4 && dice.chance(0.35) ? 2 : 1;
     const drawn = traits.filter(() => dice.chance(0.4));
-    return { name, team: 'home', kind, replicas, size: 1, traits: drawn };
+    return { name, team: 'home', kind, replicas, size, traits: drawn };
   });
 }
 

@@ -46,6 +46,7 @@ function faultsOf({ step, before, now, ...rest }: Case): readonly string[] {
     earlier: [create(WEB, TRAIN), arrive('backlog', 2), arrive('outside', 2)],
     emptied: new Set(),
     takenInOutage: 0,
+    spareUnits: 0,
     ...rest,
     step,
     before: full,
@@ -62,6 +63,7 @@ const besideBudget = (job: Workload) => ({
   earlier: [create({ ...WEB, replicas: 2, traits: ['budget'] }, job)],
   before: { web: whole(2) },
 });
+const DRAINED = { step: { kind: 'drain', node: 0 }, now: { web: short(0) } } as const;
 const RELIEF = { kind: 'relief' } as const;
 const COMPLETE = { ...short(0), result: 'Complete' } as const;
 
@@ -164,9 +166,9 @@ test.each<[string, Case, string[]]>([
   ['a team below its fair share', { ...FAIR, now: { ...FAIRLY, claimant: short(2) } }, ['share']],
   ['a victim below its fair share', { ...FAIR, now: { ...FAIRLY, train: short(0) } }, ['share']],
   [
-    'a share that yields to a budget and a gang',
+    'a share that yields to a gang beside a budget',
     { ...FAIR, ...besideBudget(GANG), now: { backlog: short(0), claimant: short(2) } },
-    [],
+    ['share'],
   ],
   [
     'the same without a gang',
@@ -174,6 +176,13 @@ test.each<[string, Case, string[]]>([
     ['share'],
   ],
   ['equal shares at unequal weights', { ...FAIR, weight: 2, now: FAIRLY }, ['share']],
+  ['a drained service beside a Job', { ...DRAINED, spareUnits: 1 }, ['essential']],
+  ['a drained service with nothing spare', DRAINED, []],
+  [
+    'a fair share that takes a last Pod',
+    { ...FAIR, now: FAIRLY, emptied: new Set(['web']) },
+    ['last'],
+  ],
   ['work that completes', { step: RELIEF, now: { train: COMPLETE } }, []],
   ['a Job that never completes', { step: RELIEF }, ['completion']],
   [

@@ -10,7 +10,14 @@ import {
   steadyUnits,
   workloadsOf,
 } from './owedShares.ts';
-import { capacityOf, crashesOf, isService, type Workload, workloadsAfter } from './story.ts';
+import {
+  capacityOf,
+  crashesOf,
+  isService,
+  NODE_COUNT,
+  type Workload,
+  workloadsAfter,
+} from './story.ts';
 
 /** One promise that applies to a step. */
 export interface Verdict {
@@ -29,6 +36,12 @@ export const PROMISES = {
   service: { text: 'a rollout keeps its service', isFinal: true, judge: judgeService },
   rollout: { text: 'a rollout that has its room ends', isFinal: false, judge: judgeRollout },
   replacement: { text: 'a lost Pod is replaced', isFinal: false, judge: judgeReplacement },
+  essential: {
+    text: 'a service gets the room of spare work',
+    isFinal: false,
+    judge: judgeEssential,
+  },
+  last: { text: 'a fair share takes no last Pod', isFinal: true, judge: judgeLastPods },
   share: { text: 'every team gets its share', isFinal: false, judge: judgeShares },
   completion: { text: 'all work completes in the end', isFinal: false, judge: judgeCompletion },
 } as const;
@@ -53,7 +66,9 @@ function judgeStart(chapter: Chapter): Faults {
   const home = workloadsOf(chapter, 'home');
   const unlent = capacityOf(story) - story.guarantee;
   const ofHome = protectedUnits(home) > unlent ? unlent - roundingOf(home) : steadyUnits(home);
-  const owed = team === 'home' ? ofHome : capacityOf(story) - steadyUnits(home);
+  // Each node may keep a free unit that is too small for a large Pod.
+  const fragments = home.some(({ size }) => size > 1) ? NODE_COUNT : 0;
+  const owed = team === 'home' ? ofHome - fragments : capacityOf(story) - steadyUnits(home);
   const used = usedUnits(workloadsOf(chapter, team), now);
   return [unless(used >= owed, `${team} has ${used} units, although ${owed} were free for it`)];
 }
@@ -127,8 +142,33 @@ function judgeReplacement(chapter: Chapter): Faults {
   return isOwed ? [unless(statusOf(chapter.now, is.name).isWhole, readiness(is, chapter))] : [];
 }
 
+/** A service needs one Pod. It needs all its Pods under a budget, and a single replica needs a second one to roll out. */
+function judgeEssential(chapter: Chapter): Faults {
+  const { story, now, spareUnits } = chapter;
+  return workloadsOf(chapter, 'home')
+    .filter(isService)
+    .flatMap((service) => {
+      const { ready, isWhole } = statusOf(now, service.name);
+      const hasBudget = service.traits.includes('budget');
+      // A guarantee is not lent against a budget, and a share may cover a small Pod but no large one.
+      if (hasBudget && story.guarantee > 0) return [];
+      if (story.reclaim === 'FairShare' && service.size > 1) return [];
+      const lacks = service.replicas === 1 ? !isWhole : ready < (hasBudget ? service.replicas : 1);
+      return [
+        unless(!lacks || spareUnits < service.size, `${readiness(service, chapter)} beside a Job`),
+      ];
+    });
+}
+
+function judgeLastPods({ story, earlier, step, before, emptied }: Chapter): Faults {
+  if (story.reclaim !== 'FairShare' || step.kind !== 'create') return [];
+  return workloadsAfter(earlier)
+    .filter((workload) => isService(workload) && statusOf(before, workload.name).ready > 0)
+    .map(({ kind, name }) => unless(!emptied.has(name), `${kind} ${name} had no ready Pod`));
+}
+
 function judgeShares(chapter: Chapter): Faults {
-  if (chapter.step.kind === 'relief') return [];
+  if (['relief', 'drain'].includes(chapter.step.kind)) return [];
   const owed = owedShares(chapter);
   return (['home', 'backlog', 'claimant'] as const)
     .filter((team) => owed[team] > 0)

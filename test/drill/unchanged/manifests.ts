@@ -28,10 +28,10 @@ export interface Revision {
   readonly nodes: string;
 }
 
-export const firstRevision = (story: Story): Revision => ({
+export const firstRevision = (story: Story, { size }: Workload): Revision => ({
   image: 1,
   cpuMillis: 10,
-  size: 1,
+  size,
   nodes: idOf(story),
 });
 
@@ -52,7 +52,11 @@ export function nodeOf(story: Story, index: number): KubeObject & { status: obje
   return { metadata: { name, labels }, status: { capacity: amounts, allocatable: amounts } };
 }
 
-export function templateOf(story: Story, workload: Workload, revision = firstRevision(story)) {
+export function templateOf(
+  story: Story,
+  workload: Workload,
+  revision = firstRevision(story, workload),
+) {
   const { name, kind, replicas, traits } = workload;
   const annotations = {
     // The simulated kubelet takes these times to stop a Pod, and to run it.

@@ -2,7 +2,14 @@
 // resource exists only on its own nodes, so it is the dominant resource of all its teams.
 
 import { type Chapter, gainOfOutsiders, statusOf } from './chapter.ts';
-import { capacityOf, type Team, unitsOf, type Workload, workloadsAfter } from './story.ts';
+import {
+  capacityOf,
+  isService,
+  type Team,
+  unitsOf,
+  type Workload,
+  workloadsAfter,
+} from './story.ts';
 
 const TEAMS = ['home', 'backlog', 'claimant'] as const;
 type Shares = Readonly<Record<(typeof TEAMS)[number], number>>;
@@ -67,19 +74,29 @@ export function fairShares(chapter: Chapter): Shares {
   return shares;
 }
 
+/** Returns the units that no fair share takes: all Pods that nobody repeats or that a budget covers, and one of each other service. */
+const essentialUnits = (chapter: Chapter, team: Team): number =>
+  sum(
+    workloadsOf(chapter, team).map((workload) => {
+      const { kind, traits, replicas, size } = workload;
+      if (kind === 'Driver' || kind === 'Builds' || traits.includes('budget'))
+        return replicas * size;
+      return isService(workload) ? size : 0;
+    }),
+  );
+
 export function owedShares(chapter: Chapter): Shares {
   const { story } = chapter;
   const home = workloadsOf(chapter, 'home');
   if (story.reclaim === 'FairShare') {
     const shares = fairShares(chapter);
-    // A share covers a gang whole, so the team may borrow with its protected Pods instead.
-    const gangs = home
-      .filter(({ traits }) => traits.includes('gang') && !traits.includes('budget'))
-      .map((gang) => unitsOf([gang]))
-      .filter((units) => units <= shares.home);
-    const kept = Math.max(0, protectedUnits(home) + Math.max(0, ...gangs) - shares.home);
+    const excessOf = (team: keyof Shares): number =>
+      Math.max(0, essentialUnits(chapter, team) - shares[team]);
+    const kept = sum(TEAMS.map(excessOf));
     return {
-      home: Math.floor(Math.min(shares.home, steadyUnits(home))) - roundingOf(home),
+      home:
+        Math.floor(Math.min(shares.home - kept + excessOf('home'), steadyUnits(home))) -
+        roundingOf(home),
       backlog: Math.floor(shares.backlog - kept),
       claimant: Math.floor(shares.claimant - kept),
     };

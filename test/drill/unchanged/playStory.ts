@@ -115,5 +115,12 @@ function recordChapter(
     if (isOperatorAway()) takenInOutage += Math.max(0, ready - outsiders);
     outsiders = ready;
   });
-  return () => ({ ...written, before, now: users.statuses, emptied, takenInOutage });
+  return () => ({
+    ...written,
+    before,
+    now: users.statuses,
+    emptied,
+    takenInOutage,
+    spareUnits: users.spareUnits,
+  });
 }

@@ -1,5 +1,5 @@
 // A story is everything that the users of one small cluster write and do. Amounts count *units* of
-// the story's scarce resource. A Pod needs one unit, unless a rollout has made it larger.
+// the story's scarce resource. A Pod needs one unit, unless it belongs to a larger service.
 
 /** `home` brings the work under test. The others press on it; `outside` does not use Mezzo. */
 export type Team = 'home' | 'backlog' | 'claimant' | 'outside';
@@ -42,6 +42,8 @@ export type Step =
   | { readonly kind: 'scale'; readonly name: string; readonly scaleTo: number }
   /** One Pod fails. The Pod of a Deployment or StatefulSet is deleted instead. */
   | { readonly kind: 'crash'; readonly name: string }
+  /** A node is cordoned and the Pods of services are evicted from it, or it opens again. */
+  | { readonly kind: 'drain' | 'uncordon'; readonly node: number }
   /** The other teams and all Quotas go, and batch work may finish. */
   | { readonly kind: 'relief' };
 
@@ -62,7 +64,7 @@ export const NODE_COUNT = 2;
 export const capacityOf = ({ unitsPerNode }: Pick<Story, 'unitsPerNode'>): number =>
   NODE_COUNT * unitsPerNode;
 
-export const isService = ({ kind }: Workload): boolean =>
+export const isService = ({ kind }: Pick<Workload, 'kind'>): boolean =>
   kind === 'Deployment' || kind === 'StatefulSet';
 
 export const isUndone = (change: Change): boolean =>
@@ -79,7 +81,7 @@ export function workloadsAfter(steps: readonly Step[]): readonly Workload[] {
   return steps.reduce<readonly Workload[]>((workloads, step) => {
     if (step.kind === 'create') return [...workloads, ...step.workloads];
     if (step.kind === 'relief') return workloads.filter(({ team }) => team === 'home');
-    if (step.kind === 'crash') return workloads;
+    if (step.kind !== 'roll' && step.kind !== 'scale') return workloads;
     const growth = step.kind === 'roll' && step.change === 'moreUnits' ? 1 : 0;
     return workloads.map((workload) =>
       workload.name === step.name
@@ -89,8 +91,8 @@ export function workloadsAfter(steps: readonly Step[]): readonly Workload[] {
   }, []);
 }
 
-const describeWorkload = ({ name, kind, replicas, traits }: Workload): string =>
-  `${kind} ${name} × ${replicas}${traits.length > 0 ? ` (${traits.join(', ')})` : ''}`;
+const describeWorkload = ({ name, kind, replicas, size, traits }: Workload): string =>
+  `${kind} ${name} × ${replicas} of size ${size}${traits.length > 0 ? ` (${traits.join(', ')})` : ''}`;
 
 export function describeStep(step: Step): string {
   switch (step.kind) {
@@ -105,6 +107,9 @@ export function describeStep(step: Step): string {
       return `scale ${step.name} to ${step.scaleTo}`;
     case 'crash':
       return `crash a Pod of ${step.name}`;
+    case 'drain':
+    case 'uncordon':
+      return `${step.kind} node ${step.node}`;
     case 'relief':
       return 'end the pressure';
   }

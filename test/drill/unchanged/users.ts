@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
-import { BATCH_JOBS, DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { isRunning } from '../guests/podHistory.ts';
@@ -9,6 +9,7 @@ import type { ClusterWatch } from './clusterWatch.ts';
 import {
   firstRevision,
   namespaceOf,
+  nodeOf,
   type Revision,
   refOf,
   specOf,
@@ -45,6 +46,7 @@ export class Users {
   readonly #revisions = new Map<string, Revision>();
   readonly #programs = new Map<string, PodProgram>();
   #mayFinish = false;
+  #drainedNode: string | undefined;
 
   constructor(kube: KubeApi, watch: ClusterWatch, story: Story, cluster: StoryCluster) {
     this.#kube = kube;
@@ -59,6 +61,17 @@ export class Users {
     );
   }
 
+  /** The most units that the Job of `home` has on one open node. */
+  get spareUnits(): number {
+    const nodes = [...this.#workloads.values()]
+      .flatMap((workload) =>
+        workload.kind === 'Job' ? this.#podsOf(workload).filter(isRunning) : [],
+      )
+      .map(({ spec }) => spec.nodeName)
+      .filter((node) => node !== this.#drainedNode);
+    return Math.max(0, ...nodes.map((node) => nodes.filter((other) => other === node).length));
+  }
+
   async take(step: Step): Promise<void> {
     switch (step.kind) {
       case 'create':
@@ -69,6 +82,16 @@ export class Users {
         return await this.#patch(step.name, { replicas: step.scaleTo });
       case 'crash':
         return await this.#crash(this.#workload(step.name));
+      case 'drain':
+      case 'uncordon': {
+        const [{ metadata }, unschedulable] = [
+          nodeOf(this.#story, step.node),
+          step.kind === 'drain',
+        ];
+        await this.#kube.patch(NODES, metadata, 'merge', { spec: { unschedulable } });
+        this.#drainedNode = unschedulable ? metadata.name : undefined;
+        return;
+      }
       case 'relief': {
         const home = namespaceOf(this.#story, 'home');
         await this.#cluster.remove((ref, namespace = home) => ref === QUOTAS || namespace !== home);
@@ -79,6 +102,7 @@ export class Users {
 
   /** Lets the programs create their missing Pods. After the relief, running batch work succeeds. */
   async work(): Promise<void> {
+    await this.#drain();
     for (const [app, program] of this.#programs) {
       const name = await program.createNext();
       if (name === undefined) continue;
@@ -97,6 +121,19 @@ export class Users {
       if (needsAll && running.length + done.length < replicas) continue;
       for (const pod of running) await this.#report(pod, { phase: 'Succeeded' });
     }
+  }
+
+  /** Batch work stays, because it would count the eviction as a failure without Mezzo too. */
+  async #drain(): Promise<void> {
+    for (const workload of [...this.#workloads.values()].filter(isService))
+      for (const { metadata, spec } of this.#podsOf(workload).filter(isRunning))
+        if (spec.nodeName === this.#drainedNode)
+          await this.#kube
+            .evict(metadata)
+            .catch(
+              (error: unknown) =>
+                isKubeError(error, 'disruptionForbidden') || ignoreNotFound(error),
+            );
   }
 
   async #arrive(workloads: readonly Workload[], isBeforeLabel: boolean): Promise<void> {
@@ -123,7 +160,7 @@ export class Users {
   }
 
   async #roll({ name, change, afterSeconds, scaleTo }: Roll): Promise<void> {
-    const former = this.#revisions.get(name) ?? firstRevision(this.#story);
+    const former = this.#revisions.get(name) ?? firstRevision(this.#story, this.#workload(name));
     const write = async (revision: Revision): Promise<void> => {
       this.#revisions.set(name, revision);
       await this.#patch(name, {
