@@ -32,6 +32,7 @@ export const ORACLES = {
   loops: 'preemptions go down in rank, and end while demand is fixed',
   reclaim: 'only borrowed room is taken back, and only room that can come back is lent',
   due: 'an instance starts in time if room is free, owed to it or gathered for it',
+  essential: 'a team gives up what it can spare, and keeps what it needs',
   hopeless: 'an instance that cannot run delays no other, and holds nothing',
   gangs: 'a gang runs no instance or at least minCount',
   moves: 'only a movable task moves, at no cost to its service, and for a task that then starts',

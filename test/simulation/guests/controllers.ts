@@ -13,7 +13,7 @@ import { KubeScheduler } from '../../support/kubeScheduler/kubeScheduler.ts';
 import { keyOf } from '../jobs.ts';
 import { isTerminal } from '../podFacts.ts';
 import { gatePolicy, isActive, isRunning, isTracked, JOB_TRACKING } from './guestFacts.ts';
-import { PodOwner } from './podOwner.ts';
+import { type OwnerOptions, PodOwner } from './podOwner.ts';
 
 // Stand-ins that name, label, own and replace their Pods as the real programs do.
 
@@ -30,6 +30,7 @@ const DAEMON_SETS = kindIn('apps', 'DaemonSet');
 export function hostGuests(api: FakeApiServer, schedulingMs?: number): KubeScheduler {
   for (const ref of [DEPLOYMENTS, REPLICA_SETS, STATEFUL_SETS, DAEMON_SETS, BATCH_JOBS])
     api.register({ ref });
+  for (const kind of ['Database', 'Workflow']) api.register({ ref: kindIn('example.com', kind) });
   api.clearsNominations = true;
   api.admissions.add(gatePolicy(api));
   return new KubeScheduler(api, schedulingMs);
@@ -315,12 +316,17 @@ export class DaemonSet extends PodOwner {
 /** A driver without an owner. While it runs, it keeps `replicas` executors, which it owns. */
 export class SparkApplication extends PodOwner {
   driverTemplate: PodTemplateSpec = this.template;
+  /** If true, the driver is the step of a workflow instead. */
+  isStep = false;
 
   protected sync(): void {
     const labels = { 'spark-app-name': this.name, 'spark-app-selector': `spark-${this.name}` };
     const name = `${this.name}-driver`;
+    const owner = this.isStep
+      ? this.ownerObject(kindIn('example.com', 'Workflow'), name)
+      : undefined;
     if (this.created === 0)
-      this.createPod(name, undefined, { ...labels, 'spark-role': 'driver' }, this.driverTemplate);
+      this.createPod(name, owner, { ...labels, 'spark-role': 'driver' }, this.driverTemplate);
     const driver = this.pods.find(({ metadata }) => metadata.name === name);
     const executors = this.pods.filter((pod) => pod !== driver);
     this.keepActive(executors, driver && isRunning(driver) ? this.replicas : 0, () =>
@@ -338,5 +344,24 @@ export class Buildbot extends PodOwner {
   protected sync(): void {
     for (const pod of this.pods.filter(isTerminal)) this.deletePod(pod);
     while (this.created < this.replicas) this.createPod(`${this.name}-${this.created}`, undefined);
+  }
+}
+
+/** A controller without a row in Mezzo's table. A `Database` replaces its Pods, and a `Workflow` repeats no step. */
+export class CustomOwner extends PodOwner {
+  protected override readonly restartPolicy: string;
+  readonly #ref: ResourceRef;
+
+  constructor(options: OwnerOptions, kind: string) {
+    super(options);
+    this.restartPolicy = kind === 'Database' ? 'Always' : 'Never';
+    this.#ref = kindIn('example.com', kind);
+  }
+
+  protected sync(): void {
+    const owner = this.publish(this.#ref, this.name, {});
+    const create = () => this.createPod(`${this.name}-${this.created}`, owner);
+    if (this.restartPolicy === 'Always') this.keepActive(this.pods, this.replicas, create);
+    else while (this.created < this.replicas) create();
   }
 }

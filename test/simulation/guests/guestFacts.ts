@@ -12,7 +12,7 @@ import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { WHOLE_CONFIG } from '../../support/testOperator.ts';
-import { isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
+import { isMezzo, isTerminal, placeOf, podsIn, roleOf } from '../podFacts.ts';
 
 // How the simulation reads guests. Names are spelled as users write them, and no code is shared
 // with the operator.
@@ -144,4 +144,36 @@ export const eventsAbout = (
 ): readonly StoredEvent[] =>
   ([...api.all(EVENTS)] as StoredEvent[]).filter(
     ({ regarding }) => regarding.uid === object?.metadata.uid,
+  );
+
+export const DO_NOT_DISRUPT = [
+  ['karpenter.sh/do-not-disrupt', 'true'],
+  ['cluster-autoscaler.kubernetes.io/safe-to-evict', 'false'],
+] as const;
+
+const REPEATERS = /^(Job|ReplicaSet|StatefulSet|RayCluster|PyTorchJob|MPIJob)$/;
+
+/** Whether a guest is essential however many Pods its owner has. */
+export function isIrreplaceable(api: FakeApiServer, { metadata, spec }: Pod): boolean {
+  const [owner] = metadata.ownerReferences ?? [];
+  const isRepeated =
+    spec.restartPolicy === 'Always' ||
+    REPEATERS.test(owner?.kind ?? '') ||
+    metadata.labels?.['spark-role'] === 'executor';
+  return (
+    !owner ||
+    !isRepeated ||
+    DO_NOT_DISRUPT.some(([key, value]) => metadata.annotations?.[key] === value) ||
+    podsIn(api).some(
+      (pod) => pod.metadata.ownerReferences?.[0]?.uid === metadata.uid && isActive(pod),
+    )
+  );
+}
+
+/** Whether a Pod or its namespace names a tier. Each of Mezzo's own tasks does. */
+export const hasNamedTier = (api: FakeApiServer, pod: Pod): boolean =>
+  [pod, api.peek(NAMESPACES, { name: pod.metadata.namespace ?? '' })].some(
+    (object) =>
+      object?.metadata.labels?.['mezzo.dev/tier'] ??
+      object?.metadata.annotations?.['mezzo.dev/tier'],
   );

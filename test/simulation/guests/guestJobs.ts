@@ -70,7 +70,7 @@ export function guestJobs(api: FakeApiServer) {
   return [...Map.groupBy(guests, jobNameOf)].map(([name = '', pods]) => {
     // In a rollout, the Pod that waits has another size than those that run.
     const pod = (pods.find((each) => isGated(each) && isActive(each)) ?? pods[0]) as Pod;
-    const { labels = {}, annotations = {}, ownerReferences } = pod.metadata;
+    const { labels = {}, annotations = {} } = pod.metadata;
     const sets = ([...api.all(POD_SETS)] as PodSetObject[]).filter(
       (set) => recordedJobOf(set) === name,
     );
@@ -86,12 +86,11 @@ export function guestJobs(api: FakeApiServer) {
       instances: pods.filter(isActive).length + finished.length,
       podTemplate: pod,
       pools: listedPools(pod),
-      // The last ready Pod of a Deployment is evicted last.
-      ...(ownerReferences?.[0]?.kind === 'ReplicaSet' && { sla: { minAvailable: 1 } }),
+
       ...(minCount > 0 && { gang: { minCount, timeoutSeconds } }),
     };
     const status = { ...sets[0]?.status, finished: [...finished.keys()].join() };
-    const { kind } = ownerReferences?.[0]?.kind === 'Job' ? ADHOC_JOBS : SERVICE_JOBS;
+    const { kind } = pod.spec.restartPolicy === 'Always' ? SERVICE_JOBS : ADHOC_JOBS;
     const job = { kind, metadata: { name }, spec, status } as KubeObject as ServiceJobObject;
     return { ...job, pods: pods.filter(isActive) };
   });

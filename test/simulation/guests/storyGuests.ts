@@ -3,7 +3,7 @@ import { NAMESPACE } from '../jobs.ts';
 import type { Books } from '../safety/check.ts';
 import { type Change, type JobPlan, resized } from '../untidy/changes.ts';
 import type { Finding } from '../untidy/finding.ts';
-import { BatchJob, Deployment, hostGuests } from './controllers.ts';
+import { BatchJob, CustomOwner, Deployment, hostGuests, SparkApplication } from './controllers.ts';
 import { GATE } from './guestFacts.ts';
 import { judgeGuests, watchGuestWrites } from './guestOracles.ts';
 import { guestTemplate } from './guestPlan.ts';
@@ -65,14 +65,20 @@ export class StoryGuests {
     };
     const template = guestTemplate(name, {
       ...plan,
-      ...(annotations && { annotations }),
+      annotations: { ...plan.annotations, ...annotations },
       ...(movable !== undefined && { labels: { 'mezzo.dev/movable': String(movable) } }),
       podSpec: { schedulingGates: [{ name: GATE }] },
     });
     const options = { api: this.#api, name, namespace: NAMESPACE, replicas, template };
+    if (plan.owner === 'Spark')
+      return Object.assign(new SparkApplication({ ...options, replicas: replicas - 1 }), {
+        isStep: true,
+      });
+    if (plan.owner) return new CustomOwner(options, plan.owner);
     if (isAdhoc) return new BatchJob(options);
     const deployment = new Deployment(options);
     if (plan.surges) deployment.strategy = { maxSurge: '25%', maxUnavailable: '25%' };
+    if (plan.staysWhole) deployment.strategy = { maxSurge: 1, maxUnavailable: 0 };
     return deployment;
   }
 }

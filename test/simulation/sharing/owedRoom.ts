@@ -2,7 +2,7 @@ import { onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
 import { outranks } from '../untidy/reference.ts';
 import { COVERS } from './entitlements.ts';
-import { type Moment, SLACK_SECONDS, type Suspicion } from './oracle.ts';
+import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
 import { backedByBorrowers, hasRoom, placing, withGatheredRoom } from './room.ts';
 import {
   ageSeconds,
@@ -22,7 +22,10 @@ import {
   type Standing,
   standingsOf,
   staysWithin,
+  type View,
 } from './standings.ts';
+
+type Moment = View & { readonly past: Pick<Past, 'evictions'> };
 
 /** Reclaim of fair shares may pause after this many victims in a minute. */
 const VICTIMS_PER_MINUTE = 10;

@@ -8,7 +8,7 @@ import { NAMESPACE } from '../jobs.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
 import { Facts, isReady } from '../safety/facts/facts.ts';
 import { readGang } from '../safety/facts/gang.ts';
-import { isServing } from '../safety/facts/podRecord.ts';
+import { isServing, type PodRecord } from '../safety/facts/podRecord.ts';
 import { GangController } from '../training/story/gangController.ts';
 import { type Change, cordon } from '../untidy/changes.ts';
 import { compact, describeChange } from '../untidy/narrate.ts';
@@ -35,6 +35,7 @@ export const EVENTS: Table = {
   },
   crash: ({ stage }, { app }) => endPod(stage.facts, app, 'Failed'),
   finish: ({ stage }, { app }) => endPod(stage.facts, app, 'Succeeded'),
+  evict: ({ stage: { facts } }, { app }) => evict(facts, servingPod(facts, app)),
   break: ({ stage }, { app }) => breakNextPod(stage.api, app),
   lend: ({ nodeAgents }, { millis }) => nodeAgents.lend(millis),
   window: (run, { name, mode, nodes: agents, seconds: durationSeconds, deadlineSeconds }) => {
@@ -102,8 +103,19 @@ function change({ stage, story, plans, gangs, frameworks }: Run, event: Change):
   if (kind === 'delete') framework.scale(0);
 }
 
-function endPod({ api, live }: Facts, app: string, phase: string): void {
-  const victim = live.filter(isServing).find(({ pod }) => pod.metadata.labels?.['app'] === app);
+const servingPod = ({ live }: Facts, app: string) =>
+  live.filter(isServing).find(({ pod }) => pod.metadata.labels?.['app'] === app);
+
+function evict({ api }: Facts, record: PodRecord | undefined): void {
+  try {
+    if (record) evictPod(api, keyOf(record.pod), { by: 'drain' });
+  } catch (error) {
+    if (!(error instanceof KubeApiError)) throw error;
+  }
+}
+
+function endPod(facts: Facts, app: string, phase: string): void {
+  const [{ api }, victim] = [facts, servingPod(facts, app)];
   const status = { phase, conditions: [{ type: 'Ready', status: 'False' }] };
   const options = { subresource: 'status', by: 'kubelet' } as const;
   if (victim !== undefined) api.patch(PODS, keyOf(victim.pod), 'merge', { status }, options);
@@ -126,12 +138,7 @@ function evictAll(run: Run, node: string): void {
   if (left.length === 0 || !facts.node(node)?.spec?.unschedulable)
     return void run.drained.delete(node);
   run.drained.add(node);
-  for (const { pod } of left)
-    try {
-      evictPod(facts.api, keyOf(pod), { by: 'drain' });
-    } catch (error) {
-      if (!(error instanceof KubeApiError)) throw error;
-    }
+  for (const record of left) evict(facts, record);
   facts.api.clock.setTimer(DRAIN_RETRY_MS, () => evictAll(run, node));
 }
 

@@ -1,4 +1,5 @@
 import { createSeededRng } from '../../../common/model/seededRng.ts';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { allowErrors } from '../../support/failures/judgedLog.ts';
 import type { LogEntry } from '../../support/failures/judgeLogEntry.ts';
@@ -83,6 +84,10 @@ export function stageFor(story: Story, options: StoryOptions, editedMs: () => nu
   );
   if (network?.canFail)
     allowErrors(stage.clock, 'leadership lost', (entry) => isCausedByWatch(entry, stage));
+  if (story.namesTier)
+    stage.api.create(NAMESPACES, {
+      metadata: { name: NAMESPACE, labels: { 'mezzo.dev/tier': 'preemptible' } },
+    });
   stage.api.clearsNominations = !story.keepsNominations;
   for (const { ref } of Object.values(GANG_KINDS)) stage.api.register({ ref });
   if (stage.guests !== undefined)

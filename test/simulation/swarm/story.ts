@@ -20,6 +20,8 @@ export type Event =
   | ({ readonly kind: 'framework'; readonly tasks: number } & FrameworkPlan)
   /** A running Pod of the app fails, or finishes early. After `break` its next Pod never becomes ready. */
   | { readonly kind: 'crash' | 'finish' | 'break'; readonly app: string }
+  /** An autoscaler evicts a running Pod of the app. */
+  | { readonly kind: 'evict'; readonly app: string }
   /** Each node agent reports this idle CPU from now on. Without an amount, they fall silent. */
   | { readonly kind: 'lend'; readonly millis?: number }
   | {
@@ -64,6 +66,8 @@ export interface Story {
   /** The policy between the top-level roles. By default nothing is reclaimed. */
   readonly policy?: Policy;
   readonly moves?: boolean;
+  /** If true, the namespace of the guests names the tier `preemptible`. */
+  readonly namesTier?: boolean;
   /** If true, racks are a topology level. */
   readonly hasLevels?: boolean;
   /** If true, each top-level Role is notified of preemptions. */

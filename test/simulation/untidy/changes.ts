@@ -65,6 +65,12 @@ export interface JobPlan extends PodPlan {
   readonly framework?: FrameworkHabits;
   /** If true, the Deployment has the default strategy. Otherwise it stops a Pod first. */
   readonly surges?: boolean;
+  /** If true, the Deployment has `maxUnavailable: 0`. */
+  readonly staysWhole?: boolean;
+  /** Another controller of the guests. One of the instances of `Spark` is the driver. */
+  readonly owner?: 'Database' | 'Workflow' | 'Spark';
+  /** The annotations of the guests. */
+  readonly annotations?: Labels;
   readonly minAvailable?: number;
   readonly onePer?: keyof typeof TOPOLOGY;
   /** Further fields of the job's spec. */

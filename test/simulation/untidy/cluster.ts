@@ -18,7 +18,13 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { type FrameworkHabits, frameworkJobs, habitsOf } from '../frameworkJobs.ts';
-import { isGated, isLostGuest } from '../guests/guestFacts.ts';
+import {
+  hasNamedTier,
+  isGated,
+  isIrreplaceable,
+  isLostGuest,
+  isReleased,
+} from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
 import { readAmounts } from '../safety/facts/amounts.ts';
@@ -66,6 +72,8 @@ export interface Job extends Shape {
   /** True while the job may not preempt, because too many of its attempts were abandoned. */
   readonly isPaused?: boolean;
   readonly instances: number;
+  /** Set for a service: the tasks that it needs to serve, and to be drained or rolled out as well. */
+  readonly needs?: { readonly minimum: number; readonly withMargin: number } | undefined;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
   readonly nodeSelector?: Labels | undefined;
@@ -93,6 +101,10 @@ export interface LivePod extends Shape {
   readonly task?: { readonly job: string; readonly role: string; readonly tier: string };
   /** Set if this is no Pod, but stands for the room that is held for that job. */
   readonly holdFor?: string;
+  /** True for a guest that is essential by itself. */
+  readonly isIrreplaceable?: boolean;
+  /** True for a guest whose tier nobody has named. */
+  readonly isUnnamed?: boolean;
   /** The part of `amounts` that is charged to reservations. */
   readonly reserved: Amounts;
   /** A terminating Pod becomes `stuck` if it remains well beyond its grace period. */
@@ -138,6 +150,8 @@ export interface Budget {
   readonly name: string;
   readonly labels: Labels;
   readonly allowed: number;
+  /** The number of ready Pods that it demands. */
+  readonly desired?: number;
   /** True if the spec can never refuse an eviction. */
   readonly allowsAll?: boolean;
 }
@@ -222,6 +236,7 @@ export function readCluster(api: FakeApiServer): Cluster {
         name: `${metadata.namespace}/${metadata.name}`,
         labels: spec.selector.matchLabels,
         allowed: status?.disruptionsAllowed ?? 0,
+        desired: status?.desiredHealthy ?? 0,
         allowsAll: spec.minAvailable === 0,
       })),
   };
@@ -271,6 +286,10 @@ export function readPod(pod: Pod, api: FakeApiServer): LivePod {
     instance: instanceOf(pod),
     node: placeOf(pod),
     ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? 'preemptible' } }),
+    ...(isReleased(pod) && {
+      isIrreplaceable: isIrreplaceable(api, pod),
+      isUnnamed: !hasNamedTier(api, pod),
+    }),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),
     state: isLostGuest(api, pod) ? 'lost' : readState(pod, api.clock.nowMs()),
   };
@@ -285,6 +304,13 @@ function readState(pod: Pod, nowMs: number): LivePod['state'] {
   if (deletionTimestamp === undefined)
     return pod.status?.phase === 'Running' ? 'running' : 'starting';
   return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
+}
+
+function readNeeds(job: ServiceJobObject): Job['needs'] {
+  if (job.kind === ADHOC_JOBS.kind || habitsOf(job)) return undefined;
+  const { sla: { minAvailable = 0 } = {}, gang } = job.spec;
+  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
+  return { minimum, withMargin: Math.max(minimum, minAvailable + 1) };
 }
 
 export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
@@ -302,6 +328,7 @@ export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Jo
     framework: habitsOf(job),
     isAdhoc: kind === ADHOC_JOBS.kind,
     instances: spec.instances ?? 1,
+    needs: readNeeds(job),
     tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),
     nodeSelector: podSpec?.nodeSelector,
     poolList: spec.pools,

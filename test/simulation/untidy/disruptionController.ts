@@ -1,8 +1,8 @@
 import { LABEL } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, DISRUPTION_BUDGETS, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { SERVICE_JOBS, type ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { SERVICE_JOBS } from '../../../common/schema/mezzoKinds.ts';
 import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { keyOf } from '../jobs.ts';
 
@@ -12,7 +12,7 @@ export interface BudgetObject extends KubeObject {
     readonly minAvailable?: number;
     readonly maxUnavailable?: number;
   };
-  readonly status?: { readonly disruptionsAllowed?: number };
+  readonly status?: { readonly disruptionsAllowed?: number; readonly desiredHealthy?: number };
 }
 
 const SYNC_DELAY_MS = 20;
@@ -66,8 +66,14 @@ const isHealthy = ({ metadata, status }: Pod): boolean =>
 
 /** Sums the instances of the services that own the Pods. */
 function scaleOf(api: FakeApiServer, pods: readonly Pod[]): number {
-  const owners = new Set(pods.map(({ metadata }) => metadata.labels?.[LABEL.job]));
-  return ([...api.all(SERVICE_JOBS)] as ServiceJobObject[])
+  const owners = new Set(
+    pods.map(({ metadata }) => metadata.labels?.[LABEL.job] ?? metadata.labels?.['app']),
+  );
+  return (
+    [...api.all(SERVICE_JOBS), ...api.all(DEPLOYMENTS)] as (KubeObject & {
+      spec: Record<string, number>;
+    })[]
+  )
     .filter(({ metadata }) => owners.has(metadata.name))
-    .reduce((total, { spec }) => total + (spec.instances ?? 1), 0);
+    .reduce((total, { spec }) => total + (spec['instances'] ?? spec['replicas'] ?? 1), 0);
 }

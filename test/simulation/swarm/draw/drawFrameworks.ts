@@ -17,7 +17,8 @@ const needsJob = ({ name, spec = {} }: JobPlan, actions: readonly Action[]): boo
     .filter((action) => 'name' in action && action.name === name)
     .some((action) => !/"kind":"(job|delete)"|"spec":{"instances":/.test(JSON.stringify(action)));
 
-const ONLY_OF_JOBS = /^(priority|isGuest|surges|minAvailable|onePer|spec|hostPort|near|avoids)$/;
+const ONLY_OF_JOBS =
+  /^(priority|isGuest|surges|staysWhole|owner|annotations|minAvailable|onePer|spec|hostPort|near|avoids)$/;
 
 /** Lets some jobs of a finished story run through frameworks. They lose the fields that only jobs have. */
 export const drawFrameworks = (author: Author, actions: readonly Action[]): readonly Action[] =>

@@ -87,6 +87,7 @@ function settings(author: Author): Omit<Story, 'actions'> {
   );
   return {
     ...(author.has('reclaim') && { policy: drawPolicy(author) }),
+    ...(author.has('namedTiers', 0.4) && { namesTier: true }),
     ...(author.has('moves') && { moves: true }),
     ...(author.has('parts', 0.5) && { hasLevels: true }),
     // The notices of guests are stored in PodSets, which come and go with their Pods.

@@ -105,6 +105,14 @@ const restartProtected = ofService(({ name, cpus, gpus }, author): Action[] => [
   REST,
 ]);
 
+/** An autoscaler evicts a Pod of a service while batch work of its role waits. */
+const evictBesideBacklog = ofService(({ name, role, cpus, gpus }, author): Action[] => [
+  drawJob(author, 'job', gpus ?? cpus, { role, isAdhoc: true, instances: 3 }),
+  wait(4),
+  { kind: 'evict', app: name },
+  REST,
+]);
+
 /** One member of a gang finishes long before the others. */
 function finishEarly({ jobs }: Author): Action[] {
   const job = jobs.findLast((plan) => plan.isAdhoc && isGang(plan));
@@ -227,6 +235,8 @@ export const EVENT_TABLE: readonly Row[] = [
   [['cordons', 'gangs'],  12, (a) => (a.jobs.some(isGang) ? BROKEN_GANG : [])],
   [['cordons', 'reservations'], 2, (a) => [...closeNode(cordon)(a), wait(3), ...drawReservation(a)]],
   [['drains'],       8, closeNode((name) => ({ kind: 'drain', name }))],
+  [['evictions'],    4, ofService(({ name }) => [{ kind: 'evict', app: name }])],
+  [['evictions'],    6, evictBesideBacklog],
   [['maintenance'],  12, window],
   [['nodeFailure'],  8, closeNode((name) => ({ kind: 'nodeDies', name }))],
   [['nodeChurn'],    4, closeNode((name) => ({ kind: 'nodeDies', name, awaySeconds: 285 }))],

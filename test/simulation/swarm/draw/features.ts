@@ -12,15 +12,17 @@ const SWARM = {
   guests: 0.5, batch: 0.4, gangs: 0.3, parts: 0.3, framework: 0.3, revocable: 0.3, cron: 0.2,
   dependencies: 0.15, memory: 0.1, unequalSizes: 0.4, podRules: 0.1, slas: 0.5, surges: 0.75,
   slowStops: 0.4, stuckPods: 0.03, strays: 0.1, receivers: 0, throughFrameworks: 0.35,
+  // Guests: of unknown controllers, with `do-not-disrupt`, and with the tier `preemptible` by name
+  otherOwners: 0.5, undisruptable: 0.3, namedTiers: 0.4,
   // Changes. With `haste`, an event does not wait until the cluster has dealt with the last one.
-  haste: 0.9, restarts: 0.5, resizes: 0.45, cordons: 0.3, drains: 0.25, maintenance: 0.35,
+  haste: 0.9, restarts: 0.5, resizes: 0.45, cordons: 0.3, drains: 0.25, maintenance: 0.35, evictions: 0.4,
   // Faults
   nodeFailure: 0.35, nodeChurn: 0.2, crashes: 0.2, leaderChange: 0.35, apiFaults: 0.3, lag: 0.3,
   outages: 0.08, standby: 0.05, roughNetwork: 0.05, lateStatuses: 0.04,
   // Small work beside the contest: careless users, guests by namespace, and a protected database
   chores: 0.08, tenants: 0.06, databases: 0.05,
   // Openings and endings
-  gathering: 0.05, splitGuarantee: 0.02,
+  gathering: 0.05, splitGuarantee: 0.02, secondDay: 0.2,
   duel: 0, night: 0, pipeline: 0, freshLeader: 0.1, plenty: 0.3,
 };
 
@@ -44,7 +46,7 @@ const SHARING: Preset = {
 // biome-ignore format: a table
 const POOLS: Preset = {
   pools: 1, reclaim: 1, haste: 1, gpus: 0.5, taints: 0.25, limits: 0.55, guarantees: 0.55, batch: 0.3,
-  gangs: 0.3, guests: 0.35, strays: 1, restarts: 0.4, resizes: 0.25, leaderChange: 0.15,
+  gangs: 0.3, guests: 0.35, strays: 1, restarts: 0.4, resizes: 0.25, leaderChange: 0.15, namedTiers: 0.5,
 };
 
 // biome-ignore format: a table
@@ -69,7 +71,7 @@ export const PRESETS = {
   untidy: UNTIDY,
   'untidy-guests': { ...UNTIDY, guests: 1, duel: 0, night: 0 },
   sharing: { ...SHARING, throughFrameworks: 0.3 },
-  'sharing-guests': { ...SHARING, guests: 1 },
+  'sharing-guests': { ...SHARING, guests: 1, undisruptable: 0.3, namedTiers: 0.6, secondDay: 0.2 },
   pools: { ...POOLS, throughFrameworks: 0.3 },
   training: {
     moves: 1, gpus: 1, parts: 0.85, gangs: 0.4, guests: 0.9, slas: 1, budgets: 0.6, surges: 1, haste: 1,

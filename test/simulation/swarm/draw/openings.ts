@@ -181,9 +181,43 @@ function splitGuarantee(author: Author): Action[] {
   ];
 }
 
+/** A team has small services and steps, and fills the cluster with batch work. Then another team wants its share. */
+function secondDay(author: Author): Action[] {
+  const actions = platform(author, [1, 2, 2], 4);
+  const common = { role: author.early, priority: 0, isGuest: author.has('guests'), spec: {} };
+  const small = author.some([2, 3, 5], () => [
+    drawJob(author, 'small', author.pick([0.5, 1, 1]), {
+      ...common,
+      instances: author.pick([1, 1, 1, 3]),
+    }),
+  ]);
+  const budget = drawBudget(author);
+  const batch = drawJob(author, 'fill', 1, {
+    ...common,
+    isAdhoc: true,
+    isGuest: false,
+    instances: author.capacity,
+  });
+  const role = author.pick(author.tree.filter((other) => other !== author.early));
+  return [
+    ...actions,
+    ...small,
+    ...budget,
+    wait(2),
+    batch,
+    wait(20),
+    ...small.flatMap(({ name, isAdhoc }): Action[] =>
+      !isAdhoc && author.has('evictions', 0.5) ? [{ kind: 'evict', app: name }, wait(6)] : [],
+    ),
+    drawJob(author, 'rival', 1, { role, instances: author.capacity / 2 }),
+    REST,
+  ];
+}
+
 /** Draws a cluster in use. The first row that applies wins. */
 export function drawOpening(author: Author): Action[] {
   if (author.has('splitGuarantee')) return splitGuarantee(author);
   if (author.has('gathering')) return largeAmongSmall(author);
+  if (author.has('secondDay')) return secondDay(author);
   return author.has('moves', 0.85) ? fragments(author) : fullCluster(author);
 }

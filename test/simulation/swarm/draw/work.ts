@@ -1,3 +1,4 @@
+import { DO_NOT_DISRUPT } from '../../guests/guestFacts.ts';
 import { TOLERANT_UPDATE } from '../../jobs.ts';
 import { type GangPlan, OWNER_KINDS } from '../../training/story/gangPlan.ts';
 import {
@@ -103,10 +104,23 @@ export function drawJob(
     ...drawOwner(author, { instances, isAdhoc, isGuest }),
     ...fields,
   };
-  const job = { ...plan, spec: given.spec ?? drawSpec(author, plan) };
+  const spec = given.spec ?? drawSpec(author, plan);
+  const job = { ...plan, ...(isGuest && drawGuest(author, { ...plan, spec })), spec };
   author.jobs.push(job);
   return { kind: 'job', ...job };
 }
+
+const drawGuest = (author: Author, plan: JobPlan): Partial<JobPlan> => ({
+  ...(!plan.tier && author.has('namedTiers', 0.4) && { tier: 'preemptible' }),
+  ...(plan.surges && author.chance(0.3) && { staysWhole: true }),
+  ...(!isGang(plan) &&
+    author.has('otherOwners', plan.isAdhoc ? 0.7 : 0.3) && {
+      owner: plan.isAdhoc ? author.pick(['Workflow', 'Spark']) : 'Database',
+    }),
+  ...(author.has('undisruptable', 0.3) && {
+    annotations: Object.fromEntries([author.pick(DO_NOT_DISRUPT)]),
+  }),
+});
 
 const drawOwner = (
   author: Author,

@@ -159,7 +159,7 @@ function kindOf({ job, gang }: Demand): string {
 }
 
 /** Kubernetes allows no change of the nodes that a released Pod may use. */
-const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
+export const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
   facts.pods.some(
     ({ pod, endedMs }) =>
       endedMs === undefined &&
@@ -170,7 +170,7 @@ const isPinned = ({ facts }: Rest, { name }: Demand): boolean =>
   );
 
 /** Closes the nodes for which two guests of the job were released, bound elsewhere and evicted of late. */
-function withoutMissed({ facts, scene }: Rest, { job }: Demand): Scene {
+export function withoutMissed({ facts, scene }: Rest, { job }: Demand): Scene {
   const missed = (job.isGuest ? historyOf(facts, job) : []).filter(
     ({ node, firstNode, stopped }) =>
       node !== firstNode &&

@@ -11,6 +11,7 @@ import { demandsOf, isFor } from './demands.ts';
 import { judgePlenty } from './endings.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
+import { judgeEssentialDue, judgeSharesDue } from './judgeEssential.ts';
 import {
   hasRolledOut,
   judgeDrains,
@@ -75,6 +76,8 @@ const judgeParts = ({ run }: Rest): readonly Verdict[] =>
 
 const QUESTIONS = [
   ['waiting work', 'due', judgeDue],
+  ['essential tasks', 'essential', judgeEssentialDue],
+  ['fair shares', 'essential', judgeSharesDue],
   ['services at rest', 'due', judgeServices],
   ['drains', 'due', judgeDrains],
   ['plenty of room', 'due', judgePlenty],

@@ -133,7 +133,10 @@ export function readRest(run: Run, chronicle: Chronicle): Rest {
     [ROOT, { weight: 1, policy: run.story.policy ?? DEFAULT_POLICY }],
   ]);
   for (const { spec } of facts.roles.latest ?? [])
-    roles.set(spec.path, { weight: 1, policy: { ...DEFAULT_POLICY, ...spec.sharing } as Policy });
+    roles.set(spec.path, {
+      weight: spec.weight ?? 1,
+      policy: { ...DEFAULT_POLICY, ...spec.sharing } as Policy,
+    });
   const jobs = cluster.jobs.map((job) => ({
     ...PLAIN_JOB,
     ...job,

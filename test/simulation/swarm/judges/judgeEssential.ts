@@ -1,0 +1,210 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import { hasNamedTier } from '../../guests/guestFacts.ts';
+import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
+import { copiesIn } from '../../safety/facts/amounts.ts';
+import { type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
+import { entitlements } from '../../sharing/entitlements.ts';
+import { owedRoom } from '../../sharing/owedRoom.ts';
+import { dropping, hasUnknownDemand, ownerOf, policyBetween } from '../../sharing/scene.ts';
+import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../untidy/cluster.ts';
+import { arePeers, keptFromShares, needOf, needOfNext, SPARE } from '../../untidy/essential.ts';
+import type { Run } from '../run.ts';
+import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
+import { type Judge, pronounce, type Verdict } from './judge.ts';
+import { isPinned, withoutMissed } from './judgeDue.ts';
+import { historyOf, isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
+
+// Judges what essential tasks are owed, and what may not be done to them.
+// Source: docs/reference/scheduling-rules.md.
+
+/** A preemption whose victims still run after this time is decided again. */
+const DECISION_MS = 4000;
+/** The room of a service's Pod is held for at least this long. */
+const VACANCY_MS = 10_000;
+
+const hasRules = ({ ports, antiAffinity, affinity }: Job): boolean =>
+  ports.length + antiAffinity.length + affinity.length > 0;
+
+/** Returns the spare tasks of the job's peers that are at least as large, so that a share which covers one covers the job. */
+const sparesFor = (
+  rest: Rest,
+  job: Job,
+  { amounts }: Pick<Job, 'amounts'> = job,
+): readonly LivePod[] =>
+  rest.scene.pods.filter(
+    (pod) =>
+      arePeers(job, ownerOf(rest.scene, pod)) &&
+      isPlainVictim(rest, pod) &&
+      needOf(rest.scene, pod) === SPARE &&
+      copiesIn(pod.amounts, amounts) > 0,
+  );
+
+/** A waiting essential task gets the room of a spare task of its role and priority. */
+export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
+  demandsOf(rest)
+    .filter(({ job, gang }) => !gang && job.mayPreempt && needOfNext(rest.scene, job) > SPARE)
+    .map((demand) => {
+      const spare = sparesFor(rest, demand.job).find((pod) =>
+        canStart(
+          rest,
+          demand,
+          dropping(withoutMissed(rest, demand), (other) => other === pod),
+        ),
+      );
+      return {
+        subject: `${demand.name} ("${demand.job.status.pending?.summary}") fits in place of ${spare?.name}`,
+        fault: spare && 'an essential task waits behind a spare one',
+        excuse: isPinned(rest, demand) && 'a released Pod is pinned',
+      };
+    });
+
+/** Whether the reference of `sharing` can compute the entitlements of this state, whatever has led to it. */
+const hasPlainShares = ({ run, facts, scene }: Rest): boolean =>
+  run.gangs.size +
+    run.tenants.size +
+    scene.reservations.length +
+    (facts.pools.latest?.length ?? 0) ===
+    0 &&
+  scene.agents.every(({ isCordoned, taints }) => !isCordoned && taints.length === 0) &&
+  scene.pods.every(({ task, state }) => task && state === 'running') &&
+  scene.quotas.every(({ tierLimits }) => Object.keys(tierLimits).length === 0) &&
+  scene.jobs.every(
+    (job) =>
+      !hasRules(job) &&
+      !job.update &&
+      !job.status.gathering &&
+      job.maxPerValue.length === 0 &&
+      job.tier !== 'revocable' &&
+      !hasUnknownDemand(scene, job) &&
+      (job.sizes ?? []).every((size) => equalJson(size, job.sizes?.[0])),
+  );
+
+/** A fair share comes back from spare tasks, and from essential ones whose tier is named. */
+export function judgeSharesDue(rest: Rest): readonly Verdict[] {
+  const { scene } = rest;
+  const moment = { scene, entitled: entitlements(scene), past: { evictions: [] } };
+  return (hasPlainShares(rest) ? demandsOf(rest) : [])
+    .filter(({ job, gang }) => !gang && job.mayPreempt)
+    .map(({ job }) => {
+      const { kind, detail } = owedRoom(moment, job) ?? {};
+      return {
+        subject: `${job.name} ("${job.status.pending?.summary}"); ${detail}`,
+        fault: kind?.includes('fair share') && kind,
+      };
+    });
+}
+
+/** Returns a spare task that would have freed the same room as the victim. */
+function substituteFor(rest: Rest, taker: Job, victim: LivePod, named: readonly string[]) {
+  const { scene, facts } = rest;
+  const owner = ownerOf(scene, victim);
+  if (!owner || owner.gang || isPart(rest, owner) || [owner, taker].some(hasRules))
+    return undefined;
+  const { minRunSeconds } = policyBetween(scene, taker.role, owner.role);
+  const gone = scene.pods.filter(({ uid = '' }) => named.includes(uid));
+  return sparesFor(rest, owner, victim).find(
+    (pod) =>
+      pod.node === victim.node &&
+      !gone.includes(pod) &&
+      needOf(scene, pod, gone) === SPARE &&
+      equalJson(pod.reserved, victim.reserved) &&
+      facts.hasHad(1000 * minRunSeconds + 2 * DECISION_MS, recordOf(facts, pod).placed?.atMs ?? 0),
+  );
+}
+
+/** `rest` shows the cluster just before the eviction. The rule of a preemption is a claim of its record. */
+function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
+  const { scene, facts } = rest;
+  const open = workloads(facts).flatMap((workload) =>
+    (workload.status?.preemptions ?? []).filter(isOpen).map(({ rule, victims }) => ({
+      rule,
+      name: recordedJobOf(workload),
+      uids: victims.map(({ uid }) => uid),
+    })),
+  );
+  const { rule, name = '?' } = open.find(({ uids }) => uids.includes(victim.uid ?? '')) ?? {};
+  const taker = scene.jobs.find((job) => job.name.startsWith(name));
+  if (taker === undefined) return undefined;
+  const isUnnamed =
+    taker.role !== victim.task?.role &&
+    rule !== 'ReclaimGuarantee' &&
+    historyOf(facts, taker).some(({ pod }) => !hasNamedTier(facts.api, pod));
+  const kept = (rule === 'ReclaimFairShare' || isUnnamed) && keptFromShares(scene, victim);
+  if (kept) return `a fair share or an unnamed tier takes ${kept}`;
+  if (needOf(scene, victim) === SPARE) return undefined;
+  if (rule === 'PriorityWithinRole' && arePeers(taker, ownerOf(scene, victim)))
+    return 'an essential task is evicted for an equal priority';
+  return (
+    substituteFor(
+      rest,
+      taker,
+      victim,
+      open.flatMap(({ uids }) => uids),
+    ) && 'an essential task is evicted before a spare one'
+  );
+}
+
+function judgeEviction(rest: Rest, { pod, owner = '' }: PodRecord): void {
+  const { run, facts, scene } = rest;
+  const state = pod.status?.phase === 'Running' ? 'running' : 'starting';
+  const victim: LivePod = { ...readPod(pod, facts.api), state };
+  const pods = scene.pods.map((other) => (other.uid === victim.uid ? victim : other));
+  const sinceMs = facts.ledSinceMs(facts.lagMs + DECISION_MS);
+  const hasChanged =
+    facts.edits.some(
+      ({ atMs, plural, type }) =>
+        atMs >= sinceMs && (type === 'modified' || plural === 'poddisruptionbudgets'),
+    ) ||
+    facts
+      .podsOf(owner)
+      .some((other) => isHarmed(other) && (other.stopped?.atMs ?? other.endedMs ?? 0) >= sinceMs);
+  pronounce(run, 'essential victims', 'essential', {
+    subject: victim.name,
+    fault: faultOfEviction({ ...rest, scene: { ...scene, pods } }, victim),
+    excuse: hasChanged && 'a spec has just changed, or another instance was just lost',
+  });
+}
+
+/** A spare task does not start in the room or quota of a peer's Pod that somebody else has evicted or deleted. */
+function judgeVacancy(rest: Rest, { pod }: PodRecord, lost: PodRecord): void {
+  const { run, facts, scene } = rest;
+  const [taker, job] = [pod, lost.pod].map((each) =>
+    scene.jobs.find(({ name }) => name === jobNameOf(each)),
+  );
+  if (!taker || !job?.needs || job.gang || !arePeers(job, taker) || waitingCount(scene, job) <= 0)
+    return;
+  const before = dropping(scene, ({ uid }) => uid === pod.metadata.uid);
+  const demand = demandOf(scene, job);
+  pronounce(run, 'vacancies', 'essential', {
+    subject: `${lost.pod.metadata.name} to ${pod.metadata.name}`,
+    fault:
+      needOfNext(before, taker) === SPARE &&
+      copiesIn(lost.amounts, job.amounts) > 0 &&
+      canStart(rest, demand, before, ({ name }) => name === lost.node) &&
+      !canStart(rest, demand) &&
+      'a service loses room that Mezzo did not take',
+    excuse: facts.hasChanged(lost.node, lost.stopped?.atMs ?? 0) && 'its node changed',
+  });
+}
+
+export function judgeEssential(run: Run): Judge {
+  const { api, facts } = run.stage;
+  const read = () => readRest(run, { awaitedParents: () => [] });
+  const stopped = new Set<unknown>();
+  const isVacant = ({ stopped: stop, endedMs = -Infinity, owner = '', node }: PodRecord): boolean =>
+    node !== '' &&
+    stop !== undefined &&
+    ['drain', 'user'].includes(stop.by) &&
+    facts.nowMs - endedMs < VACANCY_MS &&
+    (facts.leader?.sinceMs ?? 0) < stop.atMs &&
+    facts.podsOf(owner).every(({ placed }) => (placed?.atMs ?? 0) < stop.atMs);
+  api.onCommit(({ change }) => {
+    const record = facts.recordOf(change.object);
+    if (record === undefined) return;
+    if (stopIntent(record) === 'preempt' && stopped.size < stopped.add(record.stopped).size)
+      judgeEviction(read(), record);
+    if (isLaunch(change))
+      for (const lost of facts.pods.filter(isVacant)) judgeVacancy(read(), record, lost);
+  });
+  return {};
+}
