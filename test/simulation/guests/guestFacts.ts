@@ -177,3 +177,23 @@ export const hasNamedTier = (api: FakeApiServer, pod: Pod): boolean =>
       object?.metadata.labels?.['mezzo.dev/tier'] ??
       object?.metadata.annotations?.['mezzo.dev/tier'],
   );
+
+/** Returns how many of these Pods of one owner its rollout needs: two, or one more than the replicas if it may not shrink. */
+export function rolloutSizeOf(api: FakeApiServer, pods: readonly Pod[]): number {
+  const sets = pods
+    .flatMap(({ metadata }) => metadata.ownerReferences ?? [])
+    .filter(({ kind }) => kind === 'ReplicaSet');
+  if (new Set(sets.map(({ name }) => name)).size < 2) return 0;
+  const { namespace = '', labels } = (pods[0] as Pod).metadata;
+  const { spec } = (api.peek(DEPLOYMENTS, { namespace, name: labels?.['app'] ?? '' }) ??
+    {}) as Partial<DeploymentObject>;
+  return spec?.strategy.rollingUpdate?.maxUnavailable === 0 ? spec.replicas + 1 : 2;
+}
+
+export interface DeploymentObject extends KubeObject {
+  readonly spec: {
+    readonly replicas: number;
+    readonly paused?: boolean;
+    readonly strategy: { readonly rollingUpdate?: { readonly maxUnavailable: number | string } };
+  };
+}

@@ -28,6 +28,7 @@ import { coversInForce, findVictims } from '../sharing/standings.ts';
 import { roomFor } from '../sharing/taskClasses.ts';
 import { MAX_WAIT_SECONDS } from '../swarm/draw/platform.ts';
 import { isWithin, type LivePod, onlyPool, sum } from '../untidy/cluster.ts';
+import { hasExempt } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
 import { agentsIn, isSplit, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, mainResource, shareOf, shownIn } from './weightedShares.ts';
@@ -181,17 +182,19 @@ function* expectedRoom(waiting: Waiting): Generator<Suspicion> {
   }
   for (const [kind, right] of Object.entries(RIGHTS)) {
     const mayGo = right(waiting);
+    const isShare = [byWeight, byStatus].includes(right);
     const victims =
       mayGo &&
       findVictims(scene, {
         isCandidate: ({ node }) => poolAt(scene, node).name === pool,
         mayGoTogether: (set) =>
+          !(isShare && hasExempt(scene, set)) &&
           set.every((pod, at) => mayGo(ownerOf(scene, pod) ?? job, set.slice(0, at))),
         hasRoom: fitsIn,
       });
     if (victims === undefined) continue;
     const detail = `it fits in pool ${pool} without ${victims.map(({ name }) => name).join(', ')}`;
-    const seconds = [byWeight, byStatus].includes(right) ? FAIR_SHARE_SECONDS : SECONDS;
+    const seconds = isShare ? FAIR_SHARE_SECONDS : SECONDS;
     yield { kind: `a job ${kind}`, job, seconds, detail };
   }
 }

@@ -15,7 +15,7 @@ import {
 } from '../sharing/scene.ts';
 import { roomFor, SHARED } from '../sharing/taskClasses.ts';
 import { isWithin, type LivePod, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
-import { outranks } from '../untidy/reference.ts';
+import { outranks, ranksAbove } from '../untidy/reference.ts';
 import { agentsIn, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, limitOf, shareOf, weightOf } from './weightedShares.ts';
 
@@ -96,7 +96,7 @@ function* judgeVictim(
 ): Generator<string> {
   const { scene, job } = decision;
   const owner = ownerOf(scene, pod);
-  if (owner === undefined || outranks(job, owner)) return;
+  if (owner === undefined || ranksAbove(scene, job, pod)) return;
   const pool = poolAt(scene, pod.node).name;
   const canMove = usablePools(scene, owner).some((other) => other !== pool);
   if (owner.role === job.role) {
@@ -147,7 +147,7 @@ export const loops: SharingOracle = {
 
   *onDecision({ scene, job, records }) {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.flatMap((pod) => ownerOf(scene, pod) ?? []).some((owner) => !outranks(job, owner)))
+    if (victims.some((pod) => ownerOf(scene, pod) && !ranksAbove(scene, job, pod, victims)))
       yield 'a victim does not have a lower rank';
   },
 };

@@ -1,10 +1,21 @@
 import { ANNOTATION } from '../../../common/model/labels.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DEPLOYMENTS, PODS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import {
+  DEPLOYMENTS,
+  DISRUPTION_BUDGETS,
+  PODS,
+  REPLICA_SETS,
+} from '../../../common/schema/kubeKinds.ts';
 import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
-import { isEvicted, isRunning } from '../guests/guestFacts.ts';
+import {
+  type DeploymentObject,
+  isEvicted,
+  isRunning,
+  rolloutSizeOf,
+} from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
-import { readPod } from '../untidy/cluster.ts';
+import { matches, readPod } from '../untidy/cluster.ts';
+import { type BudgetObject } from '../untidy/disruptionController.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { isWithin } from './facts/amounts.ts';
 import { outranks, type Rank, ranksOf } from './facts/demand.ts';
@@ -12,7 +23,13 @@ import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
 import { mayBeMisplaced } from './facts/misplaced.ts';
 import { type Need, needsSince } from './facts/needs.ts';
-import { deploymentOf, type PodRecord, settingOf, stopIntent } from './facts/podRecord.ts';
+import {
+  deploymentOf,
+  isActive,
+  type PodRecord,
+  settingOf,
+  stopIntent,
+} from './facts/podRecord.ts';
 import { hasGuarantee, type Quota } from './facts/quotaRules.ts';
 import { isOverLimit, repaysForDatabase } from './limits.ts';
 import { conflicts, countPlaced, type Moment, mayUse, surelyFits } from './room.ts';
@@ -92,11 +109,8 @@ function judgeNeed(books: Books, victim: PodRecord): { kind?: string; excuse?: s
   };
 }
 
-function mayTake(
-  { facts, sinceMs }: Moment,
-  { owner, ranks, isMoving }: Need,
-  record: PodRecord,
-): boolean {
+function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boolean {
+  const { owner, ranks, isMoving } = need;
   if (isMoving || record.kind === 'foreign' || (owner !== undefined && owner === record.owner))
     return false;
   if (
@@ -109,7 +123,8 @@ function mayTake(
       (taker) =>
         outranks(taker, rank) ||
         mayReclaim(taker, rank) ||
-        (mayMove(taker, rank) && mayBeMisplaced(facts, record, sinceMs)),
+        (arePeers(taker, rank) &&
+          (mayBeEssential(facts, need, sinceMs) || mayBeMisplaced(facts, record, sinceMs))),
     ),
   );
 }
@@ -150,8 +165,46 @@ const makesWayForMezzo = ({ api }: Facts, { tier }: PodRecord): boolean =>
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
 
-/** A task may move a misplaced task of its own role. It needs no higher priority for that. */
-const mayMove = (taker: Rank, rank: Rank): boolean =>
+/** Whether the work is a service that has lacked its minimum or margin at some time since `sinceMs`. */
+function mayBeEssential(
+  facts: Facts,
+  { owner = '', guests, shapes, gang, isUpdating }: Need,
+  sinceMs: number,
+): boolean {
+  const isService = guests
+    ? guests.some(({ pod }) => pod.spec.restartPolicy === 'Always')
+    : facts.jobs
+        .get(owner)
+        ?.since(sinceMs)
+        .some((job) => job.kind === 'ServiceJob' && !habitsOf(job));
+  if (!isService) return false;
+  const recent = facts.pods.filter(
+    ({ pod, owner: other, endedMs = Infinity }) =>
+      endedMs >= sinceMs &&
+      (other === owner || (guests && pod.metadata.labels?.['app'] === shapes[0]?.labels['app'])),
+  );
+  const steady = recent.filter(
+    (record) => isActive(record) && !facts.isLost(record) && (record.placed?.atMs ?? 0) < sinceMs,
+  );
+  const ofBudgets = ([...facts.api.all(DISRUPTION_BUDGETS)] as BudgetObject[])
+    .filter(({ spec }) =>
+      shapes.some(({ labels }) => matches({ ...spec.selector.matchLabels }, labels)),
+    )
+    .map(({ status }) => (status?.desiredHealthy ?? 0) + 1);
+  const ofRollout = isUpdating
+    ? 2
+    : rolloutSizeOf(
+        facts.api,
+        recent.map(({ pod }) => pod),
+      );
+  return (
+    (gang?.missing ?? 0) > 0 ||
+    steady.length < Math.max(ofRollout, ...ofBudgets, ...shapes.map(({ needed = 0 }) => needed))
+  );
+}
+
+/** In its own role, a task needs no higher priority if it is essential or the victim is misplaced. */
+const arePeers = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
 
 /** Whether the victim's gang was already below its minimum, so that its members must go too. */
@@ -197,14 +250,6 @@ function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
 
 const revisionOf = (object: KubeObject | undefined) =>
   object?.metadata.annotations?.['deployment.kubernetes.io/revision'];
-
-interface DeploymentObject extends KubeObject {
-  readonly spec: {
-    readonly replicas: number;
-    readonly paused?: boolean;
-    readonly strategy: { readonly rollingUpdate?: { readonly maxUnavailable: number | string } };
-  };
-}
 
 function isOccupant(
   facts: Facts,

@@ -1,8 +1,7 @@
-import { outranks } from '../untidy/reference.ts';
+import { ranksAbove } from '../untidy/reference.ts';
 import type { SharingOracle } from './oracle.ts';
-import { placing } from './room.ts';
-import { dropping, ownerOf } from './scene.ts';
-import { coversInForce, exceeds } from './standings.ts';
+import { ownerOf } from './scene.ts';
+import { protectingCover } from './standings.ts';
 
 /** A victim may start elsewhere and be preempted again, but not more often than this. */
 const MAX_EVICTIONS_PER_INSTANCE = 3;
@@ -10,22 +9,12 @@ const MAX_EVICTIONS_PER_INSTANCE = 3;
 export const loops: SharingOracle = {
   *onDecision({ scene, job, records, entitled }) {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.flatMap((pod) => ownerOf(scene, pod) ?? []).some((owner) => !outranks(job, owner)))
+    if (victims.some((pod) => ownerOf(scene, pod) && !ranksAbove(scene, job, pod, victims)))
       yield 'a victim does not have a lower rank';
     if (job.tier === 'production' || victims.length === 0) return;
     // A priority does not reach into a bound that would not cover the preemptor.
-    const placed = { scene: placing(scene, job, records[0]?.agent ?? ''), entitled };
-    const cover = coversInForce(scene, job.role).findLast((bound) =>
-      exceeds(placed, job, bound, 'must'),
-    );
-    for (const [at, pod] of victims.entries()) {
-      const rest = {
-        scene: dropping(scene, (other) => victims.slice(0, at).includes(other)),
-        entitled,
-      };
-      if (cover && !exceeds(rest, ownerOf(scene, pod) ?? job, cover, 'may'))
-        yield `a task within the ${cover} amount is preempted for one beyond it`;
-    }
+    const cover = protectingCover({ scene, entitled }, job, victims, 'may');
+    if (cover) yield `a task within the ${cover} amount is preempted for one beyond it`;
   },
 
   *onState({ scene, past }) {

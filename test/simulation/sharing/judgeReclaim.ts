@@ -1,5 +1,6 @@
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
-import { faultsOn, outranks } from '../untidy/reference.ts';
+import { hasExempt } from '../untidy/essential.ts';
+import { faultsOn, ranksAbove } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
@@ -26,7 +27,7 @@ export const reclaim: SharingOracle = {
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
         const owner = ownerOf(scene, pod);
-        if (owner === undefined || outranks(job, owner)) continue;
+        if (owner === undefined || ranksAbove(scene, job, pod)) continue;
         yield* judgePolicy(decision, rule, pod);
         const alike = records.filter(
           (other) =>
@@ -138,6 +139,7 @@ function doBorrowedSuffice(decision: Decision): boolean {
   const victims = findVictims(scene, {
     isCandidate,
     mayGoTogether: (set) =>
+      !hasExempt(scene, set) &&
       [...standingsOf(decision, set, job, 'must').values()].every(
         (standing) => standing === 'borrowed',
       ),

@@ -1,24 +1,22 @@
 import { onlyReclaims } from '../frameworkJobs.ts';
 import type { Agent, LivePod } from '../untidy/cluster.ts';
-import { outranks } from '../untidy/reference.ts';
+import { hasExempt } from '../untidy/essential.ts';
+import { outranks, ranksAbove } from '../untidy/reference.ts';
 import { COVERS } from './entitlements.ts';
 import { type Past, SLACK_SECONDS, type Suspicion } from './oracle.ts';
-import { backedByBorrowers, hasRoom, placing, withGatheredRoom } from './room.ts';
+import { backedByBorrowers, hasRoom, withGatheredRoom } from './room.ts';
 import {
   ageSeconds,
-  dropping,
   isBackingOff,
   nextCount,
   openRecords,
-  ownerOf,
   policyBetween,
   type Scene,
   type SharedJob,
 } from './scene.ts';
 import {
-  coversInForce,
-  exceeds,
   findVictims,
+  protectingCover,
   type Standing,
   standingsOf,
   staysWithin,
@@ -83,8 +81,10 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     detail: `it fits without ${victims.map(({ name }) => name).join(', ')}`,
   });
   const lower = findVictims(scene, {
-    isCandidate: (pod) => outranks(job, ownerOf(scene, pod) ?? job),
-    mayGoTogether: (victims) => job.tier === 'production' || areUnprotected(moment, job, victims),
+    isCandidate: (pod) => ranksAbove(scene, job, pod),
+    mayGoTogether: (victims) =>
+      victims.every((pod) => ranksAbove(scene, job, pod, victims)) &&
+      (job.tier === 'production' || !protectingCover(moment, job, victims, 'must')),
     hasRoom: fitsIn,
   });
   if (lower !== undefined) return suspect(`of tier ${job.tier} does not preempt`, lower);
@@ -96,7 +96,7 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
       isCandidate: (pod) =>
         pod.task?.tier === 'preemptible' && roleOf(pod) !== job.role && standings(pod).length > 0,
       mayGoTogether: (set) =>
-        (right === 'guarantee' || !mayFairSharesPause(moment)) &&
+        (right === 'guarantee' || !(mayFairSharesPause(moment) || hasExempt(scene, set))) &&
         [...standingsOf(moment, set, job, 'must')].every(([pod, standing]) =>
           standings(pod).includes(standing),
         ),
@@ -111,17 +111,4 @@ export function owedRoom(moment: Moment, job: SharedJob): Suspicion | undefined 
     return suspect(`does not get its ${right} back`, victims, Math.max(...waits));
   }
   return undefined;
-}
-
-/** Whether these tasks of the job's own role are beyond every bound that would not cover the job. */
-function areUnprotected({ scene, entitled }: Moment, job: SharedJob, victims: readonly LivePod[]) {
-  const placed = { scene: placing(scene, job, victims[0]?.node ?? ''), entitled };
-  const cover = coversInForce(scene, job.role).findLast((bound) =>
-    exceeds(placed, job, bound, 'may'),
-  );
-  if (cover === undefined) return true;
-  return victims.every((pod, at) => {
-    const rest = dropping(scene, (other) => victims.slice(0, at).includes(other));
-    return exceeds({ scene: rest, entitled }, ownerOf(scene, pod) ?? job, cover, 'must');
-  });
 }

@@ -1,4 +1,6 @@
+import { memoize } from '../../../common/model/memo.ts';
 import { type LivePod, sum } from '../untidy/cluster.ts';
+import { ESSENTIAL, EXEMPT, gradeOf, gradesOf, SPARE } from '../untidy/essential.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
 import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
 import { placing } from './room.ts';
@@ -45,19 +47,74 @@ export type Standing = Cover | 'borrowed';
  */
 type Mode = 'may' | 'must';
 
-/** Whether the job's class has more tasks than the bound of its role covers. */
-export function exceeds({ scene, entitled }: View, job: SharedJob, cover: Cover, mode: Mode) {
+/** Returns a class of one for each task. A budget over several classes needs the tasks that are entitled first. */
+const gradedTasks = memoize((scene: Scene) => {
+  const tasks = scene.jobs
+    .flatMap((job) =>
+      activeTasks(scene, job).map((pod) => ({ ...classOf(job, 1), role: job.role, pod })),
+    )
+    .toSorted(
+      (a, b) =>
+        Number(b.isProduction) - Number(a.isProduction) ||
+        b.priority - a.priority ||
+        b.size.cpus * b.minCount - a.size.cpus * a.minCount,
+    );
+  const grades = gradesOf(
+    scene,
+    tasks.map(({ pod }) => pod),
+  );
+  return tasks.map((task, at) => ({ ...task, grade: grades[at] ?? SPARE }));
+});
+
+/** Whether the task's class has more tasks of its grade or above than the bound of its role covers. */
+function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, mode: Mode) {
+  const job = ownerOf(scene, pod);
+  if (job === undefined) return true;
   const { key } = classOf(job, 0);
   const isOwn = (taskClass: TaskClass): number => Number(taskClass.key === key);
-  const classes = merged(
-    scene.jobs.flatMap((other) =>
-      other.role === job.role ? classOf(other, activeTasks(scene, other).length) : [],
-    ),
-  ).toSorted((left, right) => (isOwn(left) - isOwn(right)) * (mode === 'may' ? 1 : -1));
+  const from = (grade: number) =>
+    merged(gradedTasks(scene).filter((task) => task.role === job.role && task.grade >= grade)).map(
+      (taskClass) => ({ ...taskClass, grade }),
+    );
+  const classes = [EXEMPT, ESSENTIAL, SPARE]
+    .flatMap(from)
+    .toSorted((left, right) => (isOwn(left) - isOwn(right)) * (mode === 'may' ? 1 : -1));
   let covered: readonly TaskClass[] = [];
   for (const inner of COVERS.slice(0, COVERS.indexOf(cover) + 1))
-    covered = fill(entitled.ofTasks(inner, job.role), classes, covered);
-  return countOf(classes, key) > countOf(covered, key);
+    covered = fill(entitled.ofTasks(inner, job.role), classes, covered, inner !== 'guaranteed');
+  return countOf(from(gradeOf(scene, pod)), key) > countOf(covered, key);
+}
+
+/** Returns the view with the job's next task, and that task. */
+function withNext({ scene, entitled }: View, job: SharedJob): [View, LivePod] {
+  const placed = placing(scene, job, scene.agents[0]?.name ?? '');
+  return [{ scene: placed, entitled }, placed.pods.at(-1) as LivePod];
+}
+
+/**
+ * Returns a bound that covers one of the victims in the job's own role, and would not cover the job.
+ * An exempt task ranks as if its share covered it.
+ */
+export function protectingCover(
+  view: View,
+  job: SharedJob,
+  victims: readonly LivePod[],
+  mode: Mode,
+): Cover | undefined {
+  const isBeyond = (state: View, pod: LivePod, bound: Cover, how: Mode): boolean =>
+    (bound === 'guaranteed' || gradeOf(state.scene, pod) !== EXEMPT) &&
+    exceeds(state, pod, bound, how);
+  const next = withNext(view, job);
+  const cover = coversInForce(view.scene, job.role).findLast((bound) =>
+    isBeyond(...next, bound, mode === 'may' ? 'must' : 'may'),
+  );
+  const areBeyond =
+    cover &&
+    victims.every((pod, at) => {
+      const scene = dropping(view.scene, (other) => victims.slice(0, at).includes(other));
+      return isBeyond({ ...view, scene }, pod, cover, mode);
+    });
+  return areBeyond ? undefined : cover;
 }
 
 /** Returns the bounds that protect the tasks of a role: those that it could reclaim at some level. */
@@ -67,9 +124,10 @@ export function coversInForce({ roles }: Scene, role: string): readonly Cover[] 
   return policies.includes('Guarantee') ? ['guaranteed'] : [];
 }
 
-/** Returns the standing of one task of `owner` against a taker of another role. */
-function standingOf(view: View, owner: SharedJob, taker: SharedJob, mode: Mode): Standing {
+/** Returns the standing of one task against a taker of another role. */
+function standingOf(view: View, pod: LivePod, taker: SharedJob, mode: Mode): Standing {
   const { scene, entitled } = view;
+  const owner = ownerOf(scene, pod) as SharedJob;
   const paths = branch(owner.role, taker.role);
   // The members of a gang go together, so those that are gone still count.
   const gone = Math.max(0, quorum(owner) - activeTasks(scene, owner).length);
@@ -83,7 +141,7 @@ function standingOf(view: View, owner: SharedJob, taker: SharedJob, mode: Mode):
     );
   const [top = ''] = paths;
   const isBeyond = (cover: Cover): boolean =>
-    exceeds(view, owner, cover, mode) &&
+    exceeds(view, pod, cover, mode) &&
     (cover === 'guaranteed'
       ? paths.every((path) => isAbove(path, guarantee(scene, path)))
       : isAbove(top, entitled.ofBranch(cover, top)));
@@ -111,7 +169,7 @@ export function standingsOf(
   for (const pod of victims.toSorted((left, right) => weight(left) - weight(right))) {
     const owner = ownerOf(scene, pod);
     if (owner !== undefined && owner.role !== taker.role)
-      standings.set(pod, standingOf({ scene: rest, entitled }, owner, taker, mode));
+      standings.set(pod, standingOf({ scene: rest, entitled }, pod, taker, mode));
     rest = dropping(rest, (other) => other === pod);
   }
   return standings;
@@ -138,9 +196,11 @@ export function staysWithin(
   // The cut of a base share counts only against a role whose base share is cut too.
   const isUncut = cover === 'base' && !entitled.isCut(giver);
   const own = isUncut ? entitled.ofBranch(cover, leaf) : entitled.ofTasks(cover, job.role);
-  const placed = () => ({ scene: placing(scene, job, scene.agents[0]?.name ?? ''), entitled });
+
   return (
-    isBranchWithin && fitsIn(leaf, own) && !(size.gpus && exceeds(placed(), job, cover, 'must'))
+    isBranchWithin &&
+    fitsIn(leaf, own) &&
+    !(size.gpus && exceeds(...withNext({ scene, entitled }, job), cover, 'must'))
   );
 }
 

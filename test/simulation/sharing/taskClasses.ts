@@ -1,4 +1,5 @@
 import { type Amounts, sum } from '../untidy/cluster.ts';
+import { EXEMPT } from '../untidy/essential.ts';
 import { quorum, type SharedJob } from './scene.ts';
 
 // How the tasks of a role fill a guarantee or an entitlement.
@@ -18,6 +19,8 @@ export interface TaskClass {
   /** The number of tasks that are covered together or not at all. */
   readonly minCount: number;
   readonly count: number;
+  /** If set, the class has an entry for each grade, whose count includes the higher grades. */
+  readonly grade?: number;
 }
 
 export const sized = (amount: (name: keyof Size) => number): Size => ({
@@ -75,30 +78,41 @@ export const countOf = (classes: readonly TaskClass[], key: string): number =>
   classes.find((taskClass) => taskClass.key === key)?.count ?? 0;
 
 /**
- * Fills a bound by tier, priority, GPUs, and from large to small, and returns the covered
+ * Fills a bound by tier, priority, grade, GPUs, and from large to small, and returns the covered
  * tasks. Production and the tasks of `inner` are covered in any case. Equal classes keep their order.
+ * Exempt tasks use up a share even if they do not fit in it.
  */
 export function fill(
   bound: Bound,
   classes: readonly TaskClass[],
   inner: readonly TaskClass[] = [],
+  isShare = false,
 ): readonly TaskClass[] {
   const ordered = classes.toSorted(
     (left, right) =>
       right.priority - left.priority ||
+      (right.grade ?? 0) - (left.grade ?? 0) ||
       Math.sign(right.size.gpus) - Math.sign(left.size.gpus) ||
       right.size.cpus * right.minCount - left.size.cpus * left.minCount ||
       right.size.mem - left.size.mem,
   );
-  const covered = ordered.map((taskClass) =>
-    taskClass.isProduction ? taskClass : { ...taskClass, count: countOf(inner, taskClass.key) },
+  const covered = new Map(
+    ordered.map((each) => [
+      each.key,
+      each.isProduction ? each : { ...each, count: countOf(inner, each.key) },
+    ]),
   );
-  for (const [at, taskClass] of ordered.entries()) {
-    const { key, size, count, minCount, isProduction } = taskClass;
-    const fitting = countOf(covered, key) + roomFor(size, bound, totalOf(covered));
+  const excess: TaskClass[] = [];
+  for (const taskClass of ordered.filter(({ isProduction }) => !isProduction)) {
+    const { key, size, count, minCount, grade } = taskClass;
+    const before = covered.get(key)?.count ?? 0;
+    const fitting = before + roomFor(size, bound, totalOf([...covered.values(), ...excess]));
     // A gang that waits for a replacement keeps the room of `minCount` members.
-    if (!isProduction && fitting >= minCount)
-      covered[at] = { ...taskClass, count: Math.min(fitting, Math.max(count, minCount)) };
+    const after =
+      fitting < minCount ? before : Math.min(fitting, Math.max(before, count, minCount));
+    covered.set(key, { ...taskClass, count: after });
+    if (isShare && grade === EXEMPT && count > after)
+      excess.push({ ...taskClass, count: count - after });
   }
-  return covered;
+  return [...covered.values()];
 }

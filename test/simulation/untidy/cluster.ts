@@ -24,6 +24,7 @@ import {
   isIrreplaceable,
   isLostGuest,
   isReleased,
+  rolloutSizeOf,
 } from '../guests/guestFacts.ts';
 import { guestJobs, instanceOf, jobNameOf, rolloutNodesOf } from '../guests/guestJobs.ts';
 import { isLost, isMezzo, isTerminal, placeOf, roleOf } from '../podFacts.ts';
@@ -72,8 +73,10 @@ export interface Job extends Shape {
   /** True while the job may not preempt, because too many of its attempts were abandoned. */
   readonly isPaused?: boolean;
   readonly instances: number;
-  /** Set for a service: the tasks that it needs to serve, and to be drained or rolled out as well. */
-  readonly needs?: { readonly minimum: number; readonly withMargin: number } | undefined;
+  /** The tasks that a service needs to serve, to be drained and to roll out. Other work needs 0. */
+  readonly needed?: number;
+  /** True for guests whose tier nobody has named. */
+  readonly isUnnamed?: boolean;
   /** Keys of the taints that the job tolerates. */
   readonly tolerates: readonly string[];
   readonly nodeSelector?: Labels | undefined;
@@ -103,8 +106,7 @@ export interface LivePod extends Shape {
   readonly holdFor?: string;
   /** True for a guest that is essential by itself. */
   readonly isIrreplaceable?: boolean;
-  /** True for a guest whose tier nobody has named. */
-  readonly isUnnamed?: boolean;
+
   /** The part of `amounts` that is charged to reservations. */
   readonly reserved: Amounts;
   /** A terminating Pod becomes `stuck` if it remains well beyond its grace period. */
@@ -222,6 +224,8 @@ export function readCluster(api: FakeApiServer): Cluster {
         guestJobs(api).map((job) => ({
           ...readJob(job, roles),
           isGuest: true,
+          isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
+          needed: Math.max(neededBy(job), rolloutSizeOf(api, job.pods)),
           sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
           rolloutNodes: rolloutNodesOf(api, job.metadata.name),
         })),
@@ -288,7 +292,6 @@ export function readPod(pod: Pod, api: FakeApiServer): LivePod {
     ...(job !== undefined && { task: { job, role, tier: labels[LABEL.tier] ?? 'preemptible' } }),
     ...(isReleased(pod) && {
       isIrreplaceable: isIrreplaceable(api, pod),
-      isUnnamed: !hasNamedTier(api, pod),
     }),
     reserved: readAmounts(JSON.parse(annotations[ANNOTATION.reserved] ?? '{}') as Labels),
     state: isLostGuest(api, pod) ? 'lost' : readState(pod, api.clock.nowMs()),
@@ -306,11 +309,11 @@ function readState(pod: Pod, nowMs: number): LivePod['state'] {
   return nowMs > Date.parse(deletionTimestamp) + REMOVAL_MS ? 'stuck' : 'terminating';
 }
 
-function readNeeds(job: ServiceJobObject): Job['needs'] {
-  if (job.kind === ADHOC_JOBS.kind || habitsOf(job)) return undefined;
-  const { sla: { minAvailable = 0 } = {}, gang } = job.spec;
-  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
-  return { minimum, withMargin: Math.max(minimum, minAvailable + 1) };
+function neededBy(job: ServiceJobObject): number {
+  const { sla, gang } = job.spec;
+  return job.kind === ADHOC_JOBS.kind || habitsOf(job)
+    ? 0
+    : Math.max((sla?.minAvailable ?? 0) + 1, gang?.minCount ?? 0);
 }
 
 export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Job {
@@ -328,7 +331,7 @@ export function readJob(job: ServiceJobObject, roles: readonly RoleObject[]): Jo
     framework: habitsOf(job),
     isAdhoc: kind === ADHOC_JOBS.kind,
     instances: spec.instances ?? 1,
-    needs: readNeeds(job),
+    needed: neededBy(job),
     tolerates: (podSpec?.tolerations ?? []).flatMap(({ key }) => key ?? []),
     nodeSelector: podSpec?.nodeSelector,
     poolList: spec.pools,

@@ -1,52 +1,53 @@
 import { type Cluster, type Job, type Labels, type LivePod, matches } from './cluster.ts';
 
-// The judges' own reading of "essential". Source: docs/reference/scheduling-rules.md.
+// The judges' own reading of docs/reference/scheduling-rules.md, "Essential tasks".
 
-/** How much an owner needs a task. A margin lets a service be drained or rolled out. */
-export const [SPARE, MARGIN, ESSENTIAL] = [0, 1, 2];
+/** The grades of tasks. No fair share takes an exempt one. */
+export const [SPARE, ESSENTIAL, EXEMPT] = [0, 1, 2];
 
 const isLive = ({ state }: LivePod): boolean => state === 'starting' || state === 'running';
+const jobOf = ({ jobs }: Cluster, { task }: LivePod) => jobs.find(({ name }) => name === task?.job);
 
-/** Returns the need for one task beside `others`, by its service and by its budgets. */
-function needBeside(
+/** Returns the grade of one task beside `others`. */
+function gradeBeside(
   { budgets }: Cluster,
   job: Job | undefined,
-  labels: Labels,
+  { labels, isIrreplaceable }: Pick<LivePod, 'labels' | 'isIrreplaceable'>,
   others: readonly LivePod[],
 ): number {
+  const count = (selector: Labels) => others.filter((pod) => matches(selector, pod.labels)).length;
+  if (
+    budgets.some(
+      (budget) =>
+        budget.desired && matches(budget.labels, labels) && count(budget.labels) <= budget.desired,
+    )
+  )
+    return EXEMPT;
   const own = others.filter(({ task }) => task?.job === job?.name).length;
-  const { minimum = 0, withMargin = 0 } = job?.needs ?? {};
-  const ofBudgets = budgets.map(({ desired = 0, labels: selector }) => {
-    const count = others.filter((pod) => matches(selector, pod.labels)).length;
-    return desired > 0 && matches(selector, labels)
-      ? Number(count < desired) + Number(count <= desired)
-      : SPARE;
-  });
-  return Math.max(Number(own < minimum) + Number(own < withMargin), ...ofBudgets);
+  if (!isIrreplaceable && own >= (job?.needed ?? 0)) return SPARE;
+  return job?.isUnnamed ? EXEMPT : ESSENTIAL;
 }
 
-/** Returns the need for a task that has a node, once the tasks `gone` have left. */
-export function needOf(cluster: Cluster, pod: LivePod, gone: readonly LivePod[] = []): number {
-  if (pod.isIrreplaceable) return ESSENTIAL;
+/** Returns the grade of a task once the tasks `gone` have left. Only a real, ready Pod stands for another such Pod. */
+export function gradeOf(cluster: Cluster, pod: LivePod, gone: readonly LivePod[] = []): number {
+  const standsIn = (other: LivePod) =>
+    isLive(other) &&
+    (!pod.uid || (other.uid && (pod.state !== 'running' || other.state === 'running')));
   const others = cluster.pods.filter(
-    (other) =>
-      other !== pod &&
-      !gone.includes(other) &&
-      (pod.state === 'running' ? other.state === 'running' : isLive(other)),
+    (other) => other !== pod && !gone.includes(other) && standsIn(other),
   );
-  return needBeside(
-    cluster,
-    cluster.jobs.find(({ name }) => name === pod.task?.job),
-    pod.labels,
-    others,
-  );
+  return gradeBeside(cluster, jobOf(cluster, pod), pod, others);
 }
 
-/** Returns the need for the job's next task. */
-export const needOfNext = (cluster: Cluster, job: Job): number =>
-  job.needs ? needBeside(cluster, job, job.labels, cluster.pods.filter(isLive)) : SPARE;
+/** Grades all tasks together: of those that can stand for each other, the first ones are needed. */
+export const gradesOf = (cluster: Cluster, pods: readonly LivePod[]): readonly number[] =>
+  pods.map((pod, at) => gradeBeside(cluster, jobOf(cluster, pod), pod, pods.slice(0, at)));
 
-/** Whether only their needs decide between the tasks of two jobs. */
+/** Returns the grade of the job's next task while it waits. */
+export const gradeOfNext = (cluster: Cluster, job: Job): number =>
+  job.needed ? gradeBeside(cluster, job, job, cluster.pods.filter(isLive)) : SPARE;
+
+/** Whether only their grades decide between the tasks of two jobs. */
 export const arePeers = (job: Job, other: Job | undefined): boolean =>
   job.tier === 'preemptible' &&
   other?.tier === job.tier &&
@@ -61,23 +62,9 @@ export const displaces = (
   pod: LivePod,
   victims: readonly LivePod[] = [],
 ): boolean =>
-  arePeers(
-    job,
-    cluster.jobs.find(({ name }) => name === pod.task?.job),
-  ) &&
-  needOfNext(cluster, job) > SPARE &&
-  needOf(cluster, pod, victims) === SPARE;
+  arePeers(job, jobOf(cluster, pod)) &&
+  gradeOfNext(cluster, job) > SPARE &&
+  gradeOf(cluster, pod, victims) === SPARE;
 
-/** Says why a fair share may not take this task together with `victims`, if it may not. */
-export function keptFromShares(
-  cluster: Cluster,
-  pod: LivePod,
-  victims: readonly LivePod[] = [],
-): string | undefined {
-  if (pod.isUnnamed && needOf(cluster, pod, victims) > SPARE) return 'an essential guest';
-  const byBudgets = needOf({ ...cluster, jobs: [] }, { ...pod, isIrreplaceable: false }, [
-    pod,
-    ...victims,
-  ]);
-  return byBudgets > SPARE ? "a budget's last disruption" : undefined;
-}
+export const hasExempt = (cluster: Cluster, victims: readonly LivePod[]): boolean =>
+  victims.some((pod) => gradeOf(cluster, pod, victims) === EXEMPT);

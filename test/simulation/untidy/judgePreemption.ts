@@ -138,7 +138,7 @@ function illegalVictims(
   plans: readonly Plan[],
 ): Fault | undefined {
   const victims = victimsIn(cluster, record);
-  const spared = victims.find((pod) => !mayBeVictim(cluster, job, pod));
+  const spared = victims.find((pod) => !mayBeVictim(cluster, job, pod, victims));
   if (spared !== undefined)
     return ['a victim is not allowed', `${spared.name} may not be a victim`];
   const doomed = plans.flatMap((plan) => victimsIn(cluster, plan.record));

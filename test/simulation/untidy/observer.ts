@@ -60,7 +60,7 @@ export class Observer {
       const isEstablished = this.#established.has(job.name);
       return {
         ...job,
-        ...(update && { update }),
+        ...(update && { update, needed: Math.max(2, job.needed ?? 0) }),
         isEstablished,
         isPaused: this.pauses.has(job.name),
       };

@@ -16,6 +16,7 @@ import {
   sum,
   type Term,
 } from './cluster.ts';
+import { displaces } from './essential.ts';
 
 // A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
 // no decision code with the operator, and tries every set of victims.
@@ -314,10 +315,24 @@ export function outranks(job: Job, other: Job): boolean {
   return job.role === other.role && job.priority > other.priority;
 }
 
-export function mayBeVictim({ jobs }: Cluster, job: Job, pod: LivePod): boolean {
-  const owner = jobs.find(({ name }) => name === pod.task?.job);
+/** Whether the job's next task ranks above a task that leaves together with `victims`. */
+export const ranksAbove = (
+  cluster: Cluster,
+  job: Job,
+  pod: LivePod,
+  victims?: readonly LivePod[],
+): boolean =>
+  outranks(job, cluster.jobs.find(({ name }) => name === pod.task?.job) ?? job) ||
+  displaces(cluster, job, pod, victims);
+
+export function mayBeVictim(
+  cluster: Cluster,
+  job: Job,
+  pod: LivePod,
+  victims?: readonly LivePod[],
+): boolean {
   const isActive = pod.state === 'starting' || pod.state === 'running';
-  return job.mayPreempt && isActive && owner !== undefined && outranks(job, owner);
+  return job.mayPreempt && isActive && ranksAbove(cluster, job, pod, victims);
 }
 
 /**
@@ -347,6 +362,7 @@ export function* waysToMakeRoom(cluster: Cluster, job: Job): Generator<Witness> 
   const agents = cluster.agents.filter((agent) => nodeFaults(job, agent).length === 0);
   const candidates = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
   for (const victims of subsets(candidates).slice(1)) {
+    if (!victims.every((pod) => ranksAbove(cluster, job, pod, victims))) continue;
     const after = without(cluster, victims);
     const agent = agents.find((candidate) => fits(after, job, candidate));
     if (agent !== undefined) yield { agent, victims };

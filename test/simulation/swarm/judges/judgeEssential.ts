@@ -1,5 +1,4 @@
 import { equalJson } from '../../../../common/model/hash.ts';
-import { hasNamedTier } from '../../guests/guestFacts.ts';
 import { isLaunch, jobNameOf, recordedJobOf } from '../../guests/guestJobs.ts';
 import { copiesIn } from '../../safety/facts/amounts.ts';
 import { type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
@@ -7,12 +6,12 @@ import { entitlements } from '../../sharing/entitlements.ts';
 import { owedRoom } from '../../sharing/owedRoom.ts';
 import { dropping, hasUnknownDemand, ownerOf, policyBetween } from '../../sharing/scene.ts';
 import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../untidy/cluster.ts';
-import { arePeers, keptFromShares, needOf, needOfNext, SPARE } from '../../untidy/essential.ts';
+import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
-import { historyOf, isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
+import { isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
 // Source: docs/reference/scheduling-rules.md.
@@ -35,14 +34,14 @@ const sparesFor = (
     (pod) =>
       arePeers(job, ownerOf(rest.scene, pod)) &&
       isPlainVictim(rest, pod) &&
-      needOf(rest.scene, pod) === SPARE &&
+      gradeOf(rest.scene, pod) === SPARE &&
       copiesIn(pod.amounts, amounts) > 0,
   );
 
 /** A waiting essential task gets the room of a spare task of its role and priority. */
 export const judgeEssentialDue = (rest: Rest): readonly Verdict[] =>
   demandsOf(rest)
-    .filter(({ job, gang }) => !gang && job.mayPreempt && needOfNext(rest.scene, job) > SPARE)
+    .filter(({ job, gang }) => !gang && job.mayPreempt && gradeOfNext(rest.scene, job) > SPARE)
     .map((demand) => {
       const spare = sparesFor(rest, demand.job).find((pod) =>
         canStart(
@@ -106,7 +105,7 @@ function substituteFor(rest: Rest, taker: Job, victim: LivePod, named: readonly 
     (pod) =>
       pod.node === victim.node &&
       !gone.includes(pod) &&
-      needOf(scene, pod, gone) === SPARE &&
+      gradeOf(scene, pod, gone) === SPARE &&
       equalJson(pod.reserved, victim.reserved) &&
       facts.hasHad(1000 * minRunSeconds + 2 * DECISION_MS, recordOf(facts, pod).placed?.atMs ?? 0),
   );
@@ -126,12 +125,11 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   const taker = scene.jobs.find((job) => job.name.startsWith(name));
   if (taker === undefined) return undefined;
   const isUnnamed =
-    taker.role !== victim.task?.role &&
-    rule !== 'ReclaimGuarantee' &&
-    historyOf(facts, taker).some(({ pod }) => !hasNamedTier(facts.api, pod));
-  const kept = (rule === 'ReclaimFairShare' || isUnnamed) && keptFromShares(scene, victim);
-  if (kept) return `a fair share or an unnamed tier takes ${kept}`;
-  if (needOf(scene, victim) === SPARE) return undefined;
+    taker.role !== victim.task?.role && rule !== 'ReclaimGuarantee' && taker.isUnnamed;
+  const grade = gradeOf(scene, victim);
+  if (grade === EXEMPT && (rule === 'ReclaimFairShare' || isUnnamed))
+    return 'a fair share or an unnamed tier takes an exempt task';
+  if (grade === SPARE) return undefined;
   if (rule === 'PriorityWithinRole' && arePeers(taker, ownerOf(scene, victim)))
     return 'an essential task is evicted for an equal priority';
   return (
@@ -171,14 +169,14 @@ function judgeVacancy(rest: Rest, { pod }: PodRecord, lost: PodRecord): void {
   const [taker, job] = [pod, lost.pod].map((each) =>
     scene.jobs.find(({ name }) => name === jobNameOf(each)),
   );
-  if (!taker || !job?.needs || job.gang || !arePeers(job, taker) || waitingCount(scene, job) <= 0)
+  if (!taker || !job?.needed || job.gang || !arePeers(job, taker) || waitingCount(scene, job) <= 0)
     return;
   const before = dropping(scene, ({ uid }) => uid === pod.metadata.uid);
   const demand = demandOf(scene, job);
   pronounce(run, 'vacancies', 'essential', {
     subject: `${lost.pod.metadata.name} to ${pod.metadata.name}`,
     fault:
-      needOfNext(before, taker) === SPARE &&
+      gradeOfNext(before, taker) === SPARE &&
       copiesIn(lost.amounts, job.amounts) > 0 &&
       canStart(rest, demand, before, ({ name }) => name === lost.node) &&
       !canStart(rest, demand) &&
