@@ -99,6 +99,12 @@ test.each<Story>([
     },
   },
   {
+    name: 'its pending service takes a spare Pod of its own role',
+    stops: 1,
+    reclaim: 'Never',
+    build: crowd('shop', 'shop'),
+  },
+  {
     name: 'an eviction would fail a Job',
     stops: 0,
     obstacle: /FailJob .* Job report/,
