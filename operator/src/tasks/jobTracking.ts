@@ -56,22 +56,20 @@ export async function readJobOf(kube: Pick<KubeApi, 'get'>, pod: Pod) {
   });
 }
 
-/** The exit codes of a container that ends by SIGKILL or SIGTERM. */
-const SIGNAL_CODES = [137, 143];
-
-const matchesEviction = ({ onExitCodes, onPodConditions = [] }: FailureRule, code: number) =>
-  onExitCodes === undefined
-    ? onPodConditions.some(({ type, status }) => type === 'DisruptionTarget' && status !== 'False')
-    : onExitCodes.values.includes(code) === (onExitCodes.operator === 'In');
+const matchesEveryEviction = ({ onPodConditions = [] }: FailureRule): boolean =>
+  onPodConditions.some(({ type, status }) => type === 'DisruptionTarget' && status !== 'False');
 
 /**
- * Returns why an eviction would fail the Job, if it would. The rule `FailJob` applies to Pods without
+ * Returns why an eviction could fail the Job, if it could. The rule `FailJob` applies to Pods without
  * the finalizer too. Source: Kubernetes `pkg/controller/job/job_controller.go`, `getFailJobMessage`.
  */
 export function whyJobWouldFail(job: OwnerObject | undefined): string | undefined {
   const rules = job?.spec?.podFailurePolicy?.rules ?? [];
-  const actions = SIGNAL_CODES.map((code) => rules.find((rule) => matchesEviction(rule, code)));
-  return actions.some((rule) => rule?.action === 'FailJob')
+  // A program that is told to stop chooses its own exit code, so any rule on codes may match.
+  const decisive = rules.find(
+    (rule) => matchesEveryEviction(rule) || (rule.action === 'FailJob' && rule.onExitCodes),
+  );
+  return decisive?.action === 'FailJob'
     ? `a rule FailJob in the podFailurePolicy of Job ${job?.metadata.name} would fail that Job; begin such a policy with a rule that ignores the condition DisruptionTarget`
     : undefined;
 }

@@ -41,7 +41,8 @@ describe('a Job', () => {
   test.each([
     { what: 'on any exit code', rules: [failOn('NotIn', 0)], evictions: 0 },
     { what: 'on SIGKILL', rules: [failOn('In', 137)], evictions: 0 },
-    { what: 'on a code of its own', rules: [failOn('In', 42)], evictions: 1 },
+    { what: 'on a code of its own', rules: [failOn('In', 1)], evictions: 0 },
+    { what: 'on all but signals', rules: [failOn('NotIn', 137, 143)], evictions: 0 },
     { what: 'unless it is disrupted', rules: [IGNORE, failOn('NotIn', 0)], evictions: 1 },
   ])('that fails $what has $evictions evictions', async ({ rules, evictions }) => {
     const world = await GuestWorld.start({ nodes: [1] });
