@@ -80,6 +80,8 @@ export interface Membership {
   readonly name: string;
   readonly parts: readonly GuestGangPart[];
   readonly part: string;
+  /** True if the owner allows no second try. */
+  readonly hasNoRetries: boolean;
   /** The settings of the gang, by key. Those of the Pod win. */
   readonly settings: Readonly<Record<string, string | undefined>>;
 }

@@ -108,3 +108,37 @@ test("a member takes the settings that it lacks from its gang, and Mezzo's win o
   });
   expect(settingsWith({ 'mezzo.dev/topology-key': 'zone' }).gang?.topologyKey).toBe('zone');
 });
+
+const ONCE = { name: 'x', template: { spec: { template, backoffLimit: 0 } } };
+const RAY = { headGroupSpec: { template } };
+
+test.each([
+  ['JobSet', true, { spec: { replicatedJobs: [ONCE] } }],
+  ['JobSet', false, { spec: { replicatedJobs: [ONCE], failurePolicy: { maxRestarts: 1 } } }],
+  [
+    'JobSet',
+    false,
+    { spec: { replicatedJobs: [{ name: 'x', template: { spec: { template } } }] } },
+  ],
+  [
+    'PyTorchJob',
+    true,
+    { spec: { pytorchReplicaSpecs: { Worker: pods(2, { restartPolicy: 'Never' }) } } },
+  ],
+  ['PyTorchJob', false, { spec: { pytorchReplicaSpecs: { Worker: pods(2) } } }],
+  [
+    'MPIJob',
+    true,
+    { spec: { mpiReplicaSpecs: { Worker: pods(2) }, runPolicy: { backoffLimit: 0 } } },
+  ],
+  ['RayCluster', true, { spec: RAY, job: {} }],
+  ['RayCluster', false, { spec: RAY, job: { spec: { backoffLimit: 1 } } }],
+  ['RayCluster', false, { spec: RAY }],
+])('a %s has no retries: %s (row %#)', (kind, hasNoRetries, fields) => {
+  const metadata = {
+    name: 'a',
+    labels: { ...ofJob('x').labels, ...HEAD.labels, ...WORKER.labels },
+  };
+  const member = decideMembership({ metadata, spec }, { kind, name: 'a' }, { metadata, ...fields });
+  expect(member).toMatchObject({ hasNoRetries });
+});

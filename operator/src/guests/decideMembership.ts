@@ -83,5 +83,6 @@ export function decideMembership(
   const settings = Object.fromEntries(SHARED_SETTINGS.map((key) => [key, shared(parts, key)]));
   settings[GUEST_SETTING.topologyKey] ??= gang.topologyKey;
   const name = [owner.kind, owner.name, gang.id || []].flat().join('/');
-  return { owner, name, parts, part: own.name, settings };
+  const hasNoRetries = ownerKindOf(owner).gangs?.hasNoRetries?.(object) === true;
+  return { owner, name, parts, part: own.name, hasNoRetries, settings };
 }

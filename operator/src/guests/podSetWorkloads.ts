@@ -57,6 +57,7 @@ export class PodSetWorkloads implements WorkloadSource {
   readonly #workloads = new WeakMap<PodSetObject, Workload>();
   /** The sizes above 0, by the key of the owner. */
   readonly #rolloutSizes = new Map<string, number>();
+  readonly #withoutRetries = new Set<string>();
   version = 0;
 
   constructor(options: Options) {
@@ -65,8 +66,22 @@ export class PodSetWorkloads implements WorkloadSource {
 
   set(key: string, view: PodSetView | undefined): void {
     if (!equalJson(view?.gang, this.#views.get(key)?.gang)) this.version += 1;
+    // A new leader may have read the retries before the PodSet became a workload.
+    if (this.#withoutRetries.has(key) && !this.#views.has(key)) this.version += 1;
     if (view === undefined) this.#views.delete(key);
     else this.#views.set(key, view);
+    this.#forget(key);
+  }
+
+  setNoRetries(key: string, hasNoRetries: boolean): void {
+    if (hasNoRetries === this.#withoutRetries.has(key)) return;
+    if (hasNoRetries) this.#withoutRetries.add(key);
+    else this.#withoutRetries.delete(key);
+    this.version += 1;
+    this.#forget(key);
+  }
+
+  #forget(key: string): void {
     const object = this.objectOf(key);
     if (object) this.#workloads.delete(object);
   }
@@ -133,6 +148,7 @@ export class PodSetWorkloads implements WorkloadSource {
       priority,
       gang: view?.gang,
       rolloutSize: () => this.#rolloutSizes.get(service.key) ?? 0,
+      hasNoRetries: this.#withoutRetries.has(key),
       isBlocked: view?.isBlocked,
       deadlineMs: view?.deadlineMs,
       createdAtMs: view?.createdAtMs,

@@ -277,6 +277,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'preemption',
     'quota',
     'reservation',
+    'retries',
     'role',
     'schedulerVictim',
     'serviceJob',

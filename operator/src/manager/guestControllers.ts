@@ -2,6 +2,7 @@ import type { Metrics } from '../../../common/ports/metrics.ts';
 import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
+import { createRetryReader } from '../guests/retryReader.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
@@ -55,6 +56,7 @@ export function guestControllers(
       snapshot: () => allocation.snapshot(),
       coming: () => launcher.assumed(),
     }),
+    createRetryReader({ ...options, workloads: podSets }),
     createSchedulerVictimRecorder({ ...options, workloads }),
     new TakeBackController({
       ...options,

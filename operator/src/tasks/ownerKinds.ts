@@ -26,6 +26,8 @@ export interface OwnerObject extends KubeObject {
     readonly strategy?: { readonly rollingUpdate?: { readonly maxUnavailable?: number | string } };
     readonly parallelism?: number;
     readonly completions?: number;
+    readonly backoffLimit?: number;
+    readonly backoffLimitPerIndex?: number;
     readonly suspend?: boolean;
     readonly activeDeadlineSeconds?: number;
     readonly podFailurePolicy?: { readonly rules?: readonly FailureRule[] };

@@ -37,7 +37,18 @@ export interface GangKind<Owner extends KubeObject = KubeObject> {
   gangOf(owner: Owner, pod: Pod['metadata']): OwnedGang | undefined;
   /** True if the owner has ended or is suspended, and so replaces no Pod. */
   isStopped(owner: Owner): boolean;
+  /** True if the owner fails with the first failure of a member. */
+  hasNoRetries?(owner: Owner): boolean;
 }
+
+/** The fields that limit the retries of a Job. */
+export interface BackoffLimits {
+  readonly backoffLimit?: number;
+  readonly backoffLimitPerIndex?: number;
+}
+
+export const forbidsRetries = (spec: BackoffLimits | undefined): boolean =>
+  spec?.backoffLimit === 0 || spec?.backoffLimitPerIndex === 0;
 
 export const customKind = (group: string, version: string, kind: string): ResourceRef => ({
   group,

@@ -1,13 +1,20 @@
 /** Source: JobSet 0.12, `pkg/controllers/jobset_controller.go` and `depends_on.go`. */
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { customKind, type GangKind, type OwnedPart, type Template } from './gangKind.ts';
+import type { BackoffLimits } from './gangKind.ts';
+import {
+  customKind,
+  forbidsRetries,
+  type GangKind,
+  type OwnedPart,
+  type Template,
+} from './gangKind.ts';
 
 interface ReplicatedJob {
   readonly name: string;
   readonly replicas?: number;
   readonly dependsOn?: readonly { readonly name: string; readonly status: string }[];
   readonly template: Pick<Template, 'metadata'> & {
-    readonly spec?: {
+    readonly spec?: BackoffLimits & {
       readonly parallelism?: number;
       readonly completions?: number;
       readonly template?: Template;
@@ -19,6 +26,10 @@ interface JobSet extends KubeObject {
   readonly spec?: {
     readonly replicatedJobs?: readonly ReplicatedJob[];
     readonly startupPolicy?: { readonly startupPolicyOrder?: string };
+    readonly failurePolicy?: {
+      readonly maxRestarts?: number;
+      readonly rules?: readonly { readonly action: string }[];
+    };
     readonly suspend?: boolean;
   };
   readonly status?: {
@@ -72,6 +83,10 @@ function partOf(owner: JobSet, job: ReplicatedJob, index: number): OwnedPart {
 export const JOB_SET: GangKind<JobSet> = {
   ref: customKind('jobset.x-k8s.io', 'v1alpha2', 'JobSet'),
   isStopped: ({ spec, status }) => spec?.suspend === true || Boolean(status?.terminalState),
+  hasNoRetries: ({ spec: { failurePolicy, replicatedJobs = [] } = {} }) =>
+    !failurePolicy?.maxRestarts &&
+    !failurePolicy?.rules?.some(({ action }) => action.endsWith('IgnoreMaxRestarts')) &&
+    replicatedJobs.some(({ template }) => forbidsRetries(template.spec)),
   gangOf(owner, { labels }) {
     const jobs = owner.spec?.replicatedJobs ?? [];
     const own = jobs.find(({ name }) => name === labels?.['jobset.sigs.k8s.io/replicatedjob-name']);

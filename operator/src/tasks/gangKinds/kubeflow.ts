@@ -3,10 +3,19 @@
  * operator 0.8, `pkg/controller/mpi_job_controller.go`.
  */
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { customKind, type GangKind, type OwnedPart, type Template } from './gangKind.ts';
+import {
+  customKind,
+  forbidsRetries,
+  type GangKind,
+  type OwnedPart,
+  type Template,
+} from './gangKind.ts';
 
 type ReplicaSpecs = Readonly<
-  Record<string, { readonly replicas?: number; readonly template?: Template }>
+  Record<
+    string,
+    { readonly replicas?: number; readonly restartPolicy?: string; readonly template?: Template }
+  >
 >;
 
 interface KubeflowJob extends KubeObject {
@@ -16,6 +25,7 @@ interface KubeflowJob extends KubeObject {
     readonly mpiReplicaSpecs?: ReplicaSpecs;
     readonly launcherCreationPolicy?: string;
     readonly runPolicy?: {
+      readonly backoffLimit?: number;
       readonly suspend?: boolean;
       readonly schedulingPolicy?: { readonly minAvailable?: number };
     };
@@ -45,6 +55,9 @@ const elastic = (workers: OwnedPart, minimum: number | undefined): OwnedPart =>
 export const PYTORCH_JOB: GangKind<KubeflowJob> = {
   ref: customKind('kubeflow.org', 'v1', 'PyTorchJob'),
   isStopped,
+  hasNoRetries: ({ spec }) =>
+    forbidsRetries(spec?.runPolicy) ||
+    Object.values(spec?.pytorchReplicaSpecs ?? {}).some((part) => part.restartPolicy === 'Never'),
   gangOf({ spec = {} }, { labels = {} }) {
     const master = partOf(spec.pytorchReplicaSpecs, 'master');
     const workers = partOf(spec.pytorchReplicaSpecs, 'worker');
@@ -64,6 +77,7 @@ export const PYTORCH_JOB: GangKind<KubeflowJob> = {
 export const MPI_JOB: GangKind<KubeflowJob> = {
   ref: customKind('kubeflow.org', 'v2beta1', 'MPIJob'),
   isStopped,
+  hasNoRetries: ({ spec }) => forbidsRetries(spec?.runPolicy),
   gangOf({ spec = {} }, { labels }) {
     // Such a launcher is created only after all workers are ready, so none of them is elastic.
     const startsLater = spec.launcherCreationPolicy === 'WaitForWorkersReady';

@@ -14,7 +14,11 @@ interface WorkerGroup {
 }
 
 export interface RayJob extends KubeObject {
-  readonly spec?: { readonly submissionMode?: string; readonly submitterPodTemplate?: Template };
+  readonly spec?: {
+    readonly backoffLimit?: number;
+    readonly submissionMode?: string;
+    readonly submitterPodTemplate?: Template;
+  };
   readonly status?: {
     readonly rayClusterName?: string;
     readonly dashboardURL?: string;
@@ -80,6 +84,7 @@ function submitterOf({ job }: RayCluster): readonly OwnedPart[] {
 export const RAY_CLUSTER: GangKind<RayCluster> = {
   ref: customKind('ray.io', 'v1', 'RayCluster'),
   isStopped: ({ spec }) => spec?.suspend === true,
+  hasNoRetries: ({ job }) => job !== undefined && !job.spec?.backoffLimit,
   gangOf(cluster, { labels = {}, ownerReferences }) {
     const isSubmitter = ownerReferences?.some(({ kind }) => kind === 'Job');
     const type = isSubmitter ? 'submitter' : labels['ray.io/node-type'];
