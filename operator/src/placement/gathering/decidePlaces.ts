@@ -24,6 +24,8 @@ export interface PlacesInput {
    * by not reading the agent's tasks.
    */
   readonly hasEnding: (agent: AllocatorAgent) => boolean;
+  /** Whether an instance that is placed in the forecast would lose its room again. */
+  readonly wouldBeReclaimed: (instance: Placed) => boolean;
 }
 
 /**
@@ -173,6 +175,10 @@ function tryPlaces(input: PlacesInput, places: readonly AllocatorAgent[], count:
     awaited.push(...(tasks ?? []));
     return tasks !== undefined;
   });
+  for (let last = placed.at(-1); last && input.wouldBeReclaimed(last); last = placed.at(-1)) {
+    forecast.unplace(last);
+    placed.pop();
+  }
   forecast.forget(group);
   return { placed, awaited };
 }

@@ -1,10 +1,12 @@
 import { minimumSizeOf } from '../../../../common/model/gang.ts';
 import { type TaskGroup, TIER_RANK } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import { fits } from '../../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { RoleConsumption } from '../../allocator/types.ts';
 import { guaranteedRoles } from '../../allocator/unmetGuarantees.ts';
 import { boundAfter, countCovered } from '../../sharing/taskClasses.ts';
+import type { Placed } from '../preemption/forecast.ts';
 import { Rights } from '../preemption/rights.ts';
 import { ruleFor } from '../preemption/rules.ts';
 import type { PreemptionState } from '../preemption/state.ts';
@@ -124,4 +126,43 @@ function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   if (group.role === other.role) return false;
   const level = new Rights(state, group, { pool }).taker?.levelTo(other.role);
   return level?.sharing.reclaim === 'FairShare' && level.isEntitled;
+}
+
+/** The waiting work that could reclaim a task for which room is gathered. */
+export interface Reclaimers {
+  readonly groups: () => readonly TaskGroup[];
+  /** Returns the longest time for which a task of the group would use its room. */
+  readonly runMsOf: (group: TaskGroup) => number;
+}
+
+/**
+ * Whether the instance would only borrow its room, and waiting work of another role could reclaim it.
+ * Room that is gathered for it would stay idle for nothing.
+ * Assumes: the forecast shows the instance, and not the tasks whose end it awaits.
+ */
+export function wouldBeReclaimed(
+  state: PreemptionState,
+  instance: Placed,
+  { groups, runMsOf }: Reclaimers,
+): boolean {
+  const { forecast } = state;
+  const { group, agent } = instance;
+  const { gang, role } = group;
+  // A member has the standing of its gang's largest part, and a running gang must become whole.
+  if (gang?.parts && gang.parts[0]?.name !== gang.part) return false;
+  if (gang && forecast.stayingOf(group.jobUid).length > 0) return false;
+  const books = group.tier === 'preemptible' ? forecast.shares : undefined;
+  const pool = poolOf(agent).name;
+  if (!books?.in(pool).exceeds(books.classOfWaiting(group), 'entitled')) return false;
+  return groups().some((rival) => {
+    if (rival.role === role) return false;
+    forecast.visits += 1;
+    const rights = new Rights(state, rival, { pool });
+    return (
+      rights.taker !== undefined &&
+      rights.mayDisplace(instance) &&
+      runMsOf(group) > rights.taker.sharingWith(role).minRunMs &&
+      forecast.agentsFor(rival).some(({ id }) => id === agent.id)
+    );
+  });
 }

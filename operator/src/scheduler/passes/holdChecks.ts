@@ -53,7 +53,7 @@ export class HoldChecks {
       await this.#giveUp(jobKey, ofJob).catch(note);
     if (broken.length > 0) pass.dropState();
     const isCurrent =
-      holds.gathered.isEmpty || (await this.#gathering.review(pass.state()).catch(note)) === true;
+      holds.gathered.isEmpty || (await this.#gathering.review(pass).catch(note)) === true;
     if (!isCurrent) pass.dropState();
     this.#checked = isCurrent && errors.length === 0 ? { version, atMs } : undefined;
     return errors;

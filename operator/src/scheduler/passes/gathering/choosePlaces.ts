@@ -7,13 +7,13 @@ import {
   compareTimes,
   decidePlaces,
   type Places,
-  type PlacesInput,
   shortlistPlaces,
 } from '../../../placement/gathering/decidePlaces.ts';
 import { precedes } from '../../../placement/gathering/rules.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
+import type { Outlook } from './runTimes.ts';
 import { placesInput } from './runTimes.ts';
 
 /**
@@ -23,7 +23,7 @@ import { placesInput } from './runTimes.ts';
  */
 const MAX_AGENTS = 100;
 
-export interface PlacesRequest extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+export interface PlacesRequest extends Outlook {
   /**
    * The number of instances to gather room for. For a gang that has not started, the gang's
    * `minCount` is used instead.

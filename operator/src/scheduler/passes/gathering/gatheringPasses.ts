@@ -1,10 +1,13 @@
 import { equalJson } from '../../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../../common/model/ids.ts';
+import type { TaskGroup } from '../../../../../common/model/job.ts';
+import { lazy } from '../../../../../common/model/memo.ts';
 import { min, sumOf } from '../../../../../common/model/resources.ts';
 import { isoTime, parseTime } from '../../../../../common/model/timestamps.ts';
 import { formatResources } from '../../../../../common/schema/quantity.ts';
 import { compareTimes } from '../../../placement/gathering/decidePlaces.ts';
 import { isOvertaken } from '../../../placement/gathering/rules.ts';
+import { needsReclaim } from '../../../placement/preemption/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
@@ -17,11 +20,18 @@ import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
-import { type Choice, choosePlaces, type PlacesRequest, shortlistAgents } from './choosePlaces.ts';
+import {
+  type Choice,
+  choosePlaces,
+  isForming,
+  type PlacesRequest,
+  shortlistAgents,
+} from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
 import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
-import { endsIn, START_MARGIN_MS } from './runTimes.ts';
+import type { Outlook } from './runTimes.ts';
+import { endsIn, goneByMs, START_MARGIN_MS } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
@@ -34,6 +44,10 @@ const RETRY_MS = 5_000;
  * unchanged. `VersionWatch` misses some changes, such as a new time limit of a job.
  */
 const REST_RETRY_MS = 300_000;
+/** The interval at which the API server is asked whether it would still admit a gathering gang. */
+const ADMISSION_MS = 10_000;
+/** Only this many waiting groups of each role are asked whether they would reclaim a gatherer. */
+const RECLAIMERS_PER_ROLE = 4;
 
 type Search = PlacesRequest & { readonly isStarving: boolean };
 
@@ -63,25 +77,26 @@ export class GatheringPasses {
   readonly #avoided = new Map<string, { agents: ReadonlySet<AgentId>; untilMs: number }>();
   /** The cluster version and the number of waiting groups when `NextInLine` got its lineups. */
   #linedUp = '';
+  #admissionDueMs = 0;
 
   constructor(tools: PlanTools) {
     this.#tools = tools;
   }
 
   /**
-   * Updates `status.gathering` of each workload that gathers room. Returns false if it wrote a
-   * status, because `state` is then outdated.
+   * Updates `status.gathering` of each workload that gathers room. Returns false if it called
+   * the API server, because the state of the pass is then outdated.
    * Errors: the first failed write, after all other writes were tried.
    */
-  async review(state: GatheredState): Promise<boolean> {
-    const { holds, scheduler, workloads, clock, recorder } = this.#tools;
-    const nowMs = clock.nowMs();
-    const endOf = endsIn(workloads, nowMs);
+  async review(pass: Pass): Promise<boolean> {
+    const { holds, scheduler, workloads, recorder } = this.#tools;
+    const [state, outlook] = [pass.state(), this.#outlook(pass)];
+    const { nowMs } = outlook;
     const changes = state.gathered.gatherers.flatMap((gatherer) => {
       const { workload, record, places } = gatherer;
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
       const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
-      const review = isRefused ? undefined : reviewGatherer(state, gatherer, { nowMs, endOf });
+      const review = isRefused ? undefined : reviewGatherer(state, gatherer, outlook);
       const gathering = review?.kind === 'keep' ? review.record : undefined;
       if (review?.kind === 'move') {
         const agents = new Set(places.map(({ hold }) => hold.agent));
@@ -92,6 +107,7 @@ export class GatheringPasses {
       const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];
       return equalJson(gathering, record) ? [] : { workload, gathering, scattered };
     });
+    pass.dropContenders();
     await tryEach(changes, async ({ workload, gathering, scattered }) => {
       const why = 'cannot start, because the places of its gang have left their pool or domain';
       const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
@@ -101,7 +117,49 @@ export class GatheringPasses {
     });
     // A gang's instances beyond `minCount` may start now.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
-    return changes.length === 0;
+    const hasAsked = await this.#checkAdmission(state);
+    return changes.length === 0 && !hasAsked;
+  }
+
+  /**
+   * A ResourceQuota may fill while a gang gathers, and the gang would then start short. A refusal
+   * ends the gathering at the next review. Returns true if the API server was asked.
+   */
+  async #checkAdmission(state: GatheredState): Promise<boolean> {
+    const { scheduler, clock } = this.#tools;
+    if (clock.monotonicMs() < this.#admissionDueMs) return false;
+    const gangs = state.gathered.gatherers.flatMap(({ workload, record, group, places }) => {
+      if (record.phase !== 'Gathering' || !isForming(state, group)) return [];
+      const held = new Set(places.map(({ hold }) => hold.instance));
+      const tasks = workload.pending.flatMap(({ task }) => (held.has(task.instance) ? task : []));
+      return tasks.some(({ gatedUid }) => gatedUid === undefined) ? { workload, tasks } : [];
+    });
+    this.#admissionDueMs = clock.monotonicMs() + ADMISSION_MS;
+    for (const { workload, tasks } of gangs) await scheduler.admittedCount(workload, tasks, 0);
+    return gangs.length > 0;
+  }
+
+  /** Work that waits only for a moment is no reclaimer, or it would end each gathering. */
+  #outlook(pass: Pass): Outlook {
+    const { clock, workloads, shares } = this.#tools;
+    const nowMs = clock.nowMs();
+    const groups = lazy(() => {
+      const waiting = pass
+        .contenders()
+        .flatMap(({ tasks: [{ group, sinceMs }], tasks, stopsNothing }) =>
+          !stopsNothing &&
+          needsReclaim(group) &&
+          nowMs - sinceMs >= GATHER_AFTER_MS &&
+          shares.runnable(group, tasks.length) > 0
+            ? group
+            : [],
+        );
+      return [...Map.groupBy(waiting, ({ role }) => role).values()].flatMap((ofRole) =>
+        ofRole.slice(0, RECLAIMERS_PER_ROLE),
+      );
+    });
+    const runMsOf = ({ jobKey }: TaskGroup) => goneByMs(workloads.get(jobKey), nowMs) - nowMs;
+    return { nowMs, endOf: endsIn(workloads, nowMs), reclaimers: { groups, runMsOf } };
   }
 
   /** Begins to gather room for at most one group, and updates `NextInLine`. */
@@ -130,14 +188,14 @@ export class GatheringPasses {
    * group that finds suitable agents, and then returns the groups that had no turn.
    */
   async #search(pass: Pass, version: number): Promise<readonly Contender[]> {
-    const { clock, workloads, obstacles, index, shares } = this.#tools;
+    const { obstacles, index, shares } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
-    const nowMs = clock.nowMs();
     const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return [];
     const queues = new GatheringQueues(pass, shares);
     const maxVisits = pass.visits + MAX_VISITS;
-    const endOf = endsIn(workloads, nowMs);
+    const outlook = this.#outlook(pass);
+    const { nowMs, endOf } = outlook;
     // Whether a task ends may depend on its PodSet or framework, which can change while it does not.
     const fixed = new FixedTasks(
       index,
@@ -154,7 +212,7 @@ export class GatheringPasses {
       if (pass.isSliceOver) await pass.yield();
       this.#searches.set(group.jobKey, { version, atMs: nowMs });
       if (obstacles.whyHopeless(group, 'gathering', fixed) !== undefined) continue;
-      const searches = this.#searchesFor(pass.state(), next, { queues, endOf, nowMs });
+      const searches = this.#searchesFor(pass.state(), next, { queues, ...outlook });
       if (searches.length > 0 && (await this.#tryToGather(pass, next, searches)))
         return turns.slice(at + 1);
     }
@@ -165,14 +223,10 @@ export class GatheringPasses {
   #searchesFor(
     state: GatheredState,
     { tasks, stopsNothing = false }: Contender,
-    {
-      queues,
-      endOf,
-      nowMs,
-    }: Pick<PlacesRequest, 'endOf' | 'nowMs'> & { readonly queues: GatheringQueues },
+    { queues, ...outlook }: Outlook & { readonly queues: GatheringQueues },
   ): readonly Search[] {
     const { group } = tasks[0];
-    const sinceMs = Math.max(tasks[0].sinceMs, nowMs - PROGRESS_MS);
+    const sinceMs = Math.max(tasks[0].sinceMs, outlook.nowMs - PROGRESS_MS);
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving = isOvertaken(state, group, { sinceMs, pool });
@@ -183,8 +237,7 @@ export class GatheringPasses {
         pool,
         stopsNothing,
         avoided,
-        endOf,
-        nowMs,
+        ...outlook,
         isStarving,
       };
     });

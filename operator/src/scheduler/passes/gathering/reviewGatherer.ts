@@ -1,13 +1,14 @@
 import { type TaskGroup } from '../../../../../common/model/job.ts';
 import { fits } from '../../../../../common/model/resources.ts';
 import { gangDomainOf } from '../../../placement/gangStarts.ts';
-import { checkPlaces, type PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
+import { checkPlaces } from '../../../placement/gathering/decidePlaces.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { placesOf } from '../../records/gatheringRecords.ts';
 import { membersOf } from '../gangs.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import { decideReview, type Review } from './decideReview.ts';
 import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
+import type { Outlook } from './runTimes.ts';
 import { placesInput, START_MARGIN_MS } from './runTimes.ts';
 
 /**
@@ -17,7 +18,7 @@ import { placesInput, START_MARGIN_MS } from './runTimes.ts';
 export function reviewGatherer(
   state: GatheredState,
   gatherer: JudgedGatherer,
-  { nowMs, endOf }: Pick<PlacesInput, 'nowMs' | 'endOf'>,
+  outlook: Outlook,
 ): Review {
   const { forecast, gathered } = state;
   const { record, group, pool } = gatherer;
@@ -36,7 +37,7 @@ export function reviewGatherer(
   const isLent = state.whole.some((hold) => chosen.some(({ agent }) => agent.id === hold.agent));
   const checked = isLent
     ? { placed: chosen, freeAtMs: 0 }
-    : checkPlaces(placesInput(state, group, { nowMs, endOf, pool }), chosen);
+    : checkPlaces(placesInput(state, group, { ...outlook, pool }), chosen);
   const keyOf = (agent: string, own: TaskGroup | undefined) => `${agent} ${own?.gang?.part}`;
   const coming = Map.groupBy(checked.placed, (place) => keyOf(place.agent.id, place.group));
   const valid = gatherer.places.filter(
@@ -53,7 +54,7 @@ export function reviewGatherer(
   const kept = new Set([...places, ...superseded].map(({ instance }) => instance));
   const elsewhere = members.length - superseded.length;
   return decideReview(record, {
-    nowMs,
+    nowMs: outlook.nowMs,
     places: placesOf(record).filter(({ instance }) => kept.has(instance)),
     minPlaces: isForming ? (group.gang?.minCount ?? 1) - elsewhere : 1,
     held: gathered.beside([gatherer], (held) => held),

@@ -3,6 +3,8 @@ import { lazy, memoize } from '../../../../../common/model/memo.ts';
 import type { Pod } from '../../../../../common/schema/kubeObjects.ts';
 import { FRAMEWORKS } from '../../../../../common/schema/mezzoKinds.ts';
 import type { PlacesInput } from '../../../placement/gathering/decidePlaces.ts';
+import type { Reclaimers } from '../../../placement/gathering/rules.ts';
+import { wouldBeReclaimed } from '../../../placement/gathering/rules.ts';
 import { booksFor, Rights, type Terms } from '../../../placement/preemption/rights.ts';
 import type { PreemptionState } from '../../../placement/preemption/state.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
@@ -13,6 +15,11 @@ import type { Workload, Workloads } from '../../workload.ts';
 
 /** The estimated time that it takes to place and start a task. */
 export const START_MARGIN_MS = 10_000;
+
+/** What one pass expects of the running and the waiting tasks. */
+export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
+  readonly reclaimers: Reclaimers;
+}
 
 const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
@@ -78,9 +85,10 @@ export function placesInput(
   {
     nowMs,
     endOf,
+    reclaimers,
     pool,
     stopsNothing = false,
-  }: Pick<PlacesInput, 'nowMs' | 'endOf'> & Pick<Terms, 'stopsNothing' | 'pool'>,
+  }: Outlook & Pick<Terms, 'stopsNothing' | 'pool'>,
 ): PlacesInput {
   const rights = rightsAsWhole(state, group, { isLastResort: true, stopsNothing, pool });
   // `mayReclaim` is not cached, because its result changes during the search. Once the search has
@@ -96,6 +104,7 @@ export function placesInput(
   return {
     forecast,
     hasEnding: ({ id }) => hasVictims()(id) || endingAmong(index.stockOn(id).tasks).length > 0,
+    wouldBeReclaimed: (instance) => wouldBeReclaimed(state, instance, reclaimers),
     group,
     nowMs,
     endOf: (task) => endOf(task) ?? (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),
