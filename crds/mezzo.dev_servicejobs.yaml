@@ -3164,6 +3164,9 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 2147483647
+                      stopsGang:
+                        description: True if the whole gang of the Pod must stop.
+                        type: boolean
                       message:
                         description: Human-readable details.
                         type: string

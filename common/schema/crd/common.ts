@@ -338,6 +338,7 @@ export const PreemptedRecord = z.object({
   rule: text(128, 'Rule that allowed the preemption.'),
   at: time('When the Pod was evicted.'),
   number: count('Counts the evicted Pods of the workload, from 1.').optional(),
+  stopsGang: z.boolean().optional().describe('True if the whole gang of the Pod must stop.'),
   message: text(1024, 'Human-readable details.').optional(),
 });
 

@@ -250,7 +250,7 @@ function expectedMembers(
   const sinceMs = (first?.task.sinceMs ?? head.guest.releasedAtMs ?? nowMs) + 1;
   return parts
     .filter(({ expected }) => expected > 0)
-    .flatMap(({ name, like, expected }) => {
+    .flatMap(({ name, like, expected, pod: expectedPod }) => {
       const listed = {
         ...like,
         ...(gang && { gang: gang.parts ? { ...gang, part: name } : gang }),
@@ -264,7 +264,7 @@ function expectedMembers(
         .map((instance) => {
           const podName = `${head.guest.set}-${instance}`;
           const task = { group, instance, generation: 0, podName, sinceMs, isExpected: true };
-          return { pod: head, task, templateHash: 'expected', notBeforeMs: undefined };
+          return { pod: head, expectedPod, task, templateHash: 'expected', notBeforeMs: undefined };
         });
     });
 }

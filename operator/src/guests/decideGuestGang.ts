@@ -1,10 +1,14 @@
 import { type Gang } from '../../../common/model/gang.ts';
 import { type GuestGang } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { parseTime } from '../../../common/model/timestamps.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../common/schema/crd/gang.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { Budgets } from '../placement/preemption/budgets.ts';
+import { decideGangLoss } from '../scheduler/records/decideGangLoss.ts';
+import type { Preempted } from '../scheduler/workload.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { isStuckTerminating } from '../tasks/terminating.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { countIn, decideParts, type GuestPart } from './rules/gangParts.ts';
@@ -22,6 +26,7 @@ const LATER_PART_MS = 1_800_000;
 export interface GuestGangFacts {
   readonly members: Members;
   readonly incompleteSinceMs: number | undefined;
+  readonly preempted: readonly Preempted[] | undefined;
   /** The number of members without a released Pod whose room is held or being made. */
   readonly promised: number;
   /** The old Pods whose room is held for their successors. */
@@ -52,8 +57,10 @@ export interface GuestGangPlan {
   readonly incomplete?: Incomplete | undefined;
 }
 
-/** A gang of which too few members have a place, while others wait without a prospect. */
+/** A gang of which too few members have a place, after a preemption or while others wait in vain. */
 interface Incomplete {
+  /** Set if a preemption has left these members behind. They get no time-out. */
+  readonly loss: Preempted | undefined;
   readonly sinceMs: number;
   readonly untilMs: number;
   /** The members to evict at `untilMs`. Empty if any of them is protected. */
@@ -125,23 +132,26 @@ function decideStarted(facts: GuestGangFacts, plan: GuestGangPlan): GuestGangPla
     if (isStuckTerminating(pod, nowMs)) coming.delete(pod.metadata.name);
   const isCovered = facts.promised + coming.size >= lacking;
   const isAnyWaiting = countLacking(plan, [...staying, ...gated]) < lacking;
-  if (isCovered || !isAnyWaiting) return { ...plan, unbound };
-  const { timeoutMs } = plan.head.guest.gang ?? {};
-  return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, timeoutMs) };
+  const loss = decideGangLoss(facts.preempted, staying.map(taskViewOf));
+  if (isCovered || !(isAnyWaiting || loss)) return { ...plan, unbound };
+  const { timeoutMs = INCOMPLETE_MS } = plan.head.guest.gang ?? {};
+  return { ...plan, unbound, incomplete: decideIncomplete(facts, placed, { timeoutMs, loss }) };
 }
 
 function decideIncomplete(
   facts: GuestGangFacts,
   placed: readonly GuestPod[],
-  timeoutMs = INCOMPLETE_MS,
+  { timeoutMs, loss }: Pick<Incomplete, 'loss'> & { readonly timeoutMs: number },
 ): Incomplete {
   const { nowMs, incompleteSinceMs: sinceMs = nowMs } = facts;
-  const untilMs = Math.max(sinceMs + timeoutMs, facts.leadsSinceMs + NEW_LEADER_MS);
+  const untilMs = loss
+    ? Math.max(sinceMs, parseTime(loss.at), facts.leadsSinceMs)
+    : Math.max(sinceMs + timeoutMs, facts.leadsSinceMs + NEW_LEADER_MS);
   const budgets = facts.budgets();
   const mayEvictAll = [...Map.groupBy(placed, (pod) => budgets.limitOf(pod))].every(
     ([limit, pods]) =>
       (limit?.left ?? pods.length) >= pods.length && pods.every((pod) => pod.guest.isEvictable),
   );
   const victims = mayEvictAll && nowMs < untilMs + STOPPING_MS ? placed : [];
-  return { sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
+  return { loss, sinceMs, untilMs, victims, isStopping: victims.length > 0 && nowMs >= untilMs };
 }

@@ -212,12 +212,15 @@ export class PodSetController implements Controller {
       await deletePodSet(kube, object);
   };
 
-  /** Evicts the released part of a gang whose other members have got no room in time. */
+  /** Evicts the released part of a gang whose other members were preempted, or got no room in time. */
   readonly #stopIncomplete = async ({ gang }: PodSetQueue): Promise<void> => {
     const { kube, clock, recorder } = this.#options;
     const nowMs = clock.nowMs();
     if (gang?.incomplete === undefined || nowMs < gang.incomplete.untilMs) return;
-    const why = `its gang has had fewer than ${gang.gang?.minCount} members since ${isoTime(gang.incomplete.sinceMs)}`;
+    const { loss } = gang.incomplete;
+    const why = loss
+      ? `its gang was preempted by ${loss.by} (${loss.rule}, record ${loss.id})`
+      : `its gang has had fewer than ${gang.gang?.minCount} members since ${isoTime(gang.incomplete.sinceMs)}`;
     if (!gang.incomplete.isStopping) {
       const message = `${why}; its members are not evicted now, so it stays incomplete until the others find room`;
       this.#reports.events.report(gang.head, { reason: 'GangIncomplete', message }, 'gang');
@@ -252,6 +255,8 @@ export class PodSetController implements Controller {
       tickets.size > 0 && nowMs + Math.min((nowMs - newestMs) / 4, longestMs),
       pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
       gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
+      // The end of a preemption changes only the preemptor.
+      gang?.isPreempted === true && nowMs + REFRESH_MS.max,
       // No event reports that the hold of a successor has expired, or that its owner has changed.
       successors.storedFor(key) !== undefined && nowMs + OWNER_CHECK_MS,
       stored?.status?.successors !== undefined && nowMs + longestMs,

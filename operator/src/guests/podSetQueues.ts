@@ -151,7 +151,7 @@ export class PodSetQueues {
 
   #gangOf(
     members: Members,
-    { gang, gathering, preemptions }: PodSetStatus,
+    { gang, gathering, preemptions, preempted }: PodSetStatus,
     { own }: SuccessionPlan,
     moved: readonly number[],
   ) {
@@ -169,6 +169,7 @@ export class PodSetQueues {
     return decideGuestGang({
       members,
       incompleteSinceMs: timeOf(gang?.incompleteSince),
+      preempted,
       promised: certain.size,
       vacated: own.flatMap(({ old, isRoomless, isUnusable }) =>
         isRoomless || isUnusable ? [] : old.pod,

@@ -186,6 +186,8 @@ export interface Demand {
   readonly templateHash: string;
   /** The live task that this one will replace. Set only in `Workload.successors`. */
   readonly old?: TaskView | undefined;
+  /** Set if the task `isExpected`: the Pod that its owner will create, as far as that is known. */
+  readonly expectedPod?: Pod;
 }
 
 export type Preemption = z.infer<typeof PreemptionRecord>;

@@ -1,10 +1,12 @@
 import { largestFirst } from '../../../../common/model/gang.ts';
 import type { GuestGang, GuestGangPart } from '../../../../common/model/guest.ts';
 import type { GangPart, TaskGroup } from '../../../../common/model/job.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { times } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { controllerOf } from '../../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { resourcesToKube } from '../../../../common/schema/quantity.ts';
 import { partNameOf } from '../../placement/gangParts.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
@@ -18,6 +20,8 @@ export interface GuestPart extends GangPart {
   readonly expected: number;
   /** What each of these members will need. */
   readonly like: TaskGroup;
+  /** A Pod that uses as much of a ResourceQuota as each of these members will. */
+  readonly pod: Pod;
   readonly startsLater?: boolean | undefined;
 }
 
@@ -50,9 +54,10 @@ function declaredParts(
     const { name, startsLater } = part;
     const pods = live.get(name) ?? [];
     const minCount = Math.max(0, part.minCount - countIn(finished, name));
-    const { group: like } = needsOf(pods[0] ?? podFrom(part, head));
+    const pod = pods[0] ?? podFrom(part, head);
+    const { group: like } = needsOf(pod);
     const expected = Math.max(0, minCount - pods.length);
-    return { name, minCount, resources: like.resources, expected, like, startsLater };
+    return { name, minCount, resources: like.resources, expected, like, pod, startsLater };
   });
 }
 
@@ -91,13 +96,15 @@ function shapes(
   );
   const needed = Map.groupBy(live.slice(0, total), partNameOf);
   const parts = Array.from(Map.groupBy(live, partNameOf), ([name, pods]) => {
-    const { group: like } = needsOf(pods.at(-1) as GuestPod);
+    const pod = pods.at(-1) as GuestPod;
+    const { group: like } = needsOf(pod);
     return {
       name,
       minCount: needed.get(name)?.length ?? 0,
       resources: like.resources,
       expected: 0,
       like,
+      pod,
     };
   }).sort((left, right) => largestFirst(left.resources, right.resources));
   const expected = total - live.length;
@@ -107,10 +114,18 @@ function shapes(
       at > 0 ? part : { ...part, minCount: part.minCount + expected, expected },
     );
   const like = { ...needsOf(head).group, resources: childResources };
+  const pod = childOf(head, childResources);
   return [
     ...parts,
-    { name: 'children', minCount: expected, resources: childResources, expected, like },
+    { name: 'children', minCount: expected, resources: childResources, expected, like, pod },
   ];
+}
+
+/** A ResourceQuota for limits makes each Pod state them, and they are at least its requests. */
+function childOf({ metadata }: Pod, size: Resources): Pod {
+  const requests = resourcesToKube(size);
+  const resources = { requests, limits: requests };
+  return { metadata, spec: { containers: [{ name: 'child', image: '', resources }] } };
 }
 
 function hasSucceeded(pod: Pod): boolean {

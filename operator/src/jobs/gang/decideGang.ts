@@ -5,6 +5,7 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import { DEFAULT_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { decideGangLoss } from '../../scheduler/records/decideGangLoss.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, type TaskView } from '../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../tasks/terminating.ts';
@@ -65,9 +66,9 @@ export function decideGang(facts: GangFacts): GangPlan {
     staying.filter(({ state }) => state.state === 'RUNNING'),
   );
   if (running >= minCount) return {};
-  const victim = countMembers(facts, staying) < minCount ? findVictim(facts, staying) : undefined;
+  const victim = countMembers(facts, staying) < minCount ? nameVictim(facts, staying) : undefined;
   if (victim !== undefined) {
-    const message = `instance ${victim.instance} was preempted, which left fewer than spec.gang.minCount (${minCount}) members`;
+    const message = `${victim} was preempted, which left fewer than spec.gang.minCount (${minCount}) members`;
     return stop('Preempted', { ...kept, message }, nowMs);
   }
   const dueMs = parseTime(incompleteSince) + timeoutSeconds * 1000;
@@ -159,6 +160,14 @@ function updatingIn({ status, tasks }: GangFacts): readonly number[] {
 
 const isPreempted = ({ state }: TaskView): boolean =>
   state.state === 'PREEMPTING' || state.reason === 'Preempted';
+
+/** The Pod of a victim may be gone before a new leader sees it. */
+function nameVictim(facts: GangFacts, staying: readonly TaskView[]): string | undefined {
+  const task = findVictim(facts, staying);
+  if (task !== undefined) return `instance ${task.instance}`;
+  const loss = decideGangLoss(facts.status.preempted, staying);
+  return loss && `Pod ${loss.pod}`;
+}
 
 /**
  * Returns a preempted task without a successor. Dead or stuck Pods of an earlier start of the gang

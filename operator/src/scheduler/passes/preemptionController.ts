@@ -31,7 +31,7 @@ import {
   replacedTaskOf,
   saveChanges,
 } from '../records/preemptionRecords.ts';
-import { recordLoss } from '../records/recordLoss.ts';
+import { recordLoss, stopsGang } from '../records/recordLoss.ts';
 import { type Preemption, roleOfInstance, successorIn, type Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
@@ -313,7 +313,13 @@ async function evictAll(
       onAllowed: () =>
         recordLoss(tools, {
           task,
-          record: { id, by: preemptor.key, rule, at: isoTime(nowMs) },
+          record: {
+            id,
+            by: preemptor.key,
+            rule,
+            at: isoTime(nowMs),
+            ...(stopsGang(tools, task) && { stopsGang: true }),
+          },
           event: { reason: 'TaskPreempted', why },
         }),
     });

@@ -12,6 +12,7 @@ import { dryRunPod } from '../../tasks/dryRunPod.ts';
 import { type LaunchFailure, POD_FAULTS } from '../../tasks/launchFailure.ts';
 import { podRefusal } from '../../tasks/podRefusal.ts';
 import { releaseRefusal } from '../../tasks/releaseGuest.ts';
+import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import {
@@ -95,7 +96,7 @@ export class AdmissionCheck {
     if (late !== undefined) return Math.max(0, Math.min(tasks.length, late - alreadyPlanned));
     const { namespace = '' } = workload.object.metadata;
     if (this.#stalled.has(namespace)) return 0;
-    const check = this.#check(workload, demand, { more: tasks.length, alreadyPlanned });
+    const check = this.#check(workload, demand, { tasks, alreadyPlanned });
     const timeout = Promise.withResolvers<number>();
     const cancel = this.#options.clock.setTimer(MAX_WAIT_MS, () => {
       timeout.resolve(0);
@@ -117,7 +118,7 @@ export class AdmissionCheck {
   async #check(
     workload: Workload,
     demand: Demand,
-    { more, alreadyPlanned }: Record<'more' | 'alreadyPlanned', number>,
+    { tasks, alreadyPlanned }: { tasks: readonly PendingTask[]; alreadyPlanned: number },
   ): Promise<number> {
     const { clock } = this.#options;
     const { templateHash } = demand;
@@ -125,12 +126,14 @@ export class AdmissionCheck {
     const last = this.#refusals.get(key);
     if (last !== undefined && last.pods <= alreadyPlanned && clock.nowMs() < last.fault.retryAtMs)
       return 0;
-    const wanted = alreadyPlanned + more;
-    const limit = await this.#limit(workload, demand, wanted);
+    const wanted = alreadyPlanned + tasks.length;
+    const limit =
+      (await this.#limit(workload, demand, wanted)) ??
+      (await this.#limitOfExpected(workload, tasks));
     if (limit === undefined || limit.pods >= wanted) {
       this.#refusals.delete(key);
       if (last !== undefined) workload.requestReport();
-      return more;
+      return tasks.length;
     }
     const count = (last?.count ?? 0) + 1;
     const fault = {
@@ -184,23 +187,51 @@ export class AdmissionCheck {
     return { pods: room.pods, failure: { reason: 'QuotaExceeded', message } };
   }
 
+  /** A gang starts only if the ResourceQuotas have room for the members that do not exist yet. */
+  async #limitOfExpected(
+    workload: Workload,
+    tasks: readonly PendingTask[],
+  ): Promise<Limit | undefined> {
+    const instances = new Set(tasks.filter((task) => task.isExpected).map((task) => task.instance));
+    if (instances.size === 0) return undefined;
+    const { namespace = '' } = workload.object.metadata;
+    const counted = [...this.#promisedToOthers(workload)];
+    const quotas = await this.#quotasIn(namespace);
+    for (const [pod, alike] of Map.groupBy(this.#podsToCome(workload, instances), (each) => each)) {
+      const room = decideQuotaRoom(quotas, pod, counted);
+      counted.push(...alike);
+      if (room === undefined || room.pods >= alike.length) continue;
+      const message = `${room.entry} of ResourceQuota ${room.quota} in namespace ${namespace} leaves no room for the rest of the gang, so no member starts; raise the ResourceQuota, or run fewer Pods there`;
+      return { pods: 0, failure: { reason: 'QuotaExceeded', message } };
+    }
+    return undefined;
+  }
+
+  /** Returns those Pods of the instances that do not exist yet. */
+  #podsToCome(workload: Workload, instances: ReadonlySet<number>): readonly Pod[] {
+    return workload.pending
+      .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
+      .map((demand) => demand.expectedPod ?? this.#podOf(workload, demand));
+  }
+
   #podOf(workload: Workload, demand: Demand): Pod {
     return withPriorityClass(workload.buildPod(demand), this.#options.priorityClasses);
   }
 
   /**
    * Returns the Pods that other workloads in the same namespace will create when their preemptions
-   * finish. Those Pods will use the same ResourceQuotas as this workload.
+   * finish or their gangs start. Those Pods will use the same ResourceQuotas as this workload.
    */
   #promisedToOthers({ key, object }: Workload): readonly Pod[] {
-    return this.#options.workloads.preempting().flatMap((other) => {
+    const { workloads } = this.#options;
+    const all = [...workloads.preempting(), ...workloads.gathering()];
+    return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {
       if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
         return [];
-      const open = other.records.preemptions.filter(isOpen);
-      const instances = new Set(open.map(({ instance }) => instance));
-      return other.pending
-        .filter(({ task }) => instances.has(task.instance) && task.gatedUid === undefined)
-        .map((demand) => this.#podOf(other, demand));
+      const { preemptions, gathering } = other.records;
+      const places = gathering?.phase === 'Starting' ? placesOf(gathering) : [];
+      const promised = [...preemptions.filter(isOpen), ...places];
+      return this.#podsToCome(other, new Set(promised.map(({ instance }) => instance)));
     });
   }
 

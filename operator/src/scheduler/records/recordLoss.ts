@@ -1,10 +1,13 @@
 import type { Reason } from '../../../../common/model/reason.ts';
 import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import { gangOfMember, spareAmong } from '../../placement/gangParts.ts';
 import { arePeers } from '../../placement/preemption/rules.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted, Workloads } from '../workload.ts';
-import { withPreempted } from './preemptionRecords.ts';
+import type { RecordTools } from './preemptionRecords.ts';
+import { openVictimsOf, withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
   readonly task: TaskView;
@@ -48,4 +51,24 @@ export async function recordLoss(
       : [isNew ? workload?.object : undefined, `instance ${task.instance}`];
   if (object === undefined) return;
   recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
+}
+
+/** True if the unfinished preemptions take the gang of this victim below its minimum. */
+export function stopsGang(
+  { world, workloads }: Pick<RecordTools, 'world' | 'workloads'>,
+  { pod, jobKey = '', jobUid = '' }: TaskView,
+): boolean {
+  const gang = workloads.get(jobKey)?.gang;
+  if ((gang ?? pod.guest?.gang) === undefined) return false;
+  const victims = openVictimsOf(workloads.preempting());
+  const spared = (
+    pod.guest ? world.pods.byIndex('podSet', jobKey) : world.pods.byIndex('jobUid', jobUid)
+  )
+    .filter(({ guest, metadata }) => !guest?.isWaiting && !victims.has(metadata.uid))
+    .map(taskViewOf)
+    .filter((task) => !task.terminal && !isLeaving(task));
+  // A new leader may not know the minimum of guests yet.
+  return (
+    spared.length === 0 || (gang !== undefined && spareAmong(gangOfMember(gang, pod), spared) < 0)
+  );
 }
