@@ -255,6 +255,7 @@ export class BatchJob extends PodOwner {
         parallelism: replicas,
         completions,
         podFailurePolicy: this.podFailurePolicy,
+        ...(this.backoffLimit === 0 && { backoffLimit: 0 }),
         ...(this.created === 0 && { activeDeadlineSeconds }),
       },
       status: {

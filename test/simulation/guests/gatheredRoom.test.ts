@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { BatchJob } from './controllers.ts';
+import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { POD_SETS } from '../../../common/schema/mezzoKinds.ts';
+import { BatchJob, Deployment } from './controllers.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 const sharing = (cpus: number): Promise<GuestWorld> =>
@@ -30,4 +32,38 @@ test('room is gathered for a reclaimed replica only while nobody would reclaim i
   batch.scale(6);
   const second = world.run(BatchJob, 'team-a/second', 1);
   await world.until(() => second.running.length === 1, 60);
+});
+
+// Production is not evicted for an equal priority, so only gathered room can help here.
+const tier = 'production';
+
+test('a service takes room that its role gathers for a Job, but only for its essential Pod', async () => {
+  const world = await GuestWorld.start({ nodes: [6] });
+  const small = await world.launch(BatchJob, 'batch/small', 1, { tier });
+  world.run(BatchJob, 'batch/large', 1, { tier, cpus: 6 });
+  await world.pass(5);
+  small.scale(2);
+  await world.until(() => gathers(world, 'batch'), 60);
+  await world.pass(5);
+  const api = world.run(Deployment, 'batch/api', 3, { tier });
+  await world.until(() => api.gated.length < api.pods.length, 20);
+  expect(api.gated).toHaveLength(2);
+});
+
+test('a service without a Pod gathers instead of an older Job of its role', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const small = await world.launch(BatchJob, 'batch/small', 1, { tier });
+  const large = world.run(BatchJob, 'batch/large', 1, { tier, cpus: 4 });
+  await world.pass(15);
+  const api = world.run(Deployment, 'batch/api', 1, { tier, cpus: 4 });
+  await world.pass(5);
+  small.scale(2);
+  await world.pass(60);
+  const sets = world.api.list(POD_SETS, { namespace: 'batch' }).items as PodSetObject[];
+  expect(sets.flatMap(({ spec, status }) => (status?.gathering ? spec.owner.name : []))).toEqual([
+    'api',
+  ]);
+  small.remove();
+  await world.until(() => api.running.length === 1, 20);
+  expect(large.created).toBe(1);
 });

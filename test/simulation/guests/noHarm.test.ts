@@ -32,6 +32,28 @@ describe('a Job', () => {
     expect([report.running.length, report.failures]).toEqual([8, 0]);
   });
 
+  test.each([false, true])(
+    'without retries goes after an older one (new leader: %s)',
+    async (changesLeader) => {
+      const world = await GuestWorld.start({ nodes: [4] });
+      const report = await world.launch(BatchJob, 'batch/report', 2);
+      await world.pass(5);
+      const reads: string[] = [];
+      world.network.faultOf = (what) => void (what === 'get jobs migrate' && reads.push(what));
+      const migrate = world.run(BatchJob, 'batch/migrate', 2);
+      migrate.backoffLimit = 0;
+      await world.pass(60);
+      if (changesLeader) world.replaceLeader();
+      const urgent = world.run(Deployment, 'web/urgent', 2, { tier: 'production' });
+      await world.until(() => urgent.running.length === 2, 60);
+      expect([report.created, migrate.created, reads.length]).toEqual([
+        4,
+        2,
+        changesLeader ? 2 : 1,
+      ]);
+    },
+  );
+
   const IGNORE = { action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] };
   const failOn = (operator: string, ...values: number[]) => ({
     action: 'FailJob',

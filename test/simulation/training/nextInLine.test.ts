@@ -28,6 +28,14 @@ test('a short job uses the room that is held for the next in line within seconds
   expect([trial.started('short'), trial.started('long')]).toEqual([3, 0]);
 });
 
+test('a service without a task does not wait for the next in line of its role', async () => {
+  const trial = new Trial();
+  await queueUp(trial, [timedJob('pair', 2, 60), GANG]);
+  await trial.clock.runUntil(() => trial.running('first') === 0, 90_000);
+  await trial.play([job('api', 1, { role: 'a' })], 0.2);
+  expect(trial.started('api')).toBe(1);
+});
+
 test('jobs that all fit start without a pause', async () => {
   const trial = new Trial();
   await queueUp(trial, [SMALL, timedJob('other', 1, 60), LONG]);

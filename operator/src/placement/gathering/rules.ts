@@ -68,9 +68,23 @@ interface Rivalry {
   readonly isEstablished?: boolean;
 }
 
+/** Whether two waiting groups have one role and rank, and only the first has an essential task. */
+export const isMoreEssential = (
+  group: TaskGroup,
+  other: TaskGroup,
+  lackedBy: (group: TaskGroup) => number,
+): boolean =>
+  group.role === other.role &&
+  group.tier === other.tier &&
+  group.priority === other.priority &&
+  lackedBy(group) > 0 &&
+  lackedBy(other) <= 0;
+
 /** The reasons for which a group may use gathered room. */
 const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boolean } = {
   HigherRank: ({ group, gatherer }) => ruleFor(group, gatherer) !== undefined,
+  Essential: ({ state, group, gatherer }) =>
+    isMoreEssential(group, gatherer, (each) => state.forecast.essentials.lackedBy(each)),
   Backfill: ({ goneByMs, startsByMs }) => startsByMs !== undefined && goneByMs() <= startsByMs,
   Established: ({ isEstablished = false }) => isEstablished,
   Guarantee: (rivalry) => guaranteeRank(rivalry) > guaranteeRank(reversed(rivalry)),
@@ -98,7 +112,7 @@ export const mayUseGathered = (rivalry: Rivalry): boolean =>
 
 /**
  * Whether `group` may take the room that is gathered for `gatherer`.
- * Only tier, priority, guarantee and fair share count here.
+ * Only rank, essential tasks, guarantee and fair share count here.
  */
 export const precedes = (rivals: Rivals): boolean =>
   mayUseGathered({ ...rivals, startsByMs: undefined, goneByMs: () => 0 });

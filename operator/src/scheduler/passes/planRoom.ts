@@ -2,6 +2,7 @@ import { batchesOf } from '../../../../common/model/gang.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { holdKey } from '../../capacity/hold.ts';
 import { isPinned } from '../../placement/gangStarts.ts';
+import { isMoreEssential } from '../../placement/gathering/rules.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Wanted } from '../../placement/preemption/draftRoom.ts';
 import { hasVictims, type Terms } from '../../placement/preemption/rights.ts';
@@ -87,10 +88,10 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     fairShareVictims: tools.pace.left(forecast.index.size),
   };
   const tasks = withoutPlace(contender.tasks, gathered.of(group.jobKey));
-  const wanted = { ...terms, ...wantedOf(tools, state, group, tasks) };
+  const { usable, kept } = splitGatherers(tools, state, group);
+  const wanted = { ...terms, ...wantedOf(tools, state, group, alikeIn(usable, state, tasks)) };
   const isWhole = wanted.whole !== undefined;
   const victims = hasVictims(state, group, terms);
-  const { usable, kept } = splitGatherers(tools, state, group);
   // A group may hold the room of terminating tasks only if the group may preempt. Without a hold,
   // another task could start in that room, and the group would have to preempt that task.
   const mayHold = victims.now || (preemptsByTier(group) && !terms.stopsNothing);
@@ -140,6 +141,21 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
     awaitsOffers,
     hasChangedState: ownRoom.length > 0 || plans.length < found.length,
   };
+}
+
+/** Essential tasks search alone if they may use gathered room that the spare ones may not. */
+function alikeIn(
+  usable: readonly JudgedGatherer[],
+  { forecast }: GatheredState,
+  tasks: readonly PendingTask[],
+): readonly PendingTask[] {
+  const group = tasks[0]?.group;
+  const lackedBy = (each: TaskGroup) => forecast.essentials.lackedBy(each);
+  return group &&
+    !group.gang &&
+    usable.some((other) => isMoreEssential(group, other.group, lackedBy))
+    ? tasks.slice(0, lackedBy(group))
+    : tasks;
 }
 
 /** Leaves out the tasks that already have enough gathered room. */

@@ -2,6 +2,7 @@ import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
+import { isMoreEssential } from '../../placement/gathering/rules.ts';
 import { ruleFor } from '../../placement/preemption/rules.ts';
 import type { World } from '../../runtime/world.ts';
 import type { Workloads } from '../workload.ts';
@@ -38,6 +39,8 @@ interface Options {
   readonly clock: Clock;
   readonly workloads: Workloads;
   readonly isRunning: (jobUid: string) => boolean;
+  /** Returns how many waiting tasks of the group are essential. */
+  readonly lackedBy: (group: TaskGroup) => number;
   readonly onChangeoverEnd: () => void;
 }
 
@@ -134,7 +137,7 @@ export class NextInLine {
   }
 
   #isBehindNext(group: TaskGroup, { gatherer, waiting: [next], mayUsePool }: Entry): boolean {
-    const { clock, workloads, isRunning } = this.#options;
+    const { clock, workloads, isRunning, lackedBy } = this.#options;
     const own = workloads.get(group.jobKey);
     if (next === undefined || own === undefined || group.tier === 'revocable') return false;
     const nextKey = next.group.jobKey;
@@ -146,6 +149,7 @@ export class NextInLine {
       (own.createdAtMs ?? 0) >= (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs) &&
       ruleFor(group, next.group) === undefined &&
       !(mustStayUp && isRunning(own.uid)) &&
+      !isMoreEssential(group, next.group, lackedBy) &&
       mayUsePool(group)
     );
   }

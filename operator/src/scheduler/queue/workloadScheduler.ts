@@ -148,6 +148,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     this.#launches = new Launches(options);
     this.nextInLine = new NextInLine({
       ...options,
+      lackedBy: (group) => gatherJobShares(options, this.#launches.inFlight).lackedBy?.(group) ?? 0,
       isRunning: (uid) =>
         gatherJobAgents(
           options.world,

@@ -1,5 +1,6 @@
 import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../../../common/model/job.ts';
-import { memoize } from '../../../../../common/model/memo.ts';
+import { entryOf, memoize } from '../../../../../common/model/memo.ts';
+import { isMoreEssential } from '../../../placement/gathering/rules.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { poolSteps } from '../../../placement/poolSteps.ts';
 import type { Lineup } from '../../queue/nextInLine.ts';
@@ -96,11 +97,16 @@ export class GatheringQueues {
   }
 }
 
-/** Orders by tier, then by the share of the role, then by priority and waiting time. */
-const byTurn =
-  ({ order }: GatheredState, pool: Scope) =>
-  ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
+/** Orders by tier, then by the share of the role, then by priority, essential tasks and waiting time. */
+function byTurn({ order, forecast }: GatheredState, pool: Scope) {
+  const lacked = new Map<TaskGroup, number>();
+  const lackedBy = (group: TaskGroup) =>
+    entryOf(lacked, group, () => forecast.essentials.lackedBy(group));
+  return ({ tasks: [left] }: Contender, { tasks: [right] }: Contender): number =>
     TIER_RANK[right.group.tier] - TIER_RANK[left.group.tier] ||
     order.compareShares(left.group.role, right.group.role, pool) ||
     (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
+    Number(isMoreEssential(right.group, left.group, lackedBy)) -
+      Number(isMoreEssential(left.group, right.group, lackedBy)) ||
     byUrgency(left, right);
+}
