@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import { onlyReclaims } from '../../frameworkJobs.ts';
@@ -40,7 +41,12 @@ export interface Demand {
 
 export function demandOf(scene: Scene, job: SharedJob): Demand {
   const nodes = activeTasks(scene, job).map(({ node }) => node);
-  const tasks = Array.from({ length: nextCount(scene, job) }, () => job);
+  const [length, { sizes = [] }] = [nextCount(scene, job), job];
+  // A rollout may leave Pods of several sizes to a gang that needs them all.
+  const isMixed = sizes.length === length && sizes.some((size) => !equalJson(size, job.amounts));
+  const tasks = isMixed
+    ? sizes.map((amounts) => ({ ...job, amounts }))
+    : Array.from({ length }, () => job);
   return {
     name: job.name,
     job,
