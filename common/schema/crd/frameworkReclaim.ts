@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { FRAMEWORK_TIERS } from '../../model/job.ts';
+import { ResourceAmounts } from './amounts.ts';
 import { PreemptionRecord } from './common.ts';
 import { count, text, time } from './fields.ts';
 import { GatheringRecord } from './gathering.ts';
@@ -39,6 +40,22 @@ export const FrameworkReclaim = z
     gathering: GatheringRecord.extend({ role })
       .optional()
       .describe('Room that is held for waiting tasks while other tasks end.'),
+    lastTasks: z
+      .array(
+        z.object({
+          role: text(253, 'Role of the task.'),
+          resources: ResourceAmounts.describe('Its size.'),
+        }),
+      )
+      .max(MAX_BACK_OFFS)
+      .optional()
+      .meta(
+        kube({
+          description:
+            'The last task in each role, by which a new leader sizes room without a REQUEST.',
+          list: 'atomic',
+        }),
+      ),
     backOffs: z
       .array(ReclaimBackOff)
       .max(MAX_BACK_OFFS)

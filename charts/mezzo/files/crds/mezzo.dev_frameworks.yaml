@@ -1325,6 +1325,30 @@ spec:
                           type: string
                           maxLength: 253
                       x-kubernetes-preserve-unknown-fields: true
+                    lastTasks:
+                      description: The last task in each role, by which a new leader sizes room without a REQUEST.
+                      type: array
+                      maxItems: 64
+                      items:
+                        type: object
+                        required:
+                          - role
+                          - resources
+                        properties:
+                          role:
+                            description: Role of the task.
+                            type: string
+                            maxLength: 253
+                          resources:
+                            description: Its size.
+                            type: object
+                            maxProperties: 32
+                            additionalProperties:
+                              description: 'Quantity: 500m, 2, 1Gi.'
+                              type: string
+                              maxLength: 32
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
                     backOffs:
                       description: Roles in which the framework left such room unused.
                       type: array

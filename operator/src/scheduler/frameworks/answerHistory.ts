@@ -20,6 +20,8 @@ export interface UnusedRoom {
 export class AnswerHistory {
   /** Its last task that is not revocable. */
   lastTask: Resources | undefined;
+  /** The last task that the status of the Framework has for a new leader. */
+  storedTask: Resources | undefined;
   hasBorrowed = false;
   /** True once it has suppressed the role. While it does not, it then probably has work. */
   suppressesWhenIdle = false;

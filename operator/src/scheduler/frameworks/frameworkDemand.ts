@@ -10,6 +10,7 @@ import {
   type Resources,
 } from '../../../../common/model/resources.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
+import { parseResources } from '../../../../common/schema/quantity.ts';
 import type { AllocatorFramework } from '../../allocator/types.ts';
 import { PURPOSES } from '../../capacity/hold.ts';
 import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
@@ -89,6 +90,8 @@ export class FrameworkDemand {
     this.#connectedAtMs = sources.clock.nowMs();
     for (const backOff of object.status?.reclaim?.backOffs ?? [])
       this.historyOf(rolePath(backOff.role)).backOff = backOff;
+    for (const { role, resources } of object.status?.reclaim?.lastTasks ?? [])
+      this.historyOf(rolePath(role)).storedTask = parseResources(resources);
     this.refresh(object);
   }
 

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import { type FrameworkId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
@@ -14,6 +15,7 @@ import { type Watch, watch } from '../../runtime/controller.ts';
 import { filterOnce } from '../../runtime/filterOnce.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import { writeStatus } from '../../runtime/statusWriter.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
 import { isOfFramework } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
@@ -21,6 +23,7 @@ import { isOpen } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, WorkloadSource } from '../workload.ts';
 import { FrameworkDemand } from './frameworkDemand.ts';
 import type { FrameworkSources } from './gatherAssumed.ts';
+import { runningOf } from './gatherAssumed.ts';
 import { PATIENCE_MS } from './heldOffers.ts';
 import {
   budgetOver,
@@ -30,7 +33,7 @@ import {
   readRequested,
   subscriberId,
 } from './needs.ts';
-import { reclaimStatus, storedPreemptions, storedTasksOf } from './storedRoom.ts';
+import { reclaimStatus, storedPreemptions, storedTasksOf, withLastTask } from './storedRoom.ts';
 
 interface Options extends FrameworkSources {
   readonly kube: KubeApi;
@@ -118,6 +121,30 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
   refresh(): void {
     for (const [id, object] of byId(this.#options.world.frameworks.list()))
       this.#open(id)?.refresh(object);
+  }
+
+  /**
+   * Stores the last task of each role in which a framework waits for room, and has neither a task
+   * nor a REQUEST. A new leader could not see that size, and would evict for a probe.
+   */
+  async storeLastTasks(): Promise<void> {
+    const { world, kube, allocation } = this.#options;
+    if (this.#demands.size === 0 || !hasReclaim(allocation().roles())) return;
+    await tryEach(this.#demands, async ([id, demand]) => {
+      const object = this.#objectOf(id);
+      if (object === undefined || demand.hasRequested()) return;
+      const waiting = new Set(demand.pending.map(({ task }) => task.group.role));
+      for (const role of waiting) {
+        const history = demand.historyOf(role);
+        const { lastTask, storedTask } = history;
+        if (!lastTask || equalJson(lastTask, storedTask) || runningOf(world, id, role).tasks > 0)
+          continue;
+        const status = { ...object.status, reclaim: withLastTask(object, role, lastTask) };
+        await writeStatus<FrameworkObject>(kube, FRAMEWORKS, object, status);
+        history.storedTask = lastTask;
+        return;
+      }
+    });
   }
 
   waiting(): readonly PendingTask[] {

@@ -55,6 +55,7 @@ export function gatherEvidence(
   // A new leader has seen no launch, so it takes the mean of the running tasks.
   if (tasks > 0 && isEmpty(revocable) && !isEmpty(allocated))
     history.lastTask ??= resources(mapBound(allocated, (amount) => Math.floor(amount / tasks)));
+  history.lastTask ??= history.storedTask;
   const { lastTask, declined, backOff } = history;
   if (!lastTask && (history.hasBorrowed || !isEmpty(revocable)) && !allocated['cpus'])
     return undefined;

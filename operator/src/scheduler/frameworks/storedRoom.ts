@@ -1,12 +1,13 @@
 import { agentId, type RolePath, rolePath } from '../../../../common/model/ids.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
 import { NO_RESOURCES } from '../../../../common/model/resources.ts';
 import {
   MAX_BACK_OFFS,
   MAX_FIRST_RECORDS,
 } from '../../../../common/schema/crd/frameworkReclaim.ts';
 import type { FrameworkObject } from '../../../../common/schema/mezzoKinds.ts';
-import { parseResources } from '../../../../common/schema/quantity.ts';
+import { formatResources, parseResources } from '../../../../common/schema/quantity.ts';
 import { placesOf } from '../records/gatheringRecords.ts';
 import { isOpen } from '../records/preemptionRecords.ts';
 import type { PreemptionRecords } from '../workload.ts';
@@ -58,7 +59,7 @@ export function reclaimStatus(
   }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
 ): Reclaim {
   const given = records.preemptions ?? storedPreemptions(object);
-  const { gathering } = { ...object.status?.reclaim, ...records };
+  const { gathering, lastTasks } = { ...object.status?.reclaim, ...records };
   const preemptions = given.map((record) => ({ role: roleOf(record.instance), ...record }));
   const gathered = gathering && {
     ...gathering,
@@ -73,8 +74,18 @@ export function reclaimStatus(
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
     }),
     ...(gathered && { gathering: gathered }),
+    ...(lastTasks && { lastTasks }),
     backOffs: backOffs
       .filter(({ role }) => object.spec.roles?.includes(role) ?? true)
       .slice(0, MAX_BACK_OFFS),
   };
+}
+
+/** Returns `status.reclaim` with this size for the last task of a role. */
+export function withLastTask(object: FrameworkObject, role: RolePath, size: Resources): Reclaim {
+  const reclaim =
+    object.status?.reclaim ?? reclaimStatus(object, {}, { roleOf: () => role, backOffs: [] });
+  const others = reclaim.lastTasks?.filter((task) => task.role !== role) ?? [];
+  const lastTasks = [...others, { role, resources: formatResources(size) }].slice(-MAX_BACK_OFFS);
+  return { ...reclaim, lastTasks };
 }

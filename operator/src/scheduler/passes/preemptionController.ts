@@ -164,6 +164,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       try {
         frameworks?.workloads.refresh();
         await tryEach([ownPods, passes, frameworkPasses], async (each) => await each?.run());
+        await frameworks?.workloads.storeLastTasks();
       } finally {
         isConsidering = false;
       }
