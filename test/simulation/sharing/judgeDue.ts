@@ -1,6 +1,6 @@
 import { faultsOn } from '../untidy/reference.ts';
 import { capacityOf, guarantee, used } from './entitlements.ts';
-import { hasCause } from './judgeHolds.ts';
+import { GATHER_AFTER_MS, hasCause, wouldLoseItsRoom } from './judgeHolds.ts';
 import { type Moment, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { owedRoom } from './owedRoom.ts';
 import { afterAdhocTasks, hasRoom, seenBy, withGatheredRoom } from './room.ts';
@@ -16,7 +16,6 @@ import {
 } from './scene.ts';
 import { SHARED } from './taskClasses.ts';
 
-const GATHER_AFTER_MS = 30_000;
 /** Time for the operator to begin gathering. */
 const NOTICE_SECONDS = 8;
 
@@ -105,6 +104,7 @@ function mustGather({ scene, past }: Moment, job: SharedJob): boolean {
   );
   return (
     isOvertaken &&
+    !wouldLoseItsRoom(scene, job) &&
     hasRoom(withGatheredRoom(afterAdhocTasks(scene, job), job), job, agents) &&
     agents.some((agent) =>
       faultsOn(seenBy(scene, job), job, agent).every((code) => code.startsWith('Insufficient')),

@@ -63,6 +63,38 @@ const afterAwaitedTasks = (scene: Scene, gatherer: SharedJob): Scene =>
     return owner.tier === 'preemptible' && owner.role !== gatherer.role && reclaim !== 'Never';
   });
 
+export const GATHER_AFTER_MS = 30_000;
+
+/** Whether the job would borrow its room, while a job that would then be owed room has long waited. */
+export function wouldLoseItsRoom(scene: Scene, job: SharedJob): boolean {
+  const view = { scene, entitled: entitlements(scene) };
+  const after = { ...view, scene: afterAwaitedTasks(scene, job) };
+  const needOf = (each: SharedJob) => ({ job: each, count: nextCount(scene, each) });
+  return (
+    job.tier === 'preemptible' &&
+    scene.jobs.some((rival) => {
+      if (
+        rival.role === job.role ||
+        rival.tier !== 'preemptible' ||
+        waitingCount(scene, rival) <= 0
+      )
+        return false;
+      const { reclaim } = policyBetween(scene, rival.role, job.role);
+      return (
+        reclaim !== 'Never' &&
+        scene.nowMs - rival.waitsSinceMs >= GATHER_AFTER_MS - NOTICE_MS &&
+        !staysWithin(view, 'entitled', needOf(job), rival.role) &&
+        staysWithin(
+          after,
+          reclaim === 'FairShare' ? 'entitled' : 'guaranteed',
+          needOf(rival),
+          job.role,
+        )
+      );
+    })
+  );
+}
+
 /** Whether a framework launches on an offer from before the gathering, when a job would have started. */
 const hasOlderOffer = ({ scene, job }: { scene: Scene; job: SharedJob }, sinceMs: number) =>
   job.framework !== undefined && scene.nowMs - (job.framework.answerMs ?? 0) < sinceMs + NOTICE_MS;
@@ -153,7 +185,8 @@ export const holds: SharingOracle = {
   *onHoldChange(change) {
     const { scene, job, isAfterRestart } = change;
     const isDropped = job.places.length === 0 && waitingCount(scene, job) > 0;
-    if (isAfterRestart && isDropped && !hasCause(change)) yield 'a new leader drops gathered room';
+    if (isAfterRestart && isDropped && !hasCause(change) && !wouldLoseItsRoom(scene, job))
+      yield 'a new leader drops gathered room';
   },
 
   *onState({ scene }) {
