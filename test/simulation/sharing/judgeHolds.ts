@@ -1,6 +1,7 @@
 import { freeOn } from '../untidy/books.ts';
 import { type Change, GRACE_SECONDS } from '../untidy/changes.ts';
 import { isWithin, type LivePod, waitingCount } from '../untidy/cluster.ts';
+import { gradeOfNext, SPARE } from '../untidy/essential.ts';
 import { outranks } from '../untidy/reference.ts';
 import { entitlements, guarantee, used } from './entitlements.ts';
 import { type HoldChange, NOTICE_MS, type SharingOracle, SLACK_SECONDS } from './oracle.ts';
@@ -29,7 +30,12 @@ import { roomFor } from './taskClasses.ts';
  */
 function mayTakeHeldRoom(scene: Scene, job: SharedJob, gatherer: SharedJob): boolean {
   if (outranks(job, gatherer)) return true;
-  if (job.role === gatherer.role) return false;
+  if (job.role === gatherer.role)
+    return (
+      !outranks(gatherer, job) &&
+      gradeOfNext(scene, job) > SPARE &&
+      gradeOfNext(scene, gatherer) === SPARE
+    );
   const view = { scene, entitled: entitlements(scene) };
   const isGuaranteed = (taker: SharedJob, other: SharedJob, count: number): boolean =>
     branch(taker.role, other.role).some(
