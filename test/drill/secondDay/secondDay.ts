@@ -48,6 +48,11 @@ export const secondDay: Drill = {
       equal('watches that ended early', ended.length, 0),
     ];
   },
+  // The journal's volume is on one of the drained nodes.
+  allowedErrors: [
+    'the journal cannot be written; entries are buffered',
+    'the journal cannot be searched for deletions that no operator saw',
+  ],
   clean: () => endCluster(clusterDir(CLUSTER)),
 };
 
