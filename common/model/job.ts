@@ -78,6 +78,8 @@ export interface TaskGroup {
   readonly isRankedByDefault?: boolean;
   /** Set if the group stops no task at all. The text says why, and follows the word "but". */
   readonly neverPreempts?: string;
+  /** True for a replica of an old template. The room that a rollout needs is not meant for it. */
+  readonly isOutdated?: boolean;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;
   /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */

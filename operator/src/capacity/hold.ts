@@ -27,7 +27,7 @@ export interface HoldTarget {
   readonly instance: number;
   /** Set if the room is held for an offer to this external framework. */
   readonly framework?: FrameworkId;
-  /** The uid of the Pod that moves here, or that an update replaces. It does not end the hold. */
+  /** The uid of the Pod that moves here, or that the instance replaces. It does not end the hold. */
   readonly movedPod?: string;
   /** The waiting instance for which that Pod moves. */
   readonly movesFor?: { readonly jobKey: string; readonly instance: number };

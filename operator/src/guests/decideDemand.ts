@@ -1,4 +1,5 @@
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
+import { entryOf } from '../../../common/model/memo.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -7,7 +8,7 @@ import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { isReplica, ownerKindOf } from '../tasks/ownerKinds.ts';
 import { countLacking, type GuestGangPlan } from './decideGuestGang.ts';
-import { fitsIn, type SuccessionPlan } from './decideSuccession.ts';
+import { fitsIn, replicaSetOf, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { type GangBounds, guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
 import { countIn } from './rules/gangParts.ts';
@@ -53,7 +54,7 @@ export const PENDING = 'Pending';
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
-  const pending = withExtraPods(single, facts);
+  const pending = withExtraPods(withOutdated(single, facts), facts);
   if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -131,6 +132,22 @@ function withElastic(
   );
 }
 
+function withOutdated(
+  pending: readonly GuestDemand[],
+  { succession }: DemandFacts,
+): readonly GuestDemand[] {
+  const { current } = succession.rollout?.deployment ?? {};
+  if (current === undefined) return pending;
+  const groups = new Map<TaskGroup, TaskGroup>();
+  const outdated = (group: TaskGroup) =>
+    entryOf(groups, group, () => ({ ...group, isOutdated: true }));
+  return pending.map((demand) =>
+    replicaSetOf(demand.pod) === current || !isReplica(demand.pod)
+      ? demand
+      : { ...demand, task: { ...demand.task, group: outdated(demand.task.group) } },
+  );
+}
+
 /**
  * A rollout creates more Pods than its Deployment has replicas. These extra Pods use free room, but
  * preempt nothing if they will get the room of old Pods anyway.
@@ -141,9 +158,11 @@ function withExtraPods(
 ): readonly GuestDemand[] {
   if (rollout === undefined) return pending;
   const held = new Set(own.map(({ instance }) => instance));
-  const extra = pending
-    .filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance))
-    .slice(rollout.missing);
+  const roomless = pending.filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance));
+  const needed = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);
+  const extra = roomless
+    .filter((demand) => !needed.includes(demand))
+    .slice(Math.max(0, rollout.missing - needed.length));
   const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]

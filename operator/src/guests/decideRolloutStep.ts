@@ -8,6 +8,7 @@ import type { GuestPod, Members } from './rules/members.ts';
 export interface Progress {
   readonly serving: number;
   readonly renewed: number;
+  readonly taken: number;
 }
 
 export interface RolloutFacts {
@@ -15,8 +16,10 @@ export interface RolloutFacts {
   readonly ofOwner: Members;
   /** The name of the ReplicaSet of the new template. */
   readonly current: string;
-  /** True while the room of an old Pod is held for a successor. */
+  /** True while the room of an old Pod is held for a successor that may still start in it. */
   readonly hasVacancy: boolean;
+  /** Counts the Pods and the holds of the Deployment that Mezzo has taken for other work. */
+  readonly taken: number;
   /** The progress before the last eviction, until a Pod has made up for that eviction. */
   readonly beforeEviction: Progress | undefined;
 }
@@ -27,17 +30,21 @@ export type RolloutStep =
 
 const serves = (pod: GuestPod): boolean => isServing(taskViewOf(pod));
 
-export function progressOf({ ofOwner, current }: RolloutFacts): Progress {
+export function progressOf({ ofOwner, current, taken }: RolloutFacts): Progress {
   const serving = ofOwner.staying.filter(serves);
   const renewed = serving.filter((pod) => replicaSetOf(pod) === current);
-  return { serving: serving.length, renewed: renewed.length };
+  return { serving: serving.length, renewed: renewed.length, taken };
 }
 
-/** True if no Pod serves in the place of the Pod that was evicted last. */
+/** True if no Pod serves in the place of the Pod that was evicted last, and no preemption explains that. */
 export function isOwedPod(facts: RolloutFacts): boolean {
   const { beforeEviction: before } = facts;
-  const { serving, renewed } = progressOf(facts);
-  return before !== undefined && serving < before.serving && renewed <= before.renewed;
+  const { serving, renewed, taken } = progressOf(facts);
+  return (
+    before !== undefined &&
+    serving + taken < before.serving + before.taken &&
+    renewed <= before.renewed
+  );
 }
 
 /**
@@ -72,7 +79,7 @@ export function decideRolloutStep(facts: RolloutFacts): RolloutStep {
     return { kind: 'evict', candidates: unready.filter(({ spec }) => spec.nodeName) };
   if (serving < 2)
     return waitBecause(
-      'needs the room of the last serving Pod, which Mezzo does not evict for it; add room, or accept downtime with the strategy Recreate',
+      'needs room beside the last serving Pod, which Mezzo does not evict for it; unless a spare task of its role makes room, add room, or accept downtime with the strategy Recreate',
     );
   if (isOwedPod(facts))
     return waitBecause(

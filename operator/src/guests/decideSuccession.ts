@@ -19,7 +19,12 @@ export interface SuccessionFacts {
   /** The room that is held for the successors of the owner's Pods, oldest first. */
   readonly vacancies: readonly Vacancy[];
   /** The owner's object. It is `gone` if it was deleted, and undefined if it could not be read. */
-  readonly owner: OwnerObject | 'gone' | undefined;
+  readonly owner: Owner | 'gone' | undefined;
+}
+
+interface Owner extends OwnerObject {
+  /** The name of the ReplicaSet of the new template, while a Pod of a rolling Deployment waits. */
+  readonly current?: string | undefined;
 }
 
 export interface SuccessionPlan {
@@ -39,10 +44,12 @@ export interface OfferedVacancy extends Vacancy {
 }
 
 export interface Rollout {
-  readonly deployment: OwnerObject;
+  readonly deployment: Owner;
   /** The number of replicas that have neither a place nor a vacancy. Further Pods are extra. */
   readonly missing: number;
-  readonly hasVacancy: boolean;
+  /** The number of further Pods that must run before an old one may be evicted. They are not extra. */
+  readonly lacking: number;
+  readonly vacancies: readonly Vacancy[];
   /** Returns the live Pods of other revisions whose room a gated Pod may take. */
   readonly predecessorsOf: (pod: GuestPod) => readonly TaskView[];
 }
@@ -63,7 +70,7 @@ export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
     unneeded: vacancies.filter((vacancy) => !due.includes(vacancy)),
     ofRollout: due.filter((vacancy) => isLeftByRollout(vacancy, facts)),
     own: offered.filter(isOwn),
-    rollout: rolloutOf(facts, due.length),
+    rollout: rolloutOf(facts, due),
   };
 }
 
@@ -178,17 +185,24 @@ function canShrink({ spec }: OwnerObject): boolean {
  */
 export function decideRolloutSize(ofOwner: Members, owner: SuccessionFacts['owner']): number {
   if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
+  // A Deployment that is cut down keeps waiting Pods of its old template after the last one has run.
+  if (ofOwner.staying.every((pod) => replicaSetOf(pod) === owner?.current)) return 0;
   return owner === undefined || canShrink(owner) ? 2 : (owner.spec?.replicas ?? 1) + 1;
 }
 
-function rolloutOf({ owner, ofOwner }: SuccessionFacts, vacancies: number): Rollout | undefined {
+function rolloutOf(
+  { owner, ofOwner }: SuccessionFacts,
+  vacancies: readonly Vacancy[],
+): Rollout | undefined {
   if (typeof owner !== 'object' || !isRollingOut(ofOwner) || !canShrink(owner)) return undefined;
   const { replicas = 1 } = owner.spec ?? {};
   const { gated, staying, leaving } = ofOwner;
+  const placed = staying.length + vacancies.length;
   return {
     deployment: owner,
-    missing: Math.max(0, replicas - staying.length - vacancies),
-    hasVacancy: vacancies > 0,
+    missing: Math.max(0, replicas - placed),
+    lacking: Math.max(0, (staying[0]?.budget?.desiredHealthy ?? 1) + 1 - placed),
+    vacancies,
     predecessorsOf: (pod) =>
       [...gated, ...staying, ...leaving]
         .filter((other) => replicaSetOf(other) !== replicaSetOf(pod))

@@ -1,8 +1,9 @@
-import type { TaskGroup } from '../../../common/model/job.ts';
+import type { PendingTask } from '../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../common/model/keys.ts';
+import { fits, sumOf } from '../../../common/model/resources.ts';
 import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi, type KubeObject } from '../../../common/ports/kubeApi.ts';
-import { DEPLOYMENTS, REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
 import { OperatorError } from '../../../common/system/errors.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { decideReplaceable } from '../placement/decideReplaceable.ts';
@@ -10,7 +11,7 @@ import { Budgets } from '../placement/preemption/budgets.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { explainWaiting } from '../scheduler/answers/explainWaiting.ts';
 import { roomForUpdate } from '../scheduler/answers/roomForUpdate.ts';
-import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
+import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
 import type { ClusterSources } from '../scheduler/obstacles/simulate.ts';
 import type { PreemptionAnswers } from '../scheduler/passes/preemptionController.ts';
 import { withPoolWait } from '../scheduler/queue/poolWaits.ts';
@@ -36,7 +37,10 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly kube: KubeApi;
   readonly clock: Clock;
   readonly recorder: Recorder;
-  readonly successors: Pick<SuccessorHolds, 'expect' | 'release' | 'storedFor'>;
+  readonly successors: Pick<
+    SuccessorHolds,
+    'expect' | 'join' | 'release' | 'storedFor' | 'takenFrom'
+  >;
   readonly preemption: Pick<PreemptionAnswers, 'poolWaits'>;
   readonly protectHolds: (agent: string) => Promise<void>;
 }
@@ -44,6 +48,8 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
 /** An old Pod, and the agent on which the new Pod can start once the old Pod has ended. */
 interface Predecessor extends Pick<TaskView, 'agent'> {
   readonly task: TaskView;
+  /** The vacancies whose room or quota the new Pod needs as well. */
+  readonly joined: readonly Vacancy[];
 }
 
 /** A new Pod waits this long for other room, and a PodSet is examined at most this often. */
@@ -52,8 +58,9 @@ const PATIENCE_MS = 3_000;
 const REPEAT_MS = 600_000;
 /** A note expires after this time, unless a new Pod still waits. */
 const NOTE_MS = 30_000;
+/** The most vacancies that are joined for one Pod. */
+const MAX_JOINED = 8;
 const MAX_SETS = 10_000;
-const REVISION = 'deployment.kubernetes.io/revision';
 
 /**
  * A Deployment of two or three replicas stops no old Pod before a new one is ready, because its
@@ -88,7 +95,7 @@ export class StuckRollouts {
     const due = rollout === undefined ? [] : this.#dueDemands(queue);
     if (rollout === undefined || due.length === 0 || this.#justTried.get(key)) return;
     this.#justTried.set(key, true, PATIENCE_MS);
-    const demand = await this.#firstOfNewTemplate(rollout, due);
+    const demand = due.find(({ pod }) => replicaSetOf(pod) === rollout.deployment.current);
     if (demand === undefined) return;
     this.#notes.set(attemptOf(rollout.deployment), await this.#advance(rollout, demand), NOTE_MS);
   };
@@ -96,26 +103,16 @@ export class StuckRollouts {
   #dueDemands({ pending, tickets }: PodSetQueue): readonly GuestDemand[] {
     const nowMs = this.#options.clock.nowMs();
     return pending.filter(
-      ({ task, pod }) =>
-        isReplica(pod) &&
-        nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
+      ({ task }) => nowMs - (tickets.get(task.gatedUid ?? '')?.seenMs ?? nowMs) >= PATIENCE_MS,
     );
   }
 
-  async #firstOfNewTemplate({ deployment }: Rollout, demands: readonly GuestDemand[]) {
-    for (const [name, [first]] of Map.groupBy(demands, ({ pod }) => replicaSetOf(pod))) {
-      const key = { ...keyOf(deployment), name };
-      const replicaSet = await this.#options.kube.get<KubeObject>(REPLICA_SETS, key);
-      if (revisionOf(replicaSet) === revisionOf(deployment)) return first;
-    }
-    return undefined;
-  }
-
-  #gather({ deployment, hasVacancy }: Rollout, pod: GuestPod): RolloutFacts {
+  #gather({ deployment, vacancies }: Rollout, pod: GuestPod): RolloutFacts {
     const pods = this.#options.world.pods.byIndex('guestOwner', ownerKeyOfPod(pod) ?? '');
     return {
       deployment,
-      hasVacancy,
+      hasVacancy: vacancies.some(({ isUnusable }) => !isUnusable),
+      taken: this.#options.successors.takenFrom(ownerKeyOfPod(pod) ?? ''),
       ofOwner: membersAmong(pods.filter(isReplica)),
       current: replicaSetOf(pod),
       beforeEviction: this.#beforeEviction.get(attemptOf(deployment)),
@@ -130,6 +127,7 @@ export class StuckRollouts {
     // While the room is held, the cache may still show the evicted Pod as serving.
     const owed = facts.hasVacancy || isOwedPod(facts) ? facts.beforeEviction : undefined;
     this.#beforeEviction.set(attemptOf(rollout.deployment), owed, REPEAT_MS);
+    if (this.#joinVacancies(rollout, demand)) return undefined;
     if (step.kind === 'wait') return step.note;
     if (this.#served.get(pod.metadata.uid ?? '') || !facts.ofOwner.gated.includes(pod))
       return undefined;
@@ -137,15 +135,45 @@ export class StuckRollouts {
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
     // The pools that `fallbackSeconds` leaves open come first.
     const found =
-      (wait && this.#findPredecessor(step.candidates, withPoolWait(group, wait), sinceMs)) ??
-      this.#findPredecessor(step.candidates, group, sinceMs);
-    return found && (await this.#evict(rollout, pod, found));
+      (wait &&
+        this.#findPredecessor(
+          step.candidates,
+          { group: withPoolWait(group, wait), sinceMs },
+          rollout,
+        )) ??
+      this.#findPredecessor(step.candidates, demand.task, rollout);
+    return found && (await this.#evict(rollout, demand, found));
+  }
+
+  /** Joins the vacancies of one agent if the new Pod is too large for each, but fits in them together. */
+  #joinVacancies({ vacancies }: Rollout, { pod, task: { group } }: GuestDemand): boolean {
+    const small = vacancies.filter(
+      ({ old, isUnusable, isRoomless }) =>
+        isUnusable &&
+        !isRoomless &&
+        old.role === group.role &&
+        old.tier === group.tier &&
+        !fits(group.resources, old.resources),
+    );
+    const parts = [...Map.groupBy(small, ({ old }) => old.agent).values()]
+      .flatMap(prefixesOf)
+      .find((some) => fits(group.resources, sumOf(some.map(({ old }) => old.resources))));
+    if (parts) this.#options.successors.join(parts, replicaSetOf(pod));
+    return parts !== undefined;
   }
 
   /** Returns the cause and the remedy if the eviction is refused. */
-  async #evict(rollout: Rollout, pod: GuestPod, found: Predecessor): Promise<string | undefined> {
+  async #evict(
+    rollout: Rollout,
+    { pod, task }: GuestDemand,
+    found: Predecessor,
+  ): Promise<string | undefined> {
     const { world, kube, clock, recorder, successors } = this.#options;
-    const vacancy = successors.expect(found.task, found.agent, replicaSetOf(pod));
+    const vacancy = successors.expect(
+      found.task,
+      { ...task.group, agent: found.agent },
+      replicaSetOf(pod),
+    );
     await this.#options.protectHolds(found.agent);
     const why = `the rollout of its Deployment has no other room for Pod ${pod.metadata.name}`;
     const outcome = await killTask(kube, found.task, {
@@ -161,6 +189,7 @@ export class StuckRollouts {
       },
     });
     if (outcome.kind === 'stopped') {
+      for (const joined of found.joined) successors.release(joined);
       this.#served.set(pod.metadata.uid ?? '', true, REPEAT_MS);
       return undefined;
     }
@@ -201,24 +230,33 @@ export class StuckRollouts {
   }
 
   /** Returns an old Pod in whose room or quota the new Pod can start, unless it can start anyway. */
-  #findPredecessor(old: readonly GuestPod[], group: TaskGroup, sinceMs: number) {
+  #findPredecessor(
+    old: readonly GuestPod[],
+    { group, sinceMs }: Pick<PendingTask, 'group' | 'sinceMs'>,
+    { vacancies }: Rollout,
+  ): Predecessor | undefined {
     const cluster = { ...this.#options, preemption: undefined, nowMs: this.#options.clock.nowMs() };
     if (explainWaiting(cluster, { group, sinceMs, preemptions: [] }).fits) return undefined;
     const isEvictable = (task: TaskView): boolean =>
       !task.deleting && task.pod.guest?.isEvictable === true;
     const candidates = old.map(taskViewOf).filter(isEvictable);
     const wish = { candidates, count: 1, leaving: [], owed: 0 };
-    const { tasks, agents } = roomForUpdate(
-      { ...cluster, currentSnapshot: cluster.snapshot, planned: () => [] },
-      { ...wish, group, sinceMs },
-      (simulation) => decideReplaceable(simulation, group, wish),
-    );
-    const [task] = tasks;
-    return task && { task, agent: agents?.get(task) ?? task.agent };
+    for (const joined of vacancies.length === 0 ? [[]] : prefixesOf(vacancies)) {
+      const served = new Set(joined.map(({ instance }) => instance));
+      const { tasks, agents } = roomForUpdate(
+        { ...cluster, currentSnapshot: cluster.snapshot, planned: () => [] },
+        { ...wish, group, sinceMs, ...(served.size > 0 && { served }) },
+        (simulation) => decideReplaceable(simulation, group, wish),
+      );
+      const [task] = tasks;
+      if (task) return { task, agent: agents?.get(task) ?? task.agent, joined };
+    }
+    return undefined;
   }
 }
 
 /** Each edit of a Deployment begins a new attempt to roll it out. */
 const attemptOf = ({ metadata }: KubeObject): string => `${metadata.uid}/${metadata.generation}`;
 
-const revisionOf = (object: KubeObject | undefined) => object?.metadata.annotations?.[REVISION];
+const prefixesOf = (vacancies: readonly Vacancy[]) =>
+  vacancies.slice(0, MAX_JOINED).map((_vacancy, at) => vacancies.slice(0, at + 1));

@@ -3,6 +3,7 @@ import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { World } from '../runtime/world.ts';
 import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
@@ -12,10 +13,11 @@ import {
   decideSuccession,
   hasRevisions,
   isRollingOut,
+  replicaSetOf,
   type SuccessionFacts,
   type SuccessionPlan,
 } from './decideSuccession.ts';
-import { membersAmong } from './rules/members.ts';
+import { type Members, membersAmong } from './rules/members.ts';
 import { awaitsOwner } from './rules/readings.ts';
 
 export interface SuccessionOptions {
@@ -39,10 +41,30 @@ export async function gatherOwner(
     ownerKindOf(owner).gangs?.ref.group ?? (pod && controllerOf(pod)?.apiVersion.split('/')[0]);
   if (group !== undefined && group !== ref.group) return undefined;
   const name = { namespace: parseJobKey(key).namespace, name: owner.name };
-  return await options.kube.get<OwnerObject>(ref, name).catch((error: unknown) => {
+  const object = await options.kube.get<OwnerObject>(ref, name).catch((error: unknown) => {
     if (!isKubeError(error)) throw error;
-    return error.code === 'notFound' && group !== undefined ? 'gone' : undefined;
+    return error.code === 'notFound' && group !== undefined ? ('gone' as const) : undefined;
   });
+  if (typeof object !== 'object' || !isRollingOut(ofOwner)) return object;
+  return { ...object, current: await readCurrent(options.kube, object, ofOwner) };
+}
+
+const REVISION = 'deployment.kubernetes.io/revision';
+
+/** Returns the ReplicaSet of a Deployment's template. After an undo, that is not the youngest one. */
+async function readCurrent(kube: KubeApi, { metadata }: OwnerObject, { gated, staying }: Members) {
+  const { namespace = '', annotations } = metadata;
+  for (const name of new Set([...gated, ...staying].map(replicaSetOf))) {
+    const replicaSet = await kube
+      .get<OwnerObject>(REPLICA_SETS, { namespace, name })
+      .catch((error: unknown) => {
+        if (!isKubeError(error)) throw error;
+        return undefined;
+      });
+    if (replicaSet && replicaSet.metadata.annotations?.[REVISION] === annotations?.[REVISION])
+      return name;
+  }
+  return undefined;
 }
 
 /** Frees the room for which no successor comes, and moves vacancies to the PodSet that needs them. */

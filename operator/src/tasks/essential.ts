@@ -101,7 +101,8 @@ export function quorumsOfWaiting(
   key: string,
   { budget, service }: Partial<Stake>,
 ): readonly Pick<Quorum, 'key' | 'wanted' | 'grade'>[] {
-  const wanted = Math.max(service?.wanted ?? 1, group.gang?.minCount ?? 0);
+  const needed = group.isOutdated ? service?.minimum : service?.wanted;
+  const wanted = Math.max(needed ?? 1, group.gang?.minCount ?? 0);
   return [...(budget ? [budget] : []), { key, wanted, grade: essentialGradeOf(group) }];
 }
 

@@ -4,6 +4,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { keyOf } from '../jobs.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 import { type OwnerOptions, PodOwner } from './podOwner.ts';
 
@@ -120,3 +121,52 @@ test('Pods that a Deployment controls directly are no rollout, and reclaim their
   await world.pass(30);
   expect([workers.running.length, flink.created]).toEqual([2, 2]);
 });
+
+describe.each(['Deployment', 'StatefulSet', 'ServiceJob'])(
+  'a %s whose role is owed room',
+  (kind) => {
+    const sharing = { reclaim: 'FairShare', afterMs: 30_000, minRunMs: 300_000 } as const;
+
+    async function besideBorrower() {
+      const world = await GuestWorld.start({ nodes: [2], config: { sharing } });
+      const running = await serve(world, kind, 2, 1);
+      world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
+      const batch = await world.launch(BatchJob, 'batch/batch', 4);
+      return { world, running, batch };
+    }
+
+    test('reclaims at once after a drain, but only for its essential Pod', async () => {
+      const { world, running, batch } = await besideBorrower();
+      for (const pod of running()) drain(world, [pod], NODE_SPECS.cordoned);
+      await world.until(() => running().length === 1, 15);
+      await world.pass(40);
+      expect([running().length, batch.running.length]).toEqual([1, 3]);
+    });
+
+    test('waits for the minimum run time after a preemption', async () => {
+      const { world, running, batch } = await besideBorrower();
+      await world.deploy('batch/urgent', 1, {
+        cpus: 2,
+        tier: 'production',
+        podSpec: onHost('node-1'),
+      });
+      await world.pass(40);
+      expect([running().length, batch.created]).toEqual([0, 4]);
+    });
+  },
+);
+
+test.each(['StatefulSet', 'ServiceJob'])(
+  'a gang cannot plan with the room of a %s whose evicted Pod still stops',
+  async (kind) => {
+    const world = await GuestWorld.start({ nodes: [3] });
+    const running = await serve(world, kind, 2);
+    const gang = world.run(BatchJob, 'batch/gang', 2, { labels: { 'mezzo.dev/gang-size': '2' } });
+    await world.pass(5);
+    drain(world, running(), NODE_SPECS.open);
+    await world.pass(10);
+    expect(world.podSets('batch')[0]?.gathering?.phase).not.toBe('Starting');
+    await world.pass(15);
+    expect([running().length, gang.running.length]).toEqual([2, 0]);
+  },
+);

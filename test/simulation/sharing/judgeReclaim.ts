@@ -1,5 +1,5 @@
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
-import { hasExempt } from '../untidy/essential.ts';
+import { gradeOfNext, hasExempt, SPARE } from '../untidy/essential.ts';
 import { faultsOn, ranksAbove } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
@@ -91,11 +91,31 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
   );
 }
 
-export function* judgePolicy({ scene, job }: Decision, rule: string, victim: LivePod) {
+/**
+ * For five minutes after a drain, essential tasks wait for nothing. The records of a decision serve
+ * one task each. Source: docs/reference/guest-rules.md, "Room for successors".
+ */
+function isUrgent(
+  { scene, job, records }: Pick<Decision, 'scene' | 'job' | 'records'>,
+  victim: LivePod,
+): boolean {
+  if (scene.nowMs - (job.drainedMs ?? -Infinity) > 300_000 + NOTICE_MS) return false;
+  const task = victim.task && { ...victim.task, job: job.name };
+  const served = records
+    .slice(
+      0,
+      records.findIndex(({ tasks }) => tasks.includes(victim)),
+    )
+    .map((): LivePod => ({ ...victim, labels: job.labels, ...(task && { task }) }));
+  return gradeOfNext({ ...scene, pods: [...scene.pods, ...served] }, job) > SPARE;
+}
+
+export function* judgePolicy({ scene, job, records }: Decision, rule: string, victim: LivePod) {
   const policy = policyBetween(scene, job.role, victim.task?.role ?? '');
   if (victim.task?.tier === 'production') yield 'a production task is reclaimed';
   if (policy.reclaim !== 'FairShare' && rule !== `Reclaim${policy.reclaim}`)
     yield `${rule} under the policy ${policy.reclaim}`;
+  if (isUrgent({ scene, job, records }, victim)) return;
   if (!hasRunLongEnough(scene, job, victim)) yield 'a victim has not run minRunSeconds';
   // Without REQUEST, a wait lasts beyond the last launch, until SUPPRESS.
   if (job.framework?.sendsNoRequest && waitingCount(scene, job) <= 0) return;

@@ -249,3 +249,19 @@ test('a task that finishes does not hide a loop', () => {
   };
   expect([countLoops(4), countLoops(5)]).toEqual([0, 1]);
 });
+
+test.each([
+  { of: 'the last Pod of a drained service', on: '', drainedMs: NOW_MS, mustWait: false },
+  { of: 'its second Pod', on: '2', drainedMs: NOW_MS, mustWait: true },
+  { of: 'a service that was not drained', on: '', drainedMs: undefined, mustWait: true },
+  { of: 'a service that was drained long ago', on: '', drainedMs: -300_000, mustWait: true },
+])('$of must wait for minRunSeconds: $mustWait', ({ on, drainedMs, mustWait }) => {
+  const now = moment([
+    job('a', 1, '1111222'),
+    job('b', 1, on, { instances: 2, needed: 1, drainedMs }),
+  ]);
+  const policy = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 300 } as const;
+  const roles = new Map(now.scene.roles).set(ROOT, { weight: 1, policy });
+  const faults = faultsOfReclaim({ ...now, scene: { ...now.scene, roles } }, 'a-1');
+  expect(faults.includes('a victim has not run minRunSeconds')).toBe(mustWait);
+});

@@ -29,6 +29,8 @@ export interface SharedJob extends Job {
   readonly retryMs: number;
   /** Since when the job has had a waiting instance without a break. */
   readonly waitsSinceMs: number;
+  /** When a drain last evicted one of its Pods. Unset once the job has all its Pods again. */
+  readonly drainedMs?: number | undefined;
   readonly gang: AdhocJobObject['spec']['gang'];
   /** The agent of each instance for which room is gathered, as the operator records it. */
   readonly places: readonly string[];

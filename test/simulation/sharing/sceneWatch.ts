@@ -17,6 +17,7 @@ import { type Job, waitingCount } from '../untidy/cluster.ts';
 import { Observer } from '../untidy/observer.ts';
 import { NOTICE_MS, START_MS } from './oracle.ts';
 import {
+  activeTasks,
   DEFAULT_POLICY,
   hasFinished,
   isStopping,
@@ -42,11 +43,19 @@ interface Life {
   waitsSinceMs?: number | undefined;
   /** Since when a gang has had tasks, but fewer than `minCount` that run. */
   incompleteSinceMs?: number | undefined;
+  drainedMs?: number | undefined;
   timeouts: number;
   retryMs: number;
 }
 
 const wholeSeconds = (ms: number): number => ms - (ms % 1000);
+
+/** Of the operator's own evictions, only those for a MaintenanceWindow are drains. */
+const isDrained = ({ metadata: { annotations = {} }, status }: Pod, isByOperator: boolean) =>
+  isByOperator
+    ? annotations[ANNOTATION.intent] === 'drain' &&
+      !annotations[ANNOTATION.killReason]?.startsWith('moved')
+    : status?.conditions?.some(({ type }) => type === 'DisruptionTarget');
 
 const hasTasks = ({ pods }: Scene, { name }: Job): boolean =>
   pods.some(({ task }) => task?.job === name);
@@ -155,6 +164,7 @@ export class SceneWatch {
       gang: spec.gang,
       retryMs: Math.max(life.retryMs, backOffEndMs(job)),
       waitsSinceMs: life.waitsSinceMs ?? nowMs,
+      drainedMs: life.drainedMs,
       places: (status?.gathering?.places ?? []).flatMap(({ agent, instances }) =>
         [...decodeIndexRanges(instances)].map(() => agent),
       ),
@@ -177,6 +187,7 @@ export class SceneWatch {
     if (job !== undefined && previous !== undefined && !isStopping(previous)) {
       const [life, instance] = [this.#life(job.name), labels?.[LABEL.instance] ?? name];
       const isByOperator = by.startsWith('operator');
+      if (isStopping(pod) && isDrained(pod, isByOperator)) life.drainedMs = nowMs;
       if (hasFinished(pod)) life.finished.add(instance);
       if (isStopping(pod) ? !isByOperator : pod.status?.phase === 'Failed')
         life.harmed.add(instance);
@@ -202,6 +213,7 @@ export class SceneWatch {
       const life = this.#life(job.name);
       if (last && hasTasks(last, job)) life.ranMs += nowMs - last.nowMs;
       life.waitsSinceMs = waitingCount(scene, job) > 0 ? job.waitsSinceMs : undefined;
+      if (activeTasks(scene, job).length >= job.instances) life.drainedMs = undefined;
       if (job.gang === undefined) continue;
       const running = scene.pods.filter(
         ({ task, state }) => task?.job === job.name && state === 'running',

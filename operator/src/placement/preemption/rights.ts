@@ -25,6 +25,8 @@ export interface Terms {
    * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
    */
   readonly times?: { readonly sinceMs: number; readonly nowMs: number };
+  /** True if a drain took the task that the instance replaces. If essential, it ignores both delays. */
+  readonly isDrained?: boolean;
   /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
   readonly fairShareVictims?: number;
   /**
@@ -128,6 +130,10 @@ export class Rights {
     this.#grade = state.forecast.essentials.gradeOfWaiting(group);
     this.taker =
       this.#books && takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade });
+  }
+
+  get #isUrgent(): boolean {
+    return this.#terms.isDrained === true && isEssential(this.#grade);
   }
 
   get pool(): string | undefined {
@@ -297,6 +303,7 @@ export class Rights {
     const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
+    if (this.#isUrgent) return rule;
     const { minRunMs } = this.taker.sharingWith(task.role);
     // A Pod that is still being created has no timestamps, and counts as started now.
     const sinceMs = order.runsSinceMs(task) || times.nowMs;
@@ -373,7 +380,8 @@ export class Rights {
       if (rule !== undefined && taker.outranks(victim)) return rule;
       this.sparesLowerPriority ||= ruleFor(this.#group, victim) !== undefined;
     }
-    const dueMs = times && times.sinceMs + taker.sharingWith(victim.role).afterMs;
+    const dueMs =
+      times && !this.#isUrgent ? times.sinceMs + taker.sharingWith(victim.role).afterMs : undefined;
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
     // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;

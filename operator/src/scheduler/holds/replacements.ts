@@ -2,6 +2,7 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -87,6 +88,10 @@ const MAX_REPLACEMENTS = 10_000;
 export class Replacements {
   /** The keys come from `holdKey`. */
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+  /** See `SuccessorHolds.takenFrom`. */
+  readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
+  /** The `stoppedMs` of each instance that a drain has left without room, until it has a Pod again. */
+  readonly drained = new BoundedMap<string, number>(MAX_REPLACEMENTS);
   /** Increase this with each change of `byInstance` or its entries, so that the holds follow. */
   version = 0;
   readonly #sources: Sources;
@@ -252,6 +257,7 @@ export class Replacements {
       this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
     else {
       const key = holdKey({ jobKey, instance: old.instance });
+      if (!old.terminal) this.drained.delete(key);
       // A task of a later generation completes the replacement, even if that task has already
       // ended. A new leader may never have seen it running.
       const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
@@ -264,9 +270,17 @@ export class Replacements {
     const { uid = '' } = old.pod.metadata;
     const { cause } = disruptionOf(old.pod) ?? {};
     if (cause === undefined) this.addGuest(old, old.agent);
-    else if (!this.#sources.hasEvicted?.(uid) && !this.#stored.has(uid))
+    else if (this.#sources.hasEvicted?.(uid)) {
+      if (![...this.byInstance.values()].some((each) => each.old.pod.metadata.uid === uid))
+        this.countTaken(old);
+    } else if (!this.#stored.has(uid))
       // Kubernetes itself evicts a Pod only if the room is closed, or is meant for another Pod.
       this.addGuest(old, old.agent, { isEvicted: true, hasLeftRoom: cause !== 'drained' });
+  }
+
+  countTaken({ pod: { metadata, guest } }: OldTask): void {
+    const key = guest && ownerKeyOf(metadata.namespace ?? '', guest.owner);
+    if (key !== undefined) this.taken.set(key, (this.taken.get(key) ?? 0) + 1);
   }
 
   #add(facts: Pick<Replacement, 'jobKey' | 'old' | 'successor' | 'hasFailed' | 'isEvicted'>): void {

@@ -1,11 +1,17 @@
 import { memoize } from '../../../../common/model/memo.ts';
-import { fits, isEmpty, max, min, NO_RESOURCES } from '../../../../common/model/resources.ts';
+import {
+  fits,
+  isEmpty,
+  max,
+  min,
+  NO_RESOURCES,
+  sumOf,
+} from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
-import { poolOfAgentOrDefault } from '../../capacity/poolBook.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
@@ -13,18 +19,17 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import { allowsNode } from '../../placement/gather/openNodes.ts';
 import { guestRulesOf } from '../../placement/guestRules.ts';
-import { replacedBy } from '../../placement/quotaChecks.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
+import type { Successor } from '../../tasks/successor.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
 import { movedPodsOf, openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { type Dependencies, QUOTAS } from './holdTable.ts';
-import { promisedStart } from './promisedStarts.ts';
 import {
   isOverCommitted,
   MAX_VACANT_MS,
@@ -38,6 +43,7 @@ import {
   type StoredSuccessor,
   storedSuccessorOf,
 } from './storedReplacements.ts';
+import { isOfReplica, isSpent, promiseOf, quotaFrom } from './successorQuota.ts';
 
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
@@ -53,6 +59,9 @@ const MAX_STOPPING_MS = 60_000;
 
 /** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
 const MAX_ROLLOUT_MS = 600_000;
+
+/** How long the replacement of a drained task counts as such: the default of `minRunSeconds`. */
+const MAX_DRAINED_MS = 300_000;
 
 /**
  * An agent can take a successor if its `unschedulableReason` is in this set. `undefined` means
@@ -80,36 +89,9 @@ export function agentTakingSuccessors(
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
 
-const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
-  pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
-
-/** True if a replica keeps its quota without its room, until its successor has had time to start. */
-const keepsOnlyQuota = (replacement: Replacement): boolean =>
-  isOfReplica(replacement) &&
-  replacement.isRoomless === true &&
-  !replacement.isUnusable &&
-  !replacement.isPresumed;
-
-/** True if a guest has ended, and neither room nor quota is left to keep for its successor. */
-const isSpent = (replacement: Replacement): boolean =>
-  replacement.old.pod.guest !== undefined &&
-  replacement.endedMs !== undefined &&
-  !keepsOnlyQuota(replacement);
-
-/** A successor is promised what was checked before Mezzo stopped its old task, or what that task had. */
-function promiseOf(
-  replacement: Replacement,
-  whole: HoldRequest & Pick<PromisedStart, 'tier' | 'priority' | 'revocable'>,
-): PromisedStart | undefined {
-  const { old, successor, heir, hasFailed, isUnusable } = replacement;
-  const isPlanned = old.pod.guest ? heir !== undefined && !isUnusable : !hasFailed;
-  const isKept = keepsOnlyQuota(replacement) && whole.role === old.role && whole.tier === old.tier;
-  if (!(isPlanned || isKept) || whole.victims.some(({ pod }) => isLostWithNode(pod)))
-    return undefined;
-  const checked = successor.needsVictims ? old : successor;
-  const resources = heir === undefined ? min(whole.resources, checked.resources) : whole.resources;
-  return promisedStart({ ...whole, resources }, whole, whole.victims);
-}
+/** An evicted Pod may have its successor's number, and has no annotation that tells them apart. */
+const evictedPodOf = ({ old, isEvicted }: Replacement): Pick<Hold, 'movedPod'> =>
+  isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
 
 const demandsByInstance = memoize(
   (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
@@ -237,10 +219,21 @@ export class SuccessorHolds implements HoldSource {
     const target = { purpose: PURPOSES.successor, agent: successor.agent, role, tier, jobKey };
     const ending = live === undefined ? [] : [live];
     const keepsQuota = this.#keepsQuota(replacement, pending);
-    const quota = this.#quotaFrom(replacement, { role, tier }, keepsQuota);
-    const whole = { ...target, ...quota, instance, resources, revocable, victims: ending };
+    const quota = quotaFrom(this.#options.world, replacement, { role, tier }, keepsQuota);
+    const whole = {
+      ...target,
+      ...quota,
+      ...evictedPodOf(replacement),
+      instance,
+      resources,
+      revocable,
+      victims: ending,
+    };
     const request = this.#requestOf(whole, replacement, keepsQuota);
     replacement.isRoomless = request === undefined;
+    // A stored record does not say how its Pod left.
+    if (!request && (replacement.isEvicted || (old.stored && isOfReplica(replacement))))
+      this.#replacements.drained.set(holdKey(whole), replacement.stoppedMs);
     const isKept = !isVictim && !(request && isWhole(request));
     replacement.promise = isKept ? promiseOf(replacement, { ...whole, priority }) : undefined;
     if (live === undefined && (request === undefined || holdsNothing(request)))
@@ -260,26 +253,10 @@ export class SuccessorHolds implements HoldSource {
     return !old.pod.guest && (workload?.gang !== undefined || !workload?.needs(old.instance));
   }
 
-  /** Returns what a successor of this rank takes over from its old task. */
-  #quotaFrom(
-    { old, endedMs, isPresumed, hasLapsed, wasOverCommitted }: Replacement,
-    rank: Pick<PromisedStart, 'role' | 'tier'>,
-    mayPassLimit: boolean,
-  ): Pick<HoldRequest, 'replaces' | 'inherits'> {
-    const quota = isPresumed ? undefined : replacedBy(rank, old);
-    if (quota === undefined) return {};
-    const { agent, role, tier, resources, revocable, reserved } = old;
-    const replaces = mayPassLimit ? quota : { agent, unreserved: quota.unreserved };
-    if (hasLapsed || endedMs === undefined) return { replaces };
-    const pool = poolOfAgentOrDefault(this.#options.world.nodes, agent);
-    const charge = { role, tier, pool, resources, revocable, reserved };
-    return { replaces, inherits: { ...charge, mayPassLimit, wasOverCommitted } };
-  }
-
   /** Returns the quota of the successors that have no whole hold, and have not been launched. */
   promises(): readonly PromisedStart[] {
-    const promises = [...this.#replacements.byInstance.values()].flatMap(({ promise }) =>
-      promise ? { ...promise, purpose: PURPOSES.successor } : [],
+    const promises = [...this.#replacements.byInstance.values()].flatMap((each) =>
+      each.promise ? { ...each.promise, ...evictedPodOf(each), purpose: PURPOSES.successor } : [],
     );
     return this.#options.allocation().unspent(promises);
   }
@@ -308,9 +285,44 @@ export class SuccessorHolds implements HoldSource {
       }));
   }
 
-  /** Holds room on `agent` for the successor of a guest. Call it just before evicting the guest. */
-  expect(task: TaskView, agent: Hold['agent'], heir: string): Pick<Hold, 'jobKey' | 'instance'> {
-    return this.#replacements.addGuest(task, agent, { heir });
+  /** Holds the checked room of a guest's successor. Call it just before evicting the guest. */
+  expect(task: TaskView, successor: Successor, heir: string): Pick<Hold, 'jobKey' | 'instance'> {
+    return this.#replacements.addGuest(task, successor.agent, { heir, successor });
+  }
+
+  /** Turns several vacancies on one agent into one, for a larger Pod of the ReplicaSet `heir`. */
+  join(parts: readonly Vacancy[], heir: string): void {
+    const [first] = parts;
+    if (!first || !parts.every((part) => this.#replacements.byInstance.has(holdKey(part)))) return;
+    for (const part of parts) this.release(part);
+    const resources = sumOf(parts.map(({ old }) => old.resources));
+    // No single old Pod had this quota, so the successor may pass no limit with it.
+    const terms = { heir, hasLapsed: isOverCommitted(this.#options.world, first.old.role) };
+    this.#replacements.addGuest(
+      { ...first.old, jobKey: first.jobKey, resources },
+      first.old.agent,
+      terms,
+    );
+  }
+
+  /** Counts the Pods and the holds of an owner of guests that this leader has taken for other work. */
+  takenFrom(ownerKey: string): number {
+    return this.#replacements.taken.get(ownerKey) ?? 0;
+  }
+
+  /** Call this before a hold ends because it yields to other work. */
+  noteYielded(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
+    const { old } = this.#replacements.byInstance.get(holdKey(hold)) ?? {};
+    if (old) this.#replacements.countTaken(old);
+  }
+
+  /** True if one of the tasks replaces a task that was evicted from a closed node, but not for other work. */
+  hasDrained(tasks: readonly Demand['task'][]): boolean {
+    const { drained } = this.#replacements;
+    const fromMs = this.#options.clock.monotonicMs() - MAX_DRAINED_MS;
+    const isDrained = ({ group: { jobKey }, instance }: Demand['task']) =>
+      (drained.get(holdKey({ jobKey, instance })) ?? fromMs) > fromMs;
+    return drained.size > 0 && tasks.some(isDrained);
   }
 
   /** Holds the room of a guest that probably ended while no operator ran. */
@@ -391,19 +403,16 @@ export class SuccessorHolds implements HoldSource {
   ): HoldRequest | undefined {
     const { old, successor } = replacement;
     const [live] = whole.victims;
-    const isLarger = !fits(whole.resources, old.resources);
-    // A guest's successor gets only a partial hold if it is larger or changes role or tier, because
-    // no update has checked the quota for that change.
+    const isLarger = !fits(whole.resources, max(successor.resources, old.resources));
+    // A guest's successor gets only a partial hold if it is larger than planned, or changes role or
+    // tier, because no update has checked the quota for that change.
     const isGuest = old.pod.guest !== undefined;
     const hasOtherRank = isGuest && (whole.role !== old.role || whole.tier !== old.tier);
     const isPartial = hasOtherRank || (isGuest && (isLarger || replacement.isUnusable === true));
     // An update checks the quota before it stops the old task. That check does not cover a
     // successor that has grown since then. It also assumes that all victims have ended, so it does
     // not cover a successor that needs victims.
-    const isChecked =
-      !isPartial &&
-      successor.needsVictims !== true &&
-      fits(whole.resources, max(successor.resources, old.resources));
+    const isChecked = !isPartial && successor.needsVictims !== true && !isLarger;
     const { clock } = this.#options;
     const isSlow = live && clock.monotonicMs() - replacement.stoppedMs >= MAX_STOPPING_MS;
     const fitsWhole = isChecked && this.#hasRoom(whole, replacement);

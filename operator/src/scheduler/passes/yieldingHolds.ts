@@ -116,6 +116,7 @@ export function gatherYielding(
   const displace = async (agents: readonly string[]): Promise<void> => {
     if (firmHolds() <= formerHolds) return;
     const lost = yielding.filter((hold) => isInTheWay(hold, agents));
+    for (const hold of lost) holds.successors.noteYielded(hold);
     for (const hold of lost) holds.end(hold);
     const cause = { why: `leaves its room to ${group.jobKey}, which goes first` };
     for (const [key, owners] of Map.groupBy(lost.map(ownerOf), ({ jobKey }) => jobKey)) {

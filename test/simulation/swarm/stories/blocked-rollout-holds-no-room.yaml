@@ -1,6 +1,5 @@
 name: a rollout that cannot go on keeps no free room from other work
 seed: '225'
-failsWith: 'due: a task does not get free room'
 policy: {reclaim: FairShare, afterSeconds: 3, minRunSeconds: 0}
 actions:
   - {kind: node, name: node-1, cpus: 4, zone: a, labels: {example.com/model: p, example.com/rack: r1}}

@@ -1,5 +1,4 @@
 name: a rollout to a larger size adds the room of an old Pod to the room that it holds
-failsWith: 'due: a rollout does not use the room of an old Pod'
 seed: '108'
 actions:
   - {kind: node, name: node-1, cpus: 4}

@@ -1,5 +1,4 @@
 name: a rollout that evicts an old Pod for a larger one keeps the free room beside it from the old ReplicaSet
-failsWith: 'due: a rollout does not use the room of an old Pod'
 seed: '511'
 actions:
   - {kind: node, name: node-1, cpus: 4}
