@@ -321,9 +321,19 @@ describe('victims', () => {
     },
   );
 
+  test('finds an eviction for a spare instance of the same rank', async () => {
+    for (const name of ['batch', 'web']) cluster.job(name, { instances: 3 });
+    for (const name of ['batch-0', 'batch-1']) cluster.launch(name);
+    for (const name of ['batch-2', 'web-0']) cluster.launch(name, ON_NODE_2);
+    await cluster.lead(10);
+    cluster.stop('batch-0', 'preempt');
+    expect(cluster.found).toEqual(NOBODY);
+  });
+
   test.each([
     { waits: 'nothing', job: { instances: 0 }, victims: 1, expected: NOBODY },
-    { waits: 'a job of the same rank', job: { role: 'ops' }, victims: 1, expected: NOBODY },
+    { waits: 'a service of the same rank at 0', job: { role: 'ops' }, victims: 1, expected: [] },
+
     { waits: 'a job that fits no node', job: { ...URGENT, cpus: 5 }, victims: 1, expected: NOBODY },
     {
       waits: 'a job that has free room',

@@ -124,7 +124,8 @@ function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boo
         outranks(taker, rank) ||
         mayReclaim(taker, rank) ||
         (arePeers(taker, rank) &&
-          (mayBeEssential(facts, need, sinceMs) || mayBeMisplaced(facts, record, sinceMs))),
+          ((mayBeEssential(facts, need, sinceMs) && !isOnlyReplica(facts, record, sinceMs)) ||
+            mayBeMisplaced(facts, record, sinceMs))),
     ),
   );
 }
@@ -165,6 +166,16 @@ const makesWayForMezzo = ({ api }: Facts, { tier }: PodRecord): boolean =>
 const mayReclaim = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.role !== rank.role;
 
+const isServiceJob = ({ jobs }: Facts, owner: string): boolean =>
+  jobs
+    .get(owner)
+    ?.since(-Infinity)
+    .some((job) => job.kind === 'ServiceJob' && !habitsOf(job)) === true;
+
+const isOnlyReplica = (facts: Facts, record: PodRecord, sinceMs: number): boolean =>
+  (isServiceJob(facts, record.owner ?? '') || deploymentOf(record) !== undefined) &&
+  facts.aliveSince(sinceMs).filter(({ owner }) => owner === record.owner).length === 1;
+
 /** Whether the work is a service that has lacked its minimum or margin at some time since `sinceMs`. */
 function mayBeEssential(
   facts: Facts,
@@ -173,10 +184,7 @@ function mayBeEssential(
 ): boolean {
   const isService = guests
     ? guests.some(({ pod }) => pod.spec.restartPolicy === 'Always')
-    : facts.jobs
-        .get(owner)
-        ?.since(sinceMs)
-        .some((job) => job.kind === 'ServiceJob' && !habitsOf(job));
+    : isServiceJob(facts, owner);
   if (!isService) return false;
   const recent = facts.pods.filter(
     ({ pod, owner: other, endedMs = Infinity }) =>

@@ -149,3 +149,19 @@
   text: 'this.#hasCome(sinceMs + minRunMs)'
   replacement: 'this.#hasCome(times.sinceMs + minRunMs)'
   scenario: sharing
+
+- name: essentialTakesNoSpare
+  bug: a service at 0 waits behind the spare tasks of its role
+  file: placement/preemption/rights.ts
+  text: "return takesSpare ?"
+  replacement: "return false ?"
+  scenario: swarm
+  caughtBy: essential
+
+- name: shareTakesExempt
+  bug: a fair share takes essential guests without consent
+  file: placement/preemption/rights.ts
+  text: "!this.#needsConsent(rule)"
+  replacement: "true"
+  scenario: swarm
+  caughtBy: essential

@@ -114,3 +114,19 @@
   replacement: const isStopped = wasPodStopped(pod, state, why) && pod.metadata.deletionGracePeriodSeconds !== 0;
   scenario: faults
   caughtBy: 'crash: the operator logged: error "illegal task transition"'
+
+- name: namedTierIsNoConsent
+  bug: a fair share takes no essential task, even if its tier is named
+  file: tasks/essential.ts
+  text: "isPodSetKey(jobKey) && !isTierNamed"
+  replacement: "true"
+  scenario: swarm
+  caughtBy: essential
+
+- name: evictedServiceLosesRoom
+  bug: the room of a replica that an autoscaler evicts goes to other work
+  file: tasks/ownerKinds.ts
+  text: "isReplica(pod) && !hasNothing"
+  replacement: "isReplica(pod) && !isDisrupted"
+  scenario: swarm
+  caughtBy: essential

@@ -26,6 +26,7 @@ import {
   poolOf,
   waitingCount,
 } from '../../untidy/cluster.ts';
+import { EXEMPT, gradeOf } from '../../untidy/essential.ts';
 import { withHoldsOfOthers } from '../../untidy/gathered.ts';
 import { fits, outranks, withTask } from '../../untidy/reference.ts';
 import { forBorrowers, type Rest, workloads } from './restScene.ts';
@@ -156,8 +157,12 @@ export function isPlainVictim(rest: Rest, pod: LivePod): boolean {
 /** Says how the demand gets room in `scene`, if it certainly does. */
 export function roomFor(rest: Rest, demand: Demand, scene = rest.scene) {
   if (canStart(rest, demand, scene)) return 'free room';
-  const { tier, mayPreempt, framework } = demand.job;
-  const after = dropping(scene, (pod) => isPlainVictim(rest, pod));
+  const { tier, mayPreempt, framework, isUnnamed } = demand.job;
+  const victims: LivePod[] = [];
+  for (const pod of scene.pods)
+    if (isPlainVictim(rest, pod) && !(isUnnamed && gradeOf(scene, pod, victims) === EXEMPT))
+      victims.push(pod);
+  const after = dropping(scene, (pod) => victims.includes(pod));
   return tier === 'production' &&
     mayPreempt &&
     !onlyReclaims(framework) &&

@@ -4,14 +4,20 @@ import { copiesIn } from '../../safety/facts/amounts.ts';
 import { type PodRecord, stopIntent } from '../../safety/facts/podRecord.ts';
 import { entitlements } from '../../sharing/entitlements.ts';
 import { owedRoom } from '../../sharing/owedRoom.ts';
-import { dropping, hasUnknownDemand, ownerOf, policyBetween } from '../../sharing/scene.ts';
+import {
+  dropping,
+  hasUnknownDemand,
+  heldPlaces,
+  ownerOf,
+  policyBetween,
+} from '../../sharing/scene.ts';
 import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../untidy/cluster.ts';
 import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
-import { isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
+import { historyOf, isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
 // Source: docs/reference/scheduling-rules.md.
@@ -124,8 +130,7 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   const { rule, name = '?' } = open.find(({ uids }) => uids.includes(victim.uid ?? '')) ?? {};
   const taker = scene.jobs.find((job) => job.name.startsWith(name));
   if (taker === undefined) return undefined;
-  const isUnnamed =
-    taker.role !== victim.task?.role && rule !== 'ReclaimGuarantee' && taker.isUnnamed;
+  const isUnnamed = rule === 'TierAboveVictims' && taker.isUnnamed;
   const grade = gradeOf(scene, victim);
   if (grade === EXEMPT && (rule === 'ReclaimFairShare' || isUnnamed))
     return 'a fair share or an unnamed tier takes an exempt task';
@@ -185,6 +190,38 @@ function judgeVacancy(rest: Rest, { pod }: PodRecord, lost: PodRecord): void {
   });
 }
 
+/** A spare task without held room does not start in the last place for an essential peer that has been waiting. */
+function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
+  const { run, facts, scene } = rest;
+  const taker = scene.jobs.find(({ name }) => name === jobNameOf(pod));
+  const before = dropping(scene, ({ uid }) => uid === pod.metadata.uid);
+  if (!taker?.isAdhoc || taker.gang || isPart(rest, taker)) return;
+  for (const demand of demandsOf(rest)) {
+    const { job, gang } = demand;
+    if (gang || !arePeers(job, taker) || gradeOfNext(scene, job) === SPARE) continue;
+    const times = historyOf(facts, job).map(({ createdMs, endedMs = createdMs }) => endedMs);
+    const excuses = {
+      'it has just begun to wait': !facts.hasHad(DECISION_MS, Math.max(0, ...times)),
+      'room is held': [job, taker].some(
+        (each) => each.status.gathering ?? heldPlaces(each).length > 0,
+      ),
+      'it waits for an earlier pool': scene.agents.some(({ pool }) => pool?.fallbackMs),
+    };
+    pronounce(run, 'essential starts', 'essential', {
+      subject: `${pod.metadata.name} before ${job.name}`,
+      fault:
+        canStart(rest, demand, before, ({ name }) => name === node) &&
+        !canStart(
+          rest,
+          demand,
+          dropping(scene, ({ state }) => state === 'terminating'),
+        ) &&
+        'a spare task starts before an essential one',
+      excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
+    });
+  }
+}
+
 export function judgeEssential(run: Run): Judge {
   const { api, facts } = run.stage;
   const read = () => readRest(run, { awaitedParents: () => [] });
@@ -201,8 +238,9 @@ export function judgeEssential(run: Run): Judge {
     if (record === undefined) return;
     if (stopIntent(record) === 'preempt' && stopped.size < stopped.add(record.stopped).size)
       judgeEviction(read(), record);
-    if (isLaunch(change))
-      for (const lost of facts.pods.filter(isVacant)) judgeVacancy(read(), record, lost);
+    if (!isLaunch(change) || record.tier !== 'preemptible') return;
+    if (facts.hasHad(DECISION_MS, run.editedMs)) judgeStart(read(), record);
+    for (const lost of facts.pods.filter(isVacant)) judgeVacancy(read(), record, lost);
   });
   return {};
 }
