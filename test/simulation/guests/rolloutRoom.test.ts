@@ -103,3 +103,12 @@ test('a larger Pod starts in the room of two old Pods that the Deployment has st
   await world.until(() => web.renewed.length === 1, 40);
   expect([web.running.length, rival.running.length]).toEqual([7, 0]);
 });
+
+test('production takes the room that a blocked rollout cannot use, instead of a running replica', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const web = await deploy(world, 4);
+  web.rollOut(guestTemplate('web', { cpus: 3 }));
+  await world.pass(30);
+  await world.serve('urgent', 'batch', 1, { tier: 'production' });
+  expect(world.network.writes.filter((what) => what.startsWith('evict'))).toEqual([]);
+});

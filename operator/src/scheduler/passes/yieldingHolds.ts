@@ -44,11 +44,16 @@ function findYielding(
   const placedFor = (key: string) => state.placed.get(key) ?? members.get(key);
   const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
   const ranks = insteadOf?.map((victim) => state.order.standingOf(victim));
+  const unusable = new Set(
+    holds.successors.vacancies().flatMap((each) => (each.isUnusable ? holdKey(each) : [])),
+  );
   let changesAtMs = Number.POSITIVE_INFINITY;
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
-    if (ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
+    // Room that is kept only for an undo also goes before a victim of its own rank.
+    const isIdle = unusable.has(holdKey(hold)) && ranks?.some((rank) => !ruleFor(held.group, rank));
+    if (!isIdle && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
     const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
     const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
     changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
