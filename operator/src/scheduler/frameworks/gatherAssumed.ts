@@ -35,7 +35,7 @@ export interface FrameworkSources extends ClaimSources {
     AllocationState,
     'member' | 'offersOf' | 'roles' | 'lastTotals' | 'lastFigures'
   >;
-  readonly holds: () => Pick<Holds, 'list' | 'comingRoom'>;
+  readonly holds: () => Pick<Holds, 'list' | 'comingRoom' | 'gathered'>;
 }
 
 /** A connected framework in one role. */
