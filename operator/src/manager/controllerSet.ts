@@ -10,6 +10,7 @@ import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
+import { hasLostRoom } from '../guests/hasLostRoom.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { previewAdmission } from '../guests/previewAdmission.ts';
 import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
@@ -352,6 +353,7 @@ function wireLauncher(
     observe: options.observePod,
     onReleased: (tookMs) => metrics.podReleased(tookMs),
     cached: (pod) => world.pods.get(pod.metadata),
+    hasLostRoom: (pod) => hasLostRoom(world, pod),
     whyOverLimit: (pod, inherits) => later().loop.state.limits.whyOverLimit(pod, inherits),
     prepare,
     standIns: {

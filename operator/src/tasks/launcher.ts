@@ -90,6 +90,8 @@ export interface LauncherOptions {
    * assumed Pod.
    */
   readonly observe: (pod: Pod) => void;
+  /** True if other Pods were bound in the room of a placed guest. */
+  readonly hasLostRoom?: (placed: Pod) => boolean;
   /** Returns the cached Pod with the same name. */
   readonly cached: (pod: Pod) => Pod | undefined;
   /**

@@ -23,6 +23,7 @@ interface ReleaseOptions {
   readonly signal: AbortSignal;
   readonly observe: (pod: Pod) => void;
   readonly cached: (pod: Pod) => Pod | undefined;
+  readonly hasLostRoom?: ((placed: Pod) => boolean) | undefined;
   readonly standIns?: HandOver | undefined;
 }
 
@@ -42,6 +43,10 @@ const RETRY: BackOff = { firstMs: 50, longestMs: 5_000 };
 const CHANGED: LaunchFailure = {
   reason: 'Unavailable',
   message: 'the Pod changed while it was being released, and is placed again',
+};
+const ROOM_LOST: LaunchFailure = {
+  reason: 'Unavailable',
+  message: 'another Pod took its room while the Pod was being released, so it is placed again',
 };
 
 /**
@@ -65,6 +70,11 @@ export async function releaseGuest(
     if (pod.guest?.isWaiting !== true) return 'released';
     if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
+    if (isRetry && hasAdmissionGate(pod) && options.hasLostRoom?.(placed)) {
+      // This write also outdates a release that is still on its way.
+      await nominate(kube, pod, undefined);
+      return ROOM_LOST;
+    }
     // A Pod without a gate would count twice if it got its node before it is recorded.
     if (hasAdmissionGate(pod)) await record(await nominateAgent(pod));
     else if (agent && standIns?.mustBind(placed)) await bindAgent(await record(pod), agent);
