@@ -333,7 +333,6 @@ describe('victims', () => {
   test.each([
     { waits: 'nothing', job: { instances: 0 }, victims: 1, expected: NOBODY },
     { waits: 'a service of the same rank at 0', job: { role: 'ops' }, victims: 1, expected: [] },
-
     { waits: 'a job that fits no node', job: { ...URGENT, cpus: 5 }, victims: 1, expected: NOBODY },
     {
       waits: 'a job that has free room',

@@ -82,7 +82,7 @@ function exceeds({ scene, entitled }: View, pod: LivePod, cover: Cover, mode: Mo
   let covered: readonly TaskClass[] = [];
   for (const inner of COVERS.slice(0, COVERS.indexOf(cover) + 1))
     covered = fill(entitled.ofTasks(inner, job.role), classes, covered, inner !== 'guaranteed');
-  return countOf(from(gradeOf(scene, pod)), key) > countOf(covered, key);
+  return Math.max(1, countOf(from(gradeOf(scene, pod)), key)) > countOf(covered, key);
 }
 
 /** Returns the view with the job's next task, and that task. */

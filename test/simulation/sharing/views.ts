@@ -1,7 +1,7 @@
 import { type LivePod, matches, type PreemptionRecord, waitingCount } from '../untidy/cluster.ts';
 import { fits } from '../untidy/reference.ts';
 import { entitlements } from './entitlements.ts';
-import { placing, seenBy } from './room.ts';
+import { backedByBorrowers, placing, seenBy } from './room.ts';
 import {
   activeTasks,
   dropping,
@@ -60,8 +60,9 @@ function* withRivals(scene: Scene, taker: SharedJob, depth: number): Generator<S
   yield scene;
   for (const job of depth === 0 ? [] : scene.jobs) {
     if (waitingCount(scene, job) <= (job === taker ? 1 : 0) || isBackingOff(scene, job)) continue;
+    const seen = seenBy(job.tier === 'production' ? backedByBorrowers(scene) : scene, job);
     for (const agent of scene.agents)
-      if (fits(seenBy(scene, job), job, agent))
+      if (fits(seen, job, agent))
         yield* withRivals(placing(scene, job, agent.name), taker, depth - 1);
   }
 }

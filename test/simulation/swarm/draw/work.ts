@@ -113,7 +113,9 @@ export function drawJob(
 const drawGuest = (author: Author, plan: JobPlan): Partial<JobPlan> => ({
   ...(!plan.tier && author.has('namedTiers', 0.4) && { tier: 'preemptible' }),
   ...(plan.surges && author.chance(0.3) && { staysWhole: true }),
+  // The author of a step that nobody repeats does not call it movable.
   ...(!isGang(plan) &&
+    !(plan.isAdhoc && 'movable' in (plan.spec ?? {})) &&
     author.has('otherOwners', plan.isAdhoc ? 0.7 : 0.3) && {
       owner: plan.isAdhoc ? author.pick(['Workflow', 'Spark']) : 'Database',
     }),
