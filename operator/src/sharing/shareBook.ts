@@ -196,8 +196,10 @@ export class ShareBook {
 
   /** Whether the class has more tasks of its grade or above than the bound of its role covers. */
   exceeds(taskClass: TaskClass, cover: Cover): boolean {
+    // A quorum over several classes may count the task's grade in another of them.
+    const least = Math.min(1, this.countOf(taskClass));
     return (
-      this.countOf(taskClass, taskClass.grade) >
+      Math.max(least, this.countOf(taskClass, taskClass.grade)) >
       (this.covered(taskClass.role, cover).get(taskClass.key) ?? 0)
     );
   }
