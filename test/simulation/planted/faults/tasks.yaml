@@ -116,12 +116,11 @@
   caughtBy: 'crash: the operator logged: error "illegal task transition"'
 
 - name: namedTierIsNoConsent
-  bug: a fair share takes no essential task, even if its tier is named
+  bug: a fair share takes no essential guest, even if its tier is named
   file: tasks/essential.ts
   text: "isPodSetKey(jobKey) && !isTierNamed"
-  replacement: "true"
-  scenario: swarm
-  caughtBy: essential
+  replacement: isPodSetKey(jobKey)
+  scenario: sharing-guests
 
 - name: evictedServiceLosesRoom
   bug: the room of a replica that an autoscaler evicts goes to other work
