@@ -22,8 +22,11 @@ const prints = (command: string, text: string): string =>
   `out=$(${command}) && test "$out" = '${text}'`;
 
 const READY = `kubectl get deployments,statefulsets -A --no-headers -o custom-columns=:.metadata.name,:.status.readyReplicas`;
-/** The journal has a local volume here, so it waits for its node. */
-const ALL_SERVE = prints(`${READY} | awk '$2 == "<none>" && $1 != "mezzo-journal"'`, '');
+/** The database needs both members. The journal has a local volume here, so it waits for its node. */
+const ALL_SERVE = prints(
+  `${READY} | awk '$2 == "<none>" && $1 != "mezzo-journal" || $1 == "db" && $2 < 2'`,
+  '',
+);
 /** On a full cluster some replicas always wait, so `kubectl rollout status` would never end. */
 const NO_OLD_POD_RUNS = prints(
   `kubectl get pods -A -o name --field-selector status.phase=Running -l '!version,app in (${DEPLOYMENTS.map((path) => path.split('/')[1]).join()})'`,

@@ -80,3 +80,19 @@ test("no production Pod is evicted for Mezzo's own", async () => {
   await world.pass(60);
   expect([shop.running.length, shop.created]).toEqual([2, 2]);
 });
+
+test('room that is being gathered for a large Pod costs no further victim', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const backlog = await world.launch(BatchJob, 'batch/backlog', 4, { stopSeconds: 10 });
+  backlog.scale(8);
+  world.run(BatchJob, 'web/large', 1, { cpus: 2 });
+  await world.pass(35);
+  for (const pod of backlog.running.slice(0, 1)) backlog.deletePod(pod);
+  await world.until(() => world.podSets('web').some(({ gathering }) => gathering), 60);
+  await world.pass(15);
+  const before = backlog.created;
+  const free = 4 - backlog.running.length;
+  const own = world.run(Deployment, 'mezzo-system/own', 1, { ...component('operator'), cpus: 2 });
+  await world.pass(60);
+  expect([own.running.length, backlog.created - before]).toEqual([1, 2 - free]);
+});

@@ -5,6 +5,7 @@ import { tolerates } from '../../../../common/model/taints.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { daemonSetOf, hasOtherObstacle } from '../../capacity/daemonBook.ts';
+import { isWhole } from '../../capacity/hold.ts';
 import { DEFAULT_ROLE } from '../../capacity/roleTable.ts';
 import { taintsOf } from '../../capacity/taintsOf.ts';
 import { readPlacement } from '../../placement/podRules/placementOf.ts';
@@ -83,8 +84,13 @@ export class OwnPods {
     if (inherited || !claims || hasOtherObstacle(pod)) return this.#charge(pod, fallback);
     this.#charge(pod, undefined);
     const group = groupOf(pod, claims);
+    // Partial holds and gathering would claim the room of the earlier victims.
+    const holds = {
+      requests: () => tools.holds.requests().filter(isWhole),
+      gathered: { gatherers: () => [] },
+    };
     const state = gatherPreemption(
-      { ...tools, ignoresQuota: true },
+      { ...tools, holds, ignoresQuota: true },
       tools.refusedEvictions.current(),
     );
     const [plan] = decidePreemption(state, group, { tasks: 1 }).plans;
