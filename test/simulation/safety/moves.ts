@@ -1,4 +1,5 @@
 import type { JobObject, ServiceJobObject } from '../../../common/schema/mezzoKinds.ts';
+import { isIrreplaceable } from '../guests/guestFacts.ts';
 import { podKey } from '../podFacts.ts';
 import { type Books, type Check, isStop } from './check.ts';
 import { findDisturbance } from './disturbance.ts';
@@ -42,7 +43,9 @@ export function isMovable(facts: Facts, record: PodRecord): boolean {
     kind === 'guest'
       ? [settingOf(pod, 'movable')]
       : jobs.map(({ spec }) => spec.movable?.toString());
-  return settings.some((value) => (value ? value === 'true' : isPlainService(facts, record)));
+  const isByDefault =
+    isPlainService(facts, record) && !(kind === 'guest' && isIrreplaceable(facts.api, pod));
+  return settings.some((value) => (value ? value === 'true' : isByDefault));
 }
 
 /** Returns the task that has taken the place of a moved one. */

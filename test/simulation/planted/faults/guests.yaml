@@ -15,8 +15,8 @@
 - name: deploymentsNeverMove
   bug: the Pods of a Deployment move only with a setting
   file: guests/decideGuestMobility.ts
-  text: ?? isPlainService
-  replacement: ?? false
+  text: ?? (isPlainService
+  replacement: ?? (false
   scenario: training
 
 - name: latePartsAreForgotten

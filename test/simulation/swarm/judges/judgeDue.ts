@@ -191,7 +191,8 @@ export const judgeDue = (rest: Rest): readonly Verdict[] =>
   demandsOf(rest).map((demand) => {
     const { name, job } = demand;
     // The extra Pod of a rollout takes nothing from others if it fits in the room of an old one.
-    if (job.isGuest && replaceable(rest, job).length > 0 && !canStart(rest, demand))
+    const mayShrink = job.isGuest && !rest.run.plans.get(name)?.staysWhole;
+    if (mayShrink && replaceable(rest, job).length > 0 && !canStart(rest, demand))
       return judgeRollout(rest, job);
     const helper = helperOf(rest, demand);
     const plain = roomFor(rest, demand);

@@ -15,9 +15,9 @@ import { isOpen, type Job, type LivePod, readPod, waitingCount } from '../../unt
 import { arePeers, EXEMPT, gradeOf, gradeOfNext, SPARE } from '../../untidy/essential.ts';
 import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
-import { type Judge, pronounce, type Verdict } from './judge.ts';
+import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
-import { historyOf, isHarmed, type Rest, readRest, recordOf, workloads } from './restScene.ts';
+import { historyOf, isHarmed, type Rest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
 // Source: docs/reference/scheduling-rules.md.
@@ -202,6 +202,7 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
     const times = historyOf(facts, job).map(({ createdMs, endedMs = createdMs }) => endedMs);
     const excuses = {
       'it has just begun to wait': !facts.hasHad(DECISION_MS, Math.max(0, ...times)),
+      'a framework has turns of its own': taker.framework,
       'room is held': [job, taker].some(
         (each) => each.status.gathering ?? heldPlaces(each).length > 0,
       ),
@@ -222,9 +223,10 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   }
 }
 
-export function judgeEssential(run: Run): Judge {
+/** Judges each eviction and each start. */
+export function watchEssential(run: Run, read: () => Rest): void {
   const { api, facts } = run.stage;
-  const read = () => readRest(run, { awaitedParents: () => [] });
+
   const stopped = new Set<unknown>();
   const isVacant = ({ stopped: stop, endedMs = -Infinity, owner = '', node }: PodRecord): boolean =>
     node !== '' &&
@@ -242,5 +244,4 @@ export function judgeEssential(run: Run): Judge {
     if (facts.hasHad(DECISION_MS, run.editedMs)) judgeStart(read(), record);
     for (const lost of facts.pods.filter(isVacant)) judgeVacancy(read(), record, lost);
   });
-  return {};
 }

@@ -11,7 +11,7 @@ import { demandsOf, isFor } from './demands.ts';
 import { judgePlenty } from './endings.ts';
 import { isGuilty, type Judge, pronounce, type Verdict } from './judge.ts';
 import { delayedUntilMs, judgeDue } from './judgeDue.ts';
-import { judgeEssentialDue, judgeSharesDue } from './judgeEssential.ts';
+import { judgeEssentialDue, judgeSharesDue, watchEssential } from './judgeEssential.ts';
 import {
   hasRolledOut,
   judgeDrains,
@@ -125,6 +125,7 @@ export function judgeRest(run: Run): Judge {
   const { stage } = run;
   const { facts } = stage;
   const chronicle = new Chronicle(run);
+  watchEssential(run, () => readRest(run, chronicle));
   let last: ReturnType<typeof review> | undefined;
   return {
     isAtRest() {

@@ -48,7 +48,7 @@ export const hangs = ({ scene }: Rest, { name }: Job): boolean =>
     ({ task, state }) => task?.job === name && (state === 'starting' || state === 'stuck'),
   );
 
-/** Mezzo evicts an old Pod for a blocked rollout, within the budgets, unless it is the last one. */
+/** Mezzo evicts an old Pod for a blocked rollout, within the budgets, unless it is the last one or the Deployment may not shrink. */
 export function judgeRollout(rest: Rest, job: SharedJob): Verdict {
   const { scene } = rest;
   // The newest Pod that waits may be a replacement from the old template.
@@ -57,7 +57,11 @@ export function judgeRollout(rest: Rest, job: SharedJob): Verdict {
   const old = replaceable(rest, { ...job, amounts }).find(
     (pod) => refusingBudgets(scene, [pod]).length === 0,
   );
-  const isDue = old && activeTasks(scene, job).length > 1 && !hangs(rest, job);
+  const isDue =
+    old &&
+    !rest.run.plans.get(job.name)?.staysWhole &&
+    activeTasks(scene, job).length > 1 &&
+    !hangs(rest, job);
   return {
     subject: `${job.name} ("${job.status.pending?.summary}") fits in place of ${old?.name}`,
     fault: isDue && 'a rollout does not use the room of an old Pod',

@@ -1,5 +1,4 @@
 import type { JudgeOf } from '../run.ts';
-import { judgeEssential } from './judgeEssential.ts';
 import { judgeProgress } from './judgeProgress.ts';
 import { judgeRest } from './judgeRest.ts';
 import { judgeStops } from './judgeStops.ts';
@@ -13,7 +12,7 @@ export const JUDGES: readonly JudgeOf[] = [
   judgeRest,
   judgeProgress,
   judgeStops,
-  judgeEssential,
+
   judgeSuspensions,
   judgeLeftovers,
   ...PROMISE_JUDGES,
