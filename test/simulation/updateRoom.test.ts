@@ -102,9 +102,10 @@ describe('two updates', () => {
   const updated = (shop: Shop) => shop.ready().filter((pod) => imageOf(pod) === 'good:2').length;
 
   /** Each job has one task on a cordoned node, and one on a node with room for one more. */
-  async function twoJobs(resource: string): Promise<Shop> {
+  async function twoJobs(resource: string, role = 'eng'): Promise<Shop> {
     const shop = new Shop({ instances: 2 });
-    shop.addService(OTHER.name, { instances: 2, template: TEMPLATE });
+    shop.role('other');
+    shop.addService(OTHER.name, { role, instances: 2, template: TEMPLATE });
     await shop.clock.advance(30_000);
     allow(shop, 'node-2', { [resource]: '3' });
     await cordonFirstNode(shop);
@@ -121,7 +122,7 @@ describe('two updates', () => {
   ])(
     '$apartMs ms apart do not count on the same $what',
     async ({ resource, cpus, apartMs, done }) => {
-      const shop = await twoJobs(resource);
+      const shop = await twoJobs(resource, 'other');
       shop.api.patch(SERVICE_JOBS, KEY, 'merge', specWith(cpus));
       await shop.clock.advance(apartMs);
       shop.api.patch(SERVICE_JOBS, OTHER, 'merge', specWith(cpus));
@@ -131,6 +132,14 @@ describe('two updates', () => {
       await shop.until('both are done', () => updated(shop) === 4);
     },
   );
+
+  test('of one role take no room from each other, even while one has no task', async () => {
+    const shop = await twoJobs('cpu');
+    for (const key of [KEY, OTHER])
+      shop.api.patch(SERVICE_JOBS, key, 'merge', specWith('1', { watchSeconds: 60 }));
+    await shop.clock.advance(30_000);
+    expect([shop.ready().length, updated(shop)]).toEqual([4, 3]);
+  });
 
   test('leave the room to the one that is not paused', async () => {
     const shop = await twoJobs('cpu');

@@ -126,6 +126,13 @@ export const ownerTermsOf = ({
   ...(gang && { gang }),
 });
 
+export const ownerTermsIn =
+  (workloads: Workloads) =>
+  (key: string): OwnerTerms | undefined => {
+    const workload = workloads.get(key);
+    return workload && ownerTermsOf(workload);
+  };
+
 export interface Mobility {
   /** The needs of the task's replacement, apart from its claims. */
   readonly group: TaskGroup;

@@ -68,16 +68,19 @@ const essentialGradeOf = ({
 }: Pick<TaskGroup, 'jobKey' | 'isTierNamed'>): Grade =>
   isPodSetKey(jobKey) && !isTierNamed ? GRADE.exempt : GRADE.essential;
 
+function countsOf({ minAvailable = 0, rolloutSize = 0, gang }: OwnerTerms = {}) {
+  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
+  return { minimum, wanted: Math.max(minimum, minAvailable + 1, rolloutSize) };
+}
+
 export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerms = {}): Stake {
-  const { minAvailable = 0, rolloutSize = 0, gang, hasNoRetries } = terms;
   const essential = essentialGradeOf({ jobKey, isTierNamed: pod.guest?.isTierNamed });
   const why = pod.guest && BY_ITSELF.find(([, applies]) => applies(pod))?.[0];
   const key = serviceOf({ jobKey, jobUid, service: serviceOfGuest(pod) });
-  const minimum = Math.max(1, minAvailable, gang?.minCount ?? 0);
-  const wanted = Math.max(minimum, minAvailable + 1, rolloutSize);
+  const { minimum, wanted } = countsOf(terms);
   const purpose = wanted > minimum ? 'roll out or be drained' : 'serve';
   return {
-    grade: why ? essential : GRADE[hasNoRetries ? 'withoutRetries' : 'spare'],
+    grade: why ? essential : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
     why,
     service:
       key === undefined
@@ -95,14 +98,17 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
   };
 }
 
-/** Returns the quorums that a waiting task of the service `key` joins, given the stake of a running one. */
+/**
+ * Returns the quorums that a waiting task of the service `key` joins, given the stake of a running
+ * one. While none runs, the `terms` of its workload decide.
+ */
 export function quorumsOfWaiting(
   group: TaskGroup,
   key: string,
-  { budget, service }: Partial<Stake>,
+  { budget, service, terms }: Partial<Stake> & { readonly terms?: OwnerTerms | undefined },
 ): readonly Pick<Quorum, 'key' | 'wanted' | 'grade'>[] {
-  const needed = group.isOutdated ? service?.minimum : service?.wanted;
-  const wanted = Math.max(needed ?? 1, group.gang?.minCount ?? 0);
+  const needed = (service ?? countsOf(terms))[group.isOutdated ? 'minimum' : 'wanted'];
+  const wanted = Math.max(needed, group.gang?.minCount ?? 0);
   return [...(budget ? [budget] : []), { key, wanted, grade: essentialGradeOf(group) }];
 }
 

@@ -128,7 +128,10 @@ export class Essentials {
 
   #quorumsFor(group: TaskGroup) {
     const key = serviceOf(group);
-    return key === undefined ? [] : quorumsOfWaiting(group, key, this.#quorums.stakeIn(key));
+    if (key === undefined) return [];
+    const stake = this.#quorums.stakeIn(key);
+    const known = stake.service ? stake : { terms: this.#quorums.termsOf?.(group.jobKey) };
+    return quorumsOfWaiting(group, key, known);
   }
 }
 

@@ -9,7 +9,7 @@ import type { AgentId } from '../../../../common/model/ids.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import { byPrecedence, type TaskClass } from '../../sharing/taskClasses.ts';
-import type { Quorum, Stake } from '../../tasks/essential.ts';
+import type { OwnerTerms, Quorum, Stake } from '../../tasks/essential.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
 /** The running tasks of one class, whose counts by grade `Quorums` keeps current. */
@@ -59,9 +59,15 @@ export const isServing = (task: TaskView): boolean =>
  * that replica would close its node to a large task, although any other could stay in its place.
  */
 export class Quorums {
+  /** Reads what a workload needs, for a service that has no member to ask. */
+  readonly termsOf: ((jobKey: string) => OwnerTerms | undefined) | undefined;
   readonly #stakes = new Map<TaskView, Stake>();
   readonly #members = new Map<string, QuorumMembers>();
   readonly #changed = new Set<string>();
+
+  constructor(termsOf?: Quorums['termsOf']) {
+    this.termsOf = termsOf;
+  }
 
   stakeOf(task: TaskView | undefined): Stake {
     return (task && this.#stakes.get(task)) ?? SPARE;

@@ -109,7 +109,7 @@ const NO_STOCK: Stock = { tasks: [], used: {}, lower: {}, largest: {}, roles: []
  * agents that changed, so that no decision has to visit every task.
  */
 export class TaskIndex {
-  readonly quorums = new Quorums();
+  readonly quorums: Quorums;
   readonly #stocks = new Map<AgentId, Stock>();
   readonly #kinds = new Map<string, TaskKind>();
   readonly #byJob = new Map<string | undefined, Map<TaskView, Entry>>();
@@ -128,6 +128,10 @@ export class TaskIndex {
   size = 0;
   /** Increases whenever a call of `update` changes the index. */
   changes = 0;
+
+  constructor(termsOf?: Quorums['termsOf']) {
+    this.quorums = new Quorums(termsOf);
+  }
 
   /**
    * Replaces the tasks of the given agents. The caller must pass a new `version` whenever

@@ -32,7 +32,13 @@ import {
   saveChanges,
 } from '../records/preemptionRecords.ts';
 import { recordLoss, stopsGang } from '../records/recordLoss.ts';
-import { type Preemption, roleOfInstance, successorIn, type Workload } from '../workload.ts';
+import {
+  ownerTermsIn,
+  type Preemption,
+  roleOfInstance,
+  successorIn,
+  type Workload,
+} from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { decideFirstVictims } from './decideFirstVictims.ts';
 import {
@@ -123,7 +129,7 @@ const CHECK_MS = 1_000;
 export function createPreemptionController(options: PreemptionOptions): PreemptionController {
   const { frameworks, clock, fairnessExclude = [], sliceMs = Number.POSITIVE_INFINITY } = options;
   const scheduler = frameworks ? withFrameworks(options.scheduler, frameworks) : options.scheduler;
-  const index = new TaskIndex();
+  const index = new TaskIndex(ownerTermsIn(options.workloads));
   const possibleAgents = possibleAgentsIn(options.world);
   const tools = {
     ...options,

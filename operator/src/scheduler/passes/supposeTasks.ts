@@ -26,7 +26,7 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
   const allWaiting = [...scheduler.waiting(), ...supposed.waiting];
   const waiting = () => allWaiting;
   const allocation = withRunning(tools.allocation, supposed.running);
-  const index = new TaskIndex();
+  const index = new TaskIndex(tools.index.quorums.termsOf);
   return {
     ...tools,
     allocation,

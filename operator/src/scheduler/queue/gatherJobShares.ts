@@ -54,14 +54,15 @@ function countLacked(
 ): number {
   const [key, workload] = [serviceOf(group), workloads.get(group.jobKey)];
   if (key === undefined || workload === undefined) return 0;
+  const terms = ownerTermsOf(workload);
   const wantedBeside = (stake: Partial<Stake>): number =>
-    Math.max(...quorumsOfWaiting(group, key, stake).map((quorum) => quorum.wanted));
-  let wanted = Math.max(wantedBeside({}), workload.minAvailable ?? 0);
+    Math.max(...quorumsOfWaiting(group, key, { ...stake, terms }).map((quorum) => quorum.wanted));
+  let wanted = wantedBeside({});
   const live = new Set<string>();
   for (const pod of pods.byIndex(group.service ? 'guestOwner' : 'jobUid', key)) {
     const task = chargedTaskOf(pod);
     if (task === undefined || task.terminal || task.deleting || pod.guest?.isWaiting) continue;
-    if (live.size === 0) wanted = wantedBeside(stakeOf(task, ownerTermsOf(workload)));
+    if (live.size === 0) wanted = wantedBeside(stakeOf(task, terms));
     if (live.add(pod.metadata.name).size >= wanted) return 0;
   }
   for (const { task } of launching.values())
