@@ -54,9 +54,12 @@ async function start(reclaim: Sharing['reclaim'], identity = 'first'): Promise<v
 
 const guarantee = (role: string, cpus: string) => world.quota(role, { guarantees: { cpus } });
 
-async function addJob(instances: number, { name = 'batch', cpus = '1', kind = SERVICE_JOBS } = {}) {
+async function addJob(
+  instances: number,
+  { name = 'batch', cpus = '1', kind = SERVICE_JOBS, priority = 0 } = {},
+) {
   const template = { image: 'shop:1', resources: { cpus, mem: '64Mi' } };
-  world.make(kind, name, { role: 'batch', instances, template });
+  world.make(kind, name, { role: 'batch', instances, priority, template });
   await world.clock.advance(2_000);
 }
 
@@ -203,7 +206,7 @@ describe('a framework on a full cluster', () => {
 
   test('gets gathered room for its guarantee even without reclaim', async () => {
     await start('Never');
-    await addJob(3, { name: 'long', cpus: '1200m', kind: ADHOC_JOBS });
+    await addJob(3, { name: 'long', cpus: '1200m', kind: ADHOC_JOBS, priority: 1 });
     await addJob(1, { name: 'large', cpus: '2' });
     await addJob(2, { name: 'small', cpus: '800m', kind: ADHOC_JOBS });
     await waitFor(world.clock, () => world.serviceStatus('large').gathering !== undefined, 60_000);

@@ -242,12 +242,12 @@ describe('where features meet', () => {
       steps: [[[job('b', 2, { gpus: 1 })]]],
     },
     {
-      name: 'GPUs come back while other work uses the guaranteed CPUs',
+      name: 'GPUs come back while spare work uses the guaranteed CPUs',
       split: '0:2',
       first: [
         ...nodes(1, { gpus: 2, cpus: 4 }),
         guarantee('b', { cpus: 2, gpus: 2 }),
-        job('c', 2, { role: 'b' }),
+        job('c', 2, { role: 'b', ...A_DAY }),
         job('a', 2, { gpus: 1 }),
       ],
       steps: [[[job('b', 2, { gpus: 1 })]]],
@@ -324,7 +324,7 @@ describe('where features meet', () => {
         quota('a', { limits: { cpus: 4 } }),
         job('a', 1, { cpus: 4, ...A_DAY }),
       ],
-      steps: [[[job('next', 1, { role: 'a', cpus: 4 })], 40], [[job('b', 4)]]],
+      steps: [[[job('next', 1, { role: 'a', cpus: 4, ...A_DAY })], 40], [[job('b', 4)]]],
     },
     {
       name: 'short tasks do not shield a borrowing service',

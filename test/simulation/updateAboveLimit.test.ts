@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ROLES } from '../../common/schema/mezzoKinds.ts';
+import { ADHOC_JOBS, ROLES } from '../../common/schema/mezzoKinds.ts';
 import { imageOf, Shop } from './shop.ts';
 
 const template = (cpus: string, mem = '64Mi') => ({ image: 'good:2', resources: { cpus, mem } });
@@ -19,12 +19,12 @@ const CAUSES = {
   },
 };
 
-/** Also adds a job of the same role, which waits for any quota that comes free. */
+/** Also adds a batch job of the same role, which waits for any quota that comes free. */
 async function aboveLimit(cause: (shop: Shop) => unknown): Promise<Shop> {
   const shop = await Shop.running({ update: { watchSeconds: 5 } });
   await cause(shop);
   await shop.clock.advance(20_000);
-  shop.addService('rival', { template: template('1') });
+  shop.make(ADHOC_JOBS, 'rival', { role: 'eng', template: template('1') });
   return shop;
 }
 
@@ -100,5 +100,15 @@ describe.each(Object.entries(CAUSES))('above a limit because of %s', (_name, cau
     await shop.lose(1);
     await shop.clock.advance(60_000);
     expect(shop.ready()).toHaveLength(3);
+  });
+
+  test.each([
+    { cpus: '1', does: 'starts in the quota of spare instances', images: ['good:1', 'good:2'] },
+    { cpus: '2', does: 'evicts nothing in vain', images: four('good:1') },
+  ])('a new service of $cpus CPUs $does', async ({ cpus, images }) => {
+    const shop = await aboveLimit(cause);
+    shop.addService('new', { template: template(cpus) });
+    await shop.clock.advance(60_000);
+    expect(shop.images.toSorted()).toEqual(images);
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ANNOTATION } from '../../common/model/labels.ts';
 import { PODS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
-import { SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
+import { ROLES, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { kubeError } from '../support/fakeApi/errors.ts';
 import { ONE_CPU, podTemplateOf } from './jobs.ts';
 import { imageOf, KEY, Shop, shortTemplate } from './shop.ts';
@@ -158,8 +158,8 @@ describe("a role's quota limit", () => {
     shop.change({ template: { image: 'good:2', resources: { cpus: '500m', mem: '64Mi' } } });
     await shop.until('half is new', () => shop.count('good:2') === 2);
     shop.change({ update: { paused: true } });
-    const other = { role: 'eng', instances: 1, template: shortTemplate('other:1') };
-    shop.make(SERVICE_JOBS, 'other', other);
+    shop.make(ROLES, 'eng.ads', { path: 'eng/ads' });
+    shop.addService('other', { role: 'eng/ads', template: shortTemplate('other:1') });
     await shop.clock.advance(60_000);
     expect(shop.count('other:1')).toBe(0);
     expect(shop.why('other')).toContain(

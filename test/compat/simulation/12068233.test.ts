@@ -60,6 +60,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   ...WITHOUT_MEZZOS_PODS,
   // Its second instance is beyond the allowance, and passes the progress deadline.
   /^ServiceJob hello: status\.conditions\.Reconciling: .* became nothing$/,
+  // Reclaim is no longer promised to a gang that its own Quota holds back.
+  /^PodSet gang-tune-\w+: status\.\S+: "(.*); role lab is below its fair share [^;]*" became "\1"$/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: status\.subscribedAt: /,
   /^Role batch: status\.(entitlement\.\w+|pools): /,

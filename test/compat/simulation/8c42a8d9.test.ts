@@ -65,6 +65,8 @@ const EXPECTED_CHANGES: readonly RegExp[] = [
   /^ServiceJob giant: status\.\S+: .* became .*the largest has 1630m/,
   // A job whose victim is stopping gets no advice to raise its Quota.
   /^ServiceJob rush: status\.\S+: "(.*); raise the Quota or stop other work of the role(.*)" became "\1\2"$/,
+  // Work beyond its role's share now says why it reclaims nothing.
+  /^\w+ (embed|tuning|deployment-search-\w+): status\.\S+: "(.*)" became "\2; role [^;]* its share of cpus \(see mezzo role tree\)"$/,
   // The framework has subscribed again, and its role has no demand any more.
   /^Framework mezzo-1-0000: (status\.subscribedAt|spec\.suppressedRoles): /,
   /^Role (eng|eng-batch|research): status\.entitlement\./,

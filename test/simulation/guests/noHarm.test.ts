@@ -212,7 +212,7 @@ describe('a PriorityClass', () => {
   test('with preemptionPolicy Never evicts nothing, says so, and starts first', async () => {
     const world = await GuestWorld.start({ nodes: [2] });
     const low = await world.deploy('batch/low', 2);
-    world.run(Deployment, 'batch/earlier', 1);
+    world.run(BatchJob, 'batch/earlier', 1);
     await world.pass(5);
     const plan = { ...ofClass(99, { preemptionPolicy: 'Never' }) };
     const patient = world.run(Deployment, 'batch/patient', 1, plan);

@@ -28,7 +28,7 @@ async function fullCluster({ starts, role = {}, plan }: Case) {
   });
   if (starts === 'protected') protect(world);
   else world.namespace('web', 'web', starts);
-  const app = await world.deploy('web/app', 1);
+  const app = await world.deploy('web/app', 1, { tier: 'preemptible' });
   const db = world.run(StatefulSet, 'web/db', 3, plan);
   await world.until(() => db.running.length === 3, 60);
   protect(world);

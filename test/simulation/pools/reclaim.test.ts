@@ -87,7 +87,7 @@ test.each([
 ])("a pool's guarantee is reclaimed for work that %s", async (_name, plan) => {
   const world = await World.with([12], 'Guarantee');
   world.quota('b', { pools: [{ name: 'dear', guarantees: { cpus: '2' } }] });
-  await world.add('b-old', 2, CHEAP);
+  await world.add('b-old', 2, { ...CHEAP, priority: 1 });
   await world.add('a', 14);
   await world.add('b-new', 3, plan);
   expect(world.outcome('b-old', 'b-new')).toEqual([{ cheap: 2 }, { dear: 2 }, 2]);

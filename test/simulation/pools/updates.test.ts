@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { ADHOC_JOBS, ROLES } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob } from '../guests/controllers.ts';
 import { guestTemplate } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
@@ -6,12 +7,13 @@ import { Shop } from '../shop.ts';
 import { limitIn, makePools, peakOn } from './quotaFixtures.ts';
 
 const template = (cpus: string, image = 'good:2') => ({ image, resources: { cpus, mem: '64Mi' } });
+const RIVAL = { role: 'eng', pools: ['fast'], template: template('1', 'good:rival') };
 
 /**
- * Four instances of 1 CPU run in the pool `fast` (node-1). `slow` is node-2. A rival of the same
+ * Four instances of 1 CPU run in the pool `fast` (node-1). `slow` is node-2. A batch job of the same
  * role waits for any quota that comes free in `fast`.
  */
-async function shopWithLimits(fast: string, slow: string): Promise<Shop> {
+async function shopWithLimits(fast: string, slow: string, { hasRival = true } = {}): Promise<Shop> {
   const shop = new Shop({ pools: ['fast'], update: { watchSeconds: 2 } });
   makePools(shop, { fast: ['node-1'], slow: ['node-2'] });
   await shop.untilRolledOut('good:1');
@@ -20,7 +22,7 @@ async function shopWithLimits(fast: string, slow: string): Promise<Shop> {
     force: true,
   });
   await shop.clock.advance(5_000);
-  shop.addService('rival', { pools: ['fast'], template: template('1', 'good:rival') });
+  if (hasRival) shop.make(ADHOC_JOBS, 'rival', RIVAL);
   return shop;
 }
 
@@ -86,7 +88,9 @@ test('larger successors use the next pool, and neither limit is ever exceeded', 
 });
 
 test("of two updates that begin together, only one takes the last of a pool's limit", async () => {
-  const shop = await shopWithLimits('5', '1');
+  const shop = await shopWithLimits('5', '1', { hasRival: false });
+  shop.make(ROLES, 'eng.ads', { path: 'eng/ads' });
+  shop.addService('rival', { ...RIVAL, role: 'eng/ads' });
   await shop.clock.advance(20_000);
   const peak = peakOn(shop, 'node-2');
   shop.callMs = 50;

@@ -69,8 +69,10 @@ function scaleOf(api: FakeApiServer, pods: readonly Pod[]): number {
   const owners = new Set(
     pods.map(({ metadata }) => metadata.labels?.[LABEL.job] ?? metadata.labels?.['app']),
   );
+  // Only a world with guests serves Deployments.
+  const hasGuests = pods.some(({ metadata }) => metadata.labels?.[LABEL.job] === undefined);
   return (
-    [...api.all(SERVICE_JOBS), ...api.all(DEPLOYMENTS)] as (KubeObject & {
+    [...api.all(SERVICE_JOBS), ...(hasGuests ? api.all(DEPLOYMENTS) : [])] as (KubeObject & {
       spec: Record<string, number>;
     })[]
   )
