@@ -1,3 +1,4 @@
+import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
@@ -44,6 +45,9 @@ function findYielding(
   const placedFor = (key: string) => state.placed.get(key) ?? members.get(key);
   const all = [...holds.requests(), ...places.map(({ hold }) => hold)];
   const ranks = insteadOf?.map((victim) => state.order.standingOf(victim));
+  const essential = insteadOf
+    ?.filter((victim) => isEssential(state.forecast.essentials.judge(victim).grade))
+    .map((victim) => state.order.standingOf(victim));
   const unusable = new Set(
     holds.successors.vacancies().flatMap((each) => (each.isUnusable ? holdKey(each) : [])),
   );
@@ -51,9 +55,10 @@ function findYielding(
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
-    // Room that is kept only for an undo also goes before a victim of its own rank.
-    const isIdle = unusable.has(holdKey(hold)) && ranks?.some((rank) => !ruleFor(held.group, rank));
-    if (!isIdle && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
+    // A hold also goes before a victim of its own rank if that is essential, or if the room is kept only for an undo.
+    const spared = unusable.has(holdKey(hold)) ? ranks : essential;
+    const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
+    if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
     const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
     const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
     changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
