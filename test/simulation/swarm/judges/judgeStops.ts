@@ -10,7 +10,7 @@ import { isOpen, matches, type PreemptionRecord } from '../../untidy/cluster.ts'
 import type { BudgetObject } from '../../untidy/disruptionController.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce } from './judge.ts';
-import { neverStarts } from './restScene.ts';
+import { neverStarts, workloads } from './restScene.ts';
 
 /** Without a new event, an instance may be updated, moved and preempted. More stops are a loop. */
 const STOPS_PER_INSTANCE = 3;
@@ -106,7 +106,7 @@ function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject)
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
-  { preemptor, agent, phase, victims, moves = [], message }: PreemptionRecord,
+  { preemptor, agent, phase, rule, victims, moves = [], message }: PreemptionRecord,
   owner: KubeObject,
 ): void {
   const { facts } = run.stage;
@@ -137,7 +137,18 @@ function judgeOutcome(
     'the first stray of an owner takes the room': firstStrays(facts).some(
       ({ node, placed }) => node === agent && (placed?.atMs ?? 0) >= sinceMs,
     ),
-    'more important work takes the room': message?.includes('leaves its room to'),
+    'more important work takes the room':
+      message?.includes('leaves its room to') ||
+      (message?.includes('lost its held room') &&
+        rule.startsWith('Reclaim') &&
+        workloads(facts)
+          .flatMap(recordsOf)
+          .some(
+            (other) =>
+              other.phase === 'Intended' &&
+              other.agent === agent &&
+              other.rule === 'TierAboveVictims',
+          )),
     'a budget protects another victim': message?.includes('cannot be evicted'),
     // Only a Pod that kube-scheduler has refused brings a stand-in.
     'a new Pod without a gate takes the room at once': facts.live.some(
