@@ -28,3 +28,7 @@ test('the console splits a code of a later release into words', () => {
   expect(checkText('SomethingNew:rack')).toBe('Something new: rack');
   expect(ruleText('SomethingNew')).toBe('something new');
 });
+
+test('the console names both grounds of PriorityWithinRole', () => {
+  expect(ruleText('PriorityWithinRole')).toMatch(/priority.*essential.*spare/);
+});

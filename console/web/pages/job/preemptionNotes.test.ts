@@ -41,6 +41,16 @@ test('shows the share of the preempting role before and after', () => {
   ]);
 });
 
+test('counts each victim of a preemption for its own job', () => {
+  const victims = ['a', 'b', 'b'].map((job) => ({ job }));
+  const record = { id: '1', startedAt: '2026-12-24T03:04:40Z', rule: 'ReclaimFairShare', victims };
+  const notes = preemptionNotes({ preemptions: [record] }, NOW);
+  expect(notes.map(({ before, who }) => `${before} ${who}`)).toEqual([
+    '1 instance preempted 1 task of a',
+    '1 instance preempted 2 tasks of b',
+  ]);
+});
+
 test('jobs have a page, and a PodSet has that of its owner', () => {
   const jobs = [{ job: 'Deployment/shop/web', guests: { isAdmitted: true, sets: ['web-1'] } }];
   const parties = [

@@ -88,6 +88,12 @@ function gainNote(preemptions: readonly Preemption[]): readonly PreemptionNote[]
   ];
 }
 
+const splitByJob = (record: Preemption): readonly Preemption[] =>
+  Array.from(Map.groupBy(record.victims, ({ job }) => job).values(), (victims) => ({
+    ...record,
+    victims,
+  }));
+
 /** Preemptions of the last hour, the newest first; similar ones are grouped. */
 export function preemptionNotes(
   { preempted = [], preemptions = [] }: PreemptionLists,
@@ -99,7 +105,7 @@ export function preemptionNotes(
     ({ by, rule }) => `${by} ${rule}`,
   );
   const gained = Map.groupBy(
-    preemptions.filter(({ startedAt }) => isNew(startedAt)),
+    preemptions.filter(({ startedAt }) => isNew(startedAt)).flatMap(splitByJob),
     ({ victims, rule }) => `${victims[0]?.job} ${rule}`,
   );
   const notes = [
