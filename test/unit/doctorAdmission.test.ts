@@ -67,7 +67,7 @@ test('--admit keeps Pods of the same name in two namespaces apart', () => {
 
 test('--admit tells essential Pods from spare ones', () => {
   expect(describeAdmission(admit({}, { isEssential: true }))).toMatch(
-    /SPARE +ESSENTIAL\n.* 1 +0 +1\n\nEssential Pods/,
+    /SPARE +ESSENTIAL\n.* 1 +0 +1\n\nEssential Pods.*Even then.*PodDisruptionBudget one disruption/,
   );
   expect(describeAdmission(admit({}))).toMatch(/ 1 +1 +0\n\nNo Pod/);
 });

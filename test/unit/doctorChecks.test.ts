@@ -158,6 +158,13 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['WorkStarves', { pods: [pod({ node: undefined })], work: [work(waiting(30))] }],
   ['WorkStarves', { work: [work({ ...waiting(30), tier: 'production' })] }],
   ['ServiceDown', replicas(['waits 2'])],
+  [
+    'ServiceDown',
+    {
+      ...replicas(['waits 0']),
+      work: [work({ pending: { ...waiting(0).pending, heldBack: [] } })],
+    },
+  ],
   ['ServiceDown', replicas(['starts 10', 'waits 10 new'])],
   ['ServiceDown', { pods: [], ...serviceJob(waiting(30)) }],
   ['RolloutStuck', replicas(['ready 60', 'starts 10 new'])],

@@ -17,7 +17,7 @@ const OWNER_COLUMNS: readonly Column<Admission['owners'][number]>[] = [
 ];
 
 const ABOUT_ESSENTIAL =
-  'Essential Pods are evicted last. A fair share takes them only if they or their namespace name the tier preemptible.';
+  'Essential Pods are evicted last. A fair share takes them only if they or their namespace name the tier preemptible. Even then it leaves each PodDisruptionBudget one disruption.';
 
 function shortTable<T>(
   columns: readonly Column<T>[],

@@ -36,7 +36,9 @@ export interface Work {
   readonly roles: readonly string[];
   readonly tier?: string | undefined;
   readonly conditions: readonly Condition[];
-  readonly pending?: { readonly since?: string; readonly summary: string } | undefined;
+  readonly pending?:
+    | { readonly since?: string; readonly summary: string; readonly heldBack?: readonly unknown[] }
+    | undefined;
   /** When the last update of a ServiceJob began. */
   readonly updateStartedAt?: string | undefined;
 }

@@ -14,7 +14,7 @@ export interface PodEvent extends KubeObject {
 
 export interface PodFacts {
   readonly pods: readonly Pod[];
-  /** The pending PodSets that account for the gated Pods. */
+  /** The pending PodSets that account for the Pods without a node. */
   readonly sets: readonly PodSetObject[];
   /** The events of one gated Pod, if the PodSets alone do not give its reason. */
   readonly events: readonly PodEvent[];
@@ -29,6 +29,12 @@ const gatesOf = ({ spec }: Pod): readonly string[] =>
 /** Mezzo considers a Pod only when no other gate is left. */
 export const waitsForMezzo = (pod: Pod): boolean => gatesOf(pod).join() === ADMISSION_GATE;
 
+/** In an admitted namespace, Mezzo also makes room for such a Pod, which has no gate. */
+export const isUnschedulable = ({ spec, status }: Pod): boolean =>
+  !spec.nodeName &&
+  !status?.nominatedNodeName &&
+  status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
+
 const NO_REASON =
   'the operator has given no reason yet; if this does not change, check that it runs: kubectl get pods -A -l app.kubernetes.io/name=mezzo';
 
@@ -40,9 +46,12 @@ export function explainPods({ pods, ...facts }: PodFacts): string {
     const counts = [...phases].map(([phase, count]) => `${count} ${phase}`);
     return `no Pod waits for a node (${counts.join(', ') || 'it has no Pods now'})`;
   }
-  const others = countEach(unbound.filter((pod) => !waitsForMezzo(pod)).map(otherObstacleOf));
+  const queued = facts.sets.reduce((sum, { status }) => sum + (status?.pending?.instances ?? 0), 0);
+  const hasUngated = queued > unbound.filter(waitsForMezzo).length;
+  const isQueued = (pod: Pod) => waitsForMezzo(pod) || (hasUngated && isUnschedulable(pod));
+  const others = countEach(unbound.filter((pod) => !isQueued(pod)).map(otherObstacleOf));
   return [
-    ...gatedLines({ ...facts, pods: unbound.filter(waitsForMezzo) }),
+    ...queuedLines({ ...facts, pods: unbound.filter(isQueued) }),
     ...[...others].map(([obstacle, count]) => `${podsWait(count)} for ${obstacle}`),
   ].join('\n');
 }
@@ -66,7 +75,7 @@ const NOTICES = /^(JobDeadline|GangHoldExpired|GangIncomplete|Preemption)/;
 const timeOf = ({ series, eventTime = '' }: PodEvent): string =>
   series?.lastObservedTime ?? eventTime;
 
-function gatedLines({ pods, sets, events }: PodFacts): readonly string[] {
+function queuedLines({ pods, sets, events }: PodFacts): readonly string[] {
   if (pods.length === 0) return [];
   const [latest] = events
     .filter(({ reportingComponent }) => reportingComponent?.startsWith('mezzo'))

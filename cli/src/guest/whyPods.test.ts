@@ -11,6 +11,14 @@ const event = (eventTime: string, message: string) => ({
   message,
   reportingComponent: 'mezzo.dev/operator',
 });
+const unschedulable = (name: string, owner: string) => ({
+  ...ownedPod(name, { owner, gates: [] }),
+  status: {
+    conditions: [
+      { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: '0/3 nodes' },
+    ],
+  },
+});
 const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   pods: [
     ownedPod('web-a'),
@@ -18,6 +26,8 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     ownedPod('web-c', { gates }),
     ownedPod('web-d', { gates: [...gates, 'example.com/other'] }),
     ownedPod('db-0', { owner: 'StatefulSet/db', gates: [] }),
+    unschedulable('front-a', 'Deployment/front'),
+    unschedulable('counted-a', 'Deployment/counted'),
     ownedPod('build', { owner: '', gates }),
     ownedPod('settle-1-a', { owner: 'Job/settle-1', gates: [] }),
     ownedPod('settle-2-a', { owner: 'Job/settle-2', gates: [] }),
@@ -29,6 +39,10 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     { metadata: { uid: 'uid-settle-2' } },
   ],
   'podsets.mezzo.dev': [
+    {
+      spec: { owner: { kind: 'Deployment', name: 'front' } },
+      status: { pending: { instances: 1, summary: 'essential Pods hold the room' } },
+    },
     {
       spec: { owner: { kind: 'Deployment', name: 'web' } },
       status: { pending: { instances: 2, summary: 'no agent fits' } },
@@ -51,6 +65,8 @@ test.each([
   ['pod/web-b', '1 Pod waits: no agent fits'],
   ['web-a', 'no Pod waits for a node (1 Running)'],
   ['sts/db', '1 Pod waits for kube-scheduler, not for Mezzo'],
+  ['deployment/front', '1 Pod waits: essential Pods hold the room'],
+  ['deployment/counted', '1 Pod waits for kube-scheduler, not for Mezzo: 0/3 nodes'],
   ['build', '1 Pod waits: its gang is incomplete'],
   ['job/web', undefined],
   ['cronjob/web', undefined],

@@ -6,7 +6,7 @@ import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
 import { Cluster } from '../cluster.ts';
 import type { Answer } from '../command.ts';
 import type { KubeObject } from '../objects.ts';
-import { explainPods, type PodEvent, waitsForMezzo } from './explainPods.ts';
+import { explainPods, isUnschedulable, type PodEvent, waitsForMezzo } from './explainPods.ts';
 import { isNamedBy } from './ownerName.ts';
 
 type Listed<T> = T & KubeObject;
@@ -27,7 +27,8 @@ export async function whyPods(cluster: Cluster, name: string): Promise<Answer | 
   const pods = named.length > 0 ? named : await podsOfCronJob(cluster, name, all);
   if (pods === undefined) return undefined;
   const gated = pods.filter(waitsForMezzo);
-  const sets = gated.length === 0 ? [] : await pendingSetsOf(cluster, gated);
+  const waiting = [...gated, ...pods.filter(isUnschedulable)];
+  const sets = waiting.length === 0 ? [] : await pendingSetsOf(cluster, waiting);
   // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
   const isUnclear =
     sets.length === 0 || (pods.length === 1 && (sets.length > 1 || sets.some(hasFault)));

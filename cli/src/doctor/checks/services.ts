@@ -72,19 +72,29 @@ function whyStuck(service: Service, nowMs: number): string | undefined {
   return isRollingOut ? whyShort(service, nowMs) : undefined;
 }
 
+/** Returns the operator's reason if it has found no room for any Pod of a service. */
+function whyNoRoom({ pods, work }: Service): string | undefined {
+  if (pods.some(({ node }) => node)) return undefined;
+  return work.find(({ tier, pending }) => tier !== 'revocable' && pending?.heldBack)?.pending
+    ?.summary;
+}
+
 const caseOf = (where: string, detail: string | undefined): readonly Case[] =>
   detail === undefined ? [] : [{ where, detail }];
 
 export const downServices = (facts: ServiceFacts): readonly Case[] =>
   servicesOf(facts)
     .filter((service) => !isUp(service))
-    .flatMap((service) => caseOf(service.title, whyShort(service, facts.nowMs)));
+    .flatMap((service) =>
+      caseOf(service.title, whyShort(service, facts.nowMs) ?? whyNoRoom(service)),
+    );
 
 export const SERVICE_CHECKS: readonly Check[] = [
   check({
     name: 'ServiceDown',
     severity: 'warning',
-    problem: 'Services have no ready Pod, after two minutes without a node or ten minutes on one.',
+    problem:
+      'Services have no ready Pod. Mezzo finds no room, or their Pods have spent two minutes without a node or ten minutes on one.',
     remedy:
       'Remove the cause that the message names. If room is missing, stop other work of the role, give it a guarantee, or add nodes.',
     needs: NEEDS,
