@@ -100,8 +100,16 @@ function describePod(
     role,
     isPreemptible: isEvictable && tier !== 'production' && !refusals.has(uid),
     refusal: fault?.message,
-    obstacle: refusals.get(uid) ?? (limit && `evictions are limited ${limit.cause}`),
+    obstacle:
+      refusals.get(uid) ??
+      (limit && `evictions are limited ${limit.cause}${aboutFairShare(pod, limit.left)}`),
   };
+}
+
+function aboutFairShare({ budget }: Pod, allowed: number): string {
+  if (budget === undefined || allowed === 0) return '';
+  const count = allowed === 1 ? 'none' : `at most ${allowed - 1}`;
+  return `. A fair share takes ${count} of its Pods, because it leaves one eviction for drains`;
 }
 
 /** Returns why an eviction would fail a Pod's Job, by the uid of the Pod. */

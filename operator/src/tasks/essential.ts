@@ -78,7 +78,7 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
   const why = pod.guest && BY_ITSELF.find(([, applies]) => applies(pod))?.[0];
   const key = serviceOf({ jobKey, jobUid, service: serviceOfGuest(pod) });
   const { minimum, wanted } = countsOf(terms);
-  const purpose = wanted > minimum ? 'roll out or be drained' : 'serve';
+  const purpose = wanted > minimum ? 'serve, roll out or be drained' : 'serve';
   return {
     grade: why ? essential : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
     why,

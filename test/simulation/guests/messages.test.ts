@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ARE_ESSENTIAL } from '../../../common/model/sharing.ts';
-import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { EVENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Buildbot, Deployment } from './controllers.ts';
 import { isEvicted } from './guestFacts.ts';
@@ -145,6 +145,45 @@ describe('a waiting Pod is told', () => {
     expect(world.podSets('web')[0]?.pending?.summary).toMatch(/borrows capacity$/);
   });
 });
+
+test('no PreemptionBlocked is sent while young tasks may still make room', async () => {
+  const config = { sharing: { ...sharing, minRunMs: 40_000 } };
+  const world = await GuestWorld.start({ nodes: [8], config });
+  await world.deploy('batch/cache', 7);
+  world.budget('batch/cache', { maxUnavailable: 1 }, { app: 'cache' });
+  await world.pass(45);
+  await world.launch(BatchJob, 'batch/young', 1);
+  const shop = world.run(Deployment, 'web/shop', 4);
+  await world.pass(20);
+  expect(notesOf(world, 'PreemptionBlocked')).toBe('');
+  await world.pass(60);
+  expect(shop.running).toHaveLength(1);
+  expect(notesOf(world, 'PreemptionBlocked')).toContain('PodDisruptionBudget batch/cache');
+});
+
+test.each([
+  { priority: 0, isSaid: true },
+  { priority: 1, isSaid: false },
+])('events and records say if a spare task gives way (priority $priority)', async (story) => {
+  const world = await GuestWorld.start({ nodes: [2] });
+  await world.launch(BatchJob, 'web/workers', 2);
+  const annotations = { 'mezzo.dev/priority': String(story.priority) };
+  await world.deploy('web/api', 1, { annotations });
+  const texts = [
+    notesOf(world, 'TaskPreempted'),
+    notesOf(world, 'PreemptionStarted'),
+    JSON.stringify(world.podSets('web').map(({ preempted }) => preempted)),
+  ];
+  for (const text of texts) {
+    expect(text).toContain('PriorityWithinRole');
+    expect(text.includes('a spare task gives way to an essential one')).toBe(story.isSaid);
+  }
+});
+
+function notesOf({ api }: GuestWorld, wanted: string): string {
+  const events = [...api.all(EVENTS)] as readonly { reason?: string; note?: string }[];
+  return events.flatMap(({ reason, note }) => (reason === wanted ? note : [])).join('\n');
+}
 
 interface Eviction {
   readonly path: string;

@@ -83,10 +83,19 @@ test.each<Story>([
   {
     name: 'a budget allows two evictions, and keeps one',
     stops: 1,
-    obstacle: /PodDisruptionBudget shop\/keep, which allows only 2 eviction/,
+    obstacle: /PodDisruptionBudget shop\/keep, which allows only 2 eviction.*takes at most 1 of/,
     build(world) {
       world.budget('shop/keep', { minAvailable: 6 }, { app: 'holder' });
       return crowd('shop', 'web')(world);
+    },
+  },
+  {
+    name: 'a budget has maxUnavailable 1, and the tier is named',
+    stops: 0,
+    obstacle: /A fair share takes none of its Pods/,
+    build(world) {
+      world.budget('shop/keep', { maxUnavailable: 1 }, { app: 'holder' });
+      return crowd('shop', 'web', { holder: { tier: 'preemptible' } })(world);
     },
   },
   {

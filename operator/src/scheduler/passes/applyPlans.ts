@@ -20,6 +20,7 @@ import type { Obstacles } from '../obstacles/obstacles.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
+import { describeGround, withGround } from '../records/describeGround.ts';
 import { recordPlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
@@ -221,7 +222,7 @@ export async function record(
   ]);
   const nowMs = tools.clock.nowMs();
   const records = planned.map((entry) => ({
-    ...newRecord(workload, entry, forecast, nowMs),
+    ...newRecord({ workload, workloads: tools.workloads }, entry, forecast, nowMs),
     ...entry.move,
     shareBefore,
   }));
@@ -251,7 +252,7 @@ const isForPredecessor = ({ phase, instance }: Preemption, task: PendingTask): b
   task.gatedUid !== undefined && phase === 'Abandoned' && instance === task.instance;
 
 function newRecord(
-  workload: Workload,
+  { workload, workloads }: { readonly workload: Workload } & Pick<RecordTools, 'workloads'>,
   { task, plan }: PlannedTask,
   forecast: Forecast,
   nowMs: number,
@@ -294,6 +295,9 @@ function newRecord(
       ),
     ),
     startedAt: isoTime(nowMs),
-    message: `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+    message: withGround(
+      `${what} ${where} ${agent.id} for ${subjectOf(workload.key, task.instance)}`,
+      describeGround(workloads, { rule, preemptor: workload.key }, victims),
+    ),
   };
 }

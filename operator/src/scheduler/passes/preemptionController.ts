@@ -23,6 +23,7 @@ import { saveEndedHolds } from '../holds/endedHolds.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
 import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep, finished } from '../records/decideStep.ts';
+import { describeGround, withGround } from '../records/describeGround.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import {
   isOpen,
@@ -309,8 +310,10 @@ async function evictAll(
   { id, rule, instance }: Pick<Preemption, 'id' | 'rule' | 'instance'>,
   victims: readonly TaskView[],
 ): Promise<string | undefined> {
-  const why = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
+  const what = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
   for (const task of victims) {
+    const ground = describeGround(tools.workloads, { rule, preemptor: preemptor.key }, [task]);
+    const why = withGround(what, ground);
     const nowMs = tools.clock.nowMs();
     const outcome = await killTask(tools.kube, task, {
       intent: 'preempt',
@@ -325,6 +328,7 @@ async function evictAll(
             by: preemptor.key,
             rule,
             at: isoTime(nowMs),
+            ...(ground && { message: ground }),
             ...(stopsGang(tools, task) && { stopsGang: true }),
           },
           event: { reason: 'TaskPreempted', why },

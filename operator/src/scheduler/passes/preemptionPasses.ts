@@ -95,7 +95,7 @@ export class PreemptionPasses {
   readonly #outcomes = new Map<string, Outcome>();
   /** The result of `Obstacles.whyHopeless` in this pass, with the keys of `#outcomes`. */
   readonly #hopeless = new Map<string, Obstacle | undefined>();
-  readonly #whyByJob = new Map<string, NoPlan>();
+  readonly #whyByJob = new Map<string, Outcome>();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
   readonly #holdChecks: HoldChecks;
@@ -115,7 +115,7 @@ export class PreemptionPasses {
     // The groups of a framework may have nothing in common, not even the role.
     return group.offer
       ? this.#outcomes.get(queuesOf(group).at(-1) ?? '')?.noPlan
-      : this.#whyByJob.get(group.jobKey);
+      : this.#whyByJob.get(group.jobKey)?.noPlan;
   }
 
   /**
@@ -462,20 +462,25 @@ export class PreemptionPasses {
   /** Asks a workload to update its status if its reason for waiting has changed. */
   #publishOutcomes(): void {
     const { workloads, recorder } = this.#tools;
-    const now = new Map<string, NoPlan>();
-    for (const { jobKey, noPlan } of this.#outcomes.values()) if (noPlan) now.set(jobKey, noPlan);
+    const now = new Map<string, Outcome>();
+    for (const each of this.#outcomes.values()) if (each.noPlan) now.set(each.jobKey, each);
     for (const key of new Set([...this.#whyByJob.keys(), ...now.keys()])) {
-      const noPlan = now.get(key);
-      if (noPlan?.why === this.#whyByJob.get(key)?.why) continue;
-      if (noPlan === undefined) this.#whyByJob.delete(key);
-      else this.#whyByJob.set(key, noPlan);
+      const [before, outcome] = [this.#whyByJob.get(key), now.get(key)];
+      const warning = warningOf(outcome);
+      if (outcome?.noPlan?.why === before?.noPlan?.why && (!warning || warningOf(before))) continue;
+      if (outcome === undefined) this.#whyByJob.delete(key);
+      else this.#whyByJob.set(key, outcome);
       const workload = workloads.get(key);
       workload?.requestReport();
-      if (workload !== undefined && noPlan?.kind === 'blocked')
-        recorder.event(workload.object, 'Warning', 'PreemptionBlocked', noPlan.why);
+      if (workload !== undefined && warning !== undefined)
+        recorder.event(workload.object, 'Warning', 'PreemptionBlocked', warning);
     }
   }
 }
+
+/** A blocked search is no cause for a warning while waiting brings more possible victims. */
+const warningOf = ({ noPlan, changesAtMs }: Partial<Outcome> = {}): string | undefined =>
+  noPlan?.kind === 'blocked' && !Number.isFinite(changesAtMs) ? noPlan.why : undefined;
 
 const victimsOf = ({ due }: RoomPlan) => due.flatMap(({ plan }) => plan.victims);
 

@@ -9,6 +9,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted, Preemption, Workload, Workloads } from '../workload.ts';
 import { podNameOf } from './decidePause.ts';
 import { finished, subjectOf } from './decideStep.ts';
+import { describeGround, withGround } from './describeGround.ts';
 
 /**
  * If a workload's status lists more records than this, the oldest finished records are dropped, so
@@ -121,9 +122,11 @@ export async function saveChanges(
     const pods = victims.slice(0, 8).map(({ pod }) => pod);
     if (victims.length > pods.length) pods.push(`and ${victims.length - pods.length} more`);
     if (phase === 'Evicting') {
-      const isHere = liveVictims(world, { victims }).every((task) => task.agent === agent);
+      const live = liveVictims(world, { victims });
+      const ground = describeGround(workloads, { rule, preemptor: key }, live);
+      const isHere = live.every((task) => task.agent === agent);
       const note = `evicts ${pods.join(', ')} ${isHere ? 'on' : 'to make room on'} ${agent} for ${subjectOf(key, instance)} (${rule})`;
-      recorder.event(workload.object, 'Normal', 'PreemptionStarted', note);
+      recorder.event(workload.object, 'Normal', 'PreemptionStarted', withGround(note, ground));
     } else if (phase === 'Completed' || phase === 'Abandoned') {
       metrics.preemption(phase);
       const type = phase === 'Completed' ? 'Normal' : 'Warning';
