@@ -18,7 +18,7 @@ export function reasonText(reason: string): string {
 export const RULE_TEXTS = {
   ReclaimFairShare: 'a role takes back its fair share',
   ReclaimGuarantee: 'a role takes back its guarantee',
-  PriorityWithinRole: 'in one role, a higher priority or essential before spare',
+  PriorityWithinRole: 'a higher priority, or essential before spare',
   TierAboveVictims: 'production goes before lower tiers',
   KubeSchedulerPriority: 'kube-scheduler prefers a higher priority class',
   OwnerNeedsCpu: 'the lent CPU is needed again',

@@ -48,20 +48,19 @@ export interface PreemptionNote {
 type Preempted = NonNullable<PreemptionLists['preempted']>[number];
 type Preemption = NonNullable<PreemptionLists['preemptions']>[number];
 
-const lostNote = (lost: readonly Preempted[]): readonly PreemptionNote[] => {
-  const [first] = lost;
-  return first === undefined
-    ? []
-    : [
-        {
-          atMs: Date.parse(first.at),
-          before: `${countText(lost.length, 'task')} preempted by`,
-          who: first.by,
-          after: `: ${ruleText(first.rule)}`,
-          ids: lost.map(({ id }) => id),
-        },
-      ];
-};
+/** One victim of a preemption. */
+type Gain = Preemption & { readonly job: string };
+
+function lostNote(lost: readonly Preempted[]): PreemptionNote {
+  const first = lost[0] as Preempted;
+  return {
+    atMs: Date.parse(first.at),
+    before: `${countText(lost.length, 'task')} preempted by`,
+    who: first.by,
+    after: `: ${ruleText(first.rule)}`,
+    ids: lost.map(({ id }) => id),
+  };
+}
 
 /**
  * Describes how the role's share changed from before the oldest preemption to after the newest.
@@ -73,26 +72,15 @@ export function shareText(preemptions: readonly Preemption[]): string {
   return from === undefined || to === undefined ? '' : `; share of its role: ${from}, then ${to}`;
 }
 
-function gainNote(preemptions: readonly Preemption[]): readonly PreemptionNote[] {
-  const [newest] = preemptions;
-  const victim = newest?.victims[0];
-  if (newest === undefined || victim === undefined) return [];
-  const tasks = preemptions.reduce((sum, { victims }) => sum + victims.length, 0);
-  return [
-    {
-      atMs: Date.parse(newest.startedAt),
-      before: `${countText(preemptions.length, 'instance')} preempted ${countText(tasks, 'task')} of`,
-      who: victim.job,
-      after: `: ${ruleText(newest.rule)}${shareText(preemptions)}`,
-    },
-  ];
+function gainNote(gains: readonly Gain[]): PreemptionNote {
+  const newest = gains[0] as Gain;
+  return {
+    atMs: Date.parse(newest.startedAt),
+    before: `${countText(new Set(gains.map(({ id }) => id)).size, 'instance')} preempted ${countText(gains.length, 'task')} of`,
+    who: newest.job,
+    after: `: ${ruleText(newest.rule)}${shareText(gains)}`,
+  };
 }
-
-const splitByJob = (record: Preemption): readonly Preemption[] =>
-  Array.from(Map.groupBy(record.victims, ({ job }) => job).values(), (victims) => ({
-    ...record,
-    victims,
-  }));
 
 /** Preemptions of the last hour, the newest first; similar ones are grouped. */
 export function preemptionNotes(
@@ -105,13 +93,12 @@ export function preemptionNotes(
     ({ by, rule }) => `${by} ${rule}`,
   );
   const gained = Map.groupBy(
-    preemptions.filter(({ startedAt }) => isNew(startedAt)).flatMap(splitByJob),
-    ({ victims, rule }) => `${victims[0]?.job} ${rule}`,
+    preemptions
+      .filter(({ startedAt }) => isNew(startedAt))
+      .flatMap((record) => record.victims.map((victim) => ({ ...record, ...victim }))),
+    ({ job, rule }) => `${job} ${rule}`,
   );
-  const notes = [
-    ...[...lost.values()].flatMap(lostNote),
-    ...[...gained.values()].flatMap(gainNote),
-  ];
+  const notes = [...[...lost.values()].map(lostNote), ...[...gained.values()].map(gainNote)];
   return notes.toSorted((left, right) => right.atMs - left.atMs);
 }
 
