@@ -1,4 +1,11 @@
-import { devicesIn, isEmpty, type Resources, sumOf } from '../../../common/model/resources.ts';
+import {
+  devicesIn,
+  isEmpty,
+  NO_RESOURCES,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../common/model/resources.ts';
 import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
@@ -45,19 +52,27 @@ export interface Level {
 export const guaranteesOf = (roles: readonly RoleSpec[], path: string): Resources =>
   guaranteedRoles(roles).specs.get(path)?.guarantees ?? {};
 
-/** Returns the levels of a waiting instance in the pool of `book`, from its role up to the top. */
-export function readLevels(book: ShareBook, taskClass: TaskClass): readonly Level[] {
+/**
+ * Returns the levels of a waiting instance in the pool of `book`, from its role up to the top.
+ * Input: `later` is what tasks of the role hold that are entitled only after the instance.
+ */
+export function readLevels(
+  book: ShareBook,
+  taskClass: TaskClass,
+  later = NO_RESOURCES,
+): readonly Level[] {
   const { role, pools } = taskClass;
   const own = ownPath(role);
   const { ofTasks, ofBranch, hasCutBase } = book.entitlements;
   const { staysWithin, fitsSum, fitsGuarantee, fitsPoolGuarantee, fitsClusterGuarantee } = testsFor(
     book,
     taskClass,
+    later,
   );
   const [isGuaranteed = false, isBase = false, isWithinShare = false] = COVERS.map(
     (cover) =>
       staysWithin(own, ofTasks[cover].get(own)) &&
-      (!(pools || usesDevices(taskClass)) || book.wouldCover(taskClass, cover)),
+      (!(pools || usesDevices(taskClass) || !isEmpty(later)) || book.wouldCover(taskClass, cover)),
   );
   const isRoleEntitled = isWithinShare && fitsSum(own, 'ofTasks');
   const isBeyondCut = !isBase && hasCutBase(role) && staysWithin(own, ofBranch.base.get(own));
@@ -102,14 +117,15 @@ const fitsClusterLimits = ({ scope }: ShareBook, { role, resources }: TaskClass)
   });
 
 /** Returns tests of whether a branch has room for one more instance, or for the rest of a gang. */
-function testsFor(book: ShareBook, taskClass: TaskClass) {
+function testsFor(book: ShareBook, taskClass: TaskClass, later: Resources) {
   const { scope } = book;
   const { pools } = taskClass;
   // A role's work without devices must not keep it from its devices, so only these are counted.
   const resources = usesDevices(taskClass) ? devicesIn(taskClass.resources) : taskClass.resources;
   const count = Math.max(1, book.minCountOf(taskClass) - book.countOf(taskClass));
   const fits = (bound: Bound, held: Resources): boolean =>
-    countCovered(resources, boundAfter(bound, held)) >= count;
+    countCovered(resources, boundAfter(bound, isEmpty(later) ? held : subtract(held, later))) >=
+    count;
   const staysWithin = (path: string, bound: Bound = {}): boolean => fits(bound, book.keptBy(path));
   const fitsClusterGuarantee = (path: string): boolean =>
     scope !== undefined &&

@@ -1,6 +1,14 @@
 import { dominantShare } from '../../../common/model/dominantShare.ts';
-import { GRADE } from '../../../common/model/grade.ts';
-import { add, amountOf, isEmpty, subtract, times } from '../../../common/model/resources.ts';
+import { GRADE, isEssential } from '../../../common/model/grade.ts';
+import {
+  add,
+  amountOf,
+  isEmpty,
+  type Resources,
+  subtract,
+  sumOf,
+  times,
+} from '../../../common/model/resources.ts';
 import { isWithin, pathAndAncestors } from '../../../common/model/rolePaths.ts';
 import type { Sharing } from '../../../common/model/sharing.ts';
 import { sharingAt } from '../allocator/sharingAt.ts';
@@ -10,13 +18,20 @@ import { canMove } from './canMove.ts';
 import { COVERS, type Cover, ownPath } from './decideEntitlements.ts';
 import { guaranteesOf, type Level, type ReclaimRule, readLevels } from './levels.ts';
 import { leadsOutOf, type ShareBook } from './shareBook.ts';
-import { type Bound, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
+import { type Bound, countFrom, type TaskClass, usesUnnamedDevice } from './taskClasses.ts';
 
 export type { Level, ReclaimRule };
 
 /** No fair share takes an exempt task, so in its role it ranks as if its share covered it. */
 const isExemptFrom = (cover: Cover, { grade }: TaskClass): boolean =>
   grade === GRADE.exempt && cover !== 'guaranteed';
+
+const spareBeside = (book: ShareBook, { role, tier, priority }: TaskClass): Resources =>
+  sumOf(
+    [...book.classesOf(role)]
+      .filter((tasks) => tasks.tier === tier && tasks.priority === priority)
+      .map((tasks) => times(tasks.resources, tasks.count - countFrom(tasks, GRADE.essential))),
+  );
 
 /**
  * The rules of reclaim for one waiting instance, or for the missing members of a gang. Its own
@@ -33,10 +48,15 @@ export class Taker {
   readonly #respected: readonly Cover[];
   readonly #respectsAlternates: boolean;
 
-  constructor(book: ShareBook, taskClass: TaskClass) {
+  /** With `ignoresSpare`, the spare tasks of the instance's rank do not use up its role's bounds. */
+  constructor(book: ShareBook, taskClass: TaskClass, { ignoresSpare = false } = {}) {
     this.#book = book;
     this.#class = taskClass;
-    this.levels = readLevels(book, taskClass);
+    this.levels = readLevels(
+      book,
+      taskClass,
+      ignoresSpare ? spareBeside(book, taskClass) : undefined,
+    );
     const policies = new Set(this.levels.map(({ sharing }) => sharing.reclaim));
     const inForce: readonly Cover[] = policies.has('FairShare')
       ? COVERS
@@ -104,6 +124,15 @@ export class Taker {
         (path) => sharingAt(book.roles, path).reclaim !== 'FairShare',
       );
     return isDue ? this.ruleFor(victim) : this.ruleForDetour(victim);
+  }
+
+  /** Returns the rule by which an exempt instance gets back the room that a drain has taken from it. */
+  ruleAfterDrain(victim: TaskClass): ReclaimRule | undefined {
+    const isSpare = victim.tier === 'preemptible' && !isEssential(victim.grade);
+    const isShared = this.levelTo(victim.role).sharing.reclaim === 'FairShare';
+    return isSpare && isShared && this.#isBeyond(victim, 'guaranteed')
+      ? 'ReclaimFairShare'
+      : undefined;
   }
 
   /** Whether a higher priority or grade lets the instance preempt a task of this class in its own role. */

@@ -125,6 +125,7 @@ function draftOneByOne(
         ...wanted,
         ...terms,
         fairShareVictims,
+        drained: (wanted.drained ?? 0) - (group.gang ? 0 : drafts.length),
         moreVictimsAtMs: changesAtMs,
       });
     let rights = rightsNow();

@@ -25,8 +25,13 @@ export interface Terms {
    * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
    */
   readonly times?: { readonly sinceMs: number; readonly nowMs: number };
-  /** True if a drain took the task that the instance replaces. If essential, it ignores both delays. */
-  readonly isDrained?: boolean;
+  /** How many of the next instances replace tasks that a drain took. If essential, they ignore both delays. */
+  readonly drained?: number;
+  /**
+   * True in the last searches for an essential instance. The spare tasks of its role then do not use
+   * up its share, and `Taker.ruleAfterDrain` applies.
+   */
+  readonly isForEssential?: boolean;
   /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
   readonly fairShareVictims?: number;
   /**
@@ -58,7 +63,8 @@ const KINDS_PER_STEP = 50;
 export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
   const pools = terms.pool === undefined ? booksFor(state, group)?.poolsOf(group) : undefined;
   const all = (pools?.length ? pools : [terms.pool]).map(
-    (pool) => new Rights(state, group, { ...terms, pool, isLastResort: true }),
+    (pool) =>
+      new Rights(state, group, { ...terms, pool, isLastResort: true, isForEssential: true }),
   );
   return {
     now: all.filter((rights) => rights.hasKinds()).length > 0,
@@ -77,15 +83,23 @@ export const booksFor = (
 ): ShareBooks | undefined =>
   group.tier === 'preemptible' || group.onlyReclaims ? forecast.shares : undefined;
 
+/** A gang searches domain by domain, and has no searches with `Terms.isForEssential`. */
+export const isSingleEssential = ({ forecast }: PreemptionState, group: TaskGroup): boolean =>
+  group.gang === undefined && forecast.essentials.lackedBy(group) > 0;
+
 function takerIn(
   books: ShareBooks,
   group: TaskGroup,
-  { pool, grade }: Pick<TaskClass, 'pool' | 'grade'>,
+  {
+    pool,
+    grade,
+    ignoresSpare,
+  }: Pick<TaskClass, 'pool' | 'grade'> & { readonly ignoresSpare: boolean },
 ): Taker {
   const taskClass = { ...books.classOfWaiting(group), grade };
   let first: Taker | undefined;
   for (const name of pool === undefined ? books.poolsOf(group) : [pool]) {
-    const taker = new Taker(books.in(name), taskClass);
+    const taker = new Taker(books.in(name), taskClass, { ignoresSpare });
     if (taker.levels.some(isOwedAt)) return taker;
     first ??= taker;
   }
@@ -115,6 +129,8 @@ export class Rights {
   /** True once a task was ruled out only because it is exempt. */
   hasMetExempt = false;
   readonly #grade: Grade;
+  /** True if `Taker.ruleAfterDrain` applies. */
+  readonly #returns: boolean;
   readonly #state: PreemptionState;
   readonly #books: ShareBooks | undefined;
   readonly #group: TaskGroup;
@@ -128,12 +144,15 @@ export class Rights {
     this.#group = group;
     this.#terms = terms;
     this.#grade = state.forecast.essentials.gradeOfWaiting(group);
+    const ignoresSpare = terms.isForEssential === true && isSingleEssential(state, group);
+    this.#returns = ignoresSpare && this.#isUrgent && this.#grade === GRADE.exempt;
     this.taker =
-      this.#books && takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade });
+      this.#books &&
+      takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade, ignoresSpare });
   }
 
   get #isUrgent(): boolean {
-    return this.#terms.isDrained === true && isEssential(this.#grade);
+    return (this.#terms.drained ?? 0) > 0 && isEssential(this.#grade);
   }
 
   get pool(): string | undefined {
@@ -162,7 +181,7 @@ export class Rights {
    * share may take them only if waiting would bring no more victims (`changesAtMs` is infinite).
    */
   hasLastResort(changesAtMs: number): boolean {
-    return this.isGuaranteed || (this.isOwed && !Number.isFinite(changesAtMs));
+    return this.isGuaranteed || ((this.isOwed || this.#returns) && !Number.isFinite(changesAtMs));
   }
 
   /**
@@ -230,7 +249,7 @@ export class Rights {
     const { forecast } = this.#state;
     const all = forecast.index.kinds();
     if (this.#terms.stopsNothing) return [];
-    if (this.taker === undefined && this.#group.tier === 'production') return all;
+    if (this.taker ? this.#returns : this.#group.tier === 'production') return all;
     const { parent } = this.taker?.levels.findLast(isOwedAt) ?? { parent: this.#group.role };
     return parent === undefined ? all : (kindsByBranch(all).get(parent) ?? []);
   }
@@ -385,7 +404,7 @@ export class Rights {
     // A shortcut: skip the checks below if they cannot matter. `changesAtMs` is in the future, so a
     // `dueMs` at or after it has not come yet. Such a `dueMs` cannot lower `changesAtMs` either.
     if (dueMs !== undefined && dueMs >= this.changesAtMs) return undefined;
-    const rule = isOwn ? taker.ruleInOwnRole(victim) : ruleInOtherRole(taker, victim, detour);
+    const rule = isOwn ? taker.ruleInOwnRole(victim) : this.#ruleInOtherRole(taker, victim);
     if (rule === undefined || !(isLastResort || taker.isBorrowed(victim))) return undefined;
     if (dueMs !== undefined && !this.#hasCome(dueMs)) return undefined;
     if (rule === 'ReclaimGuarantee') return this.#defers(victim, dueMs) ? undefined : rule;
@@ -395,17 +414,19 @@ export class Rights {
     return undefined;
   }
 
+  #ruleInOtherRole(taker: Taker, victim: TaskClass): PreemptionRule | undefined {
+    const { detour } = this.#terms;
+    if (detour !== undefined)
+      return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
+    return taker.ruleFor(victim) ?? (this.#returns ? taker.ruleAfterDrain(victim) : undefined);
+  }
+
   /** Whether `atMs` has been reached. If not, lowers `changesAtMs` to at most `atMs`. */
   #hasCome(atMs: number): boolean {
     if (atMs <= (this.#terms.times?.nowMs ?? atMs)) return true;
     this.changesAtMs = Math.min(this.changesAtMs, atMs);
     return false;
   }
-}
-
-function ruleInOtherRole(taker: Taker, victim: TaskClass, detour: Terms['detour']) {
-  if (detour === undefined) return taker.ruleFor(victim);
-  return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
 }
 
 const isOfService = ({ pod: { guest, metadata } }: TaskView, { service }: TaskGroup): boolean =>

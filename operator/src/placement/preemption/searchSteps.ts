@@ -4,18 +4,28 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { wouldBeAlternate } from '../../sharing/alternates.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { poolSteps } from '../poolSteps.ts';
-import { booksFor, type Terms } from './rights.ts';
+import { booksFor, isSingleEssential, type Terms } from './rights.ts';
 import type { PreemptionState } from './state.ts';
 
 /** Agents that are searched together, and the terms that are special to this search. */
 export interface SearchStep {
   readonly agents: readonly AllocatorAgent[];
-  readonly terms: Pick<Terms, 'pool' | 'stopsNothing' | 'isLastResort' | 'detour'>;
+  readonly terms: Pick<
+    Terms,
+    'pool' | 'stopsNothing' | 'isLastResort' | 'isForEssential' | 'detour'
+  >;
 }
 
+const RESORTS: readonly SearchStep['terms'][] = [
+  {},
+  { isForEssential: true },
+  { isLastResort: true },
+  { isForEssential: true, isLastResort: true },
+];
+
 /**
- * Returns the order of a search for room: free room in all pools, then victims pool by pool, then
- * the last resort pool by pool, then detours. Pools of equal order are searched together, unless
+ * Returns the order of a search for room: free room in all pools, then victims pool by pool, with
+ * each of `RESORTS` in turn, then detours. Pools of equal order are searched together, unless
  * shares decide about victims, because these differ by pool.
  */
 export function searchSteps(
@@ -24,9 +34,14 @@ export function searchSteps(
   { isLastResort, stopsNothing }: Terms,
   agents: readonly AllocatorAgent[],
 ): readonly SearchStep[] {
+  const resorts = RESORTS.filter(
+    ({ isForEssential }) =>
+      !isForEssential ||
+      (!stopsNothing && booksFor(state, group) && isSingleEssential(state, group)),
+  );
   const withLastResort = (steps: readonly SearchStep[]): readonly SearchStep[] =>
     isLastResort === undefined
-      ? [...steps, ...steps.map((step) => withTerms(step, { isLastResort: true }))]
+      ? resorts.flatMap((resort) => steps.map((step) => withTerms(step, resort)))
       : steps;
   const { pools } = state.forecast;
   if (pools.length < 2 || agents.length === 0) return withLastResort([{ agents, terms: {} }]);

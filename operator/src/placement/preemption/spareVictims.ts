@@ -109,7 +109,13 @@ function rulesWithout(
   if (drafts.some(({ placed }) => poolOf(placed.agent).name !== pool)) return undefined;
   state.forecast.unplace(last.placed);
   for (const task of [spared, ...reclaimed]) expectEnd(state, task, -1);
-  const rights = new Rights(state, group, { ...terms, pool, isLastResort: true });
+  const rights = new Rights(state, group, {
+    ...terms,
+    pool,
+    isLastResort: true,
+    isForEssential: true,
+    drained: 0,
+  });
   const found = reclaimed.map((task) => {
     const rule = rights.ruleFor(task);
     expectEnd(state, task);

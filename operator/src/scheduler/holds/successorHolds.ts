@@ -316,13 +316,11 @@ export class SuccessorHolds implements HoldSource {
     if (old) this.#replacements.countTaken(old);
   }
 
-  /** True if one of the tasks replaces a task that was evicted from a closed node, but not for other work. */
-  hasDrained(tasks: readonly Demand['task'][]): boolean {
+  /** True if the task replaces one that was evicted from a closed node, but not for other work. */
+  isDrained({ group: { jobKey }, instance }: Demand['task']): boolean {
     const { drained } = this.#replacements;
-    const fromMs = this.#options.clock.monotonicMs() - MAX_DRAINED_MS;
-    const isDrained = ({ group: { jobKey }, instance }: Demand['task']) =>
-      (drained.get(holdKey({ jobKey, instance })) ?? fromMs) > fromMs;
-    return drained.size > 0 && tasks.some(isDrained);
+    const atMs = drained.size === 0 ? undefined : drained.get(holdKey({ jobKey, instance }));
+    return atMs !== undefined && this.#options.clock.monotonicMs() - atMs < MAX_DRAINED_MS;
   }
 
   /** Holds the room of a guest that probably ended while no operator ran. */

@@ -85,7 +85,7 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   const terms: Terms = {
     stopsNothing: contender.stopsNothing === true,
     times: { sinceMs: hasWaited ? 0 : sinceMs, nowMs: tools.clock.nowMs() },
-    isDrained: tools.holds.successors.hasDrained(contender.tasks),
+    drained: contender.tasks.filter((task) => tools.holds.successors.isDrained(task)).length,
     fairShareVictims: tools.pace.left(forecast.index.size),
   };
   const tasks = withoutPlace(contender.tasks, gathered.of(group.jobKey));

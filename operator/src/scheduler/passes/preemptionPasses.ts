@@ -189,7 +189,11 @@ export class PreemptionPasses {
       // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
       // Never skip a gang: it can start only in room that a pass has held for it.
       if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
-      const tasks = inPlanOrder(stopsNothing || group.gang ? all : preempting);
+      const { drained = [], others = [] } = Object.groupBy(
+        inPlanOrder(stopsNothing || group.gang ? all : preempting),
+        (task) => (!group.gang && holds.successors.isDrained(task) ? 'drained' : 'others'),
+      );
+      const tasks = [...drained, ...others];
       const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
       return [
         { queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing, isSuccessor },
