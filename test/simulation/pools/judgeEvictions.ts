@@ -1,7 +1,12 @@
 import type { Cases } from '../safety/cases.ts';
 import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
-import { judgePolicy, reclaim as reclaimInCluster } from '../sharing/judgeReclaim.ts';
+import {
+  judgePolicy,
+  reclaim as reclaimInCluster,
+  returnsFromDrain,
+  withoutLaterTasks,
+} from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
 import { hasRoom, placing } from '../sharing/room.ts';
 import {
@@ -52,8 +57,9 @@ function overtakes(
 }
 
 /** A fair share is taken from a role above its own, and does not turn the inequality round. */
-function* judgeFairness(decision: Decision, owner: SharedJob, node: string, cases: Cases) {
-  const { scene, job } = decision;
+function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, cases: Cases) {
+  const [{ scene, job }, { node }] = [decision, victim];
+  const taking = { ...decision, scene: withoutLaterTasks(decision, victim) };
   const pool = poolAt(scene, node).name;
   const pools = [...new Set([pool, ...usablePools(scene, owner), ...usablePools(scene, job)])];
   const here = onlyPool(scene, pool);
@@ -66,8 +72,8 @@ function* judgeFairness(decision: Decision, owner: SharedJob, node: string, case
     faults.push('a task within its weighted share of a pool is reclaimed');
   if (
     !isAboveLimit &&
-    !hasClaim(decision, node) &&
-    [[pool], pools].every((some) => overtakes(decision, owner.role, some))
+    !hasClaim(taking, node) &&
+    [[pool], pools].every((some) => overtakes(taking, owner.role, some))
   )
     faults.push('the taker ends better off than the victim was');
   const others = usablePools(scene, owner).filter((other) => other !== pool);
@@ -107,7 +113,8 @@ function* judgeVictim(
   if (job.update === undefined) yield* judgePolicy(decision, rule, pod);
   if (isGuaranteed(onlyPool(scene, pool), owner, job))
     yield "a task within a pool's guarantee is reclaimed";
-  if (rule === 'ReclaimFairShare') yield* judgeFairness(decision, owner, pod.node, cases);
+  if (rule === 'ReclaimFairShare' && !returnsFromDrain(decision, pod))
+    yield* judgeFairness(decision, owner, pod, cases);
 }
 
 /** Whether the job fits a guarantee as it is written, for the cluster or for the pool of the node. */
@@ -130,7 +137,8 @@ export const reclaim = (cases: Cases): SharingOracle => ({
     for (const { rule, agent, tasks } of decision.records) {
       if (!rule.startsWith('Reclaim')) continue;
       for (const pod of tasks) yield* judgeVictim(decision, rule, pod, cases);
-      if (rule === 'ReclaimGuarantee' && !hasClaim(decision, agent))
+      const scene = tasks[0] ? withoutLaterTasks(decision, tasks[0]) : decision.scene;
+      if (rule === 'ReclaimGuarantee' && !hasClaim({ ...decision, scene }, agent))
         yield 'the taker has no guarantee for that pool';
     }
   },

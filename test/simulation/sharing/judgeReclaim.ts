@@ -1,5 +1,13 @@
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
-import { gradeOfNext, hasExempt, SPARE } from '../untidy/essential.ts';
+import {
+  arePeers,
+  EXEMPT,
+  gradeOf,
+  gradeOfNext,
+  gradesOf,
+  hasExempt,
+  SPARE,
+} from '../untidy/essential.ts';
 import { faultsOn, ranksAbove } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
@@ -22,7 +30,7 @@ export const reclaim: SharingOracle = {
     const { scene, job, records } = decision;
     const victims = records.flatMap(({ tasks }) => tasks);
     const standings = standingsOf(decision, victims, job, 'may');
-    const after = { ...decision, scene: dropping(scene, (pod) => victims.includes(pod)) };
+    const rest = dropping(scene, (pod) => victims.includes(pod));
     let isLastResort = false;
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
@@ -33,7 +41,14 @@ export const reclaim: SharingOracle = {
           (other) =>
             other.rule === rule && other.tasks.some(({ task }) => task?.role === owner.role),
         );
-        const need = { job, count: Math.max(alike.length, nextCount(scene, job)) };
+        const after = { ...decision, scene: withoutLaterTasks(decision, pod, rest) };
+        const served =
+          after.scene === rest
+            ? alike
+            : alike.filter((other) =>
+                other.tasks.some((each) => gradeOfTaker(decision, each) > SPARE),
+              );
+        const need = { job, count: Math.max(served.length, nextCount(scene, job)) };
         const standing = standings.get(pod);
         if (standing === undefined) yield 'a task of the same role is reclaimed';
         if (standing === 'guaranteed') yield 'a guaranteed task is reclaimed';
@@ -43,6 +58,7 @@ export const reclaim: SharingOracle = {
           if (!isGuaranteed) yield 'the taker ends above its guarantee';
           continue;
         }
+        if (returnsFromDrain(decision, pod)) continue;
         if (!staysWithin(after, 'entitled', need, owner.role))
           yield 'the taker ends above its entitlement';
         const mayTakeEntitled =
@@ -91,15 +107,31 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
   );
 }
 
-/**
- * For five minutes after a drain, essential tasks wait for nothing. The records of a decision serve
- * one task each. Source: docs/reference/guest-rules.md, "Room for successors".
- */
-function isUrgent(
-  { scene, job, records }: Pick<Decision, 'scene' | 'job' | 'records'>,
-  victim: LivePod,
-): boolean {
-  if (scene.nowMs - (job.drainedMs ?? -Infinity) > 300_000 + NOTICE_MS) return false;
+type Plans = Pick<Decision, 'scene' | 'job' | 'records'>;
+
+/** For five minutes after a drain, essential tasks wait for nothing. Source: docs/reference/guest-rules.md. */
+const isUrgent = (plans: Plans, victim: LivePod): boolean =>
+  plans.scene.nowMs - (plans.job.drainedMs ?? -Infinity) <= 300_000 + NOTICE_MS &&
+  gradeOfTaker(plans, victim) > SPARE;
+
+/** An exempt task that was drained takes spare tasks whatever the shares are. */
+export const returnsFromDrain = (plans: Plans, victim: LivePod): boolean =>
+  isUrgent(plans, victim) &&
+  gradeOfTaker(plans, victim) === EXEMPT &&
+  gradeOf(plans.scene, victim) === SPARE;
+
+/** An essential taker is entitled before the spare tasks of its rank, so these use none of its share. */
+export function withoutLaterTasks(plans: Plans, victim: LivePod, scene = plans.scene): Scene {
+  if (plans.job.gang !== undefined || gradeOfTaker(plans, victim) === SPARE) return scene;
+  const peers = scene.jobs
+    .filter((other) => arePeers(plans.job, other))
+    .flatMap((other) => activeTasks(scene, other));
+  const grades = gradesOf(scene, peers);
+  return dropping(scene, (pod) => grades[peers.indexOf(pod)] === SPARE);
+}
+
+/** Returns the grade of the task for which a victim falls. The records of a decision serve one task each. */
+function gradeOfTaker({ scene, job, records }: Plans, victim: LivePod): number {
   const task = victim.task && { ...victim.task, job: job.name };
   const served = records
     .slice(
@@ -107,7 +139,7 @@ function isUrgent(
       records.findIndex(({ tasks }) => tasks.includes(victim)),
     )
     .map((): LivePod => ({ ...victim, labels: job.labels, ...(task && { task }) }));
-  return gradeOfNext({ ...scene, pods: [...scene.pods, ...served] }, job) > SPARE;
+  return gradeOfNext({ ...scene, pods: [...scene.pods, ...served] }, job);
 }
 
 export function* judgePolicy({ scene, job, records }: Decision, rule: string, victim: LivePod) {
