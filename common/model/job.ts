@@ -72,6 +72,8 @@ export interface TaskGroup {
    * production only by default: a framework that names no tier, and a guest that nothing would replace.
    */
   readonly onlyReclaims?: boolean;
+  /** The user's PodDisruptionBudget over a service of guests. */
+  readonly budget?: { readonly name: string; readonly desiredHealthy: number };
   /** Set for guests; see `Guest.isTierNamed`. */
   readonly isTierNamed?: boolean | undefined;
   /** True if nobody chose the rank by which the group preempts, as for a protected database. */

@@ -6,6 +6,7 @@
 import { GRADE, type Grade } from '../../../common/model/grade.ts';
 import { isPodSetKey } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { controllerOf, SPARK_RUN } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { isKnownOwner, isReplica, ownerKindOf } from './ownerKinds.ts';
@@ -92,9 +93,7 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
             grade: essential,
             why: `is needed for its service to ${purpose}`,
           },
-    budget:
-      pod.budget &&
-      budgetQuorum(`${pod.metadata.namespace}/${pod.budget.name}`, pod.budget.desiredHealthy),
+    budget: pod.budget && budgetQuorum(pod.metadata.namespace ?? '', pod.budget),
   };
 }
 
@@ -109,7 +108,8 @@ export function quorumsOfWaiting(
 ): readonly Pick<Quorum, 'key' | 'wanted' | 'grade'>[] {
   const needed = (service ?? countsOf(terms))[group.isOutdated ? 'minimum' : 'wanted'];
   const wanted = Math.max(needed, group.gang?.minCount ?? 0);
-  return [...(budget ? [budget] : []), { key, wanted, grade: essentialGradeOf(group) }];
+  const own = group.budget && budgetQuorum(parseJobKey(group.jobKey).namespace, group.budget);
+  return [...[own ?? budget ?? []].flat(), { key, wanted, grade: essentialGradeOf(group) }];
 }
 
 /** Returns the `ownerKeyOf` a guest's service. */
@@ -117,10 +117,13 @@ export const serviceOfGuest = (pod: Pod): string | undefined =>
   isReplica(pod) || ownerKindOf(pod.guest?.owner).servesInGangs ? ownerKeyOfPod(pod) : undefined;
 
 /** No consent lets a fair share take the last disruption, because every drain would then stop. */
-const budgetQuorum = (name: string, minimum: number): Quorum => ({
-  key: `PodDisruptionBudget ${name}`,
+const budgetQuorum = (
+  namespace: string,
+  { name, desiredHealthy: minimum }: NonNullable<Pod['budget']>,
+): Quorum => ({
+  key: `PodDisruptionBudget ${namespace}/${name}`,
   minimum,
   wanted: minimum + 1,
   grade: GRADE.exempt,
-  why: `is needed for PodDisruptionBudget ${name} to allow one disruption`,
+  why: `is needed for PodDisruptionBudget ${namespace}/${name} to allow one disruption`,
 });

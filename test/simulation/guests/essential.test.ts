@@ -238,3 +238,28 @@ test.each([
   await world.pass(120);
   expect(counts(api, other, late)).toEqual([...expected, 0]);
 });
+
+test('a drained service returns after a long maintenance, although another role gets its node first', async () => {
+  const world = await start([1, 1]);
+  const services = [await world.deploy('web/one', 1), await world.deploy('web/two', 1)];
+  const other = world.run(BatchJob, 'batch/other', 2);
+  world.cordon('node-2');
+  for (const owner of services)
+    for (const pod of owner.running) if (pod.spec.nodeName === 'node-2') owner.evictPod(pod);
+  await world.pass(900);
+  world.cordon('node-2', false);
+  await world.pass(30);
+  expect(counts(...services, other)).toEqual([1, 1, 0]);
+});
+
+test('all Pods that the budget of a new service needs start before the backlog of its role', async () => {
+  const world = await GuestWorld.start({ nodes: [] });
+  const backlog = world.run(BatchJob, 'web/backlog', 4);
+  await world.pass(5);
+  world.budget('web/api', { minAvailable: 2 });
+  const api = world.run(Deployment, 'web/api', 4);
+  await world.pass(5);
+  world.apply({ kind: 'node', name: 'node-1', cpus: 4 });
+  await world.pass(30);
+  expect([backlog.created, ...counts(backlog, api)]).toEqual([4, 1, 3]);
+});

@@ -109,10 +109,9 @@ function hasRunLongEnough(scene: Scene, taker: SharedJob, victim: LivePod): bool
 
 type Plans = Pick<Decision, 'scene' | 'job' | 'records'>;
 
-/** For five minutes after a drain, essential tasks wait for nothing. Source: docs/reference/guest-rules.md. */
+/** Until a drained service is back, its essential tasks wait for nothing. Source: docs/reference/guest-rules.md. */
 const isUrgent = (plans: Plans, victim: LivePod): boolean =>
-  plans.scene.nowMs - (plans.job.drainedMs ?? -Infinity) <= 300_000 + NOTICE_MS &&
-  gradeOfTaker(plans, victim) > SPARE;
+  plans.job.drainedMs !== undefined && gradeOfTaker(plans, victim) > SPARE;
 
 /** An exempt task that was drained takes spare tasks whatever the shares are. */
 export const returnsFromDrain = (plans: Plans, victim: LivePod): boolean =>

@@ -254,7 +254,7 @@ test.each([
   { of: 'the last Pod of a drained service', on: '', drainedMs: NOW_MS, mustWait: false },
   { of: 'its second Pod', on: '2', drainedMs: NOW_MS, mustWait: true },
   { of: 'a service that was not drained', on: '', drainedMs: undefined, mustWait: true },
-  { of: 'a service that was drained long ago', on: '', drainedMs: -300_000, mustWait: true },
+  { of: 'a service that was drained long ago', on: '', drainedMs: -300_000, mustWait: false },
 ])('$of must wait for minRunSeconds: $mustWait', ({ on, drainedMs, mustWait }) => {
   const now = moment([
     job('a', 1, '1111222'),

@@ -56,6 +56,7 @@ function readNeeds(pod: GuestPod): Needs {
     ...(constraints.length > 0 && { constraints }),
     ...(pod.protectedBy && { protectedBy: pod.protectedBy }),
     ...(service && { service, isTierNamed: pod.guest.isTierNamed }),
+    ...(service && pod.budget && { budget: pod.budget }),
     ...rightsOf(pod),
   };
   const claims = pod.spec.volumes?.flatMap(

@@ -11,7 +11,7 @@ import {
 } from '../../tasks/essential.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { gradingQuorumOf, isServing, Members, NO_MEMBERS, Quorums, quorumsOf } from './quorums.ts';
+import { gradingQuorumsOf, isServing, Members, NO_MEMBERS, Quorums, quorumsOf } from './quorums.ts';
 
 /** Says which tasks are essential, while a search removes and places tasks. */
 export class Essentials {
@@ -41,11 +41,12 @@ export class Essentials {
     const stake = this.#quorums.stakeOf(task);
     for (const { key } of quorumsOf(stake))
       entryOf(this.#removed, key, () => new Members()).change(task, isRemoved ? 1 : -1);
-    const quorum = gradingQuorumOf(stake);
-    if (quorum === undefined) return stake.grade;
-    return this.#liveIn(quorum.key) + Number(isRemoved) <= quorum.wanted
-      ? quorum.grade
-      : GRADE.spare;
+    const quorums = gradingQuorumsOf(stake);
+    if (quorums.length === 0) return stake.grade;
+    const short = quorums.find(
+      ({ key, wanted }) => this.#liveIn(key) + Number(isRemoved) <= wanted,
+    );
+    return short?.grade ?? GRADE.spare;
   }
 
   /** Places a task of the group, or takes it out again. Returns its grade. */

@@ -36,6 +36,8 @@ export class Members {
 class QuorumMembers extends Members {
   /** The members that have their grade from this quorum. */
   readonly byClass = new Map<GradedClass, number>();
+  /** For a budget, the number of members in each service. */
+  readonly services = new Map<string, number>();
   /** What the quorum has added to the counts of those classes. */
   allotted: readonly (readonly [GradedClass, Grade, count: number])[] = [];
 }
@@ -46,9 +48,9 @@ const SPARE: Stake = { grade: GRADE.spare };
 export const quorumsOf = ({ budget, service }: Stake): readonly Quorum[] =>
   [budget, service].filter((quorum) => quorum !== undefined);
 
-/** Returns the quorum that grades a task in its class. It is only one, so that no task counts twice. */
-export const gradingQuorumOf = ({ grade, budget, service }: Stake): Quorum | undefined =>
-  isEssential(grade) ? undefined : (budget ?? service);
+/** Returns the quorums that grade a task in its class, the one with the higher grade first. */
+export const gradingQuorumsOf = (stake: Stake): readonly Quorum[] =>
+  isEssential(stake.grade) ? [] : quorumsOf(stake);
 
 /** Whether a task counts as available in its service. */
 export const isServing = (task: TaskView): boolean =>
@@ -90,13 +92,14 @@ export class Quorums {
   ): void {
     if (by === 1) this.#stakes.set(task, stake);
     else this.#stakes.delete(task);
-    const grading = gradingQuorumOf(stake);
-    if (running && grading === undefined)
+    const grading = gradingQuorumsOf(stake);
+    if (running && grading.length === 0)
       running.graded = withGraded(running.graded, stake.grade, by);
     for (const quorum of quorumsOf(stake)) {
       const members = entryOf(this.#members, quorum.key, () => new QuorumMembers());
       members.change(task, by);
-      if (running && quorum === grading) adjust(members.byClass, running, by);
+      if (running && grading.length > 0) adjust(members.byClass, running, by);
+      if (stake.service && quorum === stake.budget) adjust(members.services, stake.service.key, by);
       this.#changed.add(quorum.key);
     }
   }
@@ -118,11 +121,27 @@ export class Quorums {
       book(members, 1);
       if (members.tasks.size === 0) this.#members.delete(key);
     }
+    for (const key of this.#changed) this.#subtractServices(this.#members.get(key));
     this.#changed.clear();
+  }
+
+  /** A task that both a budget and its service need counts once. */
+  #subtractServices(budget: QuorumMembers | undefined): void {
+    if (!budget?.services.size) return;
+    const left = new Map(budget.allotted.map(([running, , count]) => [running, count]));
+    const allotted = [...budget.services.keys()]
+      .flatMap((key) => this.#members.get(key)?.allotted ?? [])
+      .map(([running, grade, count]) => {
+        const twice = Math.min(count, left.get(running) ?? 0);
+        adjust(left, running, -twice);
+        return [running, grade, -twice] as const;
+      });
+    book({ allotted }, 1);
+    budget.allotted = [...budget.allotted, ...allotted];
   }
 }
 
-function book({ allotted }: QuorumMembers, by: 1 | -1): void {
+function book({ allotted }: Pick<QuorumMembers, 'allotted'>, by: 1 | -1): void {
   for (const [running, grade, count] of allotted)
     running.graded = withGraded(running.graded, grade, by * count);
 }

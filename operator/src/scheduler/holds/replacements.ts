@@ -90,8 +90,8 @@ export class Replacements {
   readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
   /** See `SuccessorHolds.takenFrom`. */
   readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
-  /** The `stoppedMs` of each instance that a drain has left without room, until it has a Pod again. */
-  readonly drained = new BoundedMap<string, number>(MAX_REPLACEMENTS);
+  /** Each instance that a drain has left without room, until it has a Pod again. */
+  readonly drained = new BoundedMap<string, true>(MAX_REPLACEMENTS);
   /** Increase this with each change of `byInstance` or its entries, so that the holds follow. */
   version = 0;
   readonly #sources: Sources;

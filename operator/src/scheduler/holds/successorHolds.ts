@@ -60,9 +60,6 @@ const MAX_STOPPING_MS = 60_000;
 /** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
 const MAX_ROLLOUT_MS = 600_000;
 
-/** How long the replacement of a drained task counts as such: the default of `minRunSeconds`. */
-const MAX_DRAINED_MS = 300_000;
-
 /**
  * An agent can take a successor if its `unschedulableReason` is in this set. `undefined` means
  * schedulable. The Pod limit is no obstacle, because the old task frees a Pod slot. A taint is no
@@ -233,7 +230,7 @@ export class SuccessorHolds implements HoldSource {
     replacement.isRoomless = request === undefined;
     // A stored record does not say how its Pod left.
     if (!request && (replacement.isEvicted || (old.stored && isOfReplica(replacement))))
-      this.#replacements.drained.set(holdKey(whole), replacement.stoppedMs);
+      this.#replacements.drained.set(holdKey(whole), true);
     const isKept = !isVictim && !(request && isWhole(request));
     replacement.promise = isKept ? promiseOf(replacement, { ...whole, priority }) : undefined;
     if (live === undefined && (request === undefined || holdsNothing(request)))
@@ -319,8 +316,7 @@ export class SuccessorHolds implements HoldSource {
   /** True if the task replaces one that was evicted from a closed node, but not for other work. */
   isDrained({ group: { jobKey }, instance }: Demand['task']): boolean {
     const { drained } = this.#replacements;
-    const atMs = drained.size === 0 ? undefined : drained.get(holdKey({ jobKey, instance }));
-    return atMs !== undefined && this.#options.clock.monotonicMs() - atMs < MAX_DRAINED_MS;
+    return drained.size > 0 && drained.has(holdKey({ jobKey, instance }));
   }
 
   /** Holds the room of a guest that probably ended while no operator ran. */
