@@ -1,7 +1,7 @@
 # One node of 2 CPUs just holds Mezzo (455m), the database (580m) and one Pod of each Deployment (960m).
 apiVersion: apps/v1
 kind: Deployment
-metadata: {name: cart, namespace: shop}
+metadata: {name: cart, namespace: shop, labels: {app: cart}}
 spec:
   replicas: 1
   selector: {matchLabels: {app: cart}}
