@@ -168,6 +168,7 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['ServiceDown', replicas(['starts 10', 'waits 10 new'])],
   ['ServiceDown', { pods: [], ...serviceJob(waiting(30)) }],
   ['RolloutStuck', replicas(['ready 60', 'starts 10 new'])],
+  ['RolloutStuck', replicas(['ready 60', 'ready 1', 'waits 5 new'])],
   ['RolloutStuck', heldUpdate(2)],
   ['BudgetSpent', { ...replicas(['ready 60', 'waits 2']), ...budget(0) }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],

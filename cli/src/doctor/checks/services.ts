@@ -35,9 +35,9 @@ function servicesOf({ namespaces, pods, work }: ServiceFacts): readonly Service[
   }));
 }
 
-/** Returns why a service lacks ready Pods. Returns undefined if it lacks none, or may be starting. */
-function whyShort({ pods, work }: Service, nowMs: number): string | undefined {
-  const isChanging = pods.some(
+/** Returns why a service lacks ready Pods. Returns undefined if it lacks none, or one of `watched` may be starting. */
+function whyShort({ pods, work }: Service, nowMs: number, watched = pods): string | undefined {
+  const isChanging = watched.some(
     ({ node, isReady, sinceMs }) => nowMs - sinceMs < (node && !isReady ? START_MS : WAIT_MS),
   );
   // Revocable work is meant to wait whenever nothing is lent.
@@ -69,7 +69,10 @@ function whyStuck(service: Service, nowMs: number): string | undefined {
   const isRollingOut = [...groupBy(pods, ({ title }) => title).values()].some(
     (ofOwner) => new Set(ofOwner.map(revisionOf)).size > 1,
   );
-  return isRollingOut ? whyShort(service, nowMs) : undefined;
+  // While only one revision serves, a further Pod of that revision is no progress.
+  const serving = new Set(pods.filter(({ isReady }) => isReady).map(revisionOf));
+  const watched = pods.filter((pod) => serving.size > 1 || !serving.has(revisionOf(pod)));
+  return isRollingOut ? whyShort(service, nowMs, watched) : undefined;
 }
 
 /** Returns the operator's reason if it has found no room for any Pod of a service. */
