@@ -82,6 +82,8 @@ export interface TaskGroup {
   readonly neverPreempts?: string;
   /** True for a replica of an old template. The room that a rollout needs is not meant for it. */
   readonly isOutdated?: boolean;
+  /** Set if the task replaces a smaller one: the most live tasks that its rollout needs. */
+  readonly growsTo?: number;
   /** The `ownerKeyOf` a guest's service. Its other Pods are no victims, whatever their rank is. */
   readonly service?: string;
   /** The PodDisruptionBudget or namespace label that could keep the tasks from being reclaimed. They borrow no guarantee. */

@@ -54,7 +54,7 @@ export const PENDING = 'Pending';
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
-  const pending = withExtraPods(withOutdated(single, facts), facts);
+  const pending = withExtraPods(withGrowth(withOutdated(single, facts), facts), facts);
   if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -129,6 +129,21 @@ function withElastic(
   );
   return pending.map((demand) =>
     needed.has(demand) ? demand : { ...demand, task: { ...demand.task, isElastic: true } },
+  );
+}
+
+function withGrowth(
+  pending: readonly GuestDemand[],
+  { succession }: DemandFacts,
+): readonly GuestDemand[] {
+  const { growsTo } = succession.rollout ?? {};
+  if (growsTo === undefined) return pending;
+  const groups = new Map<TaskGroup, TaskGroup>();
+  const growing = (group: TaskGroup) => entryOf(groups, group, () => ({ ...group, growsTo }));
+  return pending.map((demand) =>
+    isReplica(demand.pod)
+      ? { ...demand, task: { ...demand.task, group: growing(demand.task.group) } }
+      : demand,
   );
 }
 

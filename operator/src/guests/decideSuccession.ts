@@ -49,6 +49,8 @@ export interface Rollout {
   readonly missing: number;
   /** The number of further Pods that must run before an old one may be evicted. They are not extra. */
   readonly lacking: number;
+  /** The `TaskGroup.growsTo` of the new Pods. */
+  readonly growsTo?: number | undefined;
   readonly vacancies: readonly Vacancy[];
   /** Returns the live Pods of other revisions whose room a gated Pod may take. */
   readonly predecessorsOf: (pod: GuestPod) => readonly TaskView[];
@@ -190,6 +192,17 @@ export function decideRolloutSize(ofOwner: Members, owner: SuccessionFacts['owne
   return owner === undefined || canShrink(owner) ? 2 : (owner.spec?.replicas ?? 1) + 1;
 }
 
+/**
+ * True if a waiting new Pod is too large for the room of an old one. It is false while an old Pod waits,
+ * or a rollout would win the replicas for which the Deployment had no room.
+ */
+function isGrowing({ gated, staying }: Members, { current, spec }: Owner): boolean {
+  const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
+  if (!gated[0] || spec?.paused || gated.some(isOld)) return false;
+  const { resources } = taskViewOf(gated[0]);
+  return staying.some((pod) => isOld(pod) && !fits(resources, taskViewOf(pod).resources));
+}
+
 function rolloutOf(
   { owner, ofOwner }: SuccessionFacts,
   vacancies: readonly Vacancy[],
@@ -202,6 +215,7 @@ function rolloutOf(
     deployment: owner,
     missing: Math.max(0, replicas - placed),
     lacking: Math.max(0, (staying[0]?.budget?.desiredHealthy ?? 1) + 1 - placed),
+    growsTo: isGrowing(ofOwner, owner) ? replicas + 1 : undefined,
     vacancies,
     predecessorsOf: (pod) =>
       [...gated, ...staying, ...leaving]

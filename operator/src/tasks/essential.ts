@@ -34,6 +34,7 @@ export interface Stake {
   readonly why?: string | undefined;
   readonly service?: Quorum | undefined;
   readonly budget?: Quorum | undefined;
+  readonly isRollingOut?: boolean;
 }
 
 /** What a workload says about its tasks, beyond what their Pods show. */
@@ -83,6 +84,7 @@ export function stakeOf({ pod, jobKey = '', jobUid }: TaskView, terms: OwnerTerm
   return {
     grade: why ? essential : GRADE[terms.hasNoRetries ? 'withoutRetries' : 'spare'],
     why,
+    isRollingOut: (terms.rolloutSize ?? 0) > 0,
     service:
       key === undefined
         ? undefined

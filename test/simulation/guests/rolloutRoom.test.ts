@@ -112,3 +112,74 @@ test('production takes the room that a blocked rollout cannot use, instead of a 
   await world.serve('urgent', 'batch', 1, { tier: 'production' });
   expect(world.network.writes.filter((what) => what.startsWith('evict'))).toEqual([]);
 });
+
+describe('a rollout to larger Pods', () => {
+  const larger = (name = 'web') => guestTemplate(name, { cpus: 2 });
+  const evictions = ({ network }: GuestWorld) =>
+    network.writes.filter((what) => what.startsWith('evict')).length;
+
+  describe.each([
+    { where: 'on a full cluster', plan: { nodes: [9] } },
+    { where: 'at its limit', plan: { nodes: [20], limits: { web: 9 } } },
+    { where: 'at its fair share', plan: { nodes: [18], config }, rivals: 12 },
+  ])('takes the room of spare tasks of its role $where', ({ plan, rivals }) => {
+    async function fill(world: GuestWorld) {
+      const batch = await world.launch(BatchJob, 'web/batch', 6);
+      if (rivals) world.run(BatchJob, 'batch/rival', rivals);
+      await world.pass(5);
+      return batch;
+    }
+
+    test('in a Deployment', async () => {
+      const world = await GuestWorld.start(plan);
+      const web = await deploy(world, 3);
+      const batch = await fill(world);
+      const seen = watchFewest(world, () => web.running.length);
+      web.rollOut(larger());
+      await world.until(() => web.renewed.length === 3 && batch.running.length === 3, 90);
+      expect([seen.fewest, batch.created]).toEqual([3, 10]);
+    });
+
+    test.each([0, 1])('in a ServiceJob with maxSurge %i', async (maxSurge) => {
+      const world = await GuestWorld.start(plan);
+      await world.serve('web', 'web', 3, { spec: { update: { maxSurge, watchSeconds: 1 } } });
+      const batch = await fill(world);
+      world.apply({ kind: 'resize', name: 'web', cpus: 2 });
+      await world.pass(90);
+      expect([world.runningTasks('web').length, batch.running.length, batch.created]).toEqual([
+        3, 3, 9,
+      ]);
+    });
+  });
+
+  test('takes nothing from another rollout', async () => {
+    const world = await GuestWorld.start({ nodes: [8] });
+    const [web, other] = [await deploy(world, 3), await world.deploy('web/other', 5)];
+    other.strategy = { maxSurge: 1, maxUnavailable: '1%' };
+    other.rollOut(guestTemplate('other', { cpus: 7 }));
+    await world.pass(2);
+    web.rollOut(larger());
+    await world.pass(60);
+    expect(evictions(world)).toBe(0);
+  });
+
+  test('is not exempt from a fair share', async () => {
+    const world = await GuestWorld.start({ nodes: [6], config });
+    const web = await deploy(world, 6, '1%');
+    web.rollOut(larger());
+    await world.pass(5);
+    const rival = world.run(BatchJob, 'batch/rival', 6);
+    await world.until(() => rival.running.length === 3, 30);
+  });
+
+  test('does not win back the replicas that its Deployment had no room for', async () => {
+    const world = await GuestWorld.start({ nodes: [9] });
+    const web = await deploy(world, 3);
+    const batch = await world.launch(BatchJob, 'web/batch', 6);
+    web.scale(9);
+    await world.pass(2);
+    web.rollOut(larger());
+    await world.pass(60);
+    expect(batch.running).toHaveLength(6);
+  });
+});

@@ -20,7 +20,7 @@ import {
 } from '../sharing/scene.ts';
 import { roomFor, SHARED } from '../sharing/taskClasses.ts';
 import { isWithin, type LivePod, onlyPool, type Resource, sum } from '../untidy/cluster.ts';
-import { outranks, ranksAbove } from '../untidy/reference.ts';
+import { mayDisplace, outranks } from '../untidy/reference.ts';
 import { agentsIn, poolAt, usablePools } from './poolScene.ts';
 import { doubtAbout, limitOf, shareOf, weightOf } from './weightedShares.ts';
 
@@ -102,7 +102,7 @@ function* judgeVictim(
 ): Generator<string> {
   const { scene, job } = decision;
   const owner = ownerOf(scene, pod);
-  if (owner === undefined || ranksAbove(scene, job, pod)) return;
+  if (owner === undefined || mayDisplace(scene, job, pod)) return;
   const pool = poolAt(scene, pod.node).name;
   const canMove = usablePools(scene, owner).some((other) => other !== pool);
   if (owner.role === job.role) {
@@ -155,7 +155,7 @@ export const loops: SharingOracle = {
 
   *onDecision({ scene, job, records }) {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.some((pod) => ownerOf(scene, pod) && !ranksAbove(scene, job, pod, victims)))
+    if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
       yield 'a victim does not have a lower rank';
   },
 };

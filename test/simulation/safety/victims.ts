@@ -17,7 +17,7 @@ import { podKey } from '../podFacts.ts';
 import { matches, readPod } from '../untidy/cluster.ts';
 import { type BudgetObject } from '../untidy/disruptionController.ts';
 import { type Books, type Check, isStop } from './check.ts';
-import { isWithin } from './facts/amounts.ts';
+import { copiesIn, isWithin } from './facts/amounts.ts';
 import { outranks, type Rank, ranksOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
 import { readGang } from './facts/gang.ts';
@@ -124,7 +124,8 @@ function mayTake({ facts, sinceMs }: Moment, need: Need, record: PodRecord): boo
         outranks(taker, rank) ||
         mayReclaim(taker, rank) ||
         (arePeers(taker, rank) &&
-          ((mayBeEssential(facts, need, sinceMs) && !isOnlyReplica(facts, record, sinceMs)) ||
+          (((mayBeEssential(facts, need, sinceMs) || mayGrow(facts, need, sinceMs)) &&
+            !isOnlyReplica(facts, record, sinceMs)) ||
             mayBeMisplaced(facts, record, sinceMs))),
     ),
   );
@@ -211,7 +212,18 @@ function mayBeEssential(
   );
 }
 
-/** In its own role, a task needs no higher priority if it is essential or the victim is misplaced. */
+/** Whether the work has been replacing a Pod of its own with a larger one at some time since `sinceMs`. */
+const mayGrow = (facts: Facts, { owner, shapes, isUpdating }: Need, sinceMs: number): boolean =>
+  facts
+    .aliveSince(sinceMs)
+    .some(
+      (old) =>
+        old.owner === owner &&
+        (isUpdating || deploymentOf(old) !== undefined) &&
+        shapes.some(({ amounts }) => copiesIn(old.amounts, amounts) < 1),
+    );
+
+/** In its own role, a task needs no higher priority if it is essential or grows, or if the victim is misplaced. */
 const arePeers = (taker: Rank, rank: Rank): boolean =>
   taker.tier === 'preemptible' && rank.tier === 'preemptible' && taker.priority === rank.priority;
 

@@ -1,4 +1,4 @@
-import { ranksAbove } from '../untidy/reference.ts';
+import { mayDisplace } from '../untidy/reference.ts';
 import type { SharingOracle } from './oracle.ts';
 import { ownerOf } from './scene.ts';
 import { protectingCover } from './standings.ts';
@@ -9,7 +9,7 @@ const MAX_EVICTIONS_PER_INSTANCE = 3;
 export const loops: SharingOracle = {
   *onDecision({ scene, job, records, entitled }) {
     const victims = records.flatMap(({ rule, tasks }) => (rule.startsWith('Reclaim') ? [] : tasks));
-    if (victims.some((pod) => ownerOf(scene, pod) && !ranksAbove(scene, job, pod, victims)))
+    if (victims.some((pod) => ownerOf(scene, pod) && !mayDisplace(scene, job, pod, victims)))
       yield 'a victim does not have a lower rank';
     if (job.tier === 'production' || victims.length === 0) return;
     // A priority does not reach into a bound that would not cover the preemptor.

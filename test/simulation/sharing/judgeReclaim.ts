@@ -8,7 +8,7 @@ import {
   hasExempt,
   SPARE,
 } from '../untidy/essential.ts';
-import { faultsOn, ranksAbove } from '../untidy/reference.ts';
+import { faultsOn, mayDisplace } from '../untidy/reference.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
@@ -35,7 +35,7 @@ export const reclaim: SharingOracle = {
     for (const { rule, tasks } of records.filter((record) => record.rule.startsWith('Reclaim')))
       for (const pod of tasks) {
         const owner = ownerOf(scene, pod);
-        if (owner === undefined || ranksAbove(scene, job, pod)) continue;
+        if (owner === undefined || mayDisplace(scene, job, pod)) continue;
         yield* judgePolicy(decision, rule, pod);
         const alike = records.filter(
           (other) =>

@@ -1,6 +1,6 @@
 import { memoize } from '../../../common/model/memo.ts';
 import { type LivePod, sum } from '../untidy/cluster.ts';
-import { ESSENTIAL, EXEMPT, gradeOf, gradesOf, SPARE } from '../untidy/essential.ts';
+import { ESSENTIAL, EXEMPT, gradeOf, gradesOf, growsInto, SPARE } from '../untidy/essential.ts';
 import { refusingBudgets, subsets } from '../untidy/reference.ts';
 import { COVERS, type Cover, type Entitlements, guarantee, used } from './entitlements.ts';
 import { placing } from './room.ts';
@@ -105,6 +105,9 @@ export function protectingCover(
     (bound === 'guaranteed' || gradeOf(state.scene, pod) !== EXEMPT) &&
     exceeds(state, pod, bound, how);
   const next = withNext(view, job);
+  // Towards its peers, a larger successor is covered as an essential task is.
+  if (mode === 'may' && victims.some((pod) => growsInto(view.scene, job, pod, victims)))
+    Object.assign(next[1], { isIrreplaceable: true });
   const cover = coversInForce(view.scene, job.role).findLast((bound) =>
     isBeyond(...next, bound, mode === 'may' ? 'must' : 'may'),
   );

@@ -75,6 +75,8 @@ export interface Job extends Shape {
   readonly instances: number;
   /** The tasks that a service needs to serve, to be drained and to roll out. Other work needs 0. */
   readonly needed?: number;
+  /** True for guests of several revisions. */
+  readonly isRollingOut?: boolean;
   /** True for guests whose tier nobody has named. */
   readonly isUnnamed?: boolean;
   /** Keys of the taints that the job tolerates. */
@@ -226,6 +228,7 @@ export function readCluster(api: FakeApiServer): Cluster {
           isGuest: true,
           isUnnamed: !hasNamedTier(api, job.spec.podTemplate as unknown as Pod),
           needed: Math.max(neededBy(job), rolloutSizeOf(api, job.pods)),
+          isRollingOut: rolloutSizeOf(api, job.pods) > 0,
           sizes: job.pods.map(({ spec }) => readShape({}, spec).amounts),
           rolloutNodes: rolloutNodesOf(api, job.metadata.name),
         })),

@@ -1,3 +1,4 @@
+import { copiesIn } from '../safety/facts/amounts.ts';
 import { type Cluster, type Job, type Labels, type LivePod, matches } from './cluster.ts';
 
 // The judges' own reading of docs/reference/scheduling-rules.md, "Essential tasks".
@@ -64,6 +65,23 @@ export const displaces = (
 ): boolean =>
   arePeers(job, jobOf(cluster, pod)) &&
   gradeOfNext(cluster, job) > SPARE &&
+  gradeOf(cluster, pod, victims) === SPARE;
+
+/** Whether the job replaces a task with a larger one, and may take the room of a peer's task for that. */
+export const growsInto = (
+  cluster: Cluster,
+  job: Job,
+  pod: LivePod,
+  victims: readonly LivePod[],
+): boolean =>
+  job.mayPreempt &&
+  (job.update !== undefined || job.isRollingOut === true) &&
+  [
+    ...(job.update ? [job.update.held] : []),
+    ...cluster.pods.flatMap(({ task, amounts }) => (task?.job === job.name ? [amounts] : [])),
+  ].some((old) => copiesIn(old, job.amounts) < 1) &&
+  isLive(pod) &&
+  arePeers(job, jobOf(cluster, pod)) &&
   gradeOf(cluster, pod, victims) === SPARE;
 
 export const hasExempt = (cluster: Cluster, victims: readonly LivePod[]): boolean =>

@@ -6,6 +6,7 @@ import {
   type PreemptionRecord,
   waitingCount,
 } from './cluster.ts';
+import { growsInto } from './essential.ts';
 import type { Finding } from './finding.ts';
 import { withHoldsAgainst } from './gathered.ts';
 import {
@@ -138,7 +139,9 @@ function illegalVictims(
   plans: readonly Plan[],
 ): Fault | undefined {
   const victims = victimsIn(cluster, record);
-  const spared = victims.find((pod) => !mayBeVictim(cluster, job, pod, victims));
+  const spared = victims.find(
+    (pod) => !mayBeVictim(cluster, job, pod, victims) && !growsInto(cluster, job, pod, victims),
+  );
   if (spared !== undefined)
     return ['a victim is not allowed', `${spared.name} may not be a victim`];
   const doomed = plans.flatMap((plan) => victimsIn(cluster, plan.record));

@@ -16,7 +16,7 @@ import {
   sum,
   type Term,
 } from './cluster.ts';
-import { displaces } from './essential.ts';
+import { displaces, growsInto } from './essential.ts';
 
 // A slow, plain answer to "where may one more task of this job run, and at whose cost?". It shares
 // no decision code with the operator, and tries every set of victims.
@@ -324,6 +324,14 @@ export const ranksAbove = (
 ): boolean =>
   outranks(job, cluster.jobs.find(({ name }) => name === pod.task?.job) ?? job) ||
   displaces(cluster, job, pod, victims);
+
+/** Whether the job may evict the task without reclaim: by its rank, or for a larger successor. */
+export const mayDisplace = (
+  cluster: Cluster,
+  job: Job,
+  pod: LivePod,
+  victims: readonly LivePod[] = [],
+): boolean => ranksAbove(cluster, job, pod, victims) || growsInto(cluster, job, pod, victims);
 
 export function mayBeVictim(
   cluster: Cluster,

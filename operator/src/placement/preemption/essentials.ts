@@ -65,6 +65,19 @@ export class Essentials {
     return short?.grade ?? GRADE.spare;
   }
 
+  /**
+   * True if the group's next task may take the room of spare peers, because it replaces a smaller task.
+   * It does not become essential, or a stalled rollout would be exempt from fair shares for good.
+   */
+  isGrowing(group: TaskGroup): boolean {
+    return group.growsTo !== undefined && this.#liveIn(serviceOf(group) ?? '') < group.growsTo;
+  }
+
+  /** A rollout does not grow at the cost of another, or the two could evict each other for ever. */
+  yieldsToGrowth(task: TaskView): boolean {
+    return !this.#quorums.stakeOf(task).isRollingOut;
+  }
+
   /** Returns how many waiting tasks of the group are essential. */
   lackedBy(group: TaskGroup): number {
     return Math.max(

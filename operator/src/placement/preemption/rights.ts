@@ -129,6 +129,8 @@ export class Rights {
   /** True once a task was ruled out only because it is exempt. */
   hasMetExempt = false;
   readonly #grade: Grade;
+  /** Set for a spare instance that `isGrowing`. Towards its peers, it has the `taker` of an essential one. */
+  readonly #growth: { readonly taker: Taker | undefined } | undefined;
   /** True if `Taker.ruleAfterDrain` applies. */
   readonly #returns: boolean;
   readonly #state: PreemptionState;
@@ -149,6 +151,10 @@ export class Rights {
     this.taker =
       this.#books &&
       takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade, ignoresSpare });
+    if (!isEssential(this.#grade) && state.forecast.essentials.isGrowing(group)) {
+      const asEssential = { pool: terms.pool, grade: GRADE.essential, ignoresSpare };
+      this.#growth = { taker: this.#books && takerIn(this.#books, group, asEssential) };
+    }
   }
 
   get #isUrgent(): boolean {
@@ -262,7 +268,8 @@ export class Rights {
     for (const taskClass of classes.values())
       if (
         taskClass.staying > 0 &&
-        this.#ruleForClass(taskClass, lowestGradeIn(taskClass)) !== undefined
+        (this.#ruleForGrowth(taskClass, lowestGradeIn(taskClass)) ??
+          this.#ruleForClass(taskClass, lowestGradeIn(taskClass))) !== undefined
       )
         return true;
     return false;
@@ -318,6 +325,10 @@ export class Rights {
     if (task.pod.guest?.isEvictable === false || isOfService(task, this.#group)) return undefined;
     if (!forecast.isGone(task) && forecast.anchors?.has(task, this.#group)) return undefined;
     const { grade } = forecast.essentials.judge(task);
+    if (this.#growth && forecast.essentials.yieldsToGrowth(task)) {
+      const rule = ruleForMember(this.#state, task, (each) => this.#ruleForGrowth(each, grade));
+      if (rule !== undefined) return rule;
+    }
     if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
     const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
@@ -370,6 +381,13 @@ export class Rights {
     const takesSpare =
       isEssential(this.#grade) && !isEssential(grade) && arePeers(this.#group, victim);
     return takesSpare ? 'PriorityWithinRole' : ruleFor(this.#group, victim);
+  }
+
+  #ruleForGrowth(running: RunningClass, grade: Grade): PreemptionRule | undefined {
+    if (!this.#growth || this.#terms.detour !== undefined) return undefined;
+    if (isEssential(grade) || !arePeers(this.#group, running)) return undefined;
+    const victim = this.#books && inGrade(this.#books.classOfRunning(running), grade);
+    return !victim || this.#growth.taker?.outranks(victim) ? 'PriorityWithinRole' : undefined;
   }
 
   #ruleForClass(running: RunningClass, grade: Grade): PreemptionRule | undefined {

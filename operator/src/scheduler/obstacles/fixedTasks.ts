@@ -88,9 +88,10 @@ export class FixedTasks {
     });
   }
 
-  /** Returns the kinds with a spare task whose room the group may take because it is essential. */
+  /** Returns the kinds with a spare task whose room the group may take because it is essential or grows. */
   #kindsWithSpare(group: TaskGroup): readonly TaskKind[] {
-    if (new Essentials(this.#index.quorums).lackedBy(group) === 0) return [];
+    const essentials = new Essentials(this.#index.quorums);
+    if (essentials.lackedBy(group) === 0 && !essentials.isGrowing(group)) return [];
     return this.#kindsIn(group.role).filter(
       ({ rank, classes }) =>
         arePeers(group, rank) &&

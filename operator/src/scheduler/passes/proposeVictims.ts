@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { isEmpty } from '../../../../common/model/resources.ts';
+import { memoize } from '../../../../common/model/memo.ts';
+import { fits, isEmpty } from '../../../../common/model/resources.ts';
 import { isoTime } from '../../../../common/model/timestamps.ts';
 import { isReachable } from '../../placement/preemption/candidates.ts';
 import {
@@ -96,6 +97,9 @@ export function searchForUpdate(tools: PlanTools, question: VictimQuestion) {
   });
 }
 
+/** An update needs no bound, because each of its successors replaces a live task. */
+const asGrowing = memoize((group: TaskGroup): TaskGroup => ({ ...group, growsTo: Infinity }));
+
 function planSuccessors(
   tools: PlanTools,
   state: GatheredState,
@@ -116,7 +120,8 @@ function planSuccessors(
     const isSpent = failures.length === MAX_FAILURES || forecast.visits >= MAX_GROUP_VISITS;
     if (isSpent && plans.size + failures.length > 0) break;
     if (plans.size >= limits.tasks || limits.maxVictims <= 0) break;
-    const successor = groupOf?.(old) ?? group;
+    const needs = groupOf?.(old) ?? group;
+    const successor = fits(needs.resources, old.resources) ? needs : asGrowing(needs);
     const terms = { times, fairShareVictims };
     // If an earlier successor found no room on any agent, search only the agent of this old task.
     // Stopping this task frees no room on other agents.

@@ -10,7 +10,7 @@ export function describeGround(
 ): string | undefined {
   const taker = rule === 'PriorityWithinRole' ? workloads.get(preemptor) : undefined;
   return taker && victims.some((task) => arePeers(taker, workloads.get(task.jobKey ?? '') ?? task))
-    ? 'a spare task gives way to an essential one'
+    ? 'a spare task gives way to an essential one, or to a rollout'
     : undefined;
 }
 
