@@ -126,8 +126,8 @@ export class Taker {
     return isDue ? this.ruleFor(victim) : this.ruleForDetour(victim);
   }
 
-  /** Returns the rule by which an exempt instance gets back the room that a drain has taken from it. */
-  ruleAfterDrain(victim: TaskClass): ReclaimRule | undefined {
+  /** Returns the rule by which an exempt instance gets back the room that a drain has taken from it, or borrows room to roll out. */
+  ruleForSuccessor(victim: TaskClass): ReclaimRule | undefined {
     const isSpare = victim.tier === 'preemptible' && !isEssential(victim.grade);
     const isShared = this.levelTo(victim.role).sharing.reclaim === 'FairShare';
     return isSpare && isShared && this.#isBeyond(victim, 'guaranteed')

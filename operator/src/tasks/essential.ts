@@ -107,11 +107,15 @@ export function quorumsOfWaiting(
   group: TaskGroup,
   key: string,
   { budget, service, terms }: Partial<Stake> & { readonly terms?: OwnerTerms | undefined },
-): readonly Pick<Quorum, 'key' | 'wanted' | 'grade'>[] {
-  const needed = (service ?? countsOf(terms))[group.isOutdated ? 'minimum' : 'wanted'];
-  const wanted = Math.max(needed, group.gang?.minCount ?? 0);
+): readonly Pick<Quorum, 'key' | 'minimum' | 'wanted' | 'grade'>[] {
+  const counts = service ?? countsOf(terms);
+  const minimum = Math.max(counts.minimum, group.gang?.minCount ?? 0);
+  const wanted = group.isOutdated ? minimum : Math.max(minimum, counts.wanted);
   const own = group.budget && budgetQuorum(parseJobKey(group.jobKey).namespace, group.budget);
-  return [...[own ?? budget ?? []].flat(), { key, wanted, grade: essentialGradeOf(group) }];
+  return [
+    ...[own ?? budget ?? []].flat(),
+    { key, minimum, wanted, grade: essentialGradeOf(group) },
+  ];
 }
 
 /** Returns the `ownerKeyOf` a guest's service. */

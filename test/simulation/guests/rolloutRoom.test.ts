@@ -183,3 +183,22 @@ describe('a rollout to larger Pods', () => {
     expect(batch.running).toHaveLength(6);
   });
 });
+
+test.each([
+  { does: 'borrows the room of a spare task of another role', cpus: 1, renewed: 1, fewest: 1 },
+  { does: 'cannot grow by a rollout', cpus: 2, renewed: 0, fewest: 2 },
+])(
+  'a single replica at its share, with nothing spare, $does',
+  async ({ cpus, renewed, fewest }) => {
+    const world = await GuestWorld.start({ nodes: [4], config });
+    const web = await deploy(world, 1);
+    await world.deploy('web/search', 1);
+    const batch = await world.launch(BatchJob, 'batch/batch', 2);
+    const seen = [web, batch].map((owner) => watchFewest(world, () => owner.running.length));
+    web.template = guestTemplate('web', { cpus });
+    web.rollOut();
+    await world.pass(90);
+    expect([web.renewed.length, batch.running.length]).toEqual([renewed, 2]);
+    expect(seen).toEqual([{ fewest: 1 }, { fewest }]);
+  },
+);

@@ -115,7 +115,7 @@ const isUrgent = (plans: Plans, victim: LivePod): boolean =>
 
 /** An exempt task that was drained takes spare tasks whatever the shares are. */
 export const returnsFromDrain = (plans: Plans, victim: LivePod): boolean =>
-  isUrgent(plans, victim) &&
+  (isUrgent(plans, victim) || lacksSurge(plans)) &&
   gradeOfTaker(plans, victim) === EXEMPT &&
   gradeOf(plans.scene, victim) === SPARE;
 
@@ -198,3 +198,7 @@ function doBorrowedSuffice(decision: Decision): boolean {
   });
   return victims !== undefined;
 }
+
+/** The one extra Pod of a rollout has the right of a drained Pod. */
+const lacksSurge = ({ scene, job }: Plans): boolean =>
+  job.isUnnamed === true && Math.max(1, activeTasks(scene, job).length) + 1 === job.needed;

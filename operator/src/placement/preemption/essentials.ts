@@ -1,6 +1,7 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
+import { fits } from '../../../../common/model/resources.ts';
 import {
   type OwnerTerms,
   type Quorum,
@@ -76,6 +77,24 @@ export class Essentials {
   /** A rollout does not grow at the cost of another, or the two could evict each other for ever. */
   yieldsToGrowth(task: TaskView): boolean {
     return !this.#quorums.stakeOf(task).isRollingOut;
+  }
+
+  /** True if the group's service would lack its minimum without its tasks on closed agents. */
+  lacksMinimum(group: TaskGroup, isOpen: (agent: TaskView['agent']) => boolean): boolean {
+    return this.#quorumsFor(group).some(({ key, minimum }) => {
+      const closed = [...this.#quorums.membersOf(key).tasks].filter(({ agent }) => !isOpen(agent));
+      return this.#liveIn(key) - this.#stayingAmong(closed, key).length < minimum;
+    });
+  }
+
+  /** True if a rollout of exempt guests lacks only its one extra Pod, and that is no larger than a live one. */
+  lacksSurge(group: TaskGroup): boolean {
+    const { key = '', minimum = 0, wanted = 0, grade } = this.#quorumsFor(group).at(-1) ?? {};
+    if (grade !== GRADE.exempt || wanted <= minimum || this.#liveIn(key) !== wanted - 1)
+      return false;
+    return [...this.#quorums.membersOf(key).tasks].some(({ resources }) =>
+      fits(group.resources, resources),
+    );
   }
 
   /** Returns how many waiting tasks of the group are essential. */

@@ -1,7 +1,7 @@
 import { GRADE, type Grade, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { memoize } from '../../../../common/model/memo.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin, pathAndAncestors } from '../../../../common/model/rolePaths.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
@@ -29,7 +29,7 @@ export interface Terms {
   readonly drained?: number;
   /**
    * True in the last searches for an essential instance. The spare tasks of its role then do not use
-   * up its share, and `Taker.ruleAfterDrain` applies.
+   * up its share, and `Taker.ruleForSuccessor` applies.
    */
   readonly isForEssential?: boolean;
   /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
@@ -131,7 +131,7 @@ export class Rights {
   readonly #grade: Grade;
   /** Set for a spare instance that `isGrowing`. Towards its peers, it has the `taker` of an essential one. */
   readonly #growth: { readonly taker: Taker | undefined } | undefined;
-  /** True if `Taker.ruleAfterDrain` applies. */
+  /** True if `Taker.ruleForSuccessor` applies. */
   readonly #returns: boolean;
   readonly #state: PreemptionState;
   readonly #books: ShareBooks | undefined;
@@ -147,7 +147,13 @@ export class Rights {
     this.#terms = terms;
     this.#grade = state.forecast.essentials.gradeOfWaiting(group);
     const ignoresSpare = terms.isForEssential === true && isSingleEssential(state, group);
-    this.#returns = ignoresSpare && this.#isUrgent && this.#grade === GRADE.exempt;
+    const { essentials } = state.forecast;
+    const open = lazy(() => new Set(state.forecast.agentsFor(group).map(({ id }) => id)));
+    this.#returns =
+      ignoresSpare &&
+      this.#grade === GRADE.exempt &&
+      (essentials.lacksSurge(group) ||
+        (this.#isUrgent && essentials.lacksMinimum(group, (agent) => open().has(agent))));
     this.taker =
       this.#books &&
       takerIn(this.#books, group, { pool: terms.pool, grade: this.#grade, ignoresSpare });
@@ -436,7 +442,7 @@ export class Rights {
     const { detour } = this.#terms;
     if (detour !== undefined)
       return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
-    return taker.ruleFor(victim) ?? (this.#returns ? taker.ruleAfterDrain(victim) : undefined);
+    return taker.ruleFor(victim) ?? (this.#returns ? taker.ruleForSuccessor(victim) : undefined);
   }
 
   /** Whether `atMs` has been reached. If not, lowers `changesAtMs` to at most `atMs`. */
