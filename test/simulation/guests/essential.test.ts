@@ -263,3 +263,12 @@ test('all Pods that the budget of a new service needs start before the backlog o
   await world.pass(30);
   expect([backlog.created, ...counts(backlog, api)]).toEqual([4, 1, 3]);
 });
+
+test('production takes no spare task whose replacement would preempt an essential one', async () => {
+  const world = await GuestWorld.start({ nodes: [4] });
+  const low = await world.deploy('web/low', 1);
+  const high = await world.deploy('web/high', 3, { priority: 10 });
+  await world.deploy('batch/urgent', 1, { tier: 'production' });
+  await world.pass(30);
+  expect([high.created, ...counts(low, high)]).toEqual([3, 0, 3]);
+});

@@ -1,9 +1,9 @@
 import { GRADE, isEssential } from '../../../../common/model/grade.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { TIER_RANK } from '../../../../common/model/job.ts';
-import { entryOf } from '../../../../common/model/memo.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
-import { amountOf } from '../../../../common/model/resources.ts';
+import { amountOf, fits } from '../../../../common/model/resources.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
@@ -12,7 +12,8 @@ import { compareDamage, type Damage } from './damage.ts';
 import { Essentials } from './essentials.ts';
 import type { Forecast } from './forecast.ts';
 import { RoleShares } from './roleShares.ts';
-import type { Standing } from './taskIndex.ts';
+import { ruleFor } from './rules.ts';
+import { lowestGradeIn, type RunningClass, type Standing } from './taskIndex.ts';
 
 /**
  * A task that may take longer than this to stop counts as slow. Preemption avoids waiting for slow
@@ -35,6 +36,10 @@ export class VictimOrder {
   /** How many more members each gang can lose, by `#quorumKey`. */
   readonly #spare = new Map<string, number>();
   readonly #gangs = new Map<string | undefined, { members: number; sinceMs: number }>();
+  readonly #passesOn = new Map<RunningClass, boolean>();
+  readonly #kindsByRole = lazy(() =>
+    Map.groupBy(this.#forecast.index.kinds(), ({ rank }) => rank.role),
+  );
   /** The shares in each pool. The key of the whole cluster is undefined. */
   readonly #shares = new Map<string | undefined, RoleShares>();
 
@@ -116,7 +121,7 @@ export class VictimOrder {
    * 1. fewer production tasks;
    * 2. fewer tasks whose eviction was refused before, so that all other tasks are tried first;
    * 3. a lower tier (the highest tier among the victims counts);
-   * 4. fewer essential tasks. Each Pod owned by a victim counts too;
+   * 4. fewer essential tasks. Each Pod that a victim owns, or that its replacement would preempt, counts too;
    * 5. fewer tasks that only a drain or a rollout needs, and then fewer without retries;
    * 6. fewer members of gangs that fall below their minimum size;
    * 7. no task that may take longer than `MAX_WAIT_MS` to stop;
@@ -193,12 +198,28 @@ export class VictimOrder {
     for (const task of victims) {
       const { grade, isMargin } = this.#essentials.judge(task, before);
       if (isEssential(grade)) losses[isMargin ? 'margin' : 'essential'] += 1;
+      else if (this.#passesLossOn(task)) losses.essential += 1;
       if (grade === GRADE.withoutRetries) losses.withoutRetries += 1;
       if (task.pod.guest?.ownsPods) losses.essential += this.standingOf(task).dependants ?? 0;
       if (this.#essentials.isOnSparseAgent(task, before)) losses.sparse += 1;
       before.push(task);
     }
     return losses;
+  }
+
+  /** True if the task's replacement would preempt an essential task: its role has no other of a lower priority. */
+  #passesLossOn(task: TaskView): boolean {
+    const { index } = this.#forecast;
+    const own = index.classOf(task);
+    return entryOf(this.#passesOn, own, () => {
+      const lower = (this.#kindsByRole().get(own.role) ?? [])
+        .filter(({ rank }) => ruleFor(own, rank) === 'PriorityWithinRole')
+        .flatMap(({ classes }) => [...classes.values()].filter(({ staying }) => staying > 0));
+      return (
+        lower.every((each) => isEssential(lowestGradeIn(each))) &&
+        lower.some(({ resources }) => fits(own.resources, resources))
+      );
+    });
   }
 
   /** See `RoleShares.placeOf`. The shares are those in the agent's pool. */
