@@ -179,7 +179,9 @@ describe('Pod security', () => {
     await eventually(() => cluster.kubectl(['get', 'sa', 'default', '-n', 'strict']));
     const verdicts: Record<string, string> = {};
     for (const manifest of manifests.filter(({ spec }) => podSpecOf(spec) !== undefined)) {
-      const spec = { ...podSpecOf(manifest.spec), serviceAccountName: 'default' };
+      // The chart's accounts and its PriorityClass are only for its own namespace.
+      const elsewhere = { serviceAccountName: 'default', priorityClassName: undefined };
+      const spec = { ...podSpecOf(manifest.spec), ...elsewhere };
       const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'probe' }, spec };
       const create = ['--kubeconfig', cluster.kubeconfigPath, 'create', '-n', 'strict'];
       const dryRun = [...create, '--dry-run=server', '-f', '-'];

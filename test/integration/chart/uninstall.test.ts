@@ -69,6 +69,7 @@ beforeAll(async () => {
   const wanted = manifests.filter(
     ({ kind, metadata }) =>
       kind === 'CustomResourceDefinition' ||
+      kind === 'PriorityClass' ||
       (kind === 'Deployment' && metadata.labels?.['app.kubernetes.io/component'] === 'operator') ||
       (metadata.labels?.['app.kubernetes.io/component'] === 'uninstall' && kind !== 'Job'),
   );
