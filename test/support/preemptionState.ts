@@ -38,12 +38,13 @@ export interface TaskSetting extends Partial<Omit<TaskView, 'agent' | 'role'>> {
   readonly role?: string;
   /** The task's job, which is also its Pod's label `app`. Default: a job of its own. */
   readonly job?: string;
+  readonly isService?: boolean;
   readonly spec?: Partial<Pod['spec']>;
 }
 
 /** A ready preemptible task of role `batch` on agent `A`. */
 export function runningTask(name: string, resources: Resources, more: TaskSetting = {}): TaskView {
-  const { agent = 'A', role = 'batch', job = name, spec, ...rest } = more;
+  const { agent = 'A', role = 'batch', job = name, isService, spec, ...rest } = more;
   const pod = {
     metadata: { name, namespace: 'apps', uid: name, labels: { app: job } },
     spec: { nodeName: agent, containers: [], ...spec },
@@ -61,7 +62,7 @@ export function runningTask(name: string, resources: Resources, more: TaskSettin
     revocable: {},
     reserved: {},
     volumes: [],
-    jobKey: `Job/apps/${job}`,
+    jobKey: `${isService ? 'ServiceJob' : 'Job'}/apps/${job}`,
     jobUid: job,
     state: { state: 'TASK_RUNNING' },
     createdAtMs: 0,

@@ -152,10 +152,7 @@ describe('the choice of victims', () => {
   test('spares the tasks that a job needs for sla.minAvailable', () => {
     const cluster = on(
       4,
-      [
-        ...tasks('kept', 3, { jobKey: 'ServiceJob/apps/kept' }),
-        task('other', 1, { role: 'small' }),
-      ],
+      [...tasks('kept', 3, { isService: true }), task('other', 1, { role: 'small' })],
       {
         minAvailable: { kept: 1 },
       },
