@@ -1,5 +1,6 @@
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { entryOf } from '../../../common/model/memo.ts';
+import { fits } from '../../../common/model/resources.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -7,8 +8,9 @@ import { gangOfMember, partNameOf } from '../placement/gangParts.ts';
 import type { Demand } from '../scheduler/workload.ts';
 import { foreignGateOf } from '../tasks/agentOfPod.ts';
 import { isReplica, ownerKindOf } from '../tasks/ownerKinds.ts';
+import { taskViewOf } from '../tasks/taskView.ts';
 import { countLacking, type GuestGangPlan } from './decideGuestGang.ts';
-import { fitsIn, replicaSetOf, type SuccessionPlan } from './decideSuccession.ts';
+import { fitsIn, type Rollout, replicaSetOf, type SuccessionPlan } from './decideSuccession.ts';
 import type { Ticket, TicketFacts, Tickets } from './decideTickets.ts';
 import { type GangBounds, guestGangExcess, podExcess, uncheckedLimit } from './rules/excess.ts';
 import { countIn } from './rules/gangParts.ts';
@@ -175,9 +177,12 @@ function withExtraPods(
   const held = new Set(own.map(({ instance }) => instance));
   const roomless = pending.filter(({ task, pod }) => isReplica(pod) && !held.has(task.instance));
   const needed = roomless.filter(({ task }) => !task.group.isOutdated).slice(0, rollout.lacking);
-  const extra = roomless
-    .filter((demand) => !needed.includes(demand))
-    .slice(Math.max(0, rollout.missing - needed.length));
+  const dropped = roomless.findLast(({ task }) => task.group.isOutdated);
+  const isDropped = dropped !== undefined && awaitsLargerPod(rollout, dropped.pod);
+  const others = roomless.filter((demand) => !needed.includes(demand));
+  const extra = others
+    .slice(Math.max(0, rollout.missing - needed.length))
+    .concat(isDropped ? dropped : []);
   const neverPreempts = 'the rollout of its Deployment uses the room of its old Pods instead';
   const groups = new Map(
     [...Map.groupBy(extra, ({ task }) => task.group)]
@@ -200,6 +205,15 @@ function withExtraPods(
     return group === undefined ? demand : { ...demand, task: { ...demand.task, group } };
   });
 }
+
+/** True if a larger new Pod has room. Once it is ready, the Deployment deletes a waiting old Pod. */
+const awaitsLargerPod = ({ lacking, vacancies, predecessorsOf }: Rollout, old: GuestPod): boolean =>
+  lacking === 0 &&
+  predecessorsOf(old).some(
+    ({ pod, resources, readySinceMs, deleting }) =>
+      !fits(resources, taskViewOf(old).resources) &&
+      (pod.guest?.isWaiting ? vacancies.length > 0 : readySinceMs === undefined && !deleting),
+  );
 
 /**
  * An owner that creates all its Pods at once would have created the missing members by now, if it

@@ -39,14 +39,19 @@ test("the role comes from the Pod's setting, its queue, its owner's queue or its
   expect(pods.map((pod) => world.events(pod)).join()).not.toContain('queue-name');
 });
 
-test('a namespace without the annotation ignores the label, and no owner is read', async () => {
+test('a namespace without the annotation ignores the label, and no release waits for a read of the owner', async () => {
   const world = await start(null);
   const calls: string[] = [];
   world.network.faultOf = (call) => void calls.push(call);
   const jobs = [runJob(world, 'a', 'web'), runJob(world, 'b', 'web', inQueue('web'))];
   await world.until(() => jobs.every(({ running }) => running.length === 1));
   expect(world.pods.map(releasedAs)).toEqual(['*', '*']);
-  expect(calls.filter((call) => call.startsWith('get jobs'))).toEqual([]);
+  for (const name of ['a', 'b']) {
+    const reads = calls.flatMap((call, at) => (call === `get jobs ${name}` ? at : []));
+    const release = calls.lastIndexOf(`patch pods ${name}-0`);
+    // The one read is for the Job's retries.
+    expect([release >= 0, ...reads.map((at) => at > release)]).toEqual([true, true]);
+  }
 });
 
 test('a Pod with a wrong queue waits, says why, and starts once that is corrected', async () => {
