@@ -272,3 +272,16 @@ test('production takes no spare task whose replacement would preempt an essentia
   await world.pass(30);
   expect([high.created, ...counts(low, high)]).toEqual([3, 0, 3]);
 });
+
+test('a new service waits for no borrowed task that has started after it became due', async () => {
+  const world = await start([4], 60_000);
+  const workers = await world.deploy('batch/workers', 4);
+  world.apply({ kind: 'node', name: 'node-2', cpus: 0.5 });
+  world.apply({ kind: 'node', name: 'node-3', cpus: 0.5 });
+  // The scattered room entitles three workers, so the service needs its last resort.
+  const api = world.run(Deployment, 'web/api', 1, { cpus: 2 });
+  await world.pass(50);
+  for (const pod of workers.running.slice(0, 1)) workers.deletePod(pod);
+  await world.pass(25);
+  expect(counts(api, workers)).toEqual([1, 2]);
+});

@@ -190,10 +190,20 @@ export class Rights {
   /**
    * Whether the search may also reclaim tasks that are within their role's entitlement
    * (`Terms.isLastResort`). Reclaim for a guarantee may always take these tasks. Reclaim for a fair
-   * share may take them only if waiting would bring no more victims (`changesAtMs` is infinite).
+   * share may take them only if waiting would bring no more victims (`#waitsFor`).
    */
   hasLastResort(changesAtMs: number): boolean {
-    return this.isGuaranteed || ((this.isOwed || this.#returns) && !Number.isFinite(changesAtMs));
+    return this.isGuaranteed || ((this.isOwed || this.#returns) && !this.#waitsFor(changesAtMs));
+  }
+
+  /** An essential instance waits only for the tasks that already ran when it became due. */
+  #waitsFor(changesAtMs: number): boolean {
+    const { times } = this.#terms;
+    if (!times || !isEssential(this.#grade)) return Number.isFinite(changesAtMs);
+    const delays = (this.taker?.levels ?? [])
+      .filter(({ sharing }) => sharing.reclaim === 'FairShare')
+      .map(({ sharing }) => sharing.afterMs + sharing.minRunMs);
+    return changesAtMs <= times.sinceMs + Math.max(...delays);
   }
 
   /**
