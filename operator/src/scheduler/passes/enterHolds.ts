@@ -246,8 +246,12 @@ function enterPart(
     });
   // A partial hold starts as `usable` only if it keeps a replaced task's room for the successor.
   // The role already had that room and the quota for it, so skip both checks.
-  if (request.purpose.unchecked === 'usable')
-    return { state: 'usable', placed: place(request.resources) };
+  if (request.purpose.unchecked === 'usable') {
+    // The forecast already counts a replaced task that does not end soon.
+    const staying = request.victims.filter((task) => !forecast.isGone(task));
+    const counted = sumOf(staying.map(({ resources }) => resources));
+    return { state: 'usable', placed: place(subtract(request.resources, counted)) };
+  }
   const { needs = request.resources } = request;
   const pending = pendingGroupOf(workloads, request);
   const group = pending ?? substituteFor(workloads, { ...request, resources: needs });
