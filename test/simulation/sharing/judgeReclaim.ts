@@ -1,3 +1,4 @@
+import { copiesIn } from '../safety/facts/amounts.ts';
 import { type LivePod, waitingCount } from '../untidy/cluster.ts';
 import {
   arePeers,
@@ -199,6 +200,8 @@ function doBorrowedSuffice(decision: Decision): boolean {
   return victims !== undefined;
 }
 
-/** The one extra Pod of a rollout has the right of a drained Pod. */
+/** The one extra Pod of a rollout has the right of a drained Pod, unless it is larger than the others. */
 const lacksSurge = ({ scene, job }: Plans): boolean =>
-  job.isUnnamed === true && Math.max(1, activeTasks(scene, job).length) + 1 === job.needed;
+  job.isUnnamed === true &&
+  activeTasks(scene, job).length + 1 === job.needed &&
+  activeTasks(scene, job).some(({ amounts }) => copiesIn(amounts, job.amounts) > 0);

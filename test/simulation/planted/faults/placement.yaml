@@ -165,3 +165,27 @@
   replacement: "true"
   scenario: swarm
   caughtBy: essential
+
+- name: exemptIgnoresShares
+  bug: a new service takes the fair share of another role, as only a drained one may
+  file: placement/preemption/rights.ts
+  text: "(essentials.lacksSurge(group) ||"
+  replacement: "(true ||"
+  scenario: sharing
+  caughtBy: reclaim
+
+- name: largerSurgeIgnoresShares
+  bug: a rollout to larger Pods takes the fair share of another role
+  file: placement/preemption/essentials.ts
+  text: "fits(group.resources, resources),"
+  replacement: "true,"
+  scenario: sharing
+  caughtBy: reclaim
+
+- name: growthTakesEssential
+  bug: a rollout to larger Pods evicts the only Pod of another service
+  file: placement/preemption/rights.ts
+  text: "if (isEssential(grade) || !arePeers(this.#group, running))"
+  replacement: "if (!arePeers(this.#group, running))"
+  scenario: swarm
+  caughtBy: victim

@@ -17,7 +17,7 @@ import type { Run } from '../run.ts';
 import { canStart, demandOf, demandsOf, isPart, isPlainVictim } from './demands.ts';
 import { pronounce, type Verdict } from './judge.ts';
 import { isPinned, withoutMissed } from './judgeDue.ts';
-import { historyOf, isHarmed, type Rest, recordOf, workloads } from './restScene.ts';
+import { historyOf, isHarmed, objectOf, type Rest, recordOf, workloads } from './restScene.ts';
 
 // Judges what essential tasks are owed, and what may not be done to them.
 // Source: docs/reference/scheduling-rules.md.
@@ -199,7 +199,14 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   for (const demand of demandsOf(rest)) {
     const { job, gang } = demand;
     if (gang || !arePeers(job, taker) || gradeOfNext(scene, job) === SPARE) continue;
-    const times = historyOf(facts, job).map(({ createdMs, endedMs = createdMs }) => endedMs);
+    // A child begins to wait when its parents end.
+    const parents = (objectOf(facts, job)?.spec.after ?? []).map(({ job: name }) => ({
+      ...job,
+      name,
+    }));
+    const times = [job, ...parents]
+      .flatMap((each) => historyOf(facts, each))
+      .map(({ createdMs, endedMs = createdMs }) => endedMs);
     const excuses = {
       'it has just begun to wait': !facts.hasHad(DECISION_MS, Math.max(0, ...times)),
       'a framework has turns of its own': taker.framework,
