@@ -9,9 +9,10 @@ export function describeGround(
   victims: readonly TaskView[],
 ): string | undefined {
   const taker = rule === 'PriorityWithinRole' ? workloads.get(preemptor) : undefined;
-  return taker && victims.some((task) => arePeers(taker, workloads.get(task.jobKey ?? '') ?? task))
-    ? 'a spare task gives way to an essential one, or to a rollout'
-    : undefined;
+  if (!taker || !victims.some((task) => arePeers(taker, workloads.get(task.jobKey ?? '') ?? task)))
+    return undefined;
+  const isRollingOut = (taker.rolloutSize?.() ?? 0) > 0;
+  return `a spare task gives way to ${isRollingOut ? 'a rollout' : 'an essential one'}`;
 }
 
 export const withGround = (message: string, ground: string | undefined): string =>
