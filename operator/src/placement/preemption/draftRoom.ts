@@ -4,12 +4,13 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Candidates } from './candidates.ts';
-import { Rights, type Terms } from './rights.ts';
+import { Rights } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { explain, type FailedSearch, type NoPlan, searchAgents } from './searchAgents.ts';
 import { type SearchStep, searchSteps } from './searchSteps.ts';
 import type { Draft, VictimRules } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
+import type { Terms } from './terms.ts';
 import { followsPods } from './twins.ts';
 
 /** The number of tasks that need room, and the bounds of the search. */

@@ -13,68 +13,13 @@ import { ruleForMember } from './ruleForMember.ts';
 import { arePeers, type PreemptionRule, type Rank, ruleFor } from './rules.ts';
 import type { PreemptionState } from './state.ts';
 import { lowestGradeIn, type RunningClass, type TaskKind } from './taskIndex.ts';
-
-/** The circumstances that limit which tasks a waiting instance may preempt. */
-export interface Terms {
-  /** The pool in which the instance would start. Default: its first pool that owes it room. */
-  readonly pool?: string | undefined;
-  /** True if the instance's role may not preempt now. */
-  readonly stopsNothing?: boolean;
-  /**
-   * When the instance began to wait, and the current time. If unset, the search ignores how long an
-   * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
-   */
-  readonly times?: { readonly sinceMs: number; readonly nowMs: number };
-  /** How many of the next instances replace tasks that a drain took. If essential, they ignore both delays. */
-  readonly drained?: number;
-  /**
-   * True in the last searches for an essential instance. The spare tasks of its role then do not use
-   * up its share, and `Taker.ruleForSuccessor` applies.
-   */
-  readonly isForEssential?: boolean;
-  /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
-  readonly fairShareVictims?: number;
-  /**
-   * Normally only borrowed tasks may be reclaimed. If true, tasks within their role's entitlement
-   * may be reclaimed too. If unset, `draftRoom` tries the borrowed tasks first. If they are not
-   * enough, it asks `hasLastResort` whether to try the others.
-   */
-  readonly isLastResort?: boolean;
-  /** The time at which more borrowed tasks become possible victims. Exempt tasks wait for it. */
-  readonly moreVictimsAtMs?: number;
-  /**
-   * Set if the instance starts outside of the pool that owes it room. `Taker.ruleForDetour` judges
-   * the first such search, and `Taker.ruleForLastDetour` the last.
-   */
-  readonly detour?: 'first' | 'last';
-}
+import type { Terms } from './terms.ts';
 
 /** If the rate limit on reclaim rules out a victim, the search is repeated after this time. */
 const PACE_CHECK_MS = 2_000;
 /** The cost of reading a role's entitlements. `Forecast.visits` explains the unit. */
 const TAKER_VISITS = 20;
 const KINDS_PER_STEP = 50;
-
-/**
- * Checks whether the task group may have a victim now, and returns the answer in the field `now`.
- * The check is cheap, because it examines no individual tasks. `Rights` explains the other fields.
- * Without `terms.pool`, it checks each pool of the group.
- */
-export function hasVictims(state: PreemptionState, group: TaskGroup, terms: Terms = {}) {
-  const pools = terms.pool === undefined ? booksFor(state, group)?.poolsOf(group) : undefined;
-  const all = (pools?.length ? pools : [terms.pool]).map(
-    (pool) =>
-      new Rights(state, group, { ...terms, pool, isLastResort: true, isForEssential: true }),
-  );
-  return {
-    now: all.filter((rights) => rights.hasKinds()).length > 0,
-    changesAtMs: Math.min(...all.map(({ changesAtMs }) => changesAtMs)),
-    isPaced: all.some(({ isPaced }) => isPaced),
-    // A group without any pool would gain nothing from the spared tasks.
-    sparesLowerPriority:
-      pools?.length !== 0 && all.some(({ sparesLowerPriority }) => sparesLowerPriority),
-  };
-}
 
 /** Returns the books if shares decide what the group may preempt. */
 export const booksFor = (

@@ -4,8 +4,9 @@ import type { AllocatorAgent } from '../../allocator/types.ts';
 import { wouldBeAlternate } from '../../sharing/alternates.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { poolSteps } from '../poolSteps.ts';
-import { booksFor, isSingleEssential, type Terms } from './rights.ts';
+import { booksFor, isSingleEssential } from './rights.ts';
 import type { PreemptionState } from './state.ts';
+import type { Terms } from './terms.ts';
 
 /** Agents that are searched together, and the terms that are special to this search. */
 export interface SearchStep {

@@ -8,9 +8,10 @@ import { seenPodOf } from '../seenPod.ts';
 import { obstacleOn } from './agentObstacle.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import type { Placed } from './forecast.ts';
-import { Rights, type Terms } from './rights.ts';
+import { Rights } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
+import type { Terms } from './terms.ts';
 import { compareDamage } from './victimOrder.ts';
 
 /** The provisional plan for one waiting task: its placement in the forecast, and its victims. */

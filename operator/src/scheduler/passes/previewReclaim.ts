@@ -17,7 +17,7 @@ import {
 } from '../../placement/preemption/decidePreemption.ts';
 import { domainsOf } from '../../placement/preemption/draftGang.ts';
 import { Essentials } from '../../placement/preemption/essentials.ts';
-import { hasVictims } from '../../placement/preemption/rights.ts';
+import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { atOnce } from '../../runtime/inSlices.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';

@@ -1,7 +1,7 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { type Decision, decidePreemption } from '../../placement/preemption/decidePreemption.ts';
-import { hasVictims } from '../../placement/preemption/rights.ts';
+import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import type { PlanTools } from './applyPlans.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';

@@ -8,7 +8,7 @@ import {
   decidePreemption,
   type PreemptionPlan,
 } from '../../placement/preemption/decidePreemption.ts';
-import { hasVictims } from '../../placement/preemption/rights.ts';
+import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { expectEnd } from '../../placement/preemption/state.ts';
 import { classOf } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';

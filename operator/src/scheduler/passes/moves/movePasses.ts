@@ -3,7 +3,7 @@ import type { TaskGroup, Tier } from '../../../../../common/model/job.ts';
 import { lazy } from '../../../../../common/model/memo.ts';
 import { isWithin } from '../../../../../common/model/rolePaths.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
-import { hasVictims } from '../../../placement/preemption/rights.ts';
+import { hasVictims } from '../../../placement/preemption/hasVictims.ts';
 import { quotaVeto } from '../../../placement/quotaChecks.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { isLeaving } from '../../../tasks/taskView.ts';

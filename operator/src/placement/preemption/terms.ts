@@ -1,0 +1,34 @@
+/** The circumstances that limit which tasks a waiting instance may preempt. */
+export interface Terms {
+  /** The pool in which the instance would start. Default: its first pool that owes it room. */
+  readonly pool?: string | undefined;
+  /** True if the instance's role may not preempt now. */
+  readonly stopsNothing?: boolean;
+  /**
+   * When the instance began to wait, and the current time. If unset, the search ignores how long an
+   * instance must wait before it reclaims, and how long a task must run before it is reclaimed.
+   */
+  readonly times?: { readonly sinceMs: number; readonly nowMs: number };
+  /** How many of the next instances replace tasks that a drain took. If essential, they ignore both delays. */
+  readonly drained?: number;
+  /**
+   * True in the last searches for an essential instance. The spare tasks of its role then do not use
+   * up its share, and `Taker.ruleForSuccessor` applies.
+   */
+  readonly isForEssential?: boolean;
+  /** The number of tasks that may still be reclaimed for fair shares. Default: no limit. */
+  readonly fairShareVictims?: number;
+  /**
+   * Normally only borrowed tasks may be reclaimed. If true, tasks within their role's entitlement
+   * may be reclaimed too. If unset, `draftRoom` tries the borrowed tasks first. If they are not
+   * enough, it asks `hasLastResort` whether to try the others.
+   */
+  readonly isLastResort?: boolean;
+  /** The time at which more borrowed tasks become possible victims. Exempt tasks wait for it. */
+  readonly moreVictimsAtMs?: number;
+  /**
+   * Set if the instance starts outside of the pool that owes it room. `Taker.ruleForDetour` judges
+   * the first such search, and `Taker.ruleForLastDetour` the last.
+   */
+  readonly detour?: 'first' | 'last';
+}
