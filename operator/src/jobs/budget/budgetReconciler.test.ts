@@ -131,6 +131,20 @@ test('the budget is written when a Pod leaves its selector, so that Kubernetes c
   expect(stored()[0]?.metadata.annotations?.[ANNOTATION.leftPods]).toBeDefined();
 });
 
+test('a failed write is repeated after 100 ms, and the pause then doubles', async () => {
+  const triesMs: number[] = [];
+  const startMs = clock.nowMs();
+  create = () => {
+    triesMs.push(clock.nowMs() - startMs);
+    return Promise.reject(new KubeApiError('unavailable', 'no answer'));
+  };
+  for (let step = 0; step < 10; step++) {
+    await reconcile();
+    await clock.advance(100);
+  }
+  expect(triesMs).toEqual([0, 100, 300, 700]);
+});
+
 test('a refusal by a quota is reported, and the budget is created after 15 seconds', async () => {
   const allowed = create;
   create = () => Promise.reject(new KubeApiError('quotaExceeded', 'exceeded quota: few'));

@@ -1,3 +1,4 @@
+import { type BackOff, backOffMs } from '../../../../common/model/backOff.ts';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { keyOf } from '../../../../common/model/keys.ts';
 import { LABEL } from '../../../../common/model/labels.ts';
@@ -19,10 +20,13 @@ export interface BudgetOutcome {
 
 interface FailedWrite {
   readonly attempt: object;
+  readonly failures: number;
   readonly outcome: BudgetOutcome;
 }
 
 const RETRY_MS = 15_000;
+/** A drain ignores the minimum while the budget is missing, so a brief outage costs only a brief pause. */
+const AFTER_OUTAGE: BackOff = { firstMs: 100, longestMs: RETRY_MS };
 
 type Context = Pick<JobContext, 'world' | 'kube' | 'clock'>;
 
@@ -62,13 +66,17 @@ export class BudgetReconciler {
     if (failed !== undefined && waitMs > 0 && equalJson(failed.attempt, attempt))
       return failed.outcome;
     this.#failed.delete(key);
+    const failures = (failed?.failures ?? 0) + 1;
+    let pauseMs = RETRY_MS;
     const obstacle = await this.#apply(input, write).catch((error: unknown) => {
+      if (isKubeError(error, 'unavailable', 'unknownOutcome', 'tooManyRequests', 'conflict'))
+        pauseMs = Math.max(backOffMs(AFTER_OUTAGE, failures), error.retryAfterMs ?? 0);
       if (!isKubeError(error)) throw error;
       return writeFailed(write.budget.metadata.name, write.kind, error);
     });
     if (obstacle === undefined) return { condition };
-    const outcome = { condition: obstacle, retryAtMs: clock.nowMs() + RETRY_MS };
-    this.#failed.set(key, { attempt, outcome });
+    const outcome = { condition: obstacle, retryAtMs: clock.nowMs() + pauseMs };
+    this.#failed.set(key, { attempt, failures, outcome });
     return outcome;
   }
 
