@@ -8,6 +8,7 @@ import { findDisturbance } from './disturbance.ts';
 import { copiesIn, isWithin, namesIn, type Resource, readAmounts, sum } from './facts/amounts.ts';
 import { ranksOf, sizeOf } from './facts/demand.ts';
 import { type Facts, REACTION_MS } from './facts/facts.ts';
+import { hasReclaim } from './facts/misplaced.ts';
 import { instanceOf, isActive, type PodRecord, stopIntent } from './facts/podRecord.ts';
 import type { Quota } from './facts/quotaRules.ts';
 import { totalOf } from './facts/reservations.ts';
@@ -227,6 +228,25 @@ function awaitedPods(facts: Facts, gap: Gap): readonly PodRecord[] {
   return [...awaited, ...later];
 }
 
+/**
+ * A task above its role's limit is borrowed, and the hold of its successor yields to a role that may
+ * reclaim it. Source: "hold" in ARCHITECTURE.md; "Reclaim" in docs/reference/scheduling-rules.md.
+ */
+function isReclaimed({ facts, quotas }: Books, old: PodRecord, stoppedMs: number): boolean {
+  if (old.tier !== 'preemptible' || !hasReclaim(facts, old, stoppedMs)) return false;
+  const pods = facts.aliveSince(stoppedMs);
+  return quotas.possible(stoppedMs).some(({ role, limits }) => {
+    const inside = pods.filter(
+      (pod) => isWithin(pod.role, role) && (pod.placed?.atMs ?? Infinity) <= stoppedMs,
+    );
+    const isAbove = (name: Resource) =>
+      sum(inside, ({ amounts }) => amounts[name]) > (limits[name] ?? Infinity);
+    const tookRoom = (pod: PodRecord): boolean =>
+      pod.node === old.node && !isWithin(pod.role, role) && (pod.placed?.atMs ?? 0) > stoppedMs;
+    return isWithin(old.role, role) && namesIn(old.amounts).some(isAbove) && pods.some(tookRoom);
+  });
+}
+
 /** Names an event that may have taken the room of a successor. */
 function findExcuse(books: Books, { job, old, stoppedMs }: Gap): string | undefined {
   const { facts } = books;
@@ -241,6 +261,7 @@ function findExcuse(books: Books, { job, old, stoppedMs }: Gap): string | undefi
     stopIntent(record) === 'preempt' && (record.stopped?.atMs ?? -1) >= stoppedMs;
   if (own.filter(isActive).length + 1 < (latest.spec.gang?.minCount ?? 0) && own.some(isVictim))
     return 'its gang was preempted';
+  if (isReclaimed(books, old, stoppedMs)) return 'its room above a limit was reclaimed';
   const lendsLess = (node: string): boolean =>
     facts.lentOn(node, sinceMs).some((millis, at, all) => millis < (all[at - 1] ?? 0));
   if (old.tier === 'revocable' && facts.nodeNames.some(lendsLess)) return 'less is lent';

@@ -1,4 +1,5 @@
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { podKey } from '../../podFacts.ts';
 import type { Facts, PodChange } from './facts.ts';
 import { deploymentOf, instanceOf, type PodRecord, stopIntent } from './podRecord.ts';
@@ -50,11 +51,22 @@ export class Vacancies {
     for (const [slot, old] of this.#bySlot) if (isUsed(old)) this.#bySlot.delete(slot);
   }
 
-  /** An update is in progress if a task with another template still runs, or has just been replaced. */
+  /**
+   * An update is in progress if the job has got another template or a restart since the task was
+   * created, or if a task with another template still runs or has just been replaced.
+   */
   #hasFailedInUpdate(task: PodRecord): boolean {
     const sinceMs = this.#facts.nowMs - WATCH_MS;
     const isOther = (other: PodRecord): boolean =>
       templateOf(other) !== templateOf(task) && (other.endedMs ?? Infinity) >= sinceMs;
-    return task.stopped === undefined && this.#facts.podsOf(task.owner ?? '').some(isOther);
+    const versions = this.#facts.jobs.get(task.owner ?? '')?.since(task.createdMs) ?? [];
+    const wanted = (versions as readonly ServiceJobObject[]).map(({ spec }) =>
+      JSON.stringify([spec.template, spec.podTemplate, spec.update?.restart]),
+    );
+    const isOutdated = wanted[0] !== wanted.at(-1);
+    return (
+      task.stopped === undefined &&
+      (isOutdated || this.#facts.podsOf(task.owner ?? '').some(isOther))
+    );
   }
 }
