@@ -16,7 +16,7 @@ import { decideSteady } from './decideSteady.ts';
 import { decideUnmoved } from './decideUnmoved.ts';
 import { extraForDrain, extraForMoves } from './extraInstances.ts';
 import { decideJobNumbers } from './jobNumbers.ts';
-import { describePreempting, preemptingSuccessors } from './preemptFirst.ts';
+import { describePreempting, goesOnWithoutExtras, preemptingSuccessors } from './preemptFirst.ts';
 import { overdueAtMs } from './progressDeadline.ts';
 import { factsForRolling, withRefusal } from './refusedUpdate.ts';
 import { LATE_PREEMPTION_MS, restoreTimes } from './restoreTimes.ts';
@@ -223,6 +223,7 @@ function startable(
     facts.defersRestarts ? rolling.restart.map((task) => task.instance) : [],
   );
   const mustWait =
+    goesOnWithoutExtras(facts, own, rolling.successors) ||
     ownDemand.some(({ notBeforeMs }) => notBeforeMs === undefined) ||
     [...decodeIndexRanges(update.replaced ?? '')].some(
       (instance) => own.has(instance) && !unstopped.has(instance),

@@ -78,6 +78,22 @@ export function preemptingSuccessors(
   });
 }
 
+/**
+ * True if successors preempt, and the extra instances have neither room nor victims. A pass takes the
+ * old tasks for gone, so it could evict for an extra instance that cannot start beside them.
+ */
+export function goesOnWithoutExtras(
+  { status, pendingReport }: SharedFacts,
+  own: ReadonlySet<number>,
+  { preempting }: SuccessorRoom,
+): boolean {
+  const open = status.preemptions?.filter(isOpen) ?? [];
+  const hasBegun = preempting.length > 0 && open.length > 0;
+  return (
+    hasBegun && pendingReport?.fits === false && open.every(({ instance }) => own.has(instance))
+  );
+}
+
 /** Says why the next instances are not stopped yet, if their successors preempt. */
 export function describePreempting({ status }: SharedFacts, { preempting }: SuccessorRoom) {
   if (preempting.length === 0) return undefined;

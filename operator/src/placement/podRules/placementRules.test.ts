@@ -273,3 +273,14 @@ test.each<[string, Row]>([
   });
   expect(Object.fromEntries(found)).toEqual(faults);
 });
+
+test('a Pod with affinity to itself follows the held room of an equal Pod', () => {
+  const spec = near({ topologyKey: 'host', labelSelector: web });
+  const read = () => readPlacement({ metadata: { labels: { app: 'web' } }, spec }, 'shop');
+  const rules = new PlacementRules(read(), handCluster(NODES, [], NAMESPACES));
+  rules.change({ node: 'a1', leaving: false, isNominated: true, placement: read() }, 1);
+  expect(['a1', 'a2'].map((node) => rules.podFault(node)?.code)).toEqual([
+    undefined,
+    'PodAffinity',
+  ]);
+});

@@ -1,3 +1,4 @@
+import { equalJson } from '../../../../common/model/hash.ts';
 import type { PodPlacement, PodTerm } from '../../../../common/model/podPlacement.ts';
 import type { Veto } from '../vetoes.ts';
 import { avoiding, matchingAll, termMatchesPod } from './podCounter.ts';
@@ -6,6 +7,11 @@ import { TopologyCounts } from './topologyCounts.ts';
 
 export const lostPodsFor = (placement: PodPlacement, cluster: SeenCluster): readonly SeenPod[] =>
   placement.countsLostPods === true ? (cluster.lostPods?.() ?? []) : [];
+
+/** Equal tasks may have separate task groups, such as the successor and the extra instance of an update. */
+const isAlike = (left: PodPlacement, right: PodPlacement): boolean =>
+  left === right ||
+  (equalJson(left.labels, right.labels) && equalJson(left.podAffinity, right.podAffinity));
 
 /**
  * Checks the required Pod affinity and anti-affinity for a Pod that is to be placed. It checks both
@@ -35,8 +41,8 @@ export class PodAffinity {
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */
   change(pod: SeenPod, by: 1 | -1): void {
-    if (pod.isNominated !== true || pod.placement === this.#placement)
-      this.#affinityCounts?.change(pod, by);
+    if (this.#affinityCounts && (!pod.isNominated || isAlike(pod.placement, this.#placement)))
+      this.#affinityCounts.change(pod, by);
     for (const counts of this.#antiAffinityCounts) counts.change(pod, by);
     if (pod.placement.podAntiAffinity.length > 0) this.#existingAntiAffinityCounts.change(pod, by);
   }

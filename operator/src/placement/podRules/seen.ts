@@ -22,7 +22,7 @@ export interface SeenPod {
   readonly leaving: boolean;
   /**
    * True if the Pod does not exist yet, but has held or planned room on the node. Such a Pod
-   * satisfies required Pod affinity only for tasks of its own task group.
+   * satisfies required Pod affinity only for tasks with the same labels and affinity.
    */
   readonly isNominated?: boolean;
   readonly placement: PodPlacement;
