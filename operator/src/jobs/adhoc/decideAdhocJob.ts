@@ -71,6 +71,7 @@ export function decideAdhocJob(facts: AdhocJobFacts, isStopped = false): JobPlan
   return {
     status,
     kills: common.kills,
+    spared: common.spared,
     releases: common.releases,
     demand: common.demand,
     condition,

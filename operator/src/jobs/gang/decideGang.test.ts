@@ -46,6 +46,21 @@ test.each<[string, AdhocJobFacts, string | undefined]>([
   expect(decideGang(input).status?.stopping).toBe(stopping);
 });
 
+test('an AdhocJob takes back the interrupted move of a member', () => {
+  const annotations = { [ANNOTATION.intent]: 'drain', [ANNOTATION.killedAt]: at(-6) };
+  const plan = decideAdhocJob(facts([runs(0), { ...runs(1), annotations }]));
+  expect([plan.kills, plan.spared?.map(({ instance }) => instance)]).toEqual([[], [1]]);
+});
+
+test.each([
+  ['has not begun while a drained member stops', 10, undefined],
+  ['begins when a drained member is stuck', -60, at(0)],
+])('the time-out %s', (_sentence, graceEnd, since) => {
+  const annotations = { [ANNOTATION.intent]: 'drain' };
+  const drained = { ...runs(1), annotations, metadata: { deletionTimestamp: at(graceEnd) } };
+  expect(decideGang(facts([runs(0), drained])).status?.incompleteSince).toBe(since);
+});
+
 test('the back-off doubles, and an edit ends it', () => {
   const { status } = decideGang(facts([], { stopping: 'TimedOut', timeouts: 3, message: 'why' }));
   expect(status?.retryAt).toBe(at(120));

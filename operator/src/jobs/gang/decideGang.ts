@@ -36,7 +36,7 @@ export interface GangPlan {
 }
 
 const BACK_OFF: BackOff = { firstMs: 30_000, longestMs: 1_800_000 };
-/** A create that fails causes no Pod event, so a gang that is being stopped also polls. */
+/** A failed create or a stuck Pod causes no Pod event, so a gang also polls while members stop. */
 const STOP_CHECK_MS = 5_000;
 const MAX_MESSAGE = 600;
 
@@ -61,16 +61,17 @@ export function decideGang(facts: GangFacts): GangPlan {
   if (live.length === stuck.length && awaited.length === 0) return withoutTasks(facts);
   if (kept.stopping !== undefined) return stop(kept.stopping, kept, nowMs, awaited);
   const staying = live.filter((task) => !isLeaving(task));
-  const running = countMembers(
-    facts,
-    staying.filter(({ state }) => state.state === 'RUNNING'),
-  );
-  if (running >= minCount) return {};
+  const running = staying.filter(({ state }) => state.state === 'RUNNING');
+  if (countMembers(facts, running) >= minCount) return {};
   const victim = countMembers(facts, staying) < minCount ? nameVictim(facts, staying) : undefined;
   if (victim !== undefined) {
     const message = `${victim} was preempted, which left fewer than spec.gang.minCount (${minCount}) members`;
     return stop('Preempted', { ...kept, message }, nowMs);
   }
+  // The replacement of a member that Mezzo moves or drains cannot start before that member has ended.
+  const moving = live.filter((task) => task.state.state === 'DRAINING' && !stuck.includes(task));
+  if (!status.gang?.incompleteSince && countMembers(facts, [...running, ...moving]) >= minCount)
+    return { wakeAtMs: nowMs + STOP_CHECK_MS };
   const dueMs = parseTime(incompleteSince) + timeoutSeconds * 1000;
   const warning = `all tasks are stopped unless spec.gang.minCount (${minCount}) members run by ${isoTime(dueMs)}`;
   if (nowMs < dueMs) return { status: { ...kept, incompleteSince }, wakeAtMs: dueMs, warning };

@@ -311,12 +311,18 @@ describe('instances', () => {
       kills: [],
       spared: [1],
     },
+    {
+      does: 'takes back a move or drain',
+      more: { [ANNOTATION.intent]: 'drain' },
+      kills: [],
+      spared: [1],
+    },
   ])('$does that was left unfinished for five seconds', ({ more, kills, spared }) => {
     const begun = (seconds: number): TaskShape =>
       running(1, {
         annotations: {
-          ...more,
           [ANNOTATION.intent]: 'restart',
+          ...more,
           [ANNOTATION.killReason]: 'a reason',
           [ANNOTATION.killedAt]: secondsAgo(seconds),
         },

@@ -222,14 +222,14 @@ const interruptedScaling = <Spec, Status>(facts: JobFacts<Spec, Status>): Readon
   );
 
 /**
- * A stop for an update or for scaling is taken back if the task still serves. The job then decides
- * again, because other instances may have failed in the meantime, or the template may have changed.
+ * A stop for an update, a move, a drain or scaling is taken back if the task still serves. It is then
+ * decided again, because the other instances, the template or the new place may have changed.
  */
 const canBeTakenBack = ({ intent, task, why }: KillOrder): boolean =>
   isNotStopping(task) &&
   (intent === 'restart'
     ? task.pod.metadata.annotations?.[ANNOTATION.successor] !== undefined
-    : why === KILL_SENTENCES.Surplus && task.readySinceMs !== undefined);
+    : intent === 'drain' || (why === KILL_SENTENCES.Surplus && task.readySinceMs !== undefined));
 
 /**
  * False if the kubelet is stopping the task, or if the task is being removed from its Services

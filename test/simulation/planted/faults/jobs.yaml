@@ -8,8 +8,8 @@
 - name: incompleteGangRunsOn
   bug: a gang keeps running below minCount
   file: jobs/gang/decideGang.ts
-  text: running >= minCount
-  replacement: running > 0
+  text: countMembers(facts, running) >= minCount
+  replacement: running.length > 0
   scenario: sharing
 
 - name: successorBesideOldTask

@@ -25,7 +25,7 @@ export interface Gang {
   readonly isWanted: boolean;
   /** Whether the members are guests of which one may not be evicted. All of them then stay. */
   readonly isProtected: boolean;
-  /** Until when a missing guest has a place: that of a deleted Pod, or one that is being made. */
+  /** Until when a missing member has a place: that of a deleted guest or a drained task, or one that is being made. */
   readonly coveredUntilMs: number;
   readonly timeoutMs: number;
   readonly topologyKey?: string | undefined;
@@ -107,6 +107,8 @@ export function readGang(
     record.endedMs === undefined && (record.node === '' || isUnschedulable(record));
   const isNeeded = (record: PodRecord): boolean =>
     size !== undefined || quorumOfParts(facts, member, [...members, record]) === quorum;
+  const goneMs = (record: PodRecord) =>
+    Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record));
   if (job === undefined)
     return {
       name: `the gang of ${pod.metadata.name}`,
@@ -119,7 +121,7 @@ export function readGang(
         ...roomMadeUntilMs(facts, pod),
         ...pods
           .filter(({ stopped }) => stopped !== undefined && !isOperator(stopped.by))
-          .map((record) => Math.min(record.endedMs ?? facts.nowMs, facts.stuckMs(record))),
+          .map(goneMs),
       ),
       timeoutMs: 1000 * Number(settingOf(pod, 'gang-timeout-seconds') ?? 60),
       topologyKey: topologyKeyOf(pod),
@@ -132,7 +134,10 @@ export function readGang(
     quorum,
     isWanted: true,
     isProtected: false,
-    coveredUntilMs: 0,
+    coveredUntilMs: Math.max(
+      0,
+      ...pods.filter((record) => stopIntent(record) === 'drain').map(goneMs),
+    ),
     timeoutMs: 1000 * timeoutSeconds,
     topologyKey,
   };
