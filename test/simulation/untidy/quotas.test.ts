@@ -63,6 +63,11 @@ test.each<[string, readonly QuotaObject[], readonly string[]]>([
     ['eng'],
   ],
   [
+    'follows the operator between two of the same second',
+    [quota('ops', guarantee(3), 1, accepted(guarantee(3))), quota('eng', guarantee(2))],
+    ['ops'],
+  ],
+  [
     "refuses a guarantee above the parent's",
     [quota('eng', guarantee(1)), quota('eng/web', guarantee(2))],
     ['eng'],

@@ -74,7 +74,12 @@ interface Entry {
   fitsSinceMs?: number | undefined;
 }
 
-const age = ({ metadata }: QuotaObject): string => `${metadata.creationTimestamp} ${metadata.name}`;
+const isClaimedBy = ({ metadata, status }: QuotaObject): boolean =>
+  status?.inEffect?.generation === metadata.generation;
+
+/** Of two Quotas from one second, the operator may have accepted either before it saw the other. */
+const age = (quota: QuotaObject): string =>
+  `${quota.metadata.creationTimestamp} ${isClaimedBy(quota) ? 0 : 1} ${quota.metadata.name}`;
 
 /**
  * Follows the Quotas over time. A spec that fits when it is written takes effect at once. The
@@ -106,7 +111,7 @@ export class QuotaLedger {
     let certain: Cluster = { ...cluster, quotas: this.inEffect(objects) };
     let possible = certain;
     for (const object of waiting.filter(({ spec }) => !spec.force)) {
-      const { metadata, spec, status } = object;
+      const { metadata, spec } = object;
       const [entry, asked] = [this.#entry(object), readQuota(spec.role, spec)];
       const isNew = entry.reviewedGeneration !== metadata.generation;
       if (isNew) Object.assign(entry, { fittedMs: -Infinity, fitsSinceMs: undefined });
@@ -118,11 +123,10 @@ export class QuotaLedger {
       const fits = [certain, possible].every((state) => fitsIn(state, asked, held));
       if (mayFit) [entry.fittedMs, possible] = [nowMs, withQuota(possible, asked)];
       entry.fitsSinceMs = fits ? (entry.fitsSinceMs ?? nowMs) : undefined;
-      const isClaimed = status?.inEffect?.generation === metadata.generation;
       if (
         (isNew && fits) ||
         nowMs - (entry.fitsSinceMs ?? nowMs) > RECHECK_MS ||
-        (isClaimed && nowMs - entry.fittedMs <= NOTICE_MS)
+        (isClaimedBy(object) && nowMs - entry.fittedMs <= NOTICE_MS)
       ) {
         this.#accept(object);
         [certain, possible] = [withQuota(certain, asked), withQuota(possible, asked)];
@@ -135,7 +139,7 @@ export class QuotaLedger {
   judgeStatus(object: QuotaObject): string | undefined {
     const { metadata, spec, status } = object;
     if (status === undefined || status.observedGeneration !== metadata.generation) return undefined;
-    const isClaimed = status.inEffect?.generation === metadata.generation;
+    const isClaimed = isClaimedBy(object);
     if (isClaimed !== this.isAccepted(object))
       return isClaimed ? 'a Quota that does not fit is accepted' : 'a Quota that fits is refused';
     const truth = this.#entry(object).inEffect ?? readQuota(spec.role, {});

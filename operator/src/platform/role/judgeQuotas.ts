@@ -17,6 +17,8 @@ import { type ClusterUse, isLive, type ScopeUse, useOfPool } from './scopeUse.ts
 
 export interface JudgeInput extends ClusterUse {
   readonly table: Pick<RoleTable, 'quotaOf' | 'withoutRole'>;
+  /** The quotas that were accepted, although their cached status does not show it yet. */
+  readonly accepted?: Pick<WeakSet<QuotaObject>, 'has'>;
 }
 
 export type QuotaVerdict =
@@ -76,7 +78,9 @@ export function judgeQuotas(input: JudgeInput, until?: string): ReadonlyMap<stri
     if (!isNew && !withoutRole.has(path)) values.set(path, quotaInEffect(quota));
   }
   let trees: GuaranteeTrees | undefined;
-  for (const quota of waiting.toSorted(byAge)) {
+  const rankOf = (quota: QuotaObject) => (input.accepted?.has(quota) ? 0 : 1);
+  waiting.sort((left, right) => rankOf(left) - rankOf(right) || byAge(left, right));
+  for (const quota of waiting) {
     if (until !== undefined && verdicts.has(until)) break;
     const path = quota.spec.role;
     const asked = quotaAsked(quota);

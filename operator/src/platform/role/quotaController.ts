@@ -24,6 +24,7 @@ interface QuotaControllerOptions extends RefreshOptions, Pick<ShareSources, 'sus
 export function createQuotaController(options: QuotaControllerOptions): Controller {
   const { world } = options;
   const edits = editsFirst(world.quotas);
+  const accepted = new WeakSet<QuotaObject>();
   const withPools = () =>
     world.quotas.list().flatMap(({ metadata, spec }) => (spec.pools ? metadata.name : []));
   return {
@@ -39,7 +40,7 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
       // no status.
       if (quota === undefined || world.quotas.isUnreadable({ name }))
         return { kind: 'awaitChange' };
-      const isRefused = (await writeQuota(options, quota)) === 'refused';
+      const isRefused = (await writeQuota(options, quota, accepted)) === 'refused';
       return isRefused ? { kind: 'requeueAfter', delayMs: REFRESH_MS } : nextRefresh(world);
     },
   };
@@ -48,11 +49,13 @@ export function createQuotaController(options: QuotaControllerOptions): Controll
 async function writeQuota(
   options: QuotaControllerOptions,
   quota: QuotaObject,
+  accepted: WeakSet<QuotaObject>,
 ): Promise<QuotaVerdict['kind'] | undefined> {
   const { world } = options;
   const figures = {
     table: roleTableOf(world.roles.list(), world.quotas.list()),
     ...clusterUse(options.totals(false)),
+    accepted,
     ledger: options.ledger(),
     poolObjects: world.pools.list(),
     reservedShares: (limits: Resources, pool?: string) =>
@@ -68,6 +71,7 @@ async function writeQuota(
   // it could get the Quota refused, and so lift the limit that the preemption is keeping.
   const isNew = !isDecided(quota) && quota.status?.inEffect === undefined;
   const verdict = judgeQuota({ ...figures, ...(isNew && clusterUse(options.totals(true))) }, quota);
+  if (verdict?.kind === 'inEffect') accepted.add(quota);
   const [book, nowIso] = [options.shares(), isoTime(options.clock.nowMs())];
   const plain = quotaStatus(quota, figures, verdict, nowIso);
   const warning = book && verdict && decideGuaranteeOccupied(book, quota.spec.role);

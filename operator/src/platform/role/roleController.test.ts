@@ -456,3 +456,17 @@ test('with 1,000 roles, the entitlement follows an edited weight without waiting
   await clock.advance(10_000);
   expect(await refresh()).toMatchObject({ cpus: '6', delayMs: 50_000 });
 });
+
+test('a Quota is refused beside one whose acceptance is still being written', async () => {
+  const controller = quotaController();
+  const writes = ['web', 'batch'].map((role) => {
+    all.make(ROLES, role, { path: role });
+    all.make(QUOTAS, role, { role, guarantees: { cpus: '5' } });
+    return controller.reconcile(role);
+  });
+  await Promise.all(writes);
+  expect(quotaStatus('web')?.inEffect?.guarantees).toEqual({ cpus: '5' });
+  expect(quotaStatus('batch')?.conditions?.map(({ reason }) => reason)).toContain(
+    'GuaranteesAboveCapacity',
+  );
+});
