@@ -244,6 +244,14 @@ const REASONS: { readonly [reason: string]: ((subject: Subject) => boolean) | un
       fitAll(inPool.map(sizeOf), gangSizes(subject));
     return hasRules || ![...pools].some(isLargeEnough);
   },
+  TopologyKeyNotFound: ({ facts, guest, sinceMs }) => {
+    const { annotations = {} } = guest.pod.metadata;
+    const key =
+      annotations['mezzo.dev/topology-key'] ??
+      annotations['kueue.x-k8s.io/podset-required-topology'];
+    const hasKey = (node: Node) => key === undefined || node.metadata.labels?.[key] !== undefined;
+    return facts.nodes.every((node) => facts.hasEdit(node, sinceMs) || !hasKey(node));
+  },
   NamespaceNotAllowed: undefined,
   InvalidSetting: undefined,
   QueueNotFound: undefined,

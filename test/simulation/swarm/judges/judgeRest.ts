@@ -1,6 +1,7 @@
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { backOffEndMs } from '../../frameworkJobs.ts';
 import { recordedJobOf } from '../../guests/guestJobs.ts';
+import { placeOf } from '../../podFacts.ts';
 import { Facts, isReady, REACTION_MS } from '../../safety/facts/facts.ts';
 import type { PodRecord } from '../../safety/facts/podRecord.ts';
 import { ownerOf } from '../../sharing/scene.ts';
@@ -62,13 +63,13 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
   });
 }
 
-/** Children are preempted one by one, and their parent stays. */
+/** Children are preempted one by one, and their parent stays. A member that has lost its room waits without a gate. */
 const judgeParts = ({ run }: Rest): readonly Verdict[] =>
   Array.from(run.gangs.values(), ({ name, plan, placed, missing, awaitsOldPod }) => ({
     subject: name,
     fault:
       plan.kind !== 'children' &&
-      placed.length > 0 &&
+      placed.some((pod) => placeOf(pod) !== '') &&
       missing.length > 0 &&
       'a part of a gang runs alone',
     excuse: awaitsOldPod && 'its controller waits for a lost Pod',
