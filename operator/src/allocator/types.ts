@@ -170,7 +170,8 @@ export interface TurnOptions extends RunOptions {
   readonly ask: (role: RolePath, claim: Resources | undefined) => 'placed' | 'none' | 'stop';
   /** True while the scheduler wants no turn in the role beyond its guarantee. Never true for all. */
   readonly defers: (role: RolePath) => boolean;
-  readonly onOffer: (offer: PlannedOffer) => void;
+  /** Returns `part` if the turn took only a part of the offer, so that the next one may take more. */
+  readonly onOffer: (offer: PlannedOffer) => 'part' | undefined;
   /**
    * The agents that earlier turns of the cycle have offered to each client. None is offered twice,
    * so a framework that declines without a filter cannot take all turns.

@@ -290,7 +290,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     ...options,
     protectHolds: standIns.protect,
     ...parts,
-    rescind: (offers) => loop.rescind(offers),
+    rescind: (offers) => loop.takeBack(offers),
     scheduler,
     frameworks: { workloads: frameworks, warnings, trigger: () => loop.trigger() },
     watches: [

@@ -7,7 +7,7 @@ import { CycleParts } from './cycleParts.ts';
 import { FrameworkCalls } from './frameworkCalls.ts';
 import type { OwnScheduler } from './ownScheduler.ts';
 import type { SchedulingOptions } from './schedulingOptions.ts';
-import type { Scheduling } from './types.ts';
+import type { Offer, Scheduling } from './types.ts';
 
 /** Maximum time between cycles while a hold, a promise or an obstacle can end without an event. */
 const RECHECK_MS = 1_000;
@@ -52,9 +52,15 @@ export class AllocationLoop {
   }
 
   /** Rescinds offers and notifies their frameworks. */
-  rescind(ids: readonly OfferId[]): void {
-    this.#parts.outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
+  rescind(ids: readonly OfferId[]): readonly Offer[] {
+    const ended = this.#parts.outstanding.rescind({ kind: 'rescind', ids }, 'rescinded');
     if (ids.length > 0) this.trigger();
+    return ended;
+  }
+
+  /** Rescinds offers for waiting work, and divides their agents task by task. */
+  takeBack(ids: readonly OfferId[]): void {
+    this.#parts.divided.add(this.rescind(ids));
   }
 
   /** Lets the cycles give turns to Mezzo's own scheduler. */

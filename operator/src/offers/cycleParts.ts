@@ -9,6 +9,7 @@ import { AgentCache } from './agents/agentCache.ts';
 import { SnapshotCache } from './agents/snapshotCache.ts';
 import { Suspensions } from './agents/suspensions.ts';
 import { ConnectedFrameworks } from './connectedFrameworks.ts';
+import { DividedAgents } from './dividedAgents.ts';
 import { HoldWatch } from './holdWatch.ts';
 import { InverseOffers } from './inverseOffers.ts';
 import { LedgerUpdater } from './ledgerUpdater.ts';
@@ -36,6 +37,7 @@ export class CycleParts {
   readonly holdWatch: HoldWatch;
   readonly pastUse: PastUse;
   readonly updater: LedgerUpdater;
+  readonly divided: DividedAgents;
   scheduler: OwnScheduler | undefined;
   readonly #snapshots: SnapshotCache;
   readonly #roles = new WeakMap<readonly RoleSpec[], readonly RoleSpec[]>();
@@ -101,6 +103,7 @@ export class CycleParts {
       takeFrameworks: () => this.#takeFrameworks(),
       allFrameworks: () => connected.ids(),
     });
+    this.divided = new DividedAgents(this.updater, options.demand);
   }
 
   /** The policies of all roles. The list stays the same object until a Role or Quota changes. */

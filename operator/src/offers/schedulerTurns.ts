@@ -33,14 +33,16 @@ export class SchedulerTurns {
     { number, offered }: { readonly number: number } & Pick<TurnOptions, 'offered'>,
     issue: (planned: PlannedOffer) => readonly OutstandingOffer[],
   ): Readonly<{ isComplete: boolean; hasPlaced: boolean; issued: readonly OutstandingOffer[] }> {
-    const { scheduler, updater, agentCache, options, operations, limits } = this.#parts;
+    const { scheduler, updater, agentCache, options, operations, limits, divided } = this.#parts;
     const issued: OutstandingOffer[] = [];
-    const onOffer = (planned: PlannedOffer): void => {
+    const onOffer: TurnOptions['onOffer'] = (planned) => {
+      if (divided.includes(planned)) return divided.setAside(planned) ? 'part' : undefined;
       const offers = issue(planned);
       const added = offers.map((offer) => offerAllocation(offer, options.reservations()));
       issued.push(...offers);
       updater.amend(planned.agent, (before) => [...before, ...added]);
       agentCache.invalidateOffers(planned.agent);
+      return undefined;
     };
     const turns = { nowMs: options.clock.nowMs(), seed: ++this.#rounds, offered, onOffer };
     let hasPlaced = false;
@@ -61,6 +63,7 @@ export class SchedulerTurns {
         operations.start(...args);
       },
     });
+    divided.endRound(isComplete ?? true);
     return { isComplete: isComplete ?? true, hasPlaced, issued };
   }
 }

@@ -225,6 +225,8 @@ export interface DemandListener {
   onAnswer(answer: OfferAnswer): void;
   /** True if the framework waits for tasks in the offer's role, and `room` is too small for each. */
   isScrap(offer: Offer, room: Resources): boolean;
+  /** Returns the size of the tasks that the offer would become, if the framework is likely to use it. */
+  taskSizeFor(offer: Offer): Resources | undefined;
 }
 
 /** How long an offer counts as its framework's turn, so that other work waits for the answer. */

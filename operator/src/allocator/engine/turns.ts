@@ -102,9 +102,8 @@ function offersIn(
       if (before.has(agents.ids[agent] as string)) continue;
       const offer = core.cycle.offerTo(client, agent);
       if (offer === undefined) continue;
-      offered.set(key, before.add(offer.agent));
-      cursors.set(client, at + 1);
-      onOffer(offer);
+      if (onOffer(offer) !== 'part') offered.set(key, before.add(offer.agent));
+      cursors.set(client, at);
       return true;
     }
     return false;

@@ -186,6 +186,10 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
     this.#open(answer.offers[0].framework)?.noteAnswer(answer);
   }
 
+  taskSizeFor(offer: Offer): Resources | undefined {
+    return this.#demands.get(offer.framework)?.taskSizeFor(offer);
+  }
+
   isScrap(offer: Offer, room: Resources): boolean {
     return this.#demands.get(offer.framework)?.isScrap(offer.role, room) === true;
   }

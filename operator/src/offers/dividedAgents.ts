@@ -1,0 +1,57 @@
+import type { AgentId } from '../../../common/model/ids.ts';
+import { isEmpty, min, NO_RESOURCES, times } from '../../../common/model/resources.ts';
+import type { Allocation, PlannedOffer } from '../allocator/types.ts';
+import { copiesIn } from '../placement/roomWhenEmpty.ts';
+import type { LedgerUpdater } from './ledgerUpdater.ts';
+import type { DemandListener, Offer } from './types.ts';
+
+/** A turn takes at least this part of the free room, so that tiny tasks need few turns. */
+const SMALLEST_PART = 1 / 64;
+
+/**
+ * Divides an agent task by task after its offer was rescinded for waiting work. In its turn a
+ * framework gets no offer, but the room of one task is set aside. That room is offered after the
+ * rounds. If it got the whole agent again, each further task would have to rescind another offer.
+ */
+export class DividedAgents {
+  readonly #updater: Pick<LedgerUpdater, 'amend'>;
+  readonly #demand: DemandListener | undefined;
+  readonly #rescinded = new Map<AgentId, Offer>();
+  readonly #setAside = new Set<Allocation>();
+
+  constructor(updater: Pick<LedgerUpdater, 'amend'>, demand: DemandListener | undefined) {
+    this.#updater = updater;
+    this.#demand = demand;
+  }
+
+  add(rescinded: readonly Offer[]): void {
+    for (const offer of rescinded) this.#rescinded.set(offer.agent, offer);
+  }
+
+  /** Room that is held for the framework is offered at once. */
+  includes({ agent, fromHold }: PlannedOffer): boolean {
+    return this.#rescinded.has(agent) && isEmpty(fromHold);
+  }
+
+  /** Uses a turn in place of the offer. Returns false if the framework has no task for the room. */
+  setAside(planned: PlannedOffer): boolean {
+    const { agent, framework, role, reserved } = planned;
+    const offer = { ...(this.#rescinded.get(agent) as Offer), ...planned };
+    const size = this.#demand?.taskSizeFor(offer) ?? NO_RESOURCES;
+    const tasks = isEmpty(size) ? 0 : Math.ceil(copiesIn(offer.resources, size) * SMALLEST_PART);
+    const resources = times(size, tasks);
+    const amounts = { resources, reserved: min(resources, reserved), revocable: NO_RESOURCES };
+    const part: Allocation = { kind: 'offer', agent, framework, role, ...amounts };
+    this.#setAside.add(part);
+    this.#updater.amend(agent, (before) => (tasks > 0 ? [...before, part] : before));
+    return tasks > 0;
+  }
+
+  /** Frees the room that was set aside. The division goes on until a round is complete. */
+  endRound(isComplete: boolean): void {
+    for (const agent of new Set(Array.from(this.#setAside, (part) => part.agent)))
+      this.#updater.amend(agent, (before) => before.filter((part) => !this.#setAside.has(part)));
+    this.#setAside.clear();
+    if (isComplete) this.#rescinded.clear();
+  }
+}
