@@ -278,6 +278,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     workloads: combineWorkloads(ownSources),
     takers,
     priorityClasses: config.priorityClasses,
+    shares: () => preemption.shares(),
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
   });
   const parts = { ...sources, holds, allocation: loop.state, coming: () => launcher.assumed() };

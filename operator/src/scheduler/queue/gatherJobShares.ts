@@ -13,7 +13,7 @@ import { ownerTermsOf, type Workloads } from '../workload.ts';
 export interface JobShareSources {
   readonly world: World;
   readonly workloads: Workloads;
-  readonly shareTree: () => ShareTree;
+  readonly shareTree: (pool?: string) => ShareTree;
   readonly jobUse: Pick<PastUse['jobs'], 'held' | 'average'>;
 }
 

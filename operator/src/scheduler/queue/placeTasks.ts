@@ -10,6 +10,7 @@ import { Matcher, type MatchInput, type Miss, type Placement } from '../../place
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
+import type { Borrowing } from './gatherBorrowing.ts';
 import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
 import { type Cursor, PoolQueues } from './poolQueues.ts';
@@ -28,6 +29,7 @@ export interface PlaceInput
   readonly capacity: number;
   readonly jobShares: JobShares;
   readonly nextInLine?: NextInLine;
+  readonly borrowing?: Borrowing | undefined;
 }
 
 interface Placed {
@@ -69,6 +71,8 @@ class Placing {
   #hasProgress = false;
   /** The agents that repeated searches read in vain. They count apart, so that they starve no line. */
   #rescanned = 0;
+  /** The role that last had an entitled task. It is asked first. */
+  #entitled: RolePath | undefined;
 
   constructor(input: PlaceInput) {
     const { lines, toTry, holds, isReady } = input;
@@ -158,7 +162,21 @@ class Placing {
     for (const line of this.#starting)
       if (this.#queues.mayReach(line, pool))
         return this.#queues.of(pool, role).at(-1)?.task.group.tier !== 'production';
-    return false;
+    return this.#yieldsToEntitled(role, pool);
+  }
+
+  /** A reclaimed workload borrows again only after the entitled tasks, which would reclaim it again. */
+  #yieldsToEntitled(role: RolePath, pool: string): boolean {
+    const { borrowing } = this.#input;
+    const nextOf = (path: RolePath) => this.#queues.of(pool, path).at(-1)?.task.group;
+    const own = nextOf(role);
+    if (own === undefined || !borrowing?.borrowsAgain(own, pool)) return false;
+    const isEntitled = (path: RolePath | undefined): boolean => {
+      const next = path && nextOf(path);
+      return next ? borrowing.isEntitled(next, pool) : false;
+    };
+    if (!isEntitled(this.#entitled)) this.#entitled = this.#queues.rolesIn(pool).find(isEntitled);
+    return this.#entitled !== undefined;
   }
 
   #answer(

@@ -16,7 +16,7 @@ import {
 interface Options
   extends Pick<
     WorkloadSchedulerOptions,
-    'world' | 'clock' | 'log' | 'workloads' | 'kube' | 'priorityClasses' | 'onUnusable'
+    'world' | 'clock' | 'log' | 'workloads' | 'kube' | 'priorityClasses' | 'onUnusable' | 'shares'
   > {
   /** All workloads that preempt, including frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
@@ -37,7 +37,8 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     log,
     starts,
     onUnusable,
-    shareTree: () => allocation.shareTree(),
+    shareTree: (pool) => allocation.shareTree(pool),
+    shares: options.shares,
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {

@@ -34,6 +34,7 @@ import { PlannedSuccessors } from '../holds/plannedSuccessors.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
+import { type BorrowingSources, gatherBorrowing } from './gatherBorrowing.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
 import { gatherOutgoing } from './gatherOutgoing.ts';
@@ -104,7 +105,11 @@ export interface WorkloadScheduler {
   nudge(role: RolePath): void;
 }
 
-export interface WorkloadSchedulerOptions extends AdmissionOptions, JobShareSources, LaunchOptions {
+export interface WorkloadSchedulerOptions
+  extends AdmissionOptions,
+    BorrowingSources,
+    JobShareSources,
+    LaunchOptions {
   readonly loop: Pick<AllocationLoop, 'serve' | 'trigger' | 'state'>;
   readonly log: Logger;
   /** Called when a task has all its held room but cannot run on that agent. */
@@ -249,6 +254,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       capacity,
       nextInLine: this.nextInLine,
       jobShares: gatherJobShares(this.#options, inFlight),
+      borrowing: gatherBorrowing(this.#options),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
       guarantees,
