@@ -1,3 +1,4 @@
+import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { isProtectedDatabase } from '../../guests/guestFacts.ts';
@@ -80,15 +81,23 @@ const maxInstances = (facts: Facts, { spec }: JobObject, sinceMs: number): numbe
     ? facts.nodeNames.filter((name) => facts.nodeVersions(name, sinceMs).length > 0).length
     : (spec.instances ?? 1);
 
+const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
+
 function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, sinceMs: number) {
   const [recent, all] = [versions.since(sinceMs), versions.since(-Infinity)];
   if (recent.length === 0) return [];
   const pods = facts.podsOf(owner);
-  const isOutdated = ({ createdMs }: PodRecord): boolean =>
-    new Set(versions.since(createdMs - facts.lagMs).map(revisionOf)).size > 1;
+  const isOutdated = ({ createdMs }: PodRecord, lagMs = facts.lagMs): boolean =>
+    new Set(versions.since(createdMs - lagMs).map(revisionOf)).size > 1;
   const recentPods = pods.filter(({ endedMs = Infinity }) => endedMs >= sinceMs);
+  // An instance that is lost before its turn in an update restarts with the former template.
+  const isMixed = new Set(recentPods.map(templateOf)).size > 1;
+  const former = new Set(
+    isMixed ? pods.filter((record) => isOutdated(record, 0)).map(templateOf) : [],
+  );
   const replaced = recentPods.filter(
-    (record) => stopIntent(record) === 'restart' || isOutdated(record),
+    (record) =>
+      stopIntent(record) === 'restart' || isOutdated(record) || former.has(templateOf(record)),
   );
   const staying = recentPods.filter(
     (record) =>
@@ -99,10 +108,14 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   );
   const isAdhoc = recent[0]?.kind === 'AdhocJob';
   const done = isAdhoc ? countFinished(pods.filter((record) => !recentPods.includes(record))) : 0;
+  const wanted = Math.max(...recent.map((job) => maxInstances(facts, job, sinceMs)));
+  // The extra instance of an update stays until each of the others has its successor.
+  // Source: docs/reference/update-rules.md.
+  const due = new Set(replaced.filter((record) => stopIntent(record) !== 'kill').map(instanceOf));
+  for (const record of staying) due.delete(instanceOf(record));
   const waiter: Waiter = {
     owner,
-    count:
-      Math.max(...recent.map((job) => maxInstances(facts, job, sinceMs))) - staying.length - done,
+    count: Math.max(wanted - staying.length - done, isAdhoc ? 0 : Math.min(wanted, due.size)),
     ranks: recent.map(jobRank),
     sizes: all.map(sizeOf),
     isUpdating: replaced.length > 0 || pods.some((record) => stopIntent(record) === 'restart'),

@@ -106,7 +106,7 @@ function isAffordableGuess({ stage: { facts }, editedMs }: Run, job: KubeObject)
 /** A preemption or move that has stopped a task starts its own, unless something gets in its way. */
 function judgeOutcome(
   run: Run,
-  { preemptor, agent, phase, rule, victims, moves = [], message }: PreemptionRecord,
+  { preemptor, agent, phase, rule, victims, moves = [], message, startedAt }: PreemptionRecord,
   owner: KubeObject,
 ): void {
   const { facts } = run.stage;
@@ -140,12 +140,13 @@ function judgeOutcome(
     'more important work takes the room':
       message?.includes('leaves its room to') ||
       (message?.includes('lost its held room') &&
-        rule.startsWith('Reclaim') &&
+        (rule.startsWith('Reclaim') || (rule === 'Move' && tierOf(owner) !== 'production')) &&
         workloads(facts)
           .flatMap(recordsOf)
           .some(
             (other) =>
-              other.phase === 'Intended' &&
+              isOpen(other) &&
+              Date.parse(other.startedAt) >= Date.parse(startedAt) &&
               other.agent === agent &&
               other.rule === 'TierAboveVictims',
           )),
@@ -171,6 +172,8 @@ function judgeOutcome(
     excuse: Object.entries(excuses).find(([, applies]) => applies)?.[0],
   });
 }
+
+const tierOf = (owner: KubeObject) => (owner as ServiceJobObject).spec.tier;
 
 const recordsOf = (object: unknown) =>
   (object as ServiceJobObject | undefined)?.status?.preemptions ?? [];
