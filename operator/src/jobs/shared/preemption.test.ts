@@ -604,6 +604,34 @@ describe('a preemption is abandoned', () => {
     ]);
     expect(records()[0]?.reason).toBe(reason.includes('not end') ? 'VictimStuck' : undefined);
   });
+  const addLateTask = () =>
+    all.pod(taskPod({ job: 'late', agent: 'node-1', status: RUNNING, tier: 'preemptible' }));
+  test('before any eviction, when a task has taken its room while it was being stored', async () => {
+    await fullNode();
+    let isDue = true;
+    all.api.onCommit(() => {
+      if (!isDue || records().length === 0) return;
+      isDue = false;
+      addLateTask();
+    });
+    await operator.set.preemption.consider();
+    await operator.reconcile('preemption', VIP);
+    expect(podsOf('batch').filter((pod) => pod.metadata.deletionTimestamp)).toHaveLength(0);
+    await operator.set.preemption.consider();
+    expect(records().map(({ phase }) => phase)).toEqual(['Abandoned', 'Intended']);
+  });
+  test('before another instance of the job preempts, also if the write fails', async () => {
+    await fullNode('4', 2);
+    await operator.set.preemption.consider();
+    addLateTask();
+    jest.spyOn(all.api, 'update').mockImplementationOnce(() => {
+      throw new Error('refused');
+    });
+    await expect(operator.set.preemption.consider()).rejects.toThrow('refused');
+    expect(records()).toHaveLength(1);
+    await operator.set.preemption.consider();
+    expect(records().map(({ phase }) => phase)).toEqual(['Abandoned', 'Intended']);
+  });
   test('when a budget refuses the eviction after all, and another victim is chosen', async () => {
     await begun();
     const [first] = records()[0]?.victims ?? [];

@@ -110,6 +110,13 @@ describe('no task is stopped', () => {
     const roles = [roleWith('web', { limits: { cpus: 2 } })];
     expect(decide(vip(2), { ...full, tasks: [], offers, roles })).toEqual(['A: o1']);
   });
+  test('if rescinding an offer frees reserved room, which needs no quota', () => {
+    const reservations = [{ reservationId: 'kept', role: 'web', resources: { cpus: 1 } }];
+    const offers = [{ ...(offer('o1', 1) as object), role: 'web', reserved: { cpus: 1 } } as never];
+    const roles = [roleWith('web', { limits: { cpus: 2 } })];
+    const agents = [agent('B', 4, { reservations })];
+    expect(decide(vip(2), { agents, tasks: [], offers, roles })).toEqual(['B: o1']);
+  });
   test('whose CPU is only borrowed', () => {
     const borrower = runningTask('r', {}, { tier: 'revocable', revocable: { cpus: 2 } });
     const cluster = {

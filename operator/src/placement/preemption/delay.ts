@@ -4,6 +4,7 @@ import { poolOf } from '../../../../common/model/pools.ts';
 import {
   amountOf,
   fits,
+  min,
   type Resources,
   shortfall,
   subtract,
@@ -41,13 +42,18 @@ export function delayOn(
   return { rescind, awaitsTasks: awaitsRoom || awaitsQuota, awaitsQuota };
 }
 
+/** The forecast charges no quota for the task's reserved room, so no offer may keep a part of it. */
 function offersInTheWay(forecast: Forecast, group: TaskGroup, agent: AllocatorAgent): OfferId[] {
   const spared: RescindableOffer[] = [];
   const rescind: OfferId[] = [];
-  for (const offer of forecast.offersOn(agent.id))
-    if (fits(group.resources, forecast.hostFor(agent, group, [...spared, offer]).resources))
-      spared.push(offer);
+  const offers = forecast.offersOn(agent.id);
+  const host = offers.length > 0 && forecast.quota ? forecast.hostFor(agent, group) : undefined;
+  const uncharged = min(group.resources, host?.reserved ?? {});
+  for (const offer of offers) {
+    const { resources, reserved = {} } = forecast.hostFor(agent, group, [...spared, offer]);
+    if (fits(group.resources, resources) && fits(uncharged, reserved)) spared.push(offer);
     else rescind.push(offer.id);
+  }
   return rescind;
 }
 

@@ -43,6 +43,8 @@ export interface Decided {
    * instance of an earlier hold could not start there.
    */
   readonly deferred?: Resources | undefined;
+  /** The tasks that use the deferred room. The hold takes the room of each as soon as it ends. */
+  readonly deferredFor?: readonly TaskView[] | undefined;
 }
 
 /** Returns the reserved room that victims on the hold's agent free, and that its role may not use. */

@@ -27,6 +27,7 @@ import { attached } from '../../../../common/model/attached.ts';
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
 import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
@@ -88,7 +89,10 @@ export class Holds {
   readonly comingRoom: ComingRoomHolds;
   readonly successors: SuccessorHolds;
   readonly gathered: GatheredHolds;
-  readonly decided = new DecidedStarts();
+  readonly decided = new DecidedStarts({
+    tasksOn: (agent) => this.#figuresOf({ agent })?.ledger.tasks ?? [],
+    onOutdated: (key) => this.#doubted.add(key),
+  });
   /**
    * Everything that requests holds, in order of precedence. If two sources request the same room,
    * or room for the same instance, the earlier source wins.
@@ -102,7 +106,7 @@ export class Holds {
   /** Increases with each change of `#ended` or `#verdicts`. */
   #version = 0;
   #verdicts = new Map<string, Decided>();
-  /** The `waiterKey` of each hold that is broken, or that this leader could not check yet. */
+  /** The `waiterKey` of each hold that is broken, or that a pass has yet to check. */
   #doubted = new Set<string>();
 
   /**
@@ -156,7 +160,8 @@ export class Holds {
 
   /** True while no task may be stopped for the instance, because it might not start in its room. */
   isInDoubt({ preemptor: jobKey, instance }: { preemptor: string; instance: number }): boolean {
-    return this.#doubted.has(holdKey({ jobKey, instance }));
+    const key = holdKey({ jobKey, instance });
+    return this.#doubted.has(key) || this.decided.isOutdated(key);
   }
 
   /** Returns the room that is held now. */
@@ -185,7 +190,10 @@ export class Holds {
     const changed = verdicts.filter(({ target, state }) => state !== this.#verdictOn(target).state);
     this.#version += 1;
     this.#verdicts = new Map(
-      verdicts.map(({ target, state, deferred }) => [verdictKey(target), { state, deferred }]),
+      verdicts.map(({ target, state, deferred, deferredFor }) => [
+        verdictKey(target),
+        { state, deferred, deferredFor },
+      ]),
     );
     const doubted = verdicts.filter(
       ({ target, whyBroken }) =>
@@ -232,7 +240,7 @@ export class Holds {
     const starting = lazy(() => this.gathered.startingKeys());
     const book = new HoldBook(table, {
       isStarting: (request) => starting().has(holdKey(request)),
-      verdictOn: (request) => this.#verdictOn(request),
+      verdictOn: (request) => withFreedRoom(world, table, this.#verdictOn(request)),
       reservedForOthers: (victims, hold) =>
         reservedForOthers(victims, hold.role, () => this.#figuresOf(hold)),
       maybeEnd: (request) => {
@@ -265,7 +273,7 @@ export class Holds {
     });
   }
 
-  #figuresOf({ agent }: HoldTarget): AgentFigures | undefined {
+  #figuresOf({ agent }: Pick<HoldTarget, 'agent'>): AgentFigures | undefined {
     const node = this.#options.world.nodes.get({ name: agent });
     return node && this.#options.allocation().agent(node);
   }
@@ -273,6 +281,18 @@ export class Holds {
   #verdictOn(target: HoldTarget): Decided {
     return this.#verdicts.get(verdictKey(target)) ?? { state: target.purpose.unchecked };
   }
+}
+
+function withFreedRoom({ pods }: World, table: HoldTable, verdict: Decided): Decided {
+  const { state, deferred, deferredFor = [] } = verdict;
+  if (deferred === undefined) return verdict;
+  const ended = table.poll(() =>
+    deferredFor.filter(({ pod: { metadata } }) => {
+      const pod = pods.get(metadata);
+      return pod === undefined || pod.metadata.uid !== metadata.uid || taskViewOf(pod).terminal;
+    }),
+  );
+  return { state, deferred: subtract(deferred, sumOf(ended.map(({ resources }) => resources))) };
 }
 
 const reuse = <Item>(former: readonly Item[] | undefined, list: readonly Item[]) =>

@@ -1,4 +1,6 @@
+import type { AgentId } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { holdKey } from '../../capacity/hold.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { taskAllocation } from '../../capacity/snapshot.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
@@ -21,9 +23,30 @@ export const promisedStart = (
   return { ...task, instance, agent, replaces: replaces.map(taskAllocation) };
 };
 
-/** Keeps the quota of a pass's plans from their decision until they are stored, and so have holds. */
+interface Options {
+  /** Returns the tasks of an agent, including those that are being launched. */
+  readonly tasksOn: (agent: AgentId) => readonly TaskView[];
+  /** Called with the `holdKey` of each plan that is outdated by the time it is stored. */
+  readonly onOutdated: (key: string) => void;
+}
+
+/**
+ * Keeps the quota of a pass's plans from their decision until they are stored, and so have holds.
+ * Their room is not kept meanwhile, so a plan is *outdated* if another task starts on its agent.
+ */
 export class DecidedStarts {
   list: readonly PromisedStart[] = [];
+  readonly #options: Options;
+  readonly #seen = new Map<string, { agent: AgentId; tasks: ReadonlySet<string> }>();
+
+  constructor(options: Options) {
+    this.#options = options;
+  }
+
+  isOutdated(key: string): boolean {
+    const seen = this.#seen.get(key);
+    return !!seen && this.#options.tasksOn(seen.agent).some((task) => !seen.tasks.has(task.key));
+  }
 
   async during<T>(
     planned: readonly { readonly task: PendingTask; readonly plan: PreemptionPlan }[],
@@ -35,7 +58,16 @@ export class DecidedStarts {
       ),
     );
     this.list = [...this.list, ...own];
+    const stopping = [...own].filter(({ replaces }) => replaces.length > 0);
+    for (const [agent, starts] of Map.groupBy(stopping, (start) => start.agent)) {
+      const tasks = new Set(this.#options.tasksOn(agent).map(({ key }) => key));
+      for (const start of starts) this.#seen.set(holdKey(start), { agent, tasks });
+    }
     return await store().finally(() => {
+      for (const key of stopping.map(holdKey)) {
+        if (this.isOutdated(key)) this.#options.onOutdated(key);
+        this.#seen.delete(key);
+      }
       this.list = this.list.filter((start) => !own.has(start));
     });
   }

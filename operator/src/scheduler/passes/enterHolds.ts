@@ -156,8 +156,9 @@ function enterWhole(
     // If an earlier hold on this agent is ready to use, this hold leaves out the room that
     // terminating tasks still use (`deferred`), and waits. Holding that room now would make the
     // agent seem too full for the earlier hold's instance.
-    if (!isEmpty(deferred)) return { ...verdict, target: request, state: 'waiting', deferred };
-    return { ...verdict, target: request };
+    if (isEmpty(deferred)) return { ...verdict, target: request };
+    const deferredFor = othersLeaving(forecast, { ...request, victims });
+    return { ...verdict, target: request, state: 'waiting', deferred, deferredFor };
   });
   for (const group of groups) forecast.forget(group);
   return verdicts;
@@ -173,11 +174,14 @@ const awaitsOnlyItsOldTask = ({ victims: [old, other], movedPod }: HoldRequest):
 function awaitedRoom(forecast: Forecast, request: HoldRequest, group: TaskGroup): Resources {
   const agent = forecast.agents.get(request.agent);
   if (agent === undefined) return NO_RESOURCES;
-  const victims = new Set(request.victims.map(({ key }) => key));
-  const others = forecast.leavingFrom(agent.id).filter(({ key }) => !victims.has(key));
-  const coming = sumOf(others.map(({ resources }) => resources));
+  const coming = sumOf(othersLeaving(forecast, request).map(({ resources }) => resources));
   const sure = subtract(forecast.hostFor(agent, group).resources, coming);
   return min(subtract(request.resources, sure), coming);
+}
+
+function othersLeaving(forecast: Forecast, request: HoldRequest) {
+  const victims = new Set(request.victims.map(({ key }) => key));
+  return forecast.leavingFrom(request.agent).filter(({ key }) => !victims.has(key));
 }
 
 interface HeldInstance {

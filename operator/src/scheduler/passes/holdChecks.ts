@@ -13,6 +13,11 @@ const REVIEW_MS = 10_000;
  * start in the held room.
  */
 export class HoldChecks {
+  /**
+   * The workloads whose broken preemptions are still stored, because a write has failed. They get no
+   * turn: new victims could make room for the broken preemption instead of the new one.
+   */
+  readonly stillBroken = new Set<string>();
   readonly #tools: PlanTools;
   readonly #gathering: GatheringPasses;
   /**
@@ -30,6 +35,7 @@ export class HoldChecks {
   /** Returns the errors of failed writes. One workload's failure does not delay the others. */
   async run(pass: Pass, version: number): Promise<readonly unknown[]> {
     const { holds, scheduler, clock, workloads } = this.#tools;
+    this.stillBroken.clear();
     for (const request of holds.comingRoom.requests())
       if (pendingGroupOf(workloads, request) === undefined) holds.comingRoom.release(request);
     if (holds.gathered.isEmpty && holds.requests().length === 0) {
@@ -69,6 +75,8 @@ export class HoldChecks {
           ] as const)
         : ([target.instance, { why: whyBroken, reason }] as const),
     );
+    this.stillBroken.add(jobKey);
     await abandon(this.#tools, jobKey, new Map(causes));
+    this.stillBroken.delete(jobKey);
   }
 }

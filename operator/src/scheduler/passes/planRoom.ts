@@ -17,6 +17,7 @@ import { byGroup, membersOf } from './gangs.ts';
 import type { JudgedGatherer } from './gathering/gatheredPlaces.ts';
 import { splitGatherers } from './gathering/splitGatherers.ts';
 import type { GatheredState } from './gatherPreemption.ts';
+import { findTakenRoom, inOwnRoom } from './ownRoom.ts';
 
 /**
  * Maximum number of agents and tasks that the search for one group may examine. The limit is high,
@@ -34,6 +35,8 @@ export interface RoomPlan extends Omit<Decision, 'plans'> {
   readonly due: readonly PlannedTask[];
   /** True if the plans are those of a gang, and must be applied together or not at all. */
   readonly isWhole: boolean;
+  /** The instances without a plan whose partial holds the plans need. */
+  readonly takesRoomOf: readonly number[];
   readonly hasPlans: boolean;
   /** The agent of each plan. */
   readonly agents: readonly string[];
@@ -133,8 +136,11 @@ function planTogether(tools: PlanTools, state: GatheredState, contender: Contend
   // time. A failed search is then not final.
   const isFinal = !Number.isFinite(changesAtMs) || noPlan?.kind === 'blocked';
   const isExplained = isWhole || (victims.now && isFinal) || found.length === wanted.tasks;
+  const served = isWhole || ownRoom.length === 0 ? tasks : inOwnRoom(state, tasks, plans);
+  const due = plans.map((plan, at) => ({ plan, task: served[at] as PendingTask })).filter(isDue);
   return {
-    due: plans.map((plan, at) => ({ plan, task: tasks[at] as PendingTask })).filter(isDue),
+    due,
+    takesRoomOf: ownRoom.length === 0 ? [] : findTakenRoom(state, served.slice(plans.length), due),
     isWhole,
     agents: plans.map(({ agent }) => agent.id),
     hasPlans: plans.length > 0,

@@ -25,6 +25,7 @@ import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
+import { releaseTakenRoom } from './ownRoom.ts';
 import { Pass } from './pass.ts';
 import { planRoom, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
@@ -395,6 +396,7 @@ export class PreemptionPasses {
     const outcome = this.#outcomeOf(contender);
     if (outcome?.version === version && !(outcome.awaitsOffers && hasOffers)) return false;
     const { jobKey } = contender.tasks[0].group;
+    if (this.#holdChecks.stillBroken.has(jobKey)) return false;
     return (scheduler.rejectionOf(jobKey)?.retryAtMs ?? 0) <= clock.nowMs();
   }
 
@@ -457,6 +459,7 @@ export class PreemptionPasses {
     const refusal = await this.#tolerate(
       this.#tools.holds.decided.during(due, () => apply(this.#tools, due, state)),
     );
+    releaseTakenRoom(this.#tools, jobKey, roomPlan);
     if (roomPlan.isWhole) this.#noteHolds();
     if (refusal !== undefined)
       this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
