@@ -12,7 +12,6 @@ const COREDNS = '1.15.0';
 const METRICS_SERVER = '0.9.0';
 const KWOK = '0.8.0';
 const KUEUE = '0.17.8';
-const KARPENTER = '1.14.1';
 const HELM = { version: '4.3.1', packaged: '4.2.0' };
 const HELM3 = { version: '3.22.0', packaged: '3.19.0' };
 const KUBECONFORM = '0.8.0';
@@ -217,16 +216,8 @@ const kueue: Unit = {
   build: go('kueue', { kueue: 'sigs.k8s.io/kueue/cmd/kueue' }),
 };
 
-/** Karpenter with its kwok provider, which has no release. Only the drill `karpenter` uses it. */
-const karpenter: Unit = {
-  name: 'karpenter',
-  version: KARPENTER,
-  files: ['karpenter'],
-  build: go('karpenter', { karpenter: 'sigs.k8s.io/karpenter/kwok' }),
-};
-
-/** Only the drill `training` uses these controllers, which are released only as images. */
-const trainingController = (name: string, version: string, main: string): Unit => ({
+/** Only drills use these controllers, which are released only as images. */
+const drilledController = (name: string, version: string, main: string): Unit => ({
   name,
   version,
   files: [name],
@@ -325,11 +316,21 @@ const UNITS = [
   metricsServer,
   kwok,
   kueue,
-  karpenter,
-  trainingController('jobset', '0.12.0', 'sigs.k8s.io/jobset'),
-  trainingController('lws', '0.10.0', 'sigs.k8s.io/lws/cmd'),
-  trainingController('kuberay', '1.5.0', 'github.com/ray-project/kuberay/ray-operator'),
-  trainingController('mpi-operator', '0.8.2', 'github.com/kubeflow/mpi-operator/cmd/mpi-operator'),
+  drilledController('karpenter', '1.14.1', 'sigs.k8s.io/karpenter/kwok'),
+  drilledController('jobset', '0.12.0', 'sigs.k8s.io/jobset'),
+  drilledController('lws', '0.10.0', 'sigs.k8s.io/lws/cmd'),
+  drilledController('kuberay', '1.5.0', 'github.com/ray-project/kuberay/ray-operator'),
+  drilledController('mpi-operator', '0.8.2', 'github.com/kubeflow/mpi-operator/cmd/mpi-operator'),
+  drilledController(
+    'argo-workflows',
+    '4.0.5',
+    'github.com/argoproj/argo-workflows/v4/cmd/workflow-controller',
+  ),
+  drilledController(
+    'argo-rollouts',
+    '1.10.1',
+    'github.com/argoproj/argo-rollouts/cmd/rollouts-controller',
+  ),
   helm('helm', HELM),
   helm('helm3', HELM3),
   kubeconform,
@@ -364,6 +365,8 @@ export const ASSETS = {
   lws: ['lws', 'lws'],
   kuberay: ['kuberay', 'kuberay'],
   'mpi-operator': ['mpi-operator', 'mpi-operator'],
+  'argo-workflows': ['argo-workflows', 'argo-workflows'],
+  'argo-rollouts': ['argo-rollouts', 'argo-rollouts'],
   helm: ['helm', 'helm'],
   helm3: ['helm3', 'helm'],
   kubeconform: ['kubeconform', 'kubeconform'],
@@ -396,6 +399,8 @@ const FOR_BENCHMARKS_AND_DRILLS: ReadonlySet<AssetName> = new Set([
   'lws',
   'kuberay',
   'mpi-operator',
+  'argo-workflows',
+  'argo-rollouts',
 ]);
 
 /** The assets that the tests use. */

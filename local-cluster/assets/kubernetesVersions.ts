@@ -8,6 +8,7 @@ export const KUBERNETES_VERSIONS = [
   { version: '1.33.4', hasPackage: true, hasBuild: false },
   { version: '1.34.3', hasPackage: true, hasBuild: true },
   { version: '1.36.3', hasPackage: false, hasBuild: true },
+  { version: '1.37.2', hasPackage: false, hasBuild: true },
 ] as const;
 
 /** The newest version available from every source, so that all machines test the same version. */
