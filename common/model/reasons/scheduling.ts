@@ -68,6 +68,8 @@ export const SCHEDULING_REASONS = [
       RevocableHasRequests:
         'A revocable Pod has requests or limits of CPU or memory. Set them to 0, or use another tier.',
       NotBound: 'The Pod has passed the gate, but has no node. The message says why.',
+      ReleasedWithoutNode:
+        'The Pod waits for no share or quota, so kube-scheduler looks for its node.',
       RoomLost: "The Pod's room was lost before it was bound. It waits for other room.",
       KubeSchedulerPreempted:
         'kube-scheduler preempted another Pod for this one. A PriorityClass with `preemptionPolicy: Never` prevents that.',

@@ -16,11 +16,12 @@ import { requestsAsked } from '../../../common/schema/podRequests.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
 import { closesDefaultRole } from '../capacity/namespaceRoles.ts';
 import { DEFAULT_ROLE, type RoleTable } from '../capacity/roleTable.ts';
-import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { type AdmittedAs, admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
+import { isLive } from './rules/members.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
 import { decideQueueRole } from './rules/queues.ts';
@@ -84,7 +85,7 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
     ...ownerFields(pod, reading),
     set: admitted?.set ?? setNameOf(pod, terms, gangOf(pod, settings, facts)),
     instance: admitted?.instance ?? ordinalOf(pod, reading) ?? NO_INSTANCE,
-    isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted !== undefined)),
+    isWaiting: isGated || (isManaged && !fault && lacksRoom(pod, admitted)),
     releasedAtMs: admitted && parseTime(admitted.at),
     hasOwnNode: facts.hasOwnNode,
     ...ungatedMark(pod, facts),
@@ -118,10 +119,10 @@ const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'
   hadGate && !hasAdmissionGate(pod) && admittedAsOf(pod) === undefined ? { isUngated: true } : {};
 
 /** True for a Pod without a gate for which neither Mezzo nor kube-scheduler has room. */
-const lacksRoom = (pod: Pod, isReleased: boolean): boolean =>
-  isUnschedulable(pod) &&
+const lacksRoom = (pod: Pod, admitted: AdmittedAs | undefined): boolean =>
+  (isUnschedulable(pod) || (admitted?.unplaced === true && isLive(pod) && !hasNode(pod))) &&
   !pod.status?.nominatedNodeName &&
-  !(isReleased && pod.metadata.annotations?.[ANNOTATION.agent]);
+  !(admitted && pod.metadata.annotations?.[ANNOTATION.agent]);
 
 /**
  * Mezzo's own setting takes precedence, even if it is 0. A protected database that is not production

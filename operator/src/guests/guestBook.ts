@@ -25,7 +25,7 @@ import type { Cache } from '../runtime/cache.ts';
 import { isSpecChange } from '../runtime/controller.ts';
 import { cacheKey } from '../runtime/objectIndex.ts';
 import type { World } from '../runtime/world.ts';
-import { hasAdmissionGate } from '../tasks/admittedAs.ts';
+import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
 import { disruptionTargetOf } from '../tasks/endCause.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
@@ -47,6 +47,9 @@ type Sources = Pick<
 export const podSetKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
   guest === undefined ? [] : [podSetKeyOf(metadata.namespace ?? '', guest.set)];
 
+/** The name of an index, and its only key. */
+export const UNPLACED = 'unplaced';
+
 export const GUEST_INDEXERS = {
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
@@ -60,6 +63,8 @@ export const GUEST_INDEXERS = {
     if (guest.isWaiting) return ['gated'];
     return guest.releasedAtMs === undefined ? [] : ['released'];
   },
+  /** The guests that were released without a node, and still wait. */
+  [UNPLACED]: (pod: Pod) => (pod.guest?.isWaiting && admittedAsOf(pod)?.unplaced ? [UNPLACED] : []),
   /** The objects whose changes may change the terms of a Pod. */
   dependsOn: (pod: Pod) => {
     const { namespace } = pod.metadata;

@@ -13,6 +13,7 @@ import { withGuest } from '../guests/guestBook.ts';
 import { hasLostRoom } from '../guests/hasLostRoom.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { previewAdmission } from '../guests/previewAdmission.ts';
+import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
@@ -190,7 +191,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         retentionMs: config.retentionMs,
         updateWebhooks: config.updateWebhooks,
       }),
-      ...guestControllers(options, { ...parts, holds, standIns }, podSets, workloads),
+      ...guestControllers(options, { ...parts, ...allocating, standIns }, podSets, workloads),
       ...platformControllers(options, parts, shares, bindings),
       noticeController(options),
       createGuestSizingStore({ guests: sizing.guests, kube, log, namespace: config.namespace }),
@@ -248,12 +249,13 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const warnings = new EvictionWarnings(options, takers);
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
   const holds = new Holds({ ...options, ...sources }, [new VolumeHolds(sources)]);
+  const unplaced = new UnplacedGuests(world);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
     ...options,
     launcher,
     holds: () => holds.list(),
-    promisedStarts: () => promisedStarts(holds, scheduler),
+    promisedStarts: () => [...promisedStarts(holds, scheduler), ...unplaced.promises()],
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -307,7 +309,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     fairnessExclude: config.fairnessExclude,
   });
   const placeholders = wirePlaceholders(options, { ...parts, scheduler, preemption, frameworks });
-  const ofRoom = { placeholders, holds, standIns, bindings, workloads: takers };
+  const ofRoom = { placeholders, holds, standIns, unplaced, bindings, workloads: takers };
   return { frameworks, loop, launcher, suspects, scheduler, preemption, ...ofRoom };
 }
 

@@ -5,6 +5,8 @@ import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createRetryReader } from '../guests/retryReader.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
+import { UnplacedController } from '../guests/unplaced/unplacedController.ts';
+import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
 import { agentsInMaintenance } from '../platform/maintenance/windows.ts';
 import type { Controller } from '../runtime/controller.ts';
@@ -19,7 +21,10 @@ import type { OperatorConfig } from './operatorConfig.ts';
 type Options = Pick<
   ConstructorParameters<typeof PodSetController>[0],
   'world' | 'kube' | 'clock' | 'log' | 'recorder'
-> & { readonly metrics: Metrics; readonly config: Pick<OperatorConfig, 'namespace'> };
+> & {
+  readonly metrics: Metrics;
+  readonly config: Pick<OperatorConfig, 'namespace' | 'placeholders'>;
+};
 
 interface Parts {
   readonly allocation: AllocationState;
@@ -28,17 +33,19 @@ interface Parts {
   readonly preemption: PreemptionController;
   readonly holds: Holds;
   readonly standIns: StandIns;
+  readonly unplaced: UnplacedGuests;
 }
 
 /** Builds the controllers of the Pods that other controllers create. */
 export function guestControllers(
   options: Options,
-  { allocation, launcher, scheduler, preemption, holds, standIns }: Parts,
+  { allocation, launcher, scheduler, preemption, holds, standIns, unplaced }: Parts,
   podSets: PodSetWorkloads,
   workloads: Workloads,
 ): readonly Controller[] {
   const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
   const missed = new MissedAgents(options.clock);
+  const inMaintenance = () => agentsInMaintenance(options.world, options.clock.nowMs());
   return [
     new PodSetController({
       ...options,
@@ -51,10 +58,19 @@ export function guestControllers(
       workloads: podSets,
       preempting: () => workloads.preempting(),
       successors: holds.successors,
-      inMaintenance: () => agentsInMaintenance(options.world, options.clock.nowMs()),
+      inMaintenance,
       protectHolds: standIns.protect,
       snapshot: () => allocation.snapshot(),
       coming: () => launcher.assumed(),
+    }),
+    new UnplacedController({
+      ...options,
+      allocation,
+      scheduler,
+      holds,
+      unplaced,
+      consumption,
+      inMaintenance,
     }),
     createRetryReader({ ...options, workloads: podSets }),
     createSchedulerVictimRecorder({ ...options, workloads }),

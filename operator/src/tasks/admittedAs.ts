@@ -12,6 +12,8 @@ const AdmittedAs = z.object({
   set: z.string().regex(/^[a-z0-9-]{1,63}$/),
   instance: z.int().min(0),
   at: z.iso.datetime(),
+  /** Set if Mezzo chose no node, and left that to kube-scheduler. */
+  unplaced: z.literal(true).optional(),
   /** The requirements that the release adds to each term of the Pod's node affinity. */
   pin: z
     .array(

@@ -149,7 +149,7 @@ export const isAsPlaced = (pod: Pod | undefined, placed: Pod): boolean =>
   equal(podRequests(pod), podRequests(placed));
 
 /** Keys of the record that `placed` lacks are removed, because the Pod's author may have set them. */
-function releasePatch(current: Pod, placed: Pod): object {
+export function releasePatch(current: Pod, placed: Pod): object {
   const { metadata } = placed;
   const recorded = (part: keyof typeof RELEASE_RECORD) =>
     Object.fromEntries(RELEASE_RECORD[part].map((key) => [key, metadata[part]?.[key] ?? null]));

@@ -83,12 +83,15 @@ export const overLimitPolicy =
 export const isReleased = (pod: Pod): boolean =>
   !isGated(pod) && pod.metadata.labels?.['mezzo.dev/admitted'] === 'true';
 
-/** Whether a change removes a Pod's gate, or chooses an agent for a Pod that waited without one. */
+/** Whether the Pod has lost its gate to Mezzo, but has no place. */
+export const isUnplaced = (pod: Pod): boolean => isReleased(pod) && placeOf(pod) === '';
+
+/** Whether a change removes a Pod's gate so that it starts, or chooses an agent for a Pod that waited without one. */
 export function isRelease({ object, previous }: Commit['change']): boolean {
   if (previous?.kind !== PODS.kind || isGated(object as Pod)) return false;
   const [before, after] = [previous as Pod, object as Pod];
   const isChosen = placeOf(before) === '' && placeOf(after) !== '' && !after.spec.nodeName;
-  return isGated(before) || (isChosen && !isMezzo(after));
+  return (isGated(before) && !isUnplaced(after)) || (isChosen && !isMezzo(after));
 }
 
 export const isStandIn = ({ spec }: Pod): boolean =>

@@ -19,6 +19,7 @@ import {
   isProtectedDatabase,
   isRelease,
   isReleased,
+  isUnplaced,
 } from './guestFacts.ts';
 
 // The references of the stories know only jobs. This file presents the guests of one owner as a job.
@@ -69,7 +70,8 @@ export function guestJobs(api: FakeApiServer) {
   const guests = podsIn(api).filter(isStoryGuest);
   return [...Map.groupBy(guests, jobNameOf)].map(([name = '', pods]) => {
     // In a rollout, the Pod that waits has another size than those that run.
-    const pod = (pods.find((each) => isGated(each) && isActive(each)) ?? pods[0]) as Pod;
+    const pod = (pods.find((each) => (isGated(each) || isUnplaced(each)) && isActive(each)) ??
+      pods[0]) as Pod;
     const { labels = {}, annotations = {} } = pod.metadata;
     const sets = ([...api.all(POD_SETS)] as PodSetObject[]).filter(
       (set) => recordedJobOf(set) === name,

@@ -21,9 +21,12 @@ import {
   isReleased,
   isStandIn,
   isTracked,
+  isUnplaced,
   JOB_TRACKING,
 } from './guestFacts.ts';
 import { explainsWaiting, judgeEvent } from './judgeEvents.ts';
+
+import { needsNoGate } from './needsNoGate.ts';
 
 type Oracle = Finding['oracle'];
 
@@ -110,9 +113,11 @@ const FORBIDDEN_WRITES: readonly (readonly [Oracle, string, (write: Write) => bo
   [
     'release',
     'a Pod is released without a node or a record',
-    ({ before, after, releases }) =>
+    ({ books, before, after, releases }) =>
       releases &&
-      !(isReleased(after) && (!needsNomination(before) || after.status?.nominatedNodeName)),
+      !(isUnplaced(after)
+        ? needsNoGate(books.facts.api, before)
+        : isReleased(after) && (!needsNomination(before) || after.status?.nominatedNodeName)),
   ],
   [
     'release',
@@ -168,7 +173,8 @@ export function watchGuestWrites(books: Books, report: (finding: Finding) => voi
     const stops =
       change.type === 'deleted' ||
       after.metadata.deletionTimestamp !== before.metadata.deletionTimestamp;
-    const write = { books, before, after, stops, releases: isRelease(change) };
+    const releases = isRelease(change) || (isGated(before) && isUnplaced(after));
+    const write = { books, before, after, stops, releases };
     for (const [oracle, kind, isForbidden] of FORBIDDEN_WRITES)
       if (isForbidden(write))
         report({ oracle, kind, message: `${kind}: ${podKey(after)} by ${by}` });

@@ -23,7 +23,9 @@
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $isAdmitted := "namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true'" -}}
 {{- $isInScope := include "mezzo.isInScope" . -}}
-# Keeps users from giving their Pods what exempts a Pod from limits.
+{{- /* CEL: a Pod that was released because no node suited it would come to suit some, and pass the queue. */ -}}
+{{- $widens := "(oldObject != null && oldObject.spec.?nodeName.orValue('') == '' && oldObject.metadata.?annotations[?'mezzo.dev/admitted-as'].orValue('').contains('\"unplaced\":') && (request.?subResource.orValue('') == 'resize' || object.spec.?tolerations != oldObject.spec.?tolerations))" -}}
+# Keeps users from giving their Pods what exempts a Pod from limits or shares.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -37,7 +39,7 @@ spec:
       - apiGroups: [""]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
-        resources: [pods]
+        resources: [pods, pods/resize]
     namespaceSelector:
       matchExpressions:
         - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
@@ -47,7 +49,7 @@ spec:
         !{{ include "mezzo.isTask" "object" }} &&
         ({{ include "mezzo.limits.gains" "mezzo.limits.isAllowedAbove" }} ||
         {{ include "mezzo.limits.gains" "mezzo.limits.isOfDaemonSet" }} ||
-        {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }}) &&
+        {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }} || {{ $widens }}) &&
         {{ $isInScope }} && {{ include "mezzo.isInstalled" . }}
   variables:
     - name: mayAdmit
@@ -75,6 +77,10 @@ spec:
         'system:nodes' in request.userInfo.?groups.orValue([]) || variables.mayAdmit
       reason: Forbidden
       message: only a kubelet may create a mirror Pod in this namespace; remove the annotation kubernetes.io/config.mirror
+    - expression: >-
+        !{{ $widens }} || variables.mayAdmit
+      reason: Forbidden
+      message: Mezzo has released this Pod without a node, so its size and tolerations cannot change until it has one; replace the Pod instead
 ---
 # Keeps a controller from replacing a Pod that the operator has evicted for passing a limit. The parameters are the PodSets that the
 # operator stores for this, so the policy costs nothing in a namespace without one.

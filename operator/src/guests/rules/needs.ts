@@ -39,6 +39,10 @@ export function needsOf(pod: GuestPod): Needs {
 /** True for a Pod that never ends by itself. */
 export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Always') === 'Always';
 
+/** True for a Pod that only keeps a spare node. Source: Cluster Autoscaler's FAQ, overprovisioning. */
+export const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
+  priority < 0 && containers.every(({ image = '' }) => /(^|\/)pause([-:@][^/]*)?$/.test(image));
+
 function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;
   const { role, tier, priority, resources, revocable } = taskViewOf(pod);
@@ -87,22 +91,39 @@ function rightsOf(
     ...(pod.spec.preemptionPolicy === 'Never' && {
       neverPreempts: 'its PriorityClass has preemptionPolicy Never',
     }),
+    ...(isPausePod(pod) && { neverPreempts: 'it is a pause Pod of negative priority' }),
   };
 }
 
 /** Returns the guest as it will be after its release, except for its agent. */
 export function releasedPod(
   pod: GuestPod,
-  { instance, group }: Pick<PendingTask, 'instance' | 'group'>,
+  {
+    instance,
+    group,
+    unplaced,
+  }: Pick<PendingTask, 'instance' | 'group'> & Pick<AdmittedAs, 'unplaced'>,
   nowMs: number,
 ): Pod {
   const { role, tier, set } = pod.guest;
   // The value of a PriorityClass needs no record, because it cannot change.
   const priority = readSettings(pod).priority ?? 0;
-  const { uid = '', labels, annotations } = pod.metadata;
+  const { uid = '', labels, annotations: all = {} } = pod.metadata;
+  // The author may have named an agent.
+  const { [ANNOTATION.agent]: _agent, [ANNOTATION.reserved]: _reserved, ...annotations } = all;
   // A Pod that is placed again has no gate, so its pin cannot change.
   const { pin } = admittedAsOf(pod) ?? {};
-  const terms: AdmittedAs = { uid, role, tier, priority, set, instance, at: isoTime(nowMs), pin };
+  const terms: AdmittedAs = {
+    uid,
+    role,
+    tier,
+    priority,
+    set,
+    instance,
+    at: isoTime(nowMs),
+    pin,
+    unplaced,
+  };
   const devices = group.devices && JSON.stringify(formatResources(group.devices));
   return {
     ...pod,

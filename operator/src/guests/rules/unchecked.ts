@@ -4,7 +4,8 @@ import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { isEmpty, subtract } from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { requestsAsked } from '../../../../common/schema/podRequests.ts';
-import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
 import { queueLabelOf } from './queues.ts';
 import { readSettings } from './settings.ts';
 
@@ -28,7 +29,8 @@ export const avoidsGate = (pod: Pod): boolean =>
 
 /** True if kube-scheduler has bound a guest that waited without a gate, and that its owner would replace. */
 export const isBoundWhileWaiting = (before: Pod, after: Pod): boolean =>
-  before.guest?.isWaiting === true &&
+  (before.guest?.isWaiting === true ||
+    (!hasNode(before) && admittedAsOf(before)?.unplaced === true)) &&
   !hasAdmissionGate(before) &&
   (after.guest?.isEvictable === true || after.guest?.isProtected === true) &&
   after.guest.isUngated !== true;

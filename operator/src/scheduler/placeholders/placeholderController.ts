@@ -36,6 +36,7 @@ import type { Recorder } from '../../runtime/recorder.ts';
 import { logIfBug, tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import { UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import { frameworkKey } from '../frameworks/needs.ts';
 import type { AdmissionOptions } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
@@ -154,9 +155,15 @@ export class PlaceholderController implements Controller {
     const { scheduler, world, clock, settings } = this.#options;
     this.#outdated.clear();
     this.#endTurns();
+    // An unschedulable Pod asks for its node itself.
+    const asking = new Set(
+      world.pods.byIndex(UNSCHEDULABLE, UNSCHEDULABLE).map(({ metadata }) => metadata.uid),
+    );
     const waiting = scheduler
       .waiting()
-      .filter(({ sinceMs }) => clock.nowMs() - sinceMs >= GRACE_MS);
+      .filter(
+        ({ sinceMs, gatedUid }) => clock.nowMs() - sinceMs >= GRACE_MS && !asking.has(gatedUid),
+      );
     const demands = gatherNodeDemand(
       {
         ...this.#options,

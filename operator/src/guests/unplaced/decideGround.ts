@@ -1,0 +1,149 @@
+import { isInfrastructure } from '../../../../common/model/guest.ts';
+import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
+import { lazy, memoize } from '../../../../common/model/memo.ts';
+import {
+  add,
+  equal,
+  fits,
+  type Resources,
+  subtract,
+  sumOf,
+} from '../../../../common/model/resources.ts';
+import { untolerated } from '../../../../common/model/taints.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { podRequests } from '../../../../common/schema/podRequests.ts';
+import { groupPlacement } from '../../placement/groupPlacement.ts';
+import { selectsNode } from '../../placement/podRules/nodeSelector.ts';
+import { PlacementRules } from '../../placement/podRules/placementRules.ts';
+import type { SeenCluster, SeenNode, SeenPod } from '../../placement/podRules/seen.ts';
+import { seenPodOf } from '../../placement/seenPod.ts';
+import type { GuestPod } from '../rules/members.ts';
+
+/** A node as kube-scheduler sees it, and what Mezzo keeps there. */
+export interface Site {
+  readonly node: SeenNode;
+  readonly capacity: Resources;
+  /** The Pods that are bound or nominated here. */
+  readonly pods: () => readonly Pod[];
+  /** False if the node is not ready, or if the group's rules, claims or pools exclude it. */
+  readonly allows: (group: TaskGroup) => boolean;
+  /** The free room that holds, reservations or maintenance keep from the group. */
+  readonly keptFrom: (group: TaskGroup) => Resources;
+}
+
+/** A gated Pod, and its pending task. */
+export interface Candidate {
+  readonly pod: GuestPod;
+  readonly task: PendingTask;
+}
+
+/** Why a Pod is released without a node. None is a share, a quota or held room. */
+export const GROUNDS = {
+  noNode: 'no node has its size, labels or taints',
+  uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
+  lowerPods: 'kube-scheduler can preempt pause Pods, or lower Pods outside Mezzo, for it',
+} as const;
+
+export interface Ground {
+  readonly kind: keyof typeof GROUNDS;
+  /** Where kube-scheduler may bind the Pod. */
+  readonly site?: Site;
+}
+
+interface Facts {
+  readonly sites: readonly Site[];
+  readonly cluster: SeenCluster;
+  /** Returns the Pods that kube-scheduler may preempt for a Pod, by node. */
+  readonly preemptibleBy: (pod: GuestPod) => ReadonlyMap<string, readonly Pod[]>;
+}
+
+const requestsOf = (pods: readonly Pod[]): Resources => sumOf(pods.map((pod) => podRequests(pod)));
+
+/** Decides whether a Pod waits for something that Mezzo does not govern. It serves one round. */
+export class Grounds {
+  readonly #facts: Facts;
+  /** The Pods that this round has released, on the nodes where they are expected. */
+  readonly #assumed: { readonly seen: SeenPod; readonly resources: Resources }[] = [];
+  readonly #usedOn = memoize((site: Site) => requestsOf(site.pods()));
+
+  constructor(facts: Facts) {
+    this.#facts = facts;
+  }
+
+  of({ pod, task: { group } }: Candidate): Ground | undefined {
+    const { sites, preemptibleBy } = this.#facts;
+    const asked = subtract(group.resources, group.devices ?? {});
+    const isCounted = ([name]: readonly [string, number]): boolean =>
+      !name.includes('/') || sites.some(({ capacity }) => name in capacity);
+    const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
+    if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
+    const rules = lazy(() => this.#rulesFor(group));
+    const fitsOn = (site: Site, gone: readonly Pod[], kept: Resources = {}): boolean =>
+      this.#hasRoom(site, size, { gone, kept }) &&
+      site.allows(group) &&
+      passesWithout(rules(), site, gone);
+    const lower = preemptibleBy(pod);
+    const lowerOn = ({ node }: Site) => lower.get(node.name) ?? [];
+    const isUncounted = !equal(size, asked);
+    if (lower.size === 0 && !isUncounted) return undefined;
+    const full = sites.filter((site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)));
+    const free = full.length > 0 || isUncounted ? sites.filter((site) => fitsOn(site, [])) : [];
+    // Mezzo itself decides who gets free room.
+    if (free.length > 0 && !isUncounted) return undefined;
+    const choices = free.length > 0 ? free : full;
+    // kube-scheduler may choose any of them.
+    const isOpen = (site: Site): boolean =>
+      fitsOn(site, choices === free ? [] : lowerOn(site), site.keptFrom(group));
+    const [site] = choices;
+    if (site === undefined || !choices.every(isOpen)) return undefined;
+    return { kind: isUncounted ? 'uncounted' : 'lowerPods', site };
+  }
+
+  /** Counts a released Pod in the following decisions. */
+  assume({ pod, task }: Candidate, { node }: Site): void {
+    const seen = { ...seenPodOf(pod), node: node.name };
+    this.#assumed.push({ seen, resources: task.group.resources });
+  }
+
+  #hasRoom(
+    site: Site,
+    size: Resources,
+    { gone, kept }: { readonly gone: readonly Pod[]; readonly kept: Resources },
+  ): boolean {
+    const coming = this.#assumed.filter(({ seen }) => seen.node === site.node.name);
+    const taken = sumOf([this.#usedOn(site), kept, ...coming.map(({ resources }) => resources)]);
+    return (
+      site.pods().length + coming.length - gone.length < (site.node.podLimit ?? Infinity) &&
+      fits(size, subtract(add(site.capacity, requestsOf(gone)), taken))
+    );
+  }
+
+  #rulesFor(group: TaskGroup): PlacementRules {
+    const rules = new PlacementRules(groupPlacement(group), this.#facts.cluster);
+    for (const { seen } of this.#assumed) rules.change(seen, 1);
+    return rules;
+  }
+}
+
+/**
+ * Whether the Pod could run on the node if that were healthy, and had only its DaemonSets.
+ * The author of a Pod without a controller may still add a toleration, so no taint counts for it.
+ */
+function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
+  const { placement } = seenPodOf(pod);
+  const taints = node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
+  return (
+    selectsNode(placement, node) &&
+    (controllerOf(pod) === undefined || !untolerated(placement.tolerations, taints)) &&
+    fits(size, capacity) &&
+    fits(size, subtract(capacity, requestsOf(pods().filter(isInfrastructure))))
+  );
+}
+
+function passesWithout(rules: PlacementRules, { node }: Site, gone: readonly Pod[]): boolean {
+  for (const pod of gone) rules.change(seenPodOf(pod), -1);
+  const fault = rules.podFault(node.name);
+  for (const pod of gone) rules.change(seenPodOf(pod), 1);
+  return fault === undefined;
+}

@@ -1,0 +1,65 @@
+import { isInfrastructure } from '../../../../common/model/guest.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { hasEnded } from '../../capacity/ledger.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
+import { chargedTaskOf } from '../../tasks/taskView.ts';
+import type { GuestPod } from '../rules/members.ts';
+import { isPausePod } from '../rules/needs.ts';
+
+/** Stands in place of a role for the Pods that kube-scheduler may preempt for no guest. */
+const NO_ROLE = '';
+const NONE: ReadonlyMap<string, readonly Pod[]> = new Map();
+
+/** Follows the Kubernetes priorities of the bound Pods, to foresee whom kube-scheduler would preempt. */
+export class PodPriorities {
+  readonly #ownNamespace: string;
+  /** The pause Pods, and the Pods that no role pays for. */
+  readonly #expendable = new Map<number, Map<string, Pod>>();
+  /** The number of tasks of each role. */
+  readonly #tasks = new Map<number, Map<string, number>>();
+
+  constructor(pods: World['pods'], ownNamespace: string) {
+    this.#ownNamespace = ownNamespace;
+    pods.track((before, after) => {
+      if (before) this.#count(before, -1);
+      if (after) this.#count(after, 1);
+    });
+  }
+
+  /**
+   * Returns the expendable Pods below a guest, by node. kube-scheduler takes the lowest priority
+   * first, so they must also rank below every task, except the preemptible ones of the guest's role.
+   */
+  readonly preemptibleBy = ({ spec, guest }: GuestPod): ReadonlyMap<string, readonly Pod[]> => {
+    if (spec.preemptionPolicy === 'Never') return NONE;
+    const others = [...this.#tasks].filter(
+      ([, roles]) => roles.size > Number(roles.has(guest.role)),
+    );
+    const bound = Math.min(spec.priority ?? 0, ...others.map(([priority]) => priority));
+    return Map.groupBy(
+      [...this.#expendable].flatMap(([priority, pods]) =>
+        priority < bound ? [...pods.values()] : [],
+      ),
+      (pod) => pod.spec.nodeName ?? '',
+    );
+  };
+
+  #count(pod: Pod, by: 1 | -1): void {
+    const { namespace, uid = '' } = pod.metadata;
+    if (!hasNode(pod) || hasEnded(pod) || isInfrastructure(pod)) return;
+    const [task, priority] = [chargedTaskOf(pod), pod.spec.priority ?? 0];
+    if (task !== undefined && !isPausePod(pod)) {
+      const isPreemptible = task.tier !== 'production' && pod.guest?.isEvictable !== false;
+      const role = isPreemptible ? task.role : NO_ROLE;
+      const roles = entryOf(this.#tasks, priority, () => new Map<string, number>());
+      roles.set(role, (roles.get(role) ?? 0) + by);
+      if (roles.get(role) === 0) roles.delete(role);
+    } else if (namespace !== this.#ownNamespace) {
+      const pods = entryOf(this.#expendable, priority, () => new Map<string, Pod>());
+      if (by === 1) pods.set(uid, pod);
+      else pods.delete(uid);
+    }
+  }
+}

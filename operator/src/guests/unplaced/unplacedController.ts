@@ -1,0 +1,193 @@
+import { keyOf, parseJobKey } from '../../../../common/model/keys.ts';
+import { lazy } from '../../../../common/model/memo.ts';
+import type { Resources } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import type { Logger } from '../../../../common/ports/logger.ts';
+import { PODS } from '../../../../common/schema/kubeKinds.ts';
+import { holdKey, isWhole } from '../../capacity/hold.ts';
+import { afterStart } from '../../capacity/quotaLedger.ts';
+import { AllocationState } from '../../offers/allocationState.ts';
+import { pinUnplaced } from '../../placement/gather/pinToPools.ts';
+import { RoleOrder } from '../../placement/roleOrder.ts';
+import { type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import { cacheKey } from '../../runtime/objectIndex.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import { Holds } from '../../scheduler/holds/holds.ts';
+import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
+import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
+import { releasePatch } from '../../tasks/releaseGuest.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { isUnschedulable } from '../../tasks/unschedulable.ts';
+import { type Consumption, fitsLimits } from '../decideOverruns.ts';
+import { type GuestPod, isGuestPod } from '../rules/members.ts';
+import { needsOf, releasedPod } from '../rules/needs.ts';
+import { type Candidate, GROUNDS, type Ground, Grounds } from './decideGround.ts';
+import { gatherSites, type SiteSources } from './gatherSites.ts';
+import { PodPriorities } from './podPriorities.ts';
+import { UnplacedGuests } from './unplacedGuests.ts';
+
+interface Options extends SiteSources {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly recorder: Recorder;
+  readonly config: { readonly namespace: string; readonly placeholders?: object | undefined };
+  readonly allocation: AllocationState;
+  readonly scheduler: Pick<WorkloadScheduler, 'waiting'>;
+  readonly holds: Pick<Holds, 'list'>;
+  readonly unplaced: UnplacedGuests;
+  readonly consumption: () => Consumption;
+}
+
+const ROUND_MS = 1_000;
+/** How long a Pod waits first. A new node may get its labels and devices a little late. */
+const PATIENCE_MS = { lowerPods: ROUND_MS, uncounted: 10_000, noNode: 10_000 };
+/** Placeholders ask for nodes in the order of pools and shares, so they get time to do that. */
+const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
+/** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
+const MAX_UNPLACED = 10;
+const RELEASES_PER_ROUND = 50;
+
+/** Equal for the Pods that wait for the same nodes. Each service has a key of its own. */
+function needKeyOf(pod: GuestPod): string {
+  const { role, service, resources } = needsOf(pod).group;
+  const { nodeSelector, tolerations, priority } = pod.spec;
+  return JSON.stringify([role, service, resources, nodeSelector, tolerations, priority]);
+}
+
+/**
+ * Releases a Pod without a node if it waits for something that Mezzo does not govern. Then
+ * kube-scheduler, autoscalers and its owner act as they would without Mezzo. ADR 28 has the reasons.
+ */
+export class UnplacedController implements Controller {
+  readonly name = 'unplaced';
+  readonly concurrency = 1;
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  readonly #priorities: PodPriorities;
+
+  constructor(options: Options) {
+    const { pods } = options.world;
+    this.#options = options;
+    this.#priorities = new PodPriorities(pods, options.config.namespace);
+    this.watches = [watch(pods, ({ object }) => (object.guest?.isWaiting ? ['all'] : []))];
+  }
+
+  async reconcile(): Promise<WorkResult> {
+    if (this.#options.world.pods.byIndex('unboundGuest', 'gated').length === 0)
+      return { kind: 'awaitChange', restMs: ROUND_MS };
+    await Promise.all(this.#round());
+    return { kind: 'requeueAfter', delayMs: ROUND_MS, restMs: ROUND_MS };
+  }
+
+  /** Starts the releases that are due, the role with the lowest share first. */
+  #round(): readonly Promise<void>[] {
+    const { allocation, unplaced, clock, config } = this.#options;
+    const all = this.#lines();
+    if (all.length === 0) return [];
+    const { preemptibleBy } = this.#priorities;
+    const sites = gatherSites(this.#options);
+    const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy });
+    const patienceMs = config.placeholders ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
+    const refusedSets = new Set(unplaced.list().map((pod) => needsOf(pod).group.jobKey));
+    const askedFor = new Set(unplaced.list().map(needKeyOf));
+    // The room that an earlier release will take is known once kube-scheduler has tried that Pod.
+    const isRoomKnown = unplaced.list().every(isUnschedulable);
+    const dueGround = ([head]: readonly Candidate[]): Ground | undefined => {
+      const ground =
+        head && !refusedSets.has(head.task.group.jobKey) ? grounds.of(head) : undefined;
+      if (!head || !ground || (ground.site && !isRoomKnown)) return undefined;
+      if (
+        ground.kind !== 'lowerPods' &&
+        (askedFor.has(needKeyOf(head.pod)) || this.#hasTooMany(head))
+      )
+        return undefined;
+      return clock.nowMs() - head.task.sinceMs >= patienceMs[ground.kind] ? ground : undefined;
+    };
+    const lines = all.filter(dueGround);
+    const order = lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total));
+    const roleOf = ([head]: readonly Candidate[]) => (head as Candidate).task.group.role;
+    const releases: Promise<void>[] = [];
+    const sort = () => lines.sort((left, right) => order().compare(roleOf(left), roleOf(right)));
+    sort();
+    while (lines.length > 0 && releases.length < RELEASES_PER_ROUND) {
+      const line = lines[0] as Candidate[];
+      const [ground, head] = [dueGround(line), line.shift() as Candidate];
+      const released = ground && this.#withinLimits(head);
+      if (!released || line.length === 0) lines.shift();
+      if (!released) continue;
+      releases.push(this.#release(head.pod, released, ground));
+      askedFor.add(needKeyOf(head.pod));
+      if (ground.site) grounds.assume(head, ground.site);
+      order().charge(head.task.group.role, head.task.group.resources);
+      sort();
+    }
+    return releases;
+  }
+
+  /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
+  #lines(): readonly Candidate[][] {
+    const { world, scheduler, holds, clock } = this.#options;
+    const held = lazy(
+      () =>
+        new Set(
+          holds
+            .list()
+            .filter((hold) => isWhole(hold))
+            .map(holdKey),
+        ),
+    );
+    const candidates = scheduler.waiting().flatMap((task) => {
+      const { group, instance, podName: name, gatedUid, sinceMs } = task;
+      if (!gatedUid || group.gang || group.tier === 'revocable') return [];
+      if (clock.nowMs() - sinceMs < ROUND_MS) return [];
+      if (held().has(holdKey({ jobKey: group.jobKey, instance }))) return [];
+      const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
+      return pod?.metadata.uid === gatedUid && isGuestPod(pod) && hasAdmissionGate(pod)
+        ? { pod, task }
+        : [];
+    });
+    return [...Map.groupBy(candidates, ({ task }) => task.group).values()];
+  }
+
+  #hasTooMany({ pod }: Candidate): boolean {
+    const ofRole = this.#options.unplaced
+      .list()
+      .filter(({ guest }) => guest.role === pod.guest.role);
+    return ofRole.length >= MAX_UNPLACED;
+  }
+
+  /** Returns the Pod as it is after its release, if its limits allow that. */
+  #withinLimits({ pod, task: { group, instance } }: Candidate): GuestPod | undefined {
+    const { consumption, clock } = this.#options;
+    const { use, ledger } = consumption();
+    // It must leave the promises to the other Pods of its PodSet too.
+    const limits = { use, ledger: afterStart(ledger, group, instance) };
+    const task = { ...taskViewOf(pod), jobKey: undefined };
+    // The promise names no pool, and a production Pod could not be taken back from one with a limit.
+    const unbound = group.tier === 'production' ? unbounded(task.resources) : {};
+    const hasQuota = (pool: string): boolean => fitsLimits(limits, task, { pool, unbound });
+    const recorded = releasedPod(pod, { instance, group, unplaced: true }, clock.nowMs());
+    return pinUnplaced(this.#options, recorded, group, hasQuota) as GuestPod | undefined;
+  }
+
+  /** A failed release leaves the Pod gated, so the next round tries again. */
+  async #release(pod: GuestPod, released: GuestPod, { kind }: Ground): Promise<void> {
+    const { kube, recorder, unplaced, log } = this.#options;
+    const patch = releasePatch(pod, released);
+    try {
+      await unplaced.whileReleasing(released, () => kube.patch(PODS, keyOf(pod), 'merge', patch));
+      const note = `Mezzo has left the Pod to kube-scheduler, because ${GROUNDS[kind]}; it counts in the limits of role \`${pod.guest.role}\``;
+      recorder.event(pod, 'Normal', 'ReleasedWithoutNode', note);
+    } catch (error) {
+      if (!isKubeError(error)) throw error;
+      if (error.code !== 'conflict' && error.code !== 'notFound')
+        log.warn('a Pod was not released', { pod: cacheKey(pod.metadata), error: error.message });
+    }
+  }
+}
+
+const unbounded = (resources: Resources): Resources =>
+  Object.fromEntries(Object.keys(resources).map((name) => [name, 2 ** 52]));

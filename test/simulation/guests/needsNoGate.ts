@@ -1,0 +1,33 @@
+import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import { reasonAgainst } from '../../support/kubeScheduler/nodeFilters.ts';
+import { isMezzo, isTerminal } from '../podFacts.ts';
+import { guestRoleOf } from './guestFacts.ts';
+
+/**
+ * Whether kube-scheduler could give the Pod no room that Mezzo divides: it fits no empty node, or only
+ * in place of lower Pods that are pause Pods or have no role.
+ */
+export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
+  const nodes: readonly Node[] = [...api.all(NODES)];
+  const live = ([...api.all(PODS)] as Pod[]).filter((other) => !isTerminal(other));
+  const fitsBeside = (others: readonly Pod[]): boolean => {
+    const podsOn = ({ metadata }: Node) =>
+      others.filter(
+        ({ spec, status }) => (spec.nodeName ?? status?.nominatedNodeName) === metadata.name,
+      );
+    return nodes.some((node) => !reasonAgainst({ api, pod, node, nodes, podsOn }, []));
+  };
+  const isExpendable = (other: Pod): boolean =>
+    (other.spec.priority ?? 0) < (pod.spec.priority ?? 0) &&
+    (other.spec.containers[0]?.image?.startsWith('pause') === true ||
+      (!isMezzo(other) && guestRoleOf(api, other) === undefined));
+  const daemons = live.filter(
+    ({ metadata }) => metadata.ownerReferences?.[0]?.kind === 'DaemonSet',
+  );
+  return (
+    !fitsBeside(live) &&
+    (!fitsBeside(daemons) || fitsBeside(live.filter((other) => !isExpendable(other))))
+  );
+}

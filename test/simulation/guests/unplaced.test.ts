@@ -1,0 +1,135 @@
+import { describe, expect, test } from '@jest/globals';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { isUnplaced } from './guestFacts.ts';
+import { type GuestPlan, guestTemplate, onHost, withRequests } from './guestPlan.ts';
+import { GuestWorld } from './guestWorld.ts';
+
+const FAIR = { sharing: { reclaim: 'FairShare', afterMs: 0, minRunMs: 0 } } as const;
+const PAUSE: GuestPlan = {
+  podSpec: {
+    priority: -10,
+    containers: [{ name: 'main', image: 'pause:3', resources: { requests: { cpu: '1' } } }],
+  },
+};
+const HIGH: GuestPlan = { podSpec: { priority: 1000 } };
+
+const counts = (...owners: readonly { running: readonly unknown[] }[]) =>
+  owners.map(({ running }) => running.length);
+const isUnschedulable = ({ status }: Pod): boolean =>
+  status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
+
+describe('Pods of a lower priority', () => {
+  test.each(['plain', 'batch'])('pause Pods in namespace %s make room once', async (namespace) => {
+    const world = await GuestWorld.start({ nodes: [4], config: FAIR });
+    const pause = await world.deploy(`${namespace}/pause`, 4, PAUSE);
+    const shop = world.run(Deployment, 'web/shop', 4);
+    await world.pass(120);
+    expect([counts(shop, pause), shop.created]).toEqual([[4, 0], 4]);
+  });
+
+  test('their room is divided by shares, and the other Pods keep their gates', async () => {
+    const world = await GuestWorld.start({ nodes: [4, 4] });
+    await world.deploy('plain/pause', 6, PAUSE);
+    const first = await world.launch(BatchJob, 'batch/first', 2);
+    const [more, shop] = [
+      world.run(BatchJob, 'batch/more', 9),
+      world.run(Deployment, 'web/shop', 9),
+    ];
+    await world.pass(60);
+    expect([counts(first, more, shop), world.live.filter(isUnplaced)]).toEqual([[2, 2, 4], []]);
+  });
+
+  test('their room is taken only up to the limit', async () => {
+    const world = await GuestWorld.start({ nodes: [4], limits: { web: 2 } });
+    const pause = await world.deploy('plain/pause', 4, PAUSE);
+    const shop = world.run(Deployment, 'web/shop', 4);
+    await world.pass(60);
+    expect([counts(shop, pause), shop.created]).toEqual([[2, 2], 4]);
+  });
+
+  test.each([
+    { beside: 'plain', started: 1 },
+    { beside: 'batch', started: 0 },
+  ])('a PriorityClass preempts outsiders, but never risks a rival ($beside)', async (row) => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    await world.deploy(`${row.beside}/other`, 1);
+    await world.deploy('plain/outside', 1);
+    const shop = world.run(Deployment, 'web/shop', 1, HIGH);
+    await world.pass(60);
+    expect([shop.running.length, world.scheduler.victims.length]).toEqual([
+      row.started,
+      row.started,
+    ]);
+  });
+});
+
+describe('a Pod that suits no node', () => {
+  test.each<{ lacks: string; plan: GuestPlan }>([
+    { lacks: 'size', plan: { cpus: 500 } },
+    { lacks: 'labels', plan: { podSpec: onHost('other') } },
+    { lacks: 'a resource', plan: { podSpec: withRequests({ 'example.com/licence': '1' }) } },
+  ])('for its $lacks becomes unschedulable, and keeps its reason', async ({ plan }) => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const shop = world.run(Deployment, 'web/shop', 3, plan);
+    await world.pass(30);
+    const [pod, ...others] = shop.pods.filter(isUnschedulable);
+    expect(others).toEqual([]);
+    expect(world.events(pod)).toContain('ReleasedWithoutNode');
+    expect(world.podSets('web')).toMatchObject([{ pending: { instances: 3 } }]);
+  });
+
+  test('keeps its quota, also under a new leader, and starts on a new node', async () => {
+    const world = await GuestWorld.start({ nodes: [4], limits: { web: 8 } });
+    const large = world.run(Deployment, 'web/large', 1, { cpus: 6 });
+    await world.pass(15);
+    world.replaceLeader();
+    const small = world.run(BatchJob, 'web/small', 4);
+    await world.pass(30);
+    world.apply({ kind: 'node', name: 'large', cpus: 6 });
+    await world.pass(30);
+    expect([counts(large, small), large.created]).toEqual([[1, 2], 1]);
+  });
+
+  test('keeps its gate without quota', async () => {
+    const world = await GuestWorld.start({ nodes: [4], limits: { web: 8 } });
+    await world.deploy('web/small', 3);
+    const large = world.run(BatchJob, 'web/large', 1, { cpus: 6 });
+    await world.pass(30);
+    expect(large.gated).toHaveLength(1);
+  });
+
+  test('costs its role no share', async () => {
+    const world = await GuestWorld.start({ nodes: [4], config: FAIR });
+    const own = await world.launch(BatchJob, 'web/own', 2);
+    const rival = world.run(BatchJob, 'batch/rival', 9);
+    const large = world.run(Deployment, 'web/large', 1, { cpus: 500 });
+    await world.pass(60);
+    expect([counts(own, rival), own.created, large.gated]).toEqual([[2, 2], 2, []]);
+  });
+
+  test.each([
+    { sizes: 'one size', step: 0, released: 1 },
+    { sizes: 'many sizes', step: 1, released: 10 },
+  ])('is no way for a backlog of $sizes to pass the queue', async ({ step, released }) => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    for (let at = 0; at < 15; at += 1)
+      world.run(BatchJob, `batch/job${at}`, 2, { cpus: 8 + at * step });
+    await world.pass(40);
+    expect(world.live.filter(isUnplaced)).toHaveLength(released);
+  });
+
+  test('keeps the room of its predecessor until its size is corrected', async () => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    const db = await world.launch(StatefulSet, 'web/db', 1);
+    const backlog = world.run(BatchJob, 'batch/backlog', 4);
+    await world.pass(5);
+    db.rollOut(guestTemplate('db', { cpus: 500 }));
+    await world.until(() => db.pods.some(isUnschedulable), 30);
+    await world.pass(5);
+    db.rollOut(guestTemplate('db', { cpus: 1 }));
+    for (const pod of db.pods) db.deletePod(pod);
+    await world.pass(10);
+    expect(counts(db, backlog)).toEqual([1, 1]);
+  });
+});
