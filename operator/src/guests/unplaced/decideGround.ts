@@ -1,6 +1,6 @@
 import { isInfrastructure } from '../../../../common/model/guest.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { lazy, memoize } from '../../../../common/model/memo.ts';
+import { entryOf, lazy, memoize } from '../../../../common/model/memo.ts';
 import {
   add,
   equal,
@@ -48,7 +48,7 @@ export const GROUNDS = {
 export interface Ground {
   readonly kind: keyof typeof GROUNDS;
   /** Where kube-scheduler may bind the Pod. */
-  readonly site?: Site;
+  readonly site: Site | undefined;
 }
 
 interface Facts {
@@ -58,6 +58,28 @@ interface Facts {
   readonly preemptibleBy: (pod: GuestPod) => ReadonlyMap<string, readonly Pod[]>;
 }
 
+/** Where kube-scheduler could bind a Pod, whatever Mezzo keeps there. It is empty without a ground. */
+interface Search {
+  readonly kind?: Ground['kind'];
+  readonly choices?: readonly Site[];
+  readonly fitsBeside?: (site: Site, kept: Resources) => boolean;
+}
+
+/** The Jobs of a backlog differ only in their labels, and share one search. */
+function searchKeyOf({ pod, task: { group } }: Candidate): string {
+  const { role, service, resources, devices, constraints, placement } = group;
+  const terms = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod)];
+  return JSON.stringify([
+    role,
+    service,
+    resources,
+    devices,
+    constraints,
+    { ...placement, labels: {} },
+    terms,
+  ]);
+}
+
 const requestsOf = (pods: readonly Pod[]): Resources => sumOf(pods.map((pod) => podRequests(pod)));
 
 /** Decides whether a Pod waits for something that Mezzo does not govern. It serves one round. */
@@ -65,13 +87,22 @@ export class Grounds {
   readonly #facts: Facts;
   /** The Pods that this round has released, on the nodes where they are expected. */
   readonly #assumed: { readonly seen: SeenPod; readonly resources: Resources }[] = [];
+  readonly #found = new Map<string, Search>();
   readonly #usedOn = memoize((site: Site) => requestsOf(site.pods()));
 
   constructor(facts: Facts) {
     this.#facts = facts;
   }
 
-  of({ pod, task: { group } }: Candidate): Ground | undefined {
+  of(candidate: Candidate): Ground | undefined {
+    const found = entryOf(this.#found, searchKeyOf(candidate), () => this.#search(candidate));
+    const { kind, choices = [], fitsBeside } = found;
+    // kube-scheduler may choose any of them.
+    const isOpen = choices.every((site) => fitsBeside?.(site, site.keptFrom(candidate.task.group)));
+    return kind && isOpen ? { kind, site: choices[0] } : undefined;
+  }
+
+  #search({ pod, task: { group } }: Candidate): Search {
     const { sites, preemptibleBy } = this.#facts;
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
@@ -79,31 +110,30 @@ export class Grounds {
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
     const rules = lazy(() => this.#rulesFor(group));
-    const fitsOn = (site: Site, gone: readonly Pod[], kept: Resources = {}): boolean =>
-      this.#hasRoom(site, size, { gone, kept }) &&
+    const fitsOn = (site: Site, gone: readonly Pod[]): boolean =>
+      this.#hasRoom(site, size, { gone, kept: {} }) &&
       site.allows(group) &&
       passesWithout(rules(), site, gone);
     const lower = preemptibleBy(pod);
     const lowerOn = ({ node }: Site) => lower.get(node.name) ?? [];
     const isUncounted = !equal(size, asked);
-    if (lower.size === 0 && !isUncounted) return undefined;
+    if (lower.size === 0 && !isUncounted) return {};
     const full = sites.filter((site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)));
     const free = full.length > 0 || isUncounted ? sites.filter((site) => fitsOn(site, [])) : [];
     // Mezzo itself decides who gets free room.
-    if (free.length > 0 && !isUncounted) return undefined;
+    if (free.length > 0 && !isUncounted) return {};
     const choices = free.length > 0 ? free : full;
-    // kube-scheduler may choose any of them.
-    const isOpen = (site: Site): boolean =>
-      fitsOn(site, choices === free ? [] : lowerOn(site), site.keptFrom(group));
-    const [site] = choices;
-    if (site === undefined || !choices.every(isOpen)) return undefined;
-    return { kind: isUncounted ? 'uncounted' : 'lowerPods', site };
+    const fitsBeside = (site: Site, kept: Resources): boolean =>
+      this.#hasRoom(site, size, { gone: choices === free ? [] : lowerOn(site), kept });
+    const kind = isUncounted ? 'uncounted' : 'lowerPods';
+    return choices.length === 0 ? {} : { kind, choices, fitsBeside };
   }
 
   /** Counts a released Pod in the following decisions. */
   assume({ pod, task }: Candidate, { node }: Site): void {
     const seen = { ...seenPodOf(pod), node: node.name };
     this.#assumed.push({ seen, resources: task.group.resources });
+    this.#found.clear();
   }
 
   #hasRoom(

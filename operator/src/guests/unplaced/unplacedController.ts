@@ -19,11 +19,11 @@ import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { releasePatch } from '../../tasks/releaseGuest.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
-import { isUnschedulable } from '../../tasks/unschedulable.ts';
 import { type Consumption, fitsLimits } from '../decideOverruns.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
-import { needsOf, releasedPod } from '../rules/needs.ts';
-import { type Candidate, GROUNDS, type Ground, Grounds } from './decideGround.ts';
+import { releasedPod } from '../rules/needs.ts';
+import { type Candidate, GROUNDS, Grounds } from './decideGround.ts';
+import { decideReleases, type Release } from './decideReleases.ts';
 import { gatherSites, type SiteSources } from './gatherSites.ts';
 import { PodPriorities } from './podPriorities.ts';
 import { UnplacedGuests } from './unplacedGuests.ts';
@@ -42,20 +42,6 @@ interface Options extends SiteSources {
 }
 
 const ROUND_MS = 1_000;
-/** How long a Pod waits first. A new node may get its labels and devices a little late. */
-const PATIENCE_MS = { lowerPods: ROUND_MS, uncounted: 10_000, noNode: 10_000 };
-/** Placeholders ask for nodes in the order of pools and shares, so they get time to do that. */
-const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
-/** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
-const MAX_UNPLACED = 10;
-const RELEASES_PER_ROUND = 50;
-
-/** Equal for the Pods that wait for the same nodes. Each service has a key of its own. */
-function needKeyOf(pod: GuestPod): string {
-  const { role, service, resources } = needsOf(pod).group;
-  const { nodeSelector, tolerations, priority } = pod.spec;
-  return JSON.stringify([role, service, resources, nodeSelector, tolerations, priority]);
-}
 
 /**
  * Releases a Pod without a node if it waits for something that Mezzo does not govern. Then
@@ -78,53 +64,25 @@ export class UnplacedController implements Controller {
   async reconcile(): Promise<WorkResult> {
     if (this.#options.world.pods.byIndex('unboundGuest', 'gated').length === 0)
       return { kind: 'awaitChange', restMs: ROUND_MS };
-    await Promise.all(this.#round());
+    await Promise.all(Array.from(this.#decide(), (release) => this.#release(release)));
     return { kind: 'requeueAfter', delayMs: ROUND_MS, restMs: ROUND_MS };
   }
 
-  /** Starts the releases that are due, the role with the lowest share first. */
-  #round(): readonly Promise<void>[] {
+  #decide(): Iterable<Release> {
     const { allocation, unplaced, clock, config } = this.#options;
-    const all = this.#lines();
-    if (all.length === 0) return [];
+    const lines = this.#lines();
+    if (lines.length === 0) return [];
     const { preemptibleBy } = this.#priorities;
     const sites = gatherSites(this.#options);
-    const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy });
-    const patienceMs = config.placeholders ? PATIENCE_WITH_PLACEHOLDERS_MS : PATIENCE_MS;
-    const refusedSets = new Set(unplaced.list().map((pod) => needsOf(pod).group.jobKey));
-    const askedFor = new Set(unplaced.list().map(needKeyOf));
-    // The room that an earlier release will take is known once kube-scheduler has tried that Pod.
-    const isRoomKnown = unplaced.list().every(isUnschedulable);
-    const dueGround = ([head]: readonly Candidate[]): Ground | undefined => {
-      const ground =
-        head && !refusedSets.has(head.task.group.jobKey) ? grounds.of(head) : undefined;
-      if (!head || !ground || (ground.site && !isRoomKnown)) return undefined;
-      if (
-        ground.kind !== 'lowerPods' &&
-        (askedFor.has(needKeyOf(head.pod)) || this.#hasTooMany(head))
-      )
-        return undefined;
-      return clock.nowMs() - head.task.sinceMs >= patienceMs[ground.kind] ? ground : undefined;
-    };
-    const lines = all.filter(dueGround);
-    const order = lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total));
-    const roleOf = ([head]: readonly Candidate[]) => (head as Candidate).task.group.role;
-    const releases: Promise<void>[] = [];
-    const sort = () => lines.sort((left, right) => order().compare(roleOf(left), roleOf(right)));
-    sort();
-    while (lines.length > 0 && releases.length < RELEASES_PER_ROUND) {
-      const line = lines[0] as Candidate[];
-      const [ground, head] = [dueGround(line), line.shift() as Candidate];
-      const released = ground && this.#withinLimits(head);
-      if (!released || line.length === 0) lines.shift();
-      if (!released) continue;
-      releases.push(this.#release(head.pod, released, ground));
-      askedFor.add(needKeyOf(head.pod));
-      if (ground.site) grounds.assume(head, ground.site);
-      order().charge(head.task.group.role, head.task.group.resources);
-      sort();
-    }
-    return releases;
+    return decideReleases({
+      lines,
+      unplaced: unplaced.list(),
+      grounds: new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy }),
+      order: lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total)),
+      withinLimits: (candidate) => this.#withinLimits(candidate),
+      hasPlaceholders: config.placeholders !== undefined,
+      nowMs: clock.nowMs(),
+    });
   }
 
   /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
@@ -152,14 +110,6 @@ export class UnplacedController implements Controller {
     return [...Map.groupBy(candidates, ({ task }) => task.group).values()];
   }
 
-  #hasTooMany({ pod }: Candidate): boolean {
-    const ofRole = this.#options.unplaced
-      .list()
-      .filter(({ guest }) => guest.role === pod.guest.role);
-    return ofRole.length >= MAX_UNPLACED;
-  }
-
-  /** Returns the Pod as it is after its release, if its limits allow that. */
   #withinLimits({ pod, task: { group, instance } }: Candidate): GuestPod | undefined {
     const { consumption, clock } = this.#options;
     const { use, ledger } = consumption();
@@ -174,7 +124,7 @@ export class UnplacedController implements Controller {
   }
 
   /** A failed release leaves the Pod gated, so the next round tries again. */
-  async #release(pod: GuestPod, released: GuestPod, { kind }: Ground): Promise<void> {
+  async #release({ pod, released, ground: { kind } }: Release): Promise<void> {
     const { kube, recorder, unplaced, log } = this.#options;
     const patch = releasePatch(pod, released);
     try {
