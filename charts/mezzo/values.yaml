@@ -160,7 +160,8 @@ guests:
   # Pods get no gate. never: no watchdog runs, gated Pods wait, and while the webhook does not answer, new Pods are refused.
   # Either way the gate lapses when the release's namespace is deleted.
   releaseAfterSeconds: 300
-  # Kinds whose Pods start as gangs without any label: JobSet, LeaderWorkerSet, RayCluster (with RayJob), PyTorchJob, MPIJob.
+  # Kinds whose Pods start as gangs without any label: JobSet (with TrainJob), LeaderWorkerSet, RayCluster (with RayJob), PyTorchJob, MPIJob,
+  # TFJob, XGBoostJob, JAXJob, PaddleJob.
   # The operator may then read these objects.
   gangsOf: []
   webhook:

@@ -2,13 +2,17 @@ import type { GuestOwner } from '../model/guest.ts';
 import { controllerOf } from './guestOwner.ts';
 import type { Pod } from './kubeObjects.ts';
 
-/** The kinds whose Pods can form gangs without any setting. `RayCluster` covers RayJobs too. */
+/** The kinds whose Pods can form gangs without any setting. `RayCluster` covers RayJobs, and `JobSet` TrainJobs. */
 export const GANG_OWNER_KINDS = [
   'JobSet',
   'LeaderWorkerSet',
   'RayCluster',
   'PyTorchJob',
   'MPIJob',
+  'TFJob',
+  'XGBoostJob',
+  'JAXJob',
+  'PaddleJob',
 ] as const;
 
 type GangOwnerKind = (typeof GANG_OWNER_KINDS)[number];
@@ -35,7 +39,11 @@ export function gangOwnerOf(pod: Pod): GuestOwner | undefined {
     case 'RayCluster.ray.io':
       return named('RayCluster', name);
     case 'PyTorchJob.kubeflow.org':
-      return named('PyTorchJob', name);
+    case 'TFJob.kubeflow.org':
+    case 'XGBoostJob.kubeflow.org':
+    case 'JAXJob.kubeflow.org':
+    case 'PaddleJob.kubeflow.org':
+      return named(kind as GangOwnerKind, name);
     case 'MPIJob.kubeflow.org':
       return isOfMpi ? named('MPIJob', name) : undefined;
     default:

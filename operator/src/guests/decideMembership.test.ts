@@ -53,6 +53,10 @@ const STEPS = jobSet([
   replicatedJob('z', 1, template, dependsOn('y', 'Ready')),
 ]);
 const ELASTIC_RAY = rayCluster(template, pods(5, { minReplicas: 2 }));
+const kubeflow = (kind: string, fields: object): Manifest => ({
+  ref: { ...pyTorchJob({}).ref, kind },
+  spec: fields,
+});
 const AT_LEAST_3 = { runPolicy: { schedulingPolicy: { minAvailable: 3 } } };
 
 // biome-ignore format: a table
@@ -75,6 +79,11 @@ test.each<Case & { readonly when: string; readonly parts: string | undefined }>(
   { when: 'a RayJob was submitted by HTTP', owner: ELASTIC_RAY, pod: HEAD, more: { job: { spec: { submissionMode: 'HTTPMode' }, status: { dashboardURL: 'a:8265' } } }, parts: '1 head, 2 gpu worker' },
   { when: 'a PyTorchJob has a master', owner: pyTorchJob({ Master: pods(1), Worker: pods(3) }), pod: WORKER, parts: '1 master, 3 worker' },
   { when: 'a PyTorchJob is elastic', owner: pyTorchJob({ Worker: pods(8) }, { elasticPolicy: { minReplicas: 3 } }), pod: WORKER, parts: '1 first worker, 2 worker' },
+  { when: 'a TFJob has a chief', owner: kubeflow('TFJob', { tfReplicaSpecs: { Chief: pods(1), PS: pods(2), Evaluator: pods(1), Worker: pods(3) } }), pod: WORKER, parts: '1 chief, 2 ps, 1 evaluator, 3 worker' },
+  { when: 'a TFJob has a minimum', owner: kubeflow('TFJob', { tfReplicaSpecs: { PS: pods(1), Worker: pods(4) }, ...AT_LEAST_3 }), pod: WORKER, parts: '1 first worker, 1 ps, 1 worker' },
+  { when: 'an XGBoostJob has a master', owner: kubeflow('XGBoostJob', { xgbReplicaSpecs: { Master: pods(1), Worker: pods(2) } }), pod: WORKER, parts: '1 master, 2 worker' },
+  { when: 'a JAXJob has only workers', owner: kubeflow('JAXJob', { jaxReplicaSpecs: { Worker: pods(4) } }), pod: WORKER, parts: '1 first worker, 3 worker' },
+  { when: 'a PaddleJob has two masters', owner: kubeflow('PaddleJob', { paddleReplicaSpecs: { Master: pods(2), Worker: pods(4) }, ...AT_LEAST_3 }), pod: WORKER, parts: '2 master, 1 worker' },
   { when: 'an MPIJob has a minimum', owner: mpiJob(template, pods(4), AT_LEAST_3), pod: WORKER, parts: '1 launcher, 2 worker' },
   { when: 'a launcher waits for all workers', owner: mpiJob(template, pods(4), { ...AT_LEAST_3, launcherCreationPolicy: 'WaitForWorkersReady' }), pod: WORKER, parts: '1 launcher later, 4 worker' },
 ])('the gang is $parts if $when', ({ parts, ...given }) => {

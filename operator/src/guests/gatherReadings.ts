@@ -4,6 +4,7 @@ import { isKubeError, type KubeApi, type KubeObject } from '../../../common/port
 import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { World } from '../runtime/world.ts';
+import { TRAIN_JOBS } from '../tasks/gangKinds/jobSet.ts';
 import { RAY_CLUSTER, RAY_JOBS, type RayCluster, type RayJob } from '../tasks/gangKinds/ray.ts';
 import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideMembership } from './decideMembership.ts';
@@ -33,6 +34,7 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
     return () => ({ queue: queueLabelOf(controller), parent });
   }
   const { owner, object } = await readGangOwner(api, namespace, source);
+  const labelled = await withTrainJobLabels(api, object);
   // Pods that run outside their gang would be expected for ever, so their replacements start alone.
   const scattered = new Set(
     world.pods
@@ -43,7 +45,7 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
   return (pod) => {
     const member = isInGang(pod) ? decideMembership(pod, owner, object) : undefined;
     return {
-      queue: queueLabelOf(object),
+      queue: queueLabelOf(labelled),
       member: scattered.has(member?.name) ? undefined : member,
     };
   };
@@ -57,6 +59,24 @@ async function readController(api: ReadingSources['api'], pod: Pod) {
     if (!isKubeError(error, 'notFound')) throw error;
     return undefined;
   });
+}
+
+/** Adds the labels of the TrainJob that controls an owner, if there is one that may be read. */
+async function withTrainJobLabels(
+  api: ReadingSources['api'],
+  object: KubeObject,
+): Promise<KubeObject> {
+  const { kind, name = '' } = controllerOf(object) ?? {};
+  if (kind !== TRAIN_JOBS.kind) return object;
+  const { namespace = '', labels } = object.metadata;
+  const job = await api.get(TRAIN_JOBS, { namespace, name }).catch((error: unknown) => {
+    if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+    return undefined;
+  });
+  return {
+    ...object,
+    metadata: { ...object.metadata, labels: { ...labels, ...job?.metadata.labels } },
+  };
 }
 
 /** A RayJob and its RayCluster describe one gang together, whose owner is the cluster. */

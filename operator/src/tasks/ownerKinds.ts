@@ -12,7 +12,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { disruptionOf, disruptionTargetOf } from './endCause.ts';
 import type { GangKind } from './gangKinds/gangKind.ts';
 import { JOB_SET } from './gangKinds/jobSet.ts';
-import { MPI_JOB, PYTORCH_JOB } from './gangKinds/kubeflow.ts';
+import { MPI_JOB, trainingJob } from './gangKinds/kubeflow.ts';
 import { LEADER_WORKER_SET } from './gangKinds/leaderWorkerSet.ts';
 import { RAY_CLUSTER } from './gangKinds/ray.ts';
 
@@ -143,7 +143,11 @@ const OWNER_KINDS: Readonly<Record<string, OwnerKind>> = {
   // A new leader may load a model before its workers are created.
   LeaderWorkerSet: { ...ownerOfGangs(LEADER_WORKER_SET, 1_800_000), servesInGangs: true },
   RayCluster: ownerOfGangs(RAY_CLUSTER),
-  PyTorchJob: ownerOfGangs(PYTORCH_JOB),
+  PyTorchJob: ownerOfGangs(trainingJob('PyTorchJob', 'pytorchReplicaSpecs')),
+  TFJob: ownerOfGangs(trainingJob('TFJob', 'tfReplicaSpecs')),
+  XGBoostJob: ownerOfGangs(trainingJob('XGBoostJob', 'xgbReplicaSpecs')),
+  JAXJob: ownerOfGangs(trainingJob('JAXJob', 'jaxReplicaSpecs')),
+  PaddleJob: ownerOfGangs(trainingJob('PaddleJob', 'paddleReplicaSpecs')),
   MPIJob: ownerOfGangs(MPI_JOB),
 };
 

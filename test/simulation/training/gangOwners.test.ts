@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { GANG_OWNER_KINDS } from '../../../common/schema/gangOwner.ts';
 import { NAMESPACES, PODS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import { GuestSizing } from '../../../operator/src/jobs/sizing/guestSizing.ts';
+import { customKind } from '../../../operator/src/tasks/gangKinds/gangKind.ts';
 import { taskViewOf } from '../../../operator/src/tasks/taskView.ts';
 import { jobSet, objectOf } from '../../support/trainingManifests.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
@@ -182,6 +183,35 @@ test("the owner's queue label chooses the role", async () => {
   world.run(JobSet, 'batch/a', 2);
   await world.untilAllocated('web', 2);
 });
+
+test.each([
+  ['web', undefined],
+  ['batch', 'forbidden'],
+] as const)(
+  "a TrainJob's Pods run in role %s if the error of its read is %s",
+  async (role, fault) => {
+    const world = await start([4]);
+    const annotations = { 'mezzo.dev/queues': 'fast=web' };
+    world.api.patch(NAMESPACES, { name: 'batch' }, 'merge', { metadata: { annotations } });
+    const ref = customKind('trainer.kubeflow.org', 'v1alpha1', 'TrainJob');
+    world.api.register({ ref });
+    world.network.faultOf = (call) => (call.startsWith('get trainjobs') ? fault : undefined);
+    const [key, labels] = [
+      { name: 'a', namespace: 'batch' },
+      { 'kueue.x-k8s.io/queue-name': 'fast' },
+    ];
+    const { apiVersion = '', metadata } = world.api.create(
+      ref,
+      objectOf({ ref, spec: {} }, { ...key, labels }),
+    );
+    const ownerReferences = [
+      { apiVersion, kind: ref.kind, name: 'a', uid: metadata.uid ?? '', controller: true },
+    ];
+    world.api.create(jobSet([]).ref, objectOf(jobSet([]), { ...key, ownerReferences }));
+    world.run(JobSet, 'batch/a', 2);
+    await world.untilAllocated(role, 2);
+  },
+);
 
 test("the Pods of a parent's StatefulSet get the room that is held for its children", async () => {
   const world = await start([2]);

@@ -208,12 +208,18 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]
-  {{- $groups := dict "JobSet" "jobset.x-k8s.io" "LeaderWorkerSet" "leaderworkerset.x-k8s.io" "RayCluster" "ray.io" "PyTorchJob" "kubeflow.org" "MPIJob" "kubeflow.org" }}
+  {{- $groups := dict "JobSet" "jobset.x-k8s.io" "LeaderWorkerSet" "leaderworkerset.x-k8s.io" "RayCluster" "ray.io" }}
   {{- range (.Values.guests).gangsOf }}
   # To read the parts of its gangs.
-  - apiGroups: [{{ get $groups . }}]
+  - apiGroups: [{{ get $groups . | default "kubeflow.org" }}]
     resources: [{{ lower . }}s{{ if eq . "RayCluster" }}, rayjobs{{ end }}]
     verbs: [get]
+  {{- if eq . "JobSet" }}
+  # To read the queue label of the TrainJob that owns a JobSet.
+  - apiGroups: [trainer.kubeflow.org]
+    resources: [trainjobs]
+    verbs: [get]
+  {{- end }}
   {{- end }}
   # The budget of a job's sla.minAvailable.
   - apiGroups: [policy]

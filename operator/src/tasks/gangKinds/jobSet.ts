@@ -41,6 +41,9 @@ interface JobSet extends KubeObject {
   };
 }
 
+/** Kubeflow Trainer 2 runs each TrainJob as a JobSet, and does not copy its labels there. */
+export const TRAIN_JOBS = customKind('trainer.kubeflow.org', 'v1alpha1', 'TrainJob');
+
 /** Keeps each Job in one domain. Its other Pods are refused until its first Pod has a node. */
 const EXCLUSIVE = 'alpha.jobset.sigs.k8s.io/exclusive-topology';
 

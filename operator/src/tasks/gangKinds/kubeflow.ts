@@ -1,5 +1,5 @@
 /**
- * Source: Kubeflow's training operator 1.9, `pkg/controller.v1/pytorch/elastic.go`, and its MPI
+ * Source: Kubeflow's training operator 1.9, `pkg/controller.v1/`, and its MPI
  * operator 0.8, `pkg/controller/mpi_job_controller.go`.
  */
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -18,11 +18,11 @@ type ReplicaSpecs = Readonly<
   >
 >;
 
+type SpecsField = `${'pytorch' | 'mpi' | 'tf' | 'xgb' | 'jax' | 'paddle'}ReplicaSpecs`;
+
 interface KubeflowJob extends KubeObject {
-  readonly spec?: {
-    readonly pytorchReplicaSpecs?: ReplicaSpecs;
+  readonly spec?: { readonly [Field in SpecsField]?: ReplicaSpecs } & {
     readonly elasticPolicy?: { readonly minReplicas?: number };
-    readonly mpiReplicaSpecs?: ReplicaSpecs;
     readonly launcherCreationPolicy?: string;
     readonly runPolicy?: {
       readonly backoffLimit?: number;
@@ -48,31 +48,37 @@ function partOf(specs: ReplicaSpecs | undefined, name: string, defaultCount = 1)
   return { name, template: spec?.template, count: spec ? (spec.replicas ?? defaultCount) : 0 };
 }
 
-/** Kubeflow's minimums count the master or launcher too. */
-const elastic = (workers: OwnedPart, minimum: number | undefined): OwnedPart =>
-  minimum === undefined ? workers : { ...workers, minCount: minimum - 1 };
+/** Kubeflow's minimums count the other members too, such as the master or launcher. */
+const elastic = (workers: OwnedPart, minimum: number | undefined, others = 1): OwnedPart =>
+  minimum === undefined ? workers : { ...workers, minCount: minimum - others };
 
-export const PYTORCH_JOB: GangKind<KubeflowJob> = {
-  ref: customKind('kubeflow.org', 'v1', 'PyTorchJob'),
+const LEADERS = ['master', 'chief'];
+
+/** The kinds of the training operator differ only in the field that has their replicas. */
+export const trainingJob = (kind: string, field: SpecsField): GangKind<KubeflowJob> => ({
+  ref: customKind('kubeflow.org', 'v1', kind),
   isStopped,
   hasNoRetries: ({ spec }) =>
     forbidsRetries(spec?.runPolicy) ||
-    Object.values(spec?.pytorchReplicaSpecs ?? {}).some((part) => part.restartPolicy === 'Never'),
+    Object.values(spec?.[field] ?? {}).some((part) => part.restartPolicy === 'Never'),
   gangOf({ spec = {} }, { labels = {} }) {
-    const master = partOf(spec.pytorchReplicaSpecs, 'master');
-    const workers = partOf(spec.pytorchReplicaSpecs, 'worker');
+    const fixed = [...LEADERS, 'ps', 'evaluator']
+      .map((name) => partOf(spec[field], name))
+      .filter(({ count }) => count > 0);
+    const others = fixed.reduce((sum, { count }) => sum + count, 0);
+    const workers = partOf(spec[field], 'worker');
     const minimum =
       spec.runPolicy?.schedulingPolicy?.minAvailable ?? spec.elasticPolicy?.minReplicas;
     const part = labels[`${PREFIX}/replica-type`];
-    if (master.count > 0) return { part, parts: [master, elastic(workers, minimum)] };
+    if (workers.count === 0 || fixed.some(({ name }) => LEADERS.includes(name)))
+      return { part, parts: [...fixed, elastic(workers, minimum, others)] };
     // Without a master, the workers meet at the first of them, so the gang cannot do without it.
     const first = { ...workers, name: 'first worker', count: 1 };
-    return {
-      part: labels[`${PREFIX}/replica-index`] === '0' ? first.name : part,
-      parts: [first, elastic({ ...workers, count: workers.count - 1 }, minimum)],
-    };
+    const rest = elastic({ ...workers, count: workers.count - 1 }, minimum, others + 1);
+    const isFirst = part === workers.name && labels[`${PREFIX}/replica-index`] === '0';
+    return { part: isFirst ? first.name : part, parts: [first, ...fixed, rest] };
   },
-};
+});
 
 export const MPI_JOB: GangKind<KubeflowJob> = {
   ref: customKind('kubeflow.org', 'v2beta1', 'MPIJob'),
