@@ -15,6 +15,8 @@ import { seenPodOf } from '../placement/seenPod.ts';
 import type { Recorder } from '../runtime/recorder.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
+import type { Holds } from '../scheduler/holds/holds.ts';
+import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
@@ -34,6 +36,7 @@ export interface UnboundOptions {
   readonly recorder: Recorder;
   readonly launcher: Pick<Launcher, 'launch' | 'assumed'>;
   readonly allocation: Pick<AllocationState, 'agent' | 'roles' | 'cluster'>;
+  readonly holds: Pick<Holds, 'allRequests'>;
   readonly consumption: () => Consumption;
 }
 
@@ -112,7 +115,7 @@ export class UnboundGuests {
   };
 
   #nodeOf(pod: GuestPod): NodeFacts {
-    const { world, allocation } = this.#options;
+    const { world, allocation, holds } = this.#options;
     const { agent: name, resources } = taskViewOf(pod);
     const node = world.nodes.get({ name });
     if (node === undefined) return { pods: [], hasStandIn: false, hasRoom: false };
@@ -123,6 +126,7 @@ export class UnboundGuests {
       hasStandIn: world.pods.byIndex(STAND_INS, name).length > 0,
       hasRoom:
         nodeFaultFor(seenPodOf(pod).placement, seenNodeOf(node)) === undefined &&
+        !takesKeptRoom(world, holds.allRequests(), taskViewOf(pod)) &&
         Object.keys(resources).every((key) => amountOf(used, key) <= amountOf(agent.total, key)),
     };
   }

@@ -360,6 +360,7 @@ function wireLauncher(
     whyOverLimit: (pod, inherits) => later().loop.state.limits.whyOverLimit(pod, inherits),
     prepare,
     standIns: {
+      mustYield: (pod) => later().standIns.mustYield(pod),
       mustBind: (pod) => later().standIns.mustBind(pod),
       handOver: (pod) => later().standIns.handOver(pod),
     },

@@ -57,6 +57,7 @@ export function guestControllers(
       missed,
       workloads: podSets,
       preempting: () => workloads.preempting(),
+      holds,
       successors: holds.successors,
       inMaintenance,
       protectHolds: standIns.protect,

@@ -29,6 +29,8 @@ interface ReleaseOptions {
 
 /** How a guest takes its room over from a stand-in. */
 export interface HandOver {
+  /** True if the Pod has lost its room while it waited for its turn, and would take that of another. */
+  mustYield(placed: Pod): boolean;
   /** True if only a binding by Mezzo is sure to bring the room to the Pod. */
   mustBind(placed: Pod): boolean;
   /** Called once kube-scheduler counts the Pod on its node, so that the stand-in can go. */
@@ -70,6 +72,7 @@ export async function releaseGuest(
     if (pod.guest?.isWaiting !== true) return 'released';
     if (hasAdmissionGate(placed) && !hasAdmissionGate(pod)) return CHANGED;
     if (!isAsPlaced(pod, placed)) return CHANGED;
+    if (!isRetry && standIns?.mustYield(placed)) return ROOM_LOST;
     if (isRetry && hasAdmissionGate(pod) && options.hasLostRoom?.(placed)) {
       // This write also outdates a release that is still on its way.
       await nominate(kube, pod, undefined);

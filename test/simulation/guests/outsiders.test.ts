@@ -9,7 +9,7 @@ import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
-import { BatchJob, Buildbot, DaemonSet, Deployment } from './controllers.ts';
+import { BatchJob, Buildbot, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isReleased, isStandIn } from './guestFacts.ts';
 import { type GuestPlan, onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -261,3 +261,25 @@ describe('a guarantee', () => {
     expect((await world.deploy('team-a/web', 8)).running).toHaveLength(8);
   });
 });
+
+test.each([
+  { when: 'before a guest is released there', pauseSeconds: 0 },
+  { when: 'while guests are released there', pauseSeconds: 2.4 },
+])(
+  'a successor keeps its room if an outsider takes the free room beside it $when',
+  async ({ pauseSeconds }) => {
+    const world = await GuestWorld.start({ nodes: [6] });
+    const db = await world.launch(StatefulSet, 'web/db', 3, { cpus: 2, stopSeconds: 2 });
+    const backlog = world.run(Deployment, 'batch/backlog', 3);
+    const outside = world.run(Deployment, 'plain/outside', 1);
+    await world.pass(5);
+    db.scale(2);
+    await world.pass(1);
+    db.deletePod(db.pods[1] as Pod);
+    world.scheduler.isPaused = true;
+    await world.pass(pauseSeconds);
+    world.scheduler.isPaused = false;
+    await world.pass(30);
+    expect(counts(db, backlog, outside)).toEqual([2, 1, 1]);
+  },
+);

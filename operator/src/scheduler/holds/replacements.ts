@@ -58,6 +58,8 @@ export interface Replacement {
   heir?: string | undefined;
   /** True if there was no room to hold when the holds were last computed. */
   isRoomless?: boolean;
+  /** True while other tasks are charged for the successor's room. */
+  isCrowded?: boolean;
   /** The time at which the back-off of the successor ends, if it has one. */
   dueMs?: number | undefined;
   /** True if the old task's role was over-committed when this leader saw the task stop. */

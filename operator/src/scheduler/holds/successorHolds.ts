@@ -21,6 +21,7 @@ import { allowsNode } from '../../placement/gather/openNodes.ts';
 import { guestRulesOf } from '../../placement/guestRules.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { Successor } from '../../tasks/successor.ts';
@@ -349,6 +350,7 @@ export class SuccessorHolds implements HoldSource {
    */
   noteUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): void {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
+    if (replacement?.isCrowded) return;
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
     else if (!replacement || (replacement.old.pod.guest && !isOfReplica(replacement)))
       this.release(hold);
@@ -504,9 +506,18 @@ export class SuccessorHolds implements HoldSource {
     const tasks = figures.ledger.tasks.filter(
       (task) => task.key !== oldKey && (task.jobKey !== jobKey || task.instance !== instance),
     );
-    const others = allocationsOn({ tasks, offers: [], holds: [], reservations: new Map() });
+    const fitsBeside = (some: readonly TaskView[]): boolean => {
+      const others = allocationsOn({ tasks: some, offers: [], holds: [], reservations: new Map() });
+      return fits(resources, roomFor(figures.agent, role, others).resources);
+    };
+    // A guest that is not bound yet yields to a successor (`takesKeptRoom`), unless it is one itself.
+    const isFirm = (task: TaskView): boolean =>
+      task.pod.guest === undefined ||
+      hasNode(task.pod) ||
+      this.#replacements.byInstance.has(holdKey({ ...task, jobKey: task.jobKey ?? '' }));
     const ownSlots = figures.ledger.tasks.length - tasks.length;
     const slots = slotsLeft(this.#options.world, agent, figures.ledger) + ownSlots;
-    return slots > 0 && fits(resources, roomFor(figures.agent, role, others).resources);
+    replacement.isCrowded = !fitsBeside(tasks);
+    return slots > 0 && (!replacement.isCrowded || fitsBeside(tasks.filter(isFirm)));
   }
 }

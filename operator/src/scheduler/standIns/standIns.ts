@@ -41,6 +41,7 @@ import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
+import { takesKeptRoom } from '../holds/takesKeptRoom.ts';
 import type { Workloads } from '../workload.ts';
 import {
   decideStandIns,
@@ -105,6 +106,8 @@ export class StandIns implements Controller, HandOver {
   readonly #turns: ExpiringCache<Pod>;
   /** For each controller, the last *stray*: a Pod that was bound to another node than Mezzo chose. */
   readonly #strays: ExpiringCache<Pod>;
+  /** The placed guests that have met a stand-in on their node. */
+  readonly #contested = new WeakSet<Pod>();
   /** From the last run of `#pass` that has ended. */
   #awaited: StandInPlan['awaited'] = new Map();
   #running: Promise<unknown> = Promise.resolve();
@@ -203,12 +206,14 @@ export class StandIns implements Controller, HandOver {
     const task = taskViewOf(pod);
     const pause = (ms: number) => sleep(clock, ms, signal).catch(() => undefined);
     const isContested = () => world.pods.byIndex(STAND_INS, task.agent).length > 0;
+    if (isContested() && pod.guest !== undefined) this.#contested.add(pod);
     if (isContested() && this.#standInOf(task) === undefined)
       await this.#sync().catch(() => undefined);
     let stalledMs = 0;
     while (isContested() && !signal.aborted) {
       if (pod.guest !== undefined && !isAsPlaced(world.pods.get(pod.metadata), pod)) return;
       if (!this.#isTaken(task.agent)) {
+        if (this.mustYield(pod)) return;
         stalledMs = this.#areAllAwaited(task.agent) ? stalledMs + POLL_MS : 0;
         if (!this.#looksFull(task) || stalledMs > MAX_TURN_MS) break;
       }
@@ -221,6 +226,11 @@ export class StandIns implements Controller, HandOver {
     const cached = world.pods.get(pod.metadata);
     if (cached !== undefined && isUnschedulable(cached) && !this.mustBind(pod))
       await pause(RETRIES_MS);
+  }
+
+  mustYield(pod: Pod): boolean {
+    const { world, holds } = this.#options;
+    return this.#contested.has(pod) && takesKeptRoom(world, holds.allRequests(), taskViewOf(pod));
   }
 
   /**

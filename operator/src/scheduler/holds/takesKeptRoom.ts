@@ -1,0 +1,37 @@
+import { amountOf, sumOf } from '../../../../common/model/resources.ts';
+import { nodeCapacity } from '../../capacity/agents.ts';
+import { PURPOSES } from '../../capacity/hold.ts';
+import { ledgerOf } from '../../capacity/ledger.ts';
+import type { World } from '../../runtime/world.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { HoldRequest } from './holdBook.ts';
+
+/**
+ * True if a placed guest no longer fits beside the successors and the staying Pods of its node. A Pod
+ * outside Mezzo has then taken the free room that the guest was given.
+ */
+export function takesKeptRoom(
+  { nodes, pods }: Pick<World, 'nodes' | 'pods'>,
+  requests: readonly HoldRequest[],
+  guest: TaskView,
+): boolean {
+  const node = nodes.get({ name: guest.agent });
+  const kept = requests.filter(
+    ({ agent, purpose }) => agent === guest.agent && purpose.source === PURPOSES.successor.source,
+  );
+  const isSuccessor = kept.some(
+    ({ jobKey, instance }) => jobKey === guest.jobKey && instance === guest.instance,
+  );
+  if (node === undefined || isSuccessor) return false;
+  const counted = [guest, ...kept.flatMap(({ victims }) => victims)];
+  const uids = new Set(counted.map(({ pod }) => pod.metadata.uid));
+  const staying = pods
+    .byIndex('node', guest.agent)
+    .filter(({ metadata }) => !metadata.deletionTimestamp && !uids.has(metadata.uid));
+  const { tasks, foreign } = ledgerOf(staying, []);
+  const sizes = [guest, ...tasks, ...kept].map(({ resources }) => resources);
+  const [used, capacity] = [sumOf([...sizes, ...foreign.values()]), nodeCapacity(node)];
+  return Object.keys(guest.resources).some(
+    (name) => amountOf(used, name) > amountOf(capacity, name),
+  );
+}
