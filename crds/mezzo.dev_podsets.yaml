@@ -875,6 +875,14 @@ spec:
                           maxLength: 253
                         x-kubernetes-list-type: atomic
                   x-kubernetes-list-type: atomic
+                drained:
+                  description: Uids of the waiting Pods that a drain left without room.
+                  type: array
+                  maxItems: 100
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
                 gang:
                   description: Set while a gang is incomplete.
                   type: object

@@ -3355,6 +3355,10 @@ spec:
                               type: string
                               maxLength: 32
                       x-kubernetes-list-type: atomic
+                drained:
+                  description: Pending instances that a drain left without room, as ranges.
+                  type: string
+                  maxLength: 400000
                 receivers:
                   description: State of the receivers in spec.notify.
                   type: array

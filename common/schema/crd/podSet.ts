@@ -76,6 +76,16 @@ const PodSetStatus = StatusBase.extend({
         list: 'atomic',
       }),
     ),
+  drained: z
+    .array(z.string().max(253))
+    .max(MAX_STORED_SUCCESSORS)
+    .optional()
+    .meta(
+      kube({
+        description: 'Uids of the waiting Pods that a drain left without room.',
+        list: 'atomic',
+      }),
+    ),
   gang: z
     .object({
       incompleteSince: time('Since when a part of the gang is released while members wait.'),

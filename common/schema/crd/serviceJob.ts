@@ -221,6 +221,10 @@ export const ServiceJobStatus = StatusBase.extend({
   recentFailures: RecentFailures,
   gang: GangStatus.optional(),
   pending: PendingExplanation.optional(),
+  drained: text(
+    MAX_RANGES_LENGTH,
+    'Pending instances that a drain left without room, as ranges.',
+  ).optional(),
   receivers: Receivers,
   notices: Outbox.optional(),
   sizing: Sizing.optional(),

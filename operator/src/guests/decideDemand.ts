@@ -27,6 +27,8 @@ export interface DemandFacts extends Pick<Tickets, 'tickets' | 'unused'> {
   readonly promised: TicketFacts['promised'];
   readonly gang: GuestGangPlan | undefined;
   readonly succession: SuccessionPlan;
+  /** The earliest `sinceMs` among `succession.overtaken`, or infinity. */
+  readonly overtakenSinceMs: number;
   /** False if the node is closed to the group, whatever room it has. */
   readonly mayStartOn: (node: string, group: TaskGroup) => boolean;
   /** By shape. */
@@ -56,7 +58,10 @@ export const PENDING = 'Pending';
 export function decideDemand(facts: DemandFacts): PodSetDemand {
   const { gang, policy, bounds } = facts;
   const { pending: single, blocked } = ofSinglePods(facts);
-  const pending = withExtraPods(withGrowth(withOutdated(single, facts), facts), facts);
+  const pending = withExtraPods(
+    withGrowth(withOutdated(withNewFirst(single, facts), facts), facts),
+    facts,
+  );
   if (gang === undefined || bounds === undefined) return { pending, blocked };
   const blockAll = (fault: JobFault): PodSetDemand => ({
     pending: [],
@@ -145,6 +150,17 @@ function withGrowth(
   return pending.map((demand) =>
     isReplica(demand.pod)
       ? { ...demand, task: { ...demand.task, group: growing(demand.task.group) } }
+      : demand,
+  );
+}
+
+function withNewFirst(
+  pending: readonly GuestDemand[],
+  { succession: { current }, overtakenSinceMs }: DemandFacts,
+): readonly GuestDemand[] {
+  return pending.map((demand) =>
+    demand.task.sinceMs >= overtakenSinceMs && replicaSetOf(demand.pod) === current
+      ? { ...demand, task: { ...demand.task, sinceMs: overtakenSinceMs - 1 } }
       : demand,
   );
 }

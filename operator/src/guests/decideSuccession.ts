@@ -2,6 +2,7 @@ import { NO_AGENT } from '../../../common/model/guest.ts';
 import { fits } from '../../../common/model/resources.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
+import { isServing } from '../placement/preemption/quorums.ts';
 import { revisionOf } from '../scheduler/holds/storedReplacements.ts';
 import type { Vacancy } from '../scheduler/holds/successorHolds.ts';
 import { agentOfPod } from '../tasks/agentOfPod.ts';
@@ -34,6 +35,10 @@ export interface SuccessionPlan {
   readonly ofRollout: readonly Vacancy[];
   /** The vacancies for the Pods of this PodSet. Some may have to move here from another PodSet. */
   readonly own: readonly OfferedVacancy[];
+  /** The ReplicaSet of the new template, while a Pod of a rolling Deployment waits. */
+  readonly current?: string | undefined;
+  /** The waiting Pods of old templates that the new Pods pass in the queue. */
+  readonly overtaken: readonly GuestPod[];
   /** Set during a rollout that can go on in the room of the Deployment's old Pods. */
   readonly rollout?: Rollout | undefined;
 }
@@ -73,7 +78,18 @@ export function decideSuccession(facts: SuccessionFacts): SuccessionPlan {
     ofRollout: due.filter((vacancy) => isLeftByRollout(vacancy, facts)),
     own: offered.filter(isOwn),
     rollout: rolloutOf(facts, due),
+    ...templateOrderOf(facts),
   };
+}
+
+/** New Pods get room before old ones, unless a started one does not serve: it may be broken. */
+function templateOrderOf({ owner, ofOwner }: SuccessionFacts) {
+  if (typeof owner !== 'object' || owner.current === undefined) return { overtaken: [] };
+  const { current, spec } = owner;
+  const isOld = (pod: GuestPod) => replicaSetOf(pod) !== current;
+  const goesOn =
+    !spec?.paused && ofOwner.staying.every((pod) => isOld(pod) || isServing(taskViewOf(pod)));
+  return { current, overtaken: goesOn ? ofOwner.gated.filter(isOld) : [] };
 }
 
 /**

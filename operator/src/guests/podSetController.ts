@@ -4,6 +4,7 @@ import { isoTime } from '../../../common/model/timestamps.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import { MAX_STORED_SUCCESSORS } from '../../../common/schema/crd/podSet.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
@@ -195,12 +196,16 @@ export class PodSetController implements Controller {
     if (object === undefined) return;
     // Gated Pods keep their stored reason until they have another.
     const keeps = waiting === undefined && tickets.size > 0;
+    const drained = queue.pending
+      .flatMap(({ task }) => (successors.isDrained(task) && task.gatedUid) || [])
+      .slice(0, MAX_STORED_SUCCESSORS);
     const parts = {
       ...(keeps
         ? {}
         : waitingStatus(object, waiting, { nowMs: clock.nowMs(), hold: describeHold(queue) })),
       gang: gang?.incomplete && { incompleteSince: isoTime(gang.incomplete.sinceMs) },
       successors: successors.storedFor(key),
+      drained: drained.length > 0 ? drained : undefined,
     };
     if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())
       await savePodSet(kube, object, parts).catch((error: unknown) => {

@@ -21,6 +21,7 @@ import { decideGuestGang, type GuestGangPlan } from './decideGuestGang.ts';
 import type { SuccessionPlan } from './decideSuccession.ts';
 import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
+import { podSetKeysOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
@@ -124,6 +125,7 @@ export class PodSetQueues {
       promised,
       gang,
       succession,
+      overtakenSinceMs: this.#earliestOf(succession.overtaken),
       mayStartOn: gatherOpenNodes(world, this.#options.inMaintenance),
       claims,
       missed: this.#options.missed.ruleFor(key),
@@ -138,6 +140,15 @@ export class PodSetQueues {
     workloads.set(key, view);
     scheduler.sync(key);
     return queue;
+  }
+
+  /** Returns when the first of these Pods began to wait. They may be in any PodSet. */
+  #earliestOf(pods: readonly GuestPod[]): number {
+    return pods.reduce((first, pod) => {
+      const { uid = '', creationTimestamp } = pod.metadata;
+      const ticket = this.#tickets.get(podSetKeysOf(pod)[0] ?? '')?.get(uid);
+      return Math.min(first, ticket?.sinceMs ?? timeOf(creationTimestamp) ?? first);
+    }, Infinity);
   }
 
   /** Returns the numbers by which room is held for the replacements of Pods that a move has evicted. */

@@ -161,5 +161,6 @@ const WITHOUT_HISTORY = {
   vacated: [],
   gang: undefined,
   mayStartOn: () => true,
-  succession: { unneeded: [], ofRollout: [], own: [] },
+  succession: { unneeded: [], ofRollout: [], own: [], overtaken: [] },
+  overtakenSinceMs: Infinity,
 };

@@ -39,7 +39,7 @@ export interface RolloutOptions extends Omit<ClusterSources, 'nowMs'> {
   readonly recorder: Recorder;
   readonly successors: Pick<
     SuccessorHolds,
-    'expect' | 'join' | 'release' | 'storedFor' | 'takenFrom'
+    'expect' | 'isDrained' | 'join' | 'release' | 'storedFor' | 'takenFrom'
   >;
   readonly preemption: Pick<PreemptionAnswers, 'poolWaits'>;
   readonly protectHolds: (agent: string) => Promise<void>;

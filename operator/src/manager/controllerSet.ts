@@ -182,6 +182,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
         allocation,
         scheduler,
         preemption,
+        isDrained: (task) => holds.successors.isDrained(task),
         protectSuccessor: standIns.protectSuccessor,
         workloads: jobs,
         sizing,

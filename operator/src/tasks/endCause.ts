@@ -243,6 +243,10 @@ export const disruptionTargetOf = ({ status }: Pod) =>
     (condition) => condition.type === 'DisruptionTarget' && condition.status === 'True',
   );
 
+/** True if anybody has evicted the Pod. A kubelet sets no condition if a Pod exceeds its own limits. */
+export const isEvicted = (pod: Pod): boolean =>
+  disruptionTargetOf(pod) !== undefined || pod.status?.reason === 'Evicted';
+
 function stopOf(pod: Pod, state: ContainerState | undefined): TaskEnd {
   const annotations = pod.metadata.annotations ?? {};
   const why = annotations[ANNOTATION.killReason];

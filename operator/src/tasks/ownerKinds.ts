@@ -9,7 +9,8 @@ import type { KubeObject, ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { BATCH_JOBS, DEPLOYMENTS, STATEFUL_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { disruptionOf, disruptionTargetOf } from './endCause.ts';
+import { hasPodEnded } from './containerFacts.ts';
+import { isEvicted } from './endCause.ts';
 import type { GangKind } from './gangKinds/gangKind.ts';
 import { JOB_SET } from './gangKinds/jobSet.ts';
 import { MPI_JOB, trainingJob } from './gangKinds/kubeflow.ts';
@@ -178,15 +179,12 @@ export function isReplica(pod: Pod): boolean {
 
 /**
  * True if a guest's room is held for a successor, unless Mezzo has evicted the guest. That is so for
- * a replica that is deleted or evicted, and for a member of a gang that is deleted or fails.
+ * a replica or a member of a gang that is deleted or evicted, and for a member that fails.
  */
 export function leavesRoom(pod: Pod): boolean {
   const { guest } = pod;
   if (!(guest?.isEvictable || guest?.isProtected) || mayChangeOwner(guest)) return false;
   const { isMember } = ownerKindOf(guest.owner).succession;
-  const isDisrupted = disruptionTargetOf(pod) !== undefined;
-  if (isMember) return isMember(guest) && isLost(pod) && !isDisrupted;
-  // A Pod that is lost with its node, or that its kubelet has ended, has nothing left to pass on.
-  const hasNothing = isDisrupted && (guest.isLost || disruptionOf(pod) === undefined);
-  return isDeleted(pod) && isReplica(pod) && !hasNothing;
+  if (isMember) return isMember(guest) && isLost(pod);
+  return (isDeleted(pod) || (hasPodEnded(pod) && isEvicted(pod))) && isReplica(pod);
 }

@@ -5,9 +5,10 @@ import { memoize } from '../../../common/model/memo.ts';
 import type { Resources } from '../../../common/model/resources.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { formatResources, parseResources } from '../../../common/schema/quantity.ts';
-import { disruptionOf } from './endCause.ts';
+import { hasPodEnded } from './containerFacts.ts';
+import { disruptionOf, isEvicted, isLostWithNode, isUnexplainedDeletion } from './endCause.ts';
 import { jobOfPod } from './jobOfPod.ts';
-import type { TaskView } from './taskView.ts';
+import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
 
 /** Where an update found room for the task that replaces a stopped task, and what it needs. */
 export interface Successor {
@@ -25,13 +26,32 @@ export interface Successor {
 export const isReplaced = ({ metadata }: Pick<Pod, 'metadata'>): boolean =>
   metadata.annotations?.[ANNOTATION.intent] === 'restart';
 
-/** True if a drain evicts a task of a ServiceJob. A move looks the same. */
-export function isDrainedService(pod: Pod): boolean {
-  const { deletionTimestamp, annotations } = pod.metadata;
-  if (deletionTimestamp === undefined || !jobOfPod(pod)?.key.startsWith('ServiceJob/'))
-    return false;
-  const intent = annotations?.[ANNOTATION.intent] ?? 'kill';
-  return intent === 'drain' || (intent === 'kill' && disruptionOf(pod)?.cause === 'drained');
+/** True if a ServiceJob loses a task that neither it nor a preemption has stopped. A move looks the same. */
+export function isTakenFromService(pod: Pod): boolean {
+  if (!jobOfPod(pod)?.key.startsWith('ServiceJob/')) return false;
+  const { deletionTimestamp, annotations = {} } = pod.metadata;
+  const intent = annotations[ANNOTATION.intent] ?? 'kill';
+  if (intent !== 'kill') return intent === 'drain' && deletionTimestamp !== undefined;
+  return (
+    isLostWithNode(pod) ||
+    isUnexplainedDeletion(pod) ||
+    annotations[ANNOTATION.killReason] === DELETED_BY_OTHERS ||
+    (isEvicted(pod) && (deletionTimestamp !== undefined || hasPodEnded(pod)))
+  );
+}
+
+/** Returns what follows from the way in which a task was taken from its owner. */
+export function evictionOf(pod: Pod) {
+  const isDrain = pod.metadata.annotations?.[ANNOTATION.intent] === 'drain';
+  const cause = isDrain ? 'drained' : disruptionOf(pod)?.cause;
+  const isLost = isLostWithNode(pod);
+  return {
+    isEvicted: true,
+    isLost,
+    isDrained: pod.guest ? cause !== undefined && !isLost : cause === 'drained',
+    // The control plane evicts a Pod only if the room is closed, or is meant for another Pod.
+    hasLeftRoom: isLost || (cause !== undefined && cause !== 'drained'),
+  };
 }
 
 const Amounts = z.record(z.string(), z.string());

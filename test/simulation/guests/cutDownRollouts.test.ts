@@ -26,7 +26,7 @@ async function cutDown(running: number, replicas: number) {
   // Each eviction has a dry run.
   const evictions = () =>
     world.network.writes.filter((what) => what.startsWith('evict')).length / 2;
-  return { world, web, seen, reasons, evictions };
+  return { world, rival, web, seen, reasons, evictions };
 }
 
 const runningOf = ({ running }: Deployment, template: number): number =>
@@ -66,6 +66,24 @@ describe('the rollout of a Deployment that is cut down to its share', () => {
       web.undo();
       await world.until(() => runningOf(web, 1) === running, 60);
       expect(seen.fewest).toBe(running - 1);
+    },
+  );
+
+  test.each([
+    { cpus: 2, maxUnavailable: '25%' },
+    { cpus: 2, maxUnavailable: 0 },
+    { cpus: 1, maxUnavailable: 0 },
+  ])(
+    'gives new room to its new Pods of $cpus CPUs, with maxUnavailable $maxUnavailable',
+    async ({ cpus, maxUnavailable }) => {
+      const { world, rival, web, seen } = await cutDown(2, 6);
+      rival.scale(2);
+      Object.assign(web.strategy, { maxUnavailable });
+      web.rollOut(guestTemplate('web', { cpus }));
+      await world.pass(20);
+      world.apply({ kind: 'node', name: 'node-2', cpus: 2 });
+      await world.pass(30);
+      expect([runningOf(web, 1), runningOf(web, 2), seen.fewest]).toEqual([2, 2 / cpus, 2]);
     },
   );
 

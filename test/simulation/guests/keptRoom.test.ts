@@ -3,11 +3,13 @@ import {
   DEPLOYMENTS,
   DISRUPTION_BUDGETS,
   NODES,
+  PODS,
   REPLICA_SETS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
 import { keyOf } from '../jobs.ts';
+import { cordon } from '../untidy/changes.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { onHost } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -90,6 +92,32 @@ describe.each([...Object.keys(OWNERS), 'ServiceJob'])('an evicted Pod of a %s', 
   });
 });
 
+const LOSSES: Record<string, (world: GuestWorld, pod: Pod) => unknown> = {
+  'its kubelet evicts': (world, pod) =>
+    world.setStatus(PODS, keyOf(pod), { phase: 'Failed', reason: 'Evicted' }),
+  'is lost with its node': (world) => world.apply({ kind: 'nodeDies', name: 'node-1' }),
+  'a user deletes': ({ api }, pod) => api.delete(PODS, keyOf(pod), { by: 'user' }),
+  'is evicted': (world, pod) => drain(world, [pod], NODE_SPECS.open),
+  'is drained': (world, pod) => drain(world, [pod], NODE_SPECS.cordoned),
+};
+
+describe.each(['Deployment', 'ServiceJob', 'gang'])('a %s keeps the quota of a Pod', (kind) => {
+  test.each(Object.keys(LOSSES))('that %s', async (loss) => {
+    const world = await GuestWorld.start({ nodes: [3], limits: { web: 3 } });
+    if (kind === 'gang') await world.serve('web', 'web', 3, { spec: { gang: { minCount: 2 } } });
+    const running =
+      kind === 'gang' ? () => world.runningTasks('web') : await serve(world, kind, 3, 2);
+    world.apply({ kind: 'node', name: 'node-2', cpus: 8 });
+    const backlog = world.run(BatchJob, 'web/backlog', 4);
+    await world.pass(5);
+    const before = running();
+    LOSSES[loss]?.(world, before[0] as Pod);
+    await world.pass(40);
+    expect(running()).not.toEqual(before);
+    expect([running().length, backlog.gated.length, backlog.created]).toEqual([3, 4, 4]);
+  });
+});
+
 test('the replacement of an evicted Pod uses free room before that Pod has ended', async () => {
   const world = await GuestWorld.start({ nodes: [4] });
   const running = await serve(world, 'Deployment', 1);
@@ -146,6 +174,17 @@ describe.each(['Deployment', 'StatefulSet', 'ServiceJob'])(
       await world.until(() => running().length === 1, 15);
       await world.pass(40);
       expect([running().length, batch.running.length]).toEqual([1, 3]);
+    });
+
+    test('still reclaims at once after a change of leader', async () => {
+      const { world, running } = await besideBorrower();
+      world.apply(cordon('node-2'));
+      for (const pod of running()) drain(world, [pod], NODE_SPECS.cordoned);
+      await world.pass(90);
+      world.replaceLeader();
+      await world.pass(20);
+      world.apply(cordon('node-2', false));
+      await world.until(() => running().length === 1, 15);
     });
 
     test('waits for the minimum run time after a preemption', async () => {

@@ -8,6 +8,7 @@ import { jobSet, objectOf } from '../../support/trainingManifests.ts';
 import { BatchJob, Deployment, StatefulSet } from '../guests/controllers.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
 import type { PodOwner } from '../guests/podOwner.ts';
+import { cordon } from '../untidy/changes.ts';
 import {
   inKueueGroup,
   installOwnerCrds,
@@ -75,6 +76,36 @@ test.each([
     expect(running(rival)).toEqual([0]);
   },
 );
+
+test.each([
+  { Owner: JobSet, replicas: 4, isDrain: false },
+  { Owner: LeaderWorkerSet, replicas: 1, isDrain: false },
+  { Owner: LeaderWorkerSet, replicas: 1, isDrain: true },
+])(
+  'an evicted member of a $Owner.name keeps its quota (drain: $isDrain)',
+  async ({ Owner, replicas, isDrain }) => {
+    const world = await start([4]);
+    world.quota('batch', { limits: { cpus: 4 } });
+    const set = world.run<JobSet | LeaderWorkerSet>(Owner, 'batch/a', replicas);
+    await world.until(() => set.running.length === 4, 20);
+    world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
+    const backlog = world.run(BatchJob, 'batch/backlog', 2);
+    await world.pass(5);
+    world.apply(cordon('node-1', isDrain));
+    for (const pod of set.running.slice(-1)) set.evictPod(pod);
+    await world.pass(40);
+    expect([set.created, backlog.created, ...running(set, backlog)]).toEqual([5, 2, 4, 0]);
+  },
+);
+
+test('a gang whose members were all evicted does not start in a part of its room', async () => {
+  const world = await start([2, 2]);
+  const set = await world.launch(JobSet, 'batch/a', 4);
+  world.apply(cordon('node-1'));
+  for (const pod of set.running) set.evictPod(pod);
+  await world.pass(20);
+  expect([set.created, set.gated.length]).toEqual([8, 4]);
+});
 
 test('an updated group keeps its room while its leader takes minutes to become ready', async () => {
   const world = await start([2, 2]);

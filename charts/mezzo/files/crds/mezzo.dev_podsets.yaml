@@ -891,6 +891,14 @@ spec:
                         x-kubernetes-list-type: atomic
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: atomic
+                drained:
+                  description: Uids of the waiting Pods that a drain left without room.
+                  type: array
+                  maxItems: 100
+                  items:
+                    type: string
+                    maxLength: 253
+                  x-kubernetes-list-type: atomic
                 gang:
                   description: Set while a gang is incomplete.
                   type: object

@@ -3418,6 +3418,10 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-list-type: atomic
                   x-kubernetes-preserve-unknown-fields: true
+                drained:
+                  description: Pending instances that a drain left without room, as ranges.
+                  type: string
+                  maxLength: 400000
                 receivers:
                   description: State of the receivers in spec.notify.
                   type: array

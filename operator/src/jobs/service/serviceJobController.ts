@@ -1,3 +1,5 @@
+import { encodeIndexRanges } from '../../../../common/model/indexRanges.ts';
+import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
 import type { Node } from '../../../../common/schema/kubeObjects.ts';
 import {
   type MaintenanceWindowObject,
@@ -86,7 +88,10 @@ export function createServiceJobController(
       const isTied =
         job.spec.sla && world.budgets.byIndex(USER_BUDGETS, facts.namespace).length > 0;
       const steady = isTied ? undefined : gated.steady;
-      return { ...withDiscoverable(gated, facts, reads?.discoverable), steady };
+      return {
+        ...withDiscoverable(withDrained(gated, context), facts, reads?.discoverable),
+        steady,
+      };
     },
     orphan: async ({ metadata }) => {
       // The budget goes first, because the job is gone soon after its revisions.
@@ -132,4 +137,17 @@ function drainChanges(event: CacheEvent<MaintenanceWindowObject>): readonly stri
     ...now.filter((agent) => !before.includes(agent)),
     ...before.filter((agent) => !now.includes(agent)),
   ];
+}
+
+/** A drain waits until its Pod is gone, so only the status can tell a new leader about it. */
+function withDrained<Plan extends Pick<ServiceJobPlan, 'status' | 'demand'>>(
+  plan: Plan,
+  { isDrained }: JobContext,
+): Plan {
+  const { drained: _drained, ...status } = plan.status;
+  const instances = plan.demand
+    .flatMap(({ task }) => (isDrained(task) ? task.instance : []))
+    .slice(0, MAX_STORED_SUCCESSORS);
+  const drained = encodeIndexRanges(instances);
+  return { ...plan, status: drained === '' ? status : { ...status, drained } };
 }

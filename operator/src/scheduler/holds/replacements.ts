@@ -1,7 +1,8 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { decodeIndexRanges, MAX_INDEX } from '../../../../common/model/indexRanges.ts';
+import { jobKeyOf } from '../../../../common/model/job.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
@@ -12,12 +13,13 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
-import { disruptionOf } from '../../tasks/endCause.ts';
+import { isEvicted as isEvictedPod, isLostWithNode } from '../../tasks/endCause.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs } from '../../tasks/podTimes.ts';
 import {
-  isDrainedService,
+  evictionOf,
   isReplaced,
+  isTakenFromService,
   type Successor,
   successorOf,
 } from '../../tasks/successor.ts';
@@ -36,8 +38,12 @@ export interface Replacement {
    * and an update can still retry or roll back.
    */
   readonly hasFailed: boolean;
-  /** True if the old task was evicted, but not for other work of Mezzo. */
+  /** True if the old task was taken from its owner, but not for other work of Mezzo. */
   readonly isEvicted?: boolean;
+  /** True if it was drained. Without room, its successor then reclaims at once. */
+  readonly isDrained?: boolean;
+  /** True if it was lost with its node. It counts as ended, because no role pays for it. */
+  readonly isLost?: boolean;
   /** Monotonic times at which the old task was first seen stopping, and first seen ended. */
   readonly stoppedMs: number;
   endedMs?: number;
@@ -73,7 +79,7 @@ export interface Replacement {
 export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 
 interface Sources {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
+  readonly world: Pick<World, 'pods' | 'podSets' | 'serviceJobs' | 'quotas'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;
 }
@@ -81,10 +87,12 @@ interface Sources {
 /** Maximum time for which room is held for the successor after the old task has ended. */
 export const MAX_VACANT_MS = 10_000;
 const MAX_REPLACEMENTS = 10_000;
+/** Each start reads all replacements, so the loss of many nodes adds none beyond this number. */
+const MAX_WITH_LOST = 500;
 
 /**
  * Tracks the replacements that are in progress, by watching Pods. A replacement begins when an
- * update or a drain stops a service's task, or when a guest leaves a vacancy. It ends when the
+ * update stops a service's task or another party takes it, or when a guest leaves a vacancy. It ends when the
  * instance has a live Pod again.
  */
 export class Replacements {
@@ -94,6 +102,8 @@ export class Replacements {
   readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
   /** Each instance that a drain has left without room, until it has a Pod again. */
   readonly drained = new BoundedMap<string, true>(MAX_REPLACEMENTS);
+  /** The uids of the waiting guests that a former leader knew as `drained`. */
+  drainedPods: ReadonlySet<string | undefined> = new Set();
   /** Increase this with each change of `byInstance` or its entries, so that the holds follow. */
   version = 0;
   readonly #sources: Sources;
@@ -103,7 +113,7 @@ export class Replacements {
   constructor(sources: Sources) {
     this.#sources = sources;
     sources.world.pods.subscribe((event) => {
-      if (isNews(event)) this.#see(event.object);
+      if (isNews(event)) this.#see(event.object, event.kind === 'modified');
     });
   }
 
@@ -116,6 +126,7 @@ export class Replacements {
     const { world, clock } = this.#sources;
     this.version += 1;
     this.#inheritStored();
+    this.#inheritDrained();
     const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
       this.#isOld(pod) ? 'old' : 'others',
     );
@@ -144,6 +155,20 @@ export class Replacements {
         quotasOver(world, role).some(({ spec }) =>
           starts.some(([other, atMs]) => isWithin(other, spec.role) && atMs >= endedAtMs),
         );
+    }
+  }
+
+  #inheritDrained(): void {
+    const { podSets, serviceJobs, pods } = this.#sources.world;
+    this.drainedPods = new Set(podSets.list().flatMap(({ status }) => status?.drained ?? []));
+    for (const { metadata, status } of serviceJobs.list()) {
+      if (status?.drained === undefined) continue;
+      const jobKey = jobKeyOf('ServiceJob', metadata.namespace ?? '', metadata.name);
+      for (const instance of decodeIndexRanges(status.drained))
+        this.drained.set(holdKey({ jobKey, instance }), true);
+      // The status may be older than a start.
+      for (const task of pods.byIndex('job', jobKey).map(chargedTaskOf))
+        if (task?.terminal === false) this.drained.delete(holdKey({ ...task, jobKey }));
     }
   }
 
@@ -242,42 +267,62 @@ export class Replacements {
   #isOld(pod: Pod): boolean {
     return (
       isReplaced(pod) ||
-      isDrainedService(pod) ||
+      isTakenFromService(pod) ||
       leavesRoom(pod) ||
       hasFailedWithoutQuota(this.#sources.world, pod)
     );
   }
 
-  #see(pod: Pod): void {
+  #see(pod: Pod, hasJustChanged = false): void {
     const old = chargedTaskOf(pod);
     if (old?.jobKey === undefined) return;
     const { jobKey } = old;
-    if (leavesRoom(pod)) this.#seeVacancy(old);
-    else if (isDrainedService(pod))
-      this.#add({ jobKey, old, successor: old, hasFailed: false, isEvicted: true });
-    else if (this.#isOld(pod))
-      this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
-    else {
-      const key = holdKey({ jobKey, instance: old.instance });
-      if (!old.terminal) this.drained.delete(key);
-      // A task of a later generation completes the replacement, even if that task has already
-      // ended. A new leader may never have seen it running.
-      const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
-      if ((!old.terminal || isSuccessor) && this.byInstance.delete(key)) this.version += 1;
-    }
+    const isStale = !hasJustChanged && this.#isStale(pod);
+    if (isStale || !this.#isOld(pod)) this.#complete(old, jobKey);
+    else if (leavesRoom(pod)) this.#seeVacancy(old);
+    else if (isTakenFromService(pod) && !hasFailedWithoutQuota(this.#sources.world, pod)) {
+      if (this.#leavesAnything(old))
+        this.#add({ jobKey, old, successor: old, hasFailed: false, ...evictionOf(pod) });
+    } else this.#add({ jobKey, old, successor: successorOf(old), hasFailed: !isReplaced(pod) });
+  }
+
+  #complete(old: TaskView, jobKey: string): void {
+    const key = holdKey({ jobKey, instance: old.instance });
+    if (!old.terminal) this.drained.delete(key);
+    // A task of a later generation completes the replacement, even if that task has already
+    // ended. A new leader may never have seen it running.
+    const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
+    if ((!old.terminal || isSuccessor) && this.byInstance.delete(key)) this.version += 1;
   }
 
   /** If Mezzo has evicted the guest for its own rollout, the replacement exists already. */
   #seeVacancy(old: TaskView): void {
     const { uid = '' } = old.pod.metadata;
-    const { cause } = disruptionOf(old.pod) ?? {};
-    if (cause === undefined) this.addGuest(old, old.agent);
+    if (!isEvictedPod(old.pod)) this.addGuest(old, old.agent);
     else if (this.#sources.hasEvicted?.(uid)) {
       if (![...this.byInstance.values()].some((each) => each.old.pod.metadata.uid === uid))
         this.countTaken(old);
-    } else if (!this.#stored.has(uid))
-      // Kubernetes itself evicts a Pod only if the room is closed, or is meant for another Pod.
-      this.addGuest(old, old.agent, { isEvicted: true, hasLeftRoom: cause !== 'drained' });
+    } else if (!this.#stored.has(uid) && this.#leavesAnything(old))
+      this.addGuest(old, old.agent, evictionOf(old.pod));
+  }
+
+  /** A lost task leaves only quota. */
+  #leavesAnything({ pod, role }: TaskView): boolean {
+    return (
+      !isLostWithNode(pod) ||
+      (this.byInstance.size < MAX_WITH_LOST && quotasOver(this.#sources.world, role).length > 0)
+    );
+  }
+
+  /** True for an evicted or lost Pod that has outlived its hold. A drained one still says why its successor waits. */
+  #isStale(pod: Pod): boolean {
+    const isTaken = leavesRoom(pod) ? isEvictedPod(pod) : isTakenFromService(pod);
+    if (!isTaken || evictionOf(pod).isDrained || hasFailedWithoutQuota(this.#sources.world, pod))
+      return false;
+    const lostAtMs = isLostWithNode(pod) ? killRequestedMs(pod) : undefined;
+    const endedAtMs = chargedTaskOf(pod)?.terminalAtMs ?? lostAtMs ?? Infinity;
+    const { holdMs } = ownerKindOf(pod.guest?.owner).succession;
+    return this.#sources.clock.nowMs() - endedAtMs >= holdMs;
   }
 
   countTaken({ pod: { metadata, guest } }: OldTask): void {
@@ -319,8 +364,12 @@ function isNews(event: CacheEvent<Pod>): boolean {
   if (object.guest !== undefined)
     return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;
-  if (isDrainedService(object))
-    return previous.metadata.deletionTimestamp === undefined && !hasEnded(previous);
+  if (isTakenFromService(object))
+    return (
+      !isTakenFromService(previous) &&
+      previous.metadata.deletionTimestamp === undefined &&
+      !hasEnded(previous)
+    );
   return !isReplaced(object) && hasEnded(object) && !hasEnded(previous);
 }
 

@@ -16,7 +16,6 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
-import { POD_LIMIT } from '../../placement/fitChecks.ts';
 import { allowsNode } from '../../placement/gather/openNodes.ts';
 import { guestRulesOf } from '../../placement/guestRules.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -25,10 +24,11 @@ import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { Successor } from '../../tasks/successor.ts';
-import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
 import { movedPodsOf, openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
+import { agentTakingSuccessors } from './agentTakingSuccessors.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
 import { type Dependencies, QUOTAS } from './holdTable.ts';
 import {
@@ -44,7 +44,7 @@ import {
   type StoredSuccessor,
   storedSuccessorOf,
 } from './storedReplacements.ts';
-import { isOfReplica, isSpent, promiseOf, quotaFrom } from './successorQuota.ts';
+import { isOfReplica, isOfService, isSpent, promiseOf, quotaFrom } from './successorQuota.ts';
 
 /**
  * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
@@ -60,29 +60,6 @@ const MAX_STOPPING_MS = 60_000;
 
 /** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
 const MAX_ROLLOUT_MS = 600_000;
-
-/**
- * An agent can take a successor if its `unschedulableReason` is in this set. `undefined` means
- * schedulable. The Pod limit is no obstacle, because the old task frees a Pod slot. A taint is no
- * obstacle, because the successor usually has the old task's tolerations.
- */
-const MAY_TAKE_SUCCESSOR: ReadonlySet<string | undefined> = new Set([
-  undefined,
-  'NodeTainted',
-  POD_LIMIT,
-]);
-
-/** Returns an agent with its ledger, or undefined if the agent is closed to successors. */
-export function agentTakingSuccessors(
-  { nodes }: Pick<World, 'nodes'>,
-  allocation: Pick<AllocationState, 'lastFigures' | 'agent'>,
-  agent: Hold['agent'],
-) {
-  const node = nodes.get({ name: agent });
-  // A new leader has no cached figures before its first allocation cycle, so compute them.
-  const figures = node && (allocation.lastFigures(agent) ?? allocation.agent(node));
-  return MAY_TAKE_SUCCESSOR.has(figures?.agent.unschedulableReason) ? figures : undefined;
-}
 
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
@@ -110,7 +87,10 @@ export interface Vacancy
 }
 
 interface Options {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
+  readonly world: Pick<
+    World,
+    'pods' | 'podSets' | 'serviceJobs' | 'nodes' | 'agents' | 'quotas' | 'budgets'
+  >;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;
@@ -156,6 +136,7 @@ export class SuccessorHolds implements HoldSource {
           const startMs = { monotonic: clock.monotonicMs(), wall: clock.nowMs() };
           const next = this.#advance(replacement, workload, isVictim);
           this.#noteDependencies(replacement, on, startMs);
+          if (replacement.isEvicted && workload?.gang) on.topics.push(jobKey);
           // A lapse that has just begun changes the next decision.
           if (hasLapsed !== replacement.hasLapsed) on.untilMs = -Infinity;
           return next;
@@ -202,6 +183,7 @@ export class SuccessorHolds implements HoldSource {
     replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
     this.#noteClaim(replacement, pending);
     this.#noteClosedNode(replacement, pending);
+    this.#noteIdleGang(replacement, workload);
     // If the old task is also the victim of a preemption, the preemptor gets its room and quota.
     // A task that is lost with its node counts in no quota, so any other task may get that quota.
     replacement.hasLapsed ||= isVictim || (live !== undefined && isLostWithNode(live.pod));
@@ -230,7 +212,7 @@ export class SuccessorHolds implements HoldSource {
     const request = this.#requestOf(whole, replacement, keepsQuota);
     replacement.isRoomless = request === undefined;
     // A stored record does not say how its Pod left.
-    if (!request && (replacement.isEvicted || (old.stored && isOfReplica(replacement))))
+    if (!request && (replacement.isDrained || (old.stored && isOfReplica(replacement))))
       this.#replacements.drained.set(holdKey(whole), true);
     const isKept = !isVictim && !(request && isWhole(request));
     replacement.promise = isKept ? promiseOf(replacement, { ...whole, priority }) : undefined;
@@ -247,8 +229,15 @@ export class SuccessorHolds implements HoldSource {
   ): boolean {
     if (!isEvicted) return isVictim && old.pod.guest !== undefined;
     if (isVictim || isOverCommitted(this.#options.world, old.role)) return true;
-    // A job's gang restarts as a whole, and an extra instance may have replaced the task already.
-    return !old.pod.guest && (workload?.gang !== undefined || !workload?.needs(old.instance));
+    // An extra instance may have replaced the task already.
+    return !old.pod.guest && !workload?.needs(old.instance);
+  }
+
+  /** A job's gang without tasks looks for room as a whole, so its members keep only their quota. */
+  #noteIdleGang(replacement: Replacement, workload: Workload | undefined): void {
+    if (!replacement.isEvicted || replacement.old.pod.guest || !workload?.gang) return;
+    const tasks = this.#options.world.pods.byIndex('job', workload.key).map(taskViewOf);
+    if (tasks.every((task) => task.terminal || isLeaving(task))) replacement.hasLeftRoom = true;
   }
 
   /** Returns the quota of the successors that have no whole hold, and have not been launched. */
@@ -262,7 +251,7 @@ export class SuccessorHolds implements HoldSource {
   /** Returns a PodSet's holds in the format of its status, or undefined if there are no holds. */
   storedFor(podSetKey: string): StoredSuccessor[] | undefined {
     const stored = [...this.#replacements.byInstance.values()]
-      .filter(({ jobKey }) => jobKey === podSetKey)
+      .filter(({ jobKey, isLost }) => jobKey === podSetKey && !isLost)
       .toSorted((left, right) => left.old.instance - right.old.instance)
       .slice(0, MAX_STORED_SUCCESSORS)
       .map(({ old }) => storedSuccessorOf(old, this.#options.world.budgets.list()));
@@ -315,8 +304,9 @@ export class SuccessorHolds implements HoldSource {
   }
 
   /** True if the task replaces one that was evicted from a closed node, but not for other work. */
-  isDrained({ group: { jobKey }, instance }: Demand['task']): boolean {
-    const { drained } = this.#replacements;
+  isDrained({ group: { jobKey }, instance, gatedUid }: Demand['task']): boolean {
+    const { drained, drainedPods } = this.#replacements;
+    if (drainedPods.has(gatedUid)) return true;
     return drained.size > 0 && drained.has(holdKey({ jobKey, instance }));
   }
 
@@ -352,7 +342,7 @@ export class SuccessorHolds implements HoldSource {
     const replacement = this.#replacements.byInstance.get(holdKey(hold));
     if (replacement?.isCrowded) return;
     if (replacement?.isForRollout === true) replacement.isUnusable = true;
-    else if (!replacement || (replacement.old.pod.guest && !isOfReplica(replacement)))
+    else if (!replacement || (replacement.old.pod.guest && !isOfService(replacement)))
       this.release(hold);
     else replacement.hasLeftRoom = true;
     this.#replacements.version += 1;
@@ -440,11 +430,13 @@ export class SuccessorHolds implements HoldSource {
     return revisionOf(next) !== revisionOf(old.pod) || !isOverCommitted(world, old.role);
   }
 
-  #liveTask({ old }: Replacement): TaskView | undefined {
+  #liveTask({ old, isLost }: Replacement): TaskView | undefined {
     const pod = this.#options.world.pods.get(old.pod.metadata);
     if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
     const task = taskViewOf(pod);
-    return task.terminal ? undefined : task;
+    // The node of a guest may be reported as down only after the guest's deletion.
+    const mayBeLost = isLost || (pod.guest && !ownerKindOf(pod.guest.owner).succession.isNumbered);
+    return task.terminal || (mayBeLost && isLostWithNode(pod)) ? undefined : task;
   }
 
   #isOver(

@@ -14,9 +14,12 @@ import type { Replacement } from './replacements.ts';
 export const isOfReplica = ({ old: { pod } }: Replacement): boolean =>
   pod.guest !== undefined && !ownerKindOf(pod.guest.owner).succession.isMember;
 
-/** True if a replica keeps its quota without its room, until its successor has had time to start. */
+export const isOfService = (replacement: Replacement): boolean =>
+  isOfReplica(replacement) || ownerKindOf(replacement.old.pod.guest?.owner).servesInGangs === true;
+
+/** True if a service keeps its quota without its room, until its successor has had time to start. */
 const keepsOnlyQuota = (replacement: Replacement): boolean =>
-  isOfReplica(replacement) &&
+  isOfService(replacement) &&
   replacement.isRoomless === true &&
   !replacement.isUnusable &&
   !replacement.isPresumed;

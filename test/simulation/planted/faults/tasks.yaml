@@ -125,7 +125,7 @@
 - name: evictedServiceLosesRoom
   bug: the room of a replica that an autoscaler evicts goes to other work
   file: tasks/ownerKinds.ts
-  text: "isReplica(pod) && !hasNothing"
-  replacement: "isReplica(pod) && !isDisrupted"
+  text: "isEvicted(pod))) && isReplica(pod)"
+  replacement: "isEvicted(pod))) && isReplica(pod) && !isEvicted(pod)"
   scenario: swarm
   caughtBy: essential
