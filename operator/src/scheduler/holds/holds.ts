@@ -100,7 +100,7 @@ export class Holds {
   readonly #sources: readonly HoldSource[];
   readonly #options: HoldsOptions;
   /** The `id` of each hold that has ended recently. `endedHolds.ts` stores and restores them. */
-  readonly #ended = new BoundedMap<string, true>(MAX_ENDED);
+  readonly #ended = new BoundedMap<string, { readonly why?: string }>(MAX_ENDED);
   readonly #table: HoldTable;
   #lists: Lists | undefined;
   /** Increases with each change of `#ended` or `#verdicts`. */
@@ -135,7 +135,7 @@ export class Holds {
   inherit(formerRenewal: string | undefined): void {
     const { successors } = this;
     const { world, workloads, allocation } = this.#options;
-    for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, true);
+    for (const id of gatherEndedHolds(world, workloads)) this.#ended.set(id, {});
     this.#version += 1;
     successors.inherit();
     this.#doubted = new Set(this.requests().map(waiterKey));
@@ -147,11 +147,16 @@ export class Holds {
   }
 
   /** Ends a hold for good. The instance also loses the holds that this one has superseded. */
-  end(request: HoldRequest): void {
-    if (request.id !== undefined) this.#ended.set(request.id, true);
+  end(request: HoldRequest, cause: { readonly why?: string } = {}): void {
+    if (request.id !== undefined) this.#ended.set(request.id, cause);
     this.#version += 1;
     this.comingRoom.release(request);
     this.successors.release(request);
+  }
+
+  /** Returns to whom a hold has yielded. The write that records this may have failed. */
+  whyEnded(id: string): string | undefined {
+    return this.#ended.get(id)?.why;
   }
 
   hasEnded(id: string): boolean {

@@ -281,7 +281,8 @@ function instanceFacts(
   const isNeeded = workload.needs(record.instance);
   const hasHoldEnded = holds.hasEnded(recordKey(workload, record));
   const isUnused = workload.framework?.outcomeOf(record.instance)?.kind === 'unused';
-  if (old === undefined) return { placedOn, isNeeded, hasHoldEnded, isUnused };
+  const whyHoldEnded = holds.whyEnded(recordKey(workload, record));
+  if (old === undefined) return { placedOn, isNeeded, hasHoldEnded, whyHoldEnded, isUnused };
   const isOldStopping = isLeaving(old);
   const isAsked = workload.isPendingKnown === false || successorIn(workload, record) !== undefined;
   const isWithdrawn = !isOldStopping && !isAsked;

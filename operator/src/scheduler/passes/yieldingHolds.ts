@@ -128,8 +128,8 @@ export function gatherYielding(
     if (firmHolds() <= formerHolds) return;
     const lost = yielding.filter((hold) => isInTheWay(hold, agents));
     for (const hold of lost) holds.successors.noteYielded(hold);
-    for (const hold of lost) holds.end(hold);
     const cause = { why: `leaves its room to ${group.jobKey}, which goes first` };
+    for (const hold of lost) holds.end(hold, cause);
     for (const [key, owners] of Map.groupBy(lost.map(ownerOf), ({ jobKey }) => jobKey)) {
       const causes = new Map(owners.map(({ instance }) => [instance, cause]));
       // The record of a move stays open for the new places of the tasks that it has stopped.

@@ -13,6 +13,7 @@ export interface StepFacts<Victim> {
   readonly isUnused?: boolean;
   /** True if the hold has ended for good. */
   readonly hasHoldEnded?: boolean;
+  readonly whyHoldEnded?: string | undefined;
   /** True if the instance's old task runs, and its update no longer asks for this room. */
   readonly isWithdrawn?: boolean;
   /** True if a former leader chose the victims and evicted none of them. */
@@ -60,7 +61,8 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
       `was not launched on the offer for ${record.agent}; the capacity is offered to all roles again`,
     );
   if (!isNeeded) return finish('Abandoned', 'is no longer needed');
-  if (facts.hasHoldEnded) return finish('Abandoned', 'has used or lost its held room');
+  if (facts.hasHoldEnded)
+    return finish('Abandoned', facts.whyHoldEnded ?? 'has used or lost its held room');
   if (facts.isWithdrawn)
     return finish('Abandoned', 'keeps running, because its update was stopped or changed');
   if (isInherited === true && nowMs - (timeOf(record.startedAt) ?? 0) > MAX_INHERITED_MS)
