@@ -112,7 +112,8 @@ async function run(flags: Flags, log: Logger): Promise<number> {
     config,
   });
   const { journal } = kept ?? {};
-  const parts = { operator, metrics, kube, clock, log, selfChecks: { certificates: {} } };
+  const checked = { certificates: {}, hasPlaceholders: config.placeholders !== undefined };
+  const parts = { operator, metrics, kube, clock, log, selfChecks: checked };
   const servers = await listen(flags, { ...parts, access: authorizer, journal });
   const selfChecks = await startSelfChecks(flags, parts);
   log.info('operator started', {

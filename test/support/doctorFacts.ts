@@ -110,6 +110,9 @@ export const HEALTHY: Basics & Facts = {
   quotas: [quota()],
   pools: [],
   budgets: [],
+  emptyOwners: [],
+  abandoned: [],
+  autoscalers: { items: [] },
   work: [],
   agents: [],
 };

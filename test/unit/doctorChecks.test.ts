@@ -92,6 +92,17 @@ const heldUpdate = (minutes: number) => ({
   }),
 });
 
+const KARPENTER = { autoscalers: { items: [{ name: 'Karpenter', sign: 'NodePool default' }] } };
+const FORBIDDEN = { what: 'nodes', reason: 'Forbidden', why: 'no', remedy: 'ask' } as const;
+const empty = (minutes: number, refusal?: string, namespace = 'shop') => ({
+  emptyOwners: [{ title: 'Deployment', namespace, sinceMs: NOW_MS - minutes * 60_000, refusal }],
+});
+function podIn(namespace: string, spec: object, labels = {}) {
+  const object = ownedPod('a', { namespace, labels });
+  const changed = { ...object, spec: { ...object.spec, restartPolicy: 'Never', ...spec } };
+  return { pods: [podFactOf(changed as never, undefined) ?? []].flat() };
+}
+
 const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] = [
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
   ['NoLeader', { leaders: [] }],
@@ -172,6 +183,14 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['RolloutStuck', heldUpdate(2)],
   ['BudgetSpent', { ...replicas(['ready 60', 'waits 2']), ...budget(0) }],
   ['UnusedRole', { roles: [role(), role({ path: 'old', namespaces: ['home'] })] }],
+  ['NoScaleUp', KARPENTER],
+  ['NotAdmitted', { ...KARPENTER, namespaces: [{ name: 'shop' }] }],
+  ['AutoscalerUnknown', { autoscalers: { items: [], unread: FORBIDDEN } }],
+  ['OtherScheduler', podIn('shop', { schedulerName: 'hub-user-scheduler' })],
+  ['DeletedWhileGated', { abandoned: [{ namespace: 'shop', name: 'step' }] }],
+  ['ServiceWithoutPods', empty(2)],
+  ['ServiceWithoutPods', empty(0, 'exceeded quota')],
+  ['DefaultRoleClosed', serviceJob({ allowedTasks: 2 })],
   ['PolicyMissing', { policies: HEALTHY.policies.slice(1) }],
   ['PoliciesLapsed', { grants: HEALTHY.grants.slice(1) }],
   [
@@ -233,6 +252,22 @@ test.each<[string, Partial<Facts>]>([
     'a namespace that names its tier',
     lab({ labels: { 'mezzo.dev/tier': 'preemptible', 'mezzo.dev/stage': 'a' } }),
   ],
+  [
+    'an autoscaler with placeholders',
+    { ...KARPENTER, ...health({ selfChecks: { certificates: {}, hasPlaceholders: true } }) },
+  ],
+  [
+    'the placeholders of an older operator',
+    {
+      ...KARPENTER,
+      parts: [part('operator', { flags: ['--protect-metrics', '--placeholder-class'] })],
+    },
+  ],
+  ['another scheduler outside Mezzo', podIn('other', { schedulerName: 'volcano' })],
+  ['a new Deployment without Pods', empty(1)],
+  ['a Deployment without Pods outside Mezzo', empty(9, 'exceeded quota', 'other')],
+  ['a Pod that names its own role', podIn('default', {}, { 'mezzo.dev/role': 'shop' })],
+  ['a Pod without a role that does not run', podIn('default', { nodeName: '' })],
   ['a quiet watch', health({ watches: { nodes: 150 } })],
   ['a node that is down', agents('NodeNotReady')],
   [

@@ -23,7 +23,7 @@ serious UnknownRole: Namespaces name a role that they cannot use. If they are ad
 
 A finding shows three cases; \`-o wide\` and \`-o json\` have all. Run the printed \`helm\` commands in a checkout of the installed version.
 
-The command lists Pods, RBAC rules, admission policies and Mezzo's objects in the whole cluster, and [calls the operator](../concepts/access.md). It reads no Secret.
+The command lists Pods, Deployments, StatefulSets, events, [signs of an autoscaler](other-programs.md#node-autoscalers), RBAC rules, admission policies and Mezzo's objects in the whole cluster, and [calls the operator](../concepts/access.md). It reads no Secret.
 If a permission is missing or the operator is down, it names the checks that could not run, and exits with 1 if one of them is serious.`;
 
 const ADMISSION = `## Before you admit a namespace

@@ -91,6 +91,9 @@ export const PRECONDITIONS: readonly string[] = [
   'UnknownRole',
   'MisspeltSetting',
   'OutOfReach',
+  'NoScaleUp',
+  'AutoscalerUnknown',
+  'OtherScheduler',
   'NamespaceWithoutRole',
 ];
 

@@ -2,6 +2,7 @@ import { groupBy } from '../inventory/groupBy.ts';
 import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';
 import { NAMESPACE_CHECKS } from './checks/namespaces.ts';
+import { OTHER_PROGRAM_CHECKS } from './checks/otherPrograms.ts';
 import { SECURITY_CHECKS } from './checks/security.ts';
 import { SERVICE_CHECKS } from './checks/services.ts';
 import { SHARING_CHECKS } from './checks/sharing.ts';
@@ -13,6 +14,7 @@ export const CHECKS = {
   Namespaces: NAMESPACE_CHECKS,
   Services: SERVICE_CHECKS,
   'Roles, quotas and waiting work': SHARING_CHECKS,
+  'Autoscalers, schedulers and other controllers': OTHER_PROGRAM_CHECKS,
   Security: SECURITY_CHECKS,
 } as const;
 

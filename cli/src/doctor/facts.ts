@@ -1,6 +1,8 @@
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import type { Autoscaler } from '../inventory/gatherAutoscalers.ts';
+import type { Listed } from '../inventory/inventory.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
 import type { Condition, KubeObject } from '../objects.ts';
 import type { Grant } from './rbac.ts';
@@ -41,6 +43,8 @@ export interface Work {
     | undefined;
   /** When the last update of a ServiceJob began. */
   readonly updateStartedAt?: string | undefined;
+  /** The number of tasks that it may keep in `*`, if that role has closed for its namespace. */
+  readonly allowedTasks?: number | undefined;
 }
 
 /** The state of a Pod that belongs to a service. */
@@ -64,11 +68,22 @@ export interface PodFact
   readonly isTask: boolean;
   readonly hasController: boolean;
   readonly isGated: boolean;
+  /** True if it names a role other than `*`. */
+  readonly namesRole?: boolean;
+  /** The name of its scheduler, unless that is kube-scheduler. */
+  readonly otherScheduler?: string | undefined;
   /** True if its author has chosen a tier below production. */
   readonly namesLowerTier: boolean;
   /** True for a guest that may be evicted for other roles. */
   readonly isPreemptible: boolean;
   readonly replica?: Replica | undefined;
+}
+
+/** A Deployment or StatefulSet that wants replicas and has no Pod. */
+export interface EmptyOwner extends Pick<Work, 'title' | 'namespace'> {
+  readonly sinceMs: number;
+  /** Why the API server refuses its Pods. Only a Deployment reports this. */
+  readonly refusal: string | undefined;
 }
 
 export interface ResourceQuota {
@@ -123,6 +138,10 @@ export interface Facts {
   readonly namespaces: readonly Metadata[];
   readonly resourceQuotas: readonly ResourceQuota[];
   readonly pods: readonly PodFact[];
+  readonly emptyOwners: readonly EmptyOwner[];
+  /** The Pods that have the event DeletedWhileGated. */
+  readonly abandoned: readonly Pick<PodFact, 'namespace' | 'name'>[];
+  readonly autoscalers: Listed<Autoscaler>;
   readonly budgets: readonly DisruptionBudget[];
   readonly roles: readonly RoleObject[];
   readonly quotas: readonly QuotaObject[];

@@ -10,7 +10,12 @@ import { TIERS } from '../../../common/model/job.ts';
 import { API_VERSION } from '../../../common/schema/apiGroup.ts';
 import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
-import { defaultTier, evictability, settingOf } from '../../../common/schema/guestTier.ts';
+import {
+  defaultTier,
+  evictability,
+  hasOtherScheduler,
+  settingOf,
+} from '../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { RoleObject } from '../../../common/schema/mezzoKinds.ts';
 import { podRecordOf } from '../inventory/podRecord.ts';
@@ -46,6 +51,8 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     title: titleOf(namespace, owner),
     hasController: controllerOf(pod) !== undefined,
     isGated: pod.spec.schedulingGates?.some((gate) => gate.name === ADMISSION_GATE) === true,
+    namesRole: !['*', 'default', undefined].includes(settingOf(pod, GUEST_SETTING.role)),
+    otherScheduler: hasOtherScheduler(pod) ? pod.spec.schedulerName : undefined,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
     isPreemptible: !isTask && node !== undefined && home !== undefined && isPreemptible(pod, home),
     replica:

@@ -18,6 +18,7 @@ import {
 } from '../../../common/schema/mezzoKinds.ts';
 import { parseResources } from '../../../common/schema/quantity.ts';
 import { isProtectedStateful } from '../../../common/schema/stateSigns.ts';
+import { gatherAutoscalers } from '../inventory/gatherAutoscalers.ts';
 import type { Inventory, Kind, ListScope } from '../inventory/inventory.ts';
 import { LIVE_PODS, podRecordOf } from '../inventory/podRecord.ts';
 import type {
@@ -134,7 +135,8 @@ export async function gatherSurvey(inventory: Inventory, question: Question): Pr
 export async function gatherPlan(inventory: Inventory, question: Question): Promise<PlanFacts> {
   const cluster = await gatherCluster(inventory, question);
   const scope = scopeOf(question);
-  const [pools, resourceQuotas, quotas, ...jobs] = await Promise.all([
+  const [autoscalers, pools, resourceQuotas, quotas, ...jobs] = await Promise.all([
+    gatherAutoscalers(inventory),
     inventory.list(POOLS, ({ metadata }: AnyObject) => metadata.name),
     inventory.list(RESOURCE_QUOTAS, resourceQuotaRecord, scope),
     inventory.list(QUOTAS, ({ metadata: { name }, spec }: QuotaObject) => ({
@@ -145,5 +147,5 @@ export async function gatherPlan(inventory: Inventory, question: Question): Prom
       inventory.list(kind, ({ metadata }: AnyObject) => metadata.namespace, scope),
     ),
   ]);
-  return { ...cluster, pools, resourceQuotas, quotas, jobs };
+  return { ...cluster, autoscalers, pools, resourceQuotas, quotas, jobs };
 }

@@ -73,6 +73,8 @@ export const SCHEDULING_REASONS = [
       RoomLost: "The Pod's room was lost before it was bound. It waits for other room.",
       KubeSchedulerPreempted:
         'kube-scheduler preempted another Pod for this one. A PriorityClass with `preemptionPolicy: Never` prevents that.',
+      DeletedWhileGated:
+        'The Pod was deleted after a minute or more behind the gate. If its creator gave up, raise its start timeout.',
       GateRemoved:
         'The watchdog, `ungate` or another client removed the gate, so the Pod no longer waits for its share or limit.',
       OverLimit:

@@ -32,6 +32,8 @@ export interface OperatorHealth {
 export interface SelfChecks {
   /** The last dry run of a Pod in an admitted namespace. Absent if there was none. */
   gate?: 'gated' | 'failed' | 'inconclusive';
+  /** True if placeholder Pods are turned on. Absent in earlier releases. */
+  readonly hasPlaceholders?: boolean;
   /** When the certificate of each server (`api`, `webhook`) expires. */
   readonly certificates: { [server: string]: number };
 }

@@ -142,6 +142,7 @@ export class PodSetController implements Controller {
     const before = kind === 'modified' ? event.previous : pod;
     const isDeleted = kind === 'deleted' || pod.metadata.deletionTimestamp !== undefined;
     if (isDeleted && isGuestPod(before)) {
+      if (stateOf(before) === 'gated') this.#reports.reportDeleted(before);
       this.#reports.events.forget(before);
       for (const key of stateOf(before) === 'gated' ? podSetKeysOf(before) : []) {
         this.#queues.vacate(key, before);

@@ -11,6 +11,7 @@ import type { WorkloadScheduler } from '../scheduler/queue/workloadScheduler.ts'
 import { placesOf } from '../scheduler/records/gatheringRecords.ts';
 import { admittedAsOf, hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { agentOfPod, isUnbound } from '../tasks/agentOfPod.ts';
+import { timeOf } from '../tasks/podTimes.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { type ExplainSources, explainGated, withNearestRoles } from './explainGated.ts';
 import { PodEvents } from './podEvents.ts';
@@ -32,6 +33,9 @@ type Options = ReportOptions & Pick<ExplainSources, 'whyRolloutWaits'>;
 const OFFER_PATIENCE_MS = 10_000;
 /** A Pod is reported once another scheduler has not bound it for this long. */
 export const OTHER_SCHEDULER_MS = 10_000;
+
+/** Well-known programs wait at least this long for a Pod to start. */
+const MIN_START_TIMEOUT_MS = 60_000;
 
 /** Reports in events on the Pods of a PodSet why they do not run. */
 export class PodSetReports {
@@ -95,6 +99,19 @@ export class PodSetReports {
     if (hasAdmissionGate(pod) || admittedAsOf(pod) !== undefined) return;
     const message = `another client removed the gate ${ADMISSION_GATE}, so the Pod no longer waits for its role's share or limit`;
     this.#options.recorder.event(pod, 'Warning', 'GateRemoved', message);
+  }
+
+  /** Reports that a gated Pod was deleted. Services and Jobs do that whenever they scale down. */
+  reportDeleted(pod: GuestPod): void {
+    const nowMs = this.#options.clock.nowMs();
+    const waitMs = nowMs - (timeOf(pod.metadata.creationTimestamp) ?? nowMs);
+    const controller = controllerOf(pod);
+    const scales =
+      controller &&
+      (controller.kind === 'Job' || (pod.spec.restartPolicy ?? 'Always') === 'Always');
+    if (scales || waitMs < MIN_START_TIMEOUT_MS) return;
+    const message = `the Pod was deleted after ${Math.round(waitMs / 1000)} s of waiting; if its creator gave up, raise its start timeout, or give role \`${pod.guest.role}\` a guarantee`;
+    this.events.report(pod, { reason: 'DeletedWhileGated', message });
   }
 
   /** Reports what is wrong with the Pods that have no gate. */

@@ -4,18 +4,17 @@ import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import { startTestCluster } from '../../../local-cluster/testCluster.ts';
 import { startOperator } from '../../../local-cluster/up/hostProcesses.ts';
-import { installRelease } from '../../../local-cluster/up/release.ts';
+import { type Accounts, installRelease } from '../../../local-cluster/up/release.ts';
 import { renderChart } from '../../../local-cluster/up/renderChart.ts';
 import { atMost, type Drill, equal, type Finding } from '../drill.ts';
+import { firstHour } from './firstHour.ts';
 import { ScaledCluster } from './scaledCluster.ts';
 import { NODE_CPUS, startKarpenter, ZONE } from './startKarpenter.ts';
 
 const PRIORITY_CLASS = 'mezzo-system-mezzo-placeholder-10';
-const CHART_FLAGS = [
-  '--set=placeholders.enabled=true',
-  '--show-only=templates/operator/placeholders.yaml',
-  '--show-only=templates/policy/taskpods.yaml',
-];
+const TEMPLATES = /^# Source: .*\/(placeholders|taskpods)\.yaml$/m;
+/** The flags that the operator takes from the chart's Deployment. The others need a Pod. */
+const OPERATOR_FLAGS = /- (--placeholder-class|--reclaim)\n +- "?([\w-]+)/g;
 /** Longer than Karpenter needs to order a node for a new Pod. */
 const QUIET_MS = 12_000;
 
@@ -37,52 +36,78 @@ const SCENES = { burst, shapes, update, guarantee, consolidation, pools, off };
 
 export const karpenter: Drill = {
   judges:
-    'the real Karpenter grows a cluster from 0 nodes for 200 tasks and shrinks it back, and adds no node for work that waits for quota',
+    'the real Karpenter still adds nodes after the first hour, grows a cluster from 0 nodes for 200 tasks and shrinks it back, and adds no node for work that waits for quota',
   async run(say, names = []) {
     const scenes = Object.entries(SCENES).filter(
       ([name]) => names.length === 0 || names.includes(name),
     );
-    if (scenes.length < names.length)
-      throw new Error(`the scenes are: ${Object.keys(SCENES).join(', ')}`);
+    const known = ['first-hour', ...Object.keys(SCENES)];
+    if (names.some((name) => !known.includes(name)))
+      throw new Error(`the scenes are: ${known.join(', ')}`);
     const { karpenter: command } = await ensureAssets(['karpenter'], { log: say });
     const cluster = await startTestCluster({ fakeNodes: 0, scheduler: true });
     const scaled = new ScaledCluster(cluster, say);
-    const processes: ManagedProcess[] = [];
+    const processes: { karpenter?: ManagedProcess; operator?: ManagedProcess } = {};
+    let accounts: Accounts | undefined;
+    const install = async (helmFlags: readonly string[]): Promise<void> => {
+      await processes.operator?.stop();
+      accounts ??= await installRelease(cluster);
+      processes.operator = await startWithValues(scaled, accounts, helmFlags);
+    };
     try {
-      const { operator: kubeconfigPath } = await installRelease(cluster);
-      await cluster.apply(await renderChart(CHART_FLAGS));
-      await scaled.kubectl(
-        'label namespace mezzo-system pod-security.kubernetes.io/enforce=restricted --overwrite',
-      );
-      const operator = await startOperator({
-        dir: cluster.dir,
-        kubeconfigPath,
-        lifetime: 'parent',
-        operatorArgs: ['--placeholder-class', PRIORITY_CLASS],
-      });
-      processes.push(operator.process);
-      processes.push(await startKarpenter(cluster, command));
-      for (const path of ['web', 'batch', 'owner']) await scaled.put('Role', path, { path });
+      processes.karpenter = await startKarpenter(cluster, command);
       const findings: Finding[] = [];
+      if (names.length === 0 || names.includes('first-hour')) {
+        say('first-hour');
+        findings.push(...(await firstHour(scaled, install)));
+        await clear(scaled);
+      }
+      await install(['--set=placeholders.enabled=true']);
+      for (const path of ['web', 'batch', 'owner']) await scaled.put('Role', path, { path });
       for (const [name, scene] of scenes) {
         say(name);
         findings.push(...(await scene(scaled, await scaled.ordered())));
-        await scaled.kubectl(
-          'delete servicejobs,quotas.mezzo.dev,pools.mezzo.dev,deployments --all -A --wait=false',
-        );
-        await scaled.kubectl('delete nodeclaims --all --wait=false');
-        await scaled.until('nodes', 0);
+        await clear(scaled);
       }
       return findings;
     } catch (error) {
       say(await scaled.kubectl('get nodeclaims,servicejobs,events -A').catch(String));
       throw error;
     } finally {
-      for (const child of processes) await child.stop();
+      for (const child of Object.values(processes)) await child.stop();
       await cluster.stop();
     }
   },
 };
+
+async function startWithValues(
+  scaled: ScaledCluster,
+  { operator: kubeconfigPath }: Accounts,
+  helmFlags: readonly string[],
+): Promise<ManagedProcess> {
+  const { cluster } = scaled;
+  const chart = await renderChart(helmFlags);
+  await cluster.apply(
+    chart
+      .split(/^(?=---$)/m)
+      .filter((text) => TEMPLATES.test(text))
+      .join(''),
+  );
+  await scaled.kubectl(
+    'label namespace mezzo-system pod-security.kubernetes.io/enforce=restricted --overwrite',
+  );
+  const operatorArgs = [...chart.matchAll(OPERATOR_FLAGS)].flatMap((match) => match.slice(1));
+  const { dir } = cluster;
+  return (await startOperator({ dir, kubeconfigPath, lifetime: 'parent', operatorArgs })).process;
+}
+
+async function clear(scaled: ScaledCluster): Promise<void> {
+  await scaled.kubectl(
+    'delete servicejobs,quotas.mezzo.dev,pools.mezzo.dev,deployments --all -A --wait=false',
+  );
+  await scaled.kubectl('delete nodeclaims --all --wait=false');
+  await scaled.until('nodes', 0);
+}
 
 async function burst(scaled: ScaledCluster, before: number): Promise<readonly Finding[]> {
   await scaled.put('Quota', 'web', { role: 'web', limits: { cpus: '0' } });

@@ -20,6 +20,25 @@ const MISTAKES: readonly { check: string; where: string; plant: string; undo?: s
     undo: 'kubectl delete deployment -n shop typo',
   },
   {
+    check: 'NoScaleUp',
+    where: 'Cluster Autoscaler',
+    plant: 'kubectl create configmap -n kube-system cluster-autoscaler-status',
+    // The operator runs outside the release, so the printed upgrade does not reach it.
+    undo: 'kubectl delete configmap -n kube-system cluster-autoscaler-status',
+  },
+  {
+    check: 'ServiceWithoutPods',
+    where: 'Deployment shop/huge',
+    plant: applyWorkload('Deployment/shop/huge', 1, { cpu: '21' }),
+    undo: 'kubectl delete deployment -n shop huge',
+  },
+  {
+    check: 'DeletedWhileGated',
+    where: 'shop',
+    plant: `echo '{"apiVersion":"v1","kind":"Event","metadata":{"name":"gone"},"reason":"DeletedWhileGated","involvedObject":{"namespace":"shop","name":"step"}}' | kubectl create -n shop -f -`,
+    undo: 'kubectl delete event -n shop gone',
+  },
+  {
     check: 'GateMissing',
     where: 'shop',
     plant: `kubectl delete mutatingadmissionpolicybinding ${PREFIX}-gate`,

@@ -186,6 +186,24 @@ describe('controllers with their own clocks and counters', () => {
     );
   });
 
+  test.each([
+    { Owner: Buildbot, seconds: 120, isReported: true },
+    { Owner: Buildbot, seconds: 10, isReported: false },
+    { Owner: BatchJob, seconds: 120, isReported: false },
+  ])(
+    'a gated Pod of $Owner.name is deleted after $seconds s',
+    async ({ Owner, seconds, isReported }) => {
+      const world = await GuestWorld.start({ nodes: [1] });
+      await world.deploy('web/filler', 1, { tier: 'production' });
+      const owner = world.run<Buildbot | BatchJob>(Owner, 'batch/step', 1);
+      await world.pass(seconds);
+      const [pod] = owner.gated;
+      owner.remove();
+      await world.pass(3);
+      expect(world.events(pod).includes('deleted after')).toBe(isReported);
+    },
+  );
+
   test('two makers of bare Pods share the nodes by weight', async () => {
     const world = await GuestWorld.start({
       nodes: [4, 4],

@@ -133,7 +133,10 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
     find(facts) {
       const may = operatorMay(facts);
       const podsIn = groupBy(
-        facts.pods.filter(({ isSystem, namespace }) => !isSystem && !hasSystemName(namespace)),
+        facts.pods.filter(
+          ({ node, namesRole, isSystem, namespace }) =>
+            node && !namesRole && !isSystem && !hasSystemName(namespace),
+        ),
         ({ namespace }) => namespace,
       );
       return tenantsOf(facts).flatMap(({ name, named, given }) => {
@@ -141,6 +144,19 @@ export const NAMESPACE_CHECKS: readonly Check[] = [
         return pods && may(createPodsIn(name)) ? { where: name, detail: countPods(pods) } : [];
       });
     },
+  }),
+  check({
+    name: 'DefaultRoleClosed',
+    severity: 'warning',
+    problem:
+      'Jobs or frameworks run in `*`, and cannot grow there since their namespace was given a role.',
+    remedy:
+      'Move them to that role. To keep the tasks of a ServiceJob, delete it with `--cascade=orphan` and create it again.',
+    needs: ['statuses', 'work'],
+    find: ({ work }) =>
+      work.flatMap(({ title, allowedTasks: length }) =>
+        length ? { where: title, detail: `at most ${countPods({ length })}` } : [],
+      ),
   }),
   check({
     name: 'UnknownNamespace',

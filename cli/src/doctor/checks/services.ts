@@ -1,13 +1,9 @@
 import { selects } from '../../../../common/model/labelSelector.ts';
+import { START_MS, WAIT_MS } from '../../../../common/model/servicePatience.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
 import { type Case, type Check, check } from '../check.ts';
 import type { Basics, Facts, PodFact, Replica, Work } from '../facts.ts';
 import { isAdmitted } from '../tenants.ts';
-
-/** Longer than the default delay of reclaim and the default grace period of its victims. */
-const WAIT_MS = 2 * 60_000;
-/** The time that a Pod gets to become ready: the default progress deadline of a Deployment. */
-const START_MS = 10 * 60_000;
 
 const NEEDS = ['statuses', 'namespaces', 'pods', 'work'] as const;
 type ServiceFacts = Basics & Pick<Facts, (typeof NEEDS)[number]>;
@@ -102,6 +98,25 @@ export const SERVICE_CHECKS: readonly Check[] = [
       'Remove the cause that the message names. If room is missing, stop other work of the role, give it a guarantee, or add nodes.',
     needs: NEEDS,
     find: downServices,
+  }),
+  check({
+    name: 'ServiceWithoutPods',
+    severity: 'warning',
+    problem: 'Deployments or StatefulSets want replicas, but have no Pod at all.',
+    remedy:
+      'Remove what refuses their Pods: often a ResourceQuota, which counts gated Pods too, or an admission policy.',
+    needs: ['namespaces', 'emptyOwners'],
+    find({ namespaces, emptyOwners, nowMs }) {
+      const admitted = new Set(namespaces.filter(isAdmitted).map(({ name }) => name));
+      return emptyOwners
+        .filter(({ namespace }) => admitted.has(namespace))
+        .filter(({ refusal, sinceMs }) => refusal !== undefined || nowMs - sinceMs >= WAIT_MS)
+        .map(({ title, namespace, refusal }) => ({
+          where: title,
+          detail: refusal,
+          command: `kubectl get events -n ${namespace} --field-selector reason=FailedCreate`,
+        }));
+    },
   }),
   check({
     name: 'RolloutStuck',

@@ -16,6 +16,7 @@ import {
 } from '../../../../common/schema/mezzoKinds.ts';
 import { programVersion } from '../../../../common/system/programVersion.ts';
 import type { Call } from '../../command.ts';
+import { gatherAutoscalers } from '../../inventory/gatherAutoscalers.ts';
 import { Inventory } from '../../inventory/inventory.ts';
 import { LIVE_PODS } from '../../inventory/podRecord.ts';
 import type { AgentObject, KubeObject } from '../../objects.ts';
@@ -24,6 +25,7 @@ import type { Basics, Facts, Release, Snapshot, Work } from '../facts.ts';
 import { podFactOf, titleOf } from '../podFact.ts';
 import { homesOf } from '../tenants.ts';
 import { gatherCrds } from './gatherCrds.ts';
+import { gatherEmptyOwners } from './gatherEmptyOwners.ts';
 import { gatherGrants } from './gatherGrants.ts';
 import {
   gatherCallersNamed,
@@ -85,6 +87,7 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     policies: gatherPolicies(list, release),
     areCallersNamed: gatherCallersNamed(list, release),
     grants: releases.then(() => gatherGrants(list)),
+    autoscalers: gatherAutoscalers(inventory),
     ...readSetUp(list, release, podsOf),
   };
   return await awaitReads({ nowMs, release, commandVersion: programVersion() }, reads);
@@ -137,6 +140,15 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
   return {
     namespaces,
     pods,
+    emptyOwners: gatherEmptyOwners(list),
+    abandoned: list(
+      kindOf('', 'events'),
+      { fieldSelector: 'reason=DeletedWhileGated' },
+      ({ metadata: { namespace = '' }, involvedObject: { name } }: PodEvent) => ({
+        namespace,
+        name,
+      }),
+    ),
     budgets: list<Facts['budgets'][number]>(DISRUPTION_BUDGETS),
     resourceQuotas: list<Facts['resourceQuotas'][number]>(kindOf('', 'resourcequotas')),
     roles,
@@ -152,6 +164,10 @@ function readSetUp(list: List, release: Release, podsOf: readonly string[] | und
   };
 }
 
+interface PodEvent extends KubeObject {
+  readonly involvedObject: { readonly name: string };
+}
+
 const WORK_KINDS = [SERVICE_JOBS, ADHOC_JOBS, CRON_JOBS, POD_SETS, FRAMEWORKS];
 
 interface WorkObject extends KubeObject {
@@ -163,6 +179,7 @@ interface WorkObject extends KubeObject {
     readonly jobTemplate?: { readonly spec?: { readonly role?: string } };
   };
   readonly status?: Partial<Pick<Work, 'conditions' | 'pending'>> & {
+    readonly allowance?: { readonly tasks: number };
     readonly update?: { readonly startedAt?: string };
   };
 }
@@ -180,5 +197,6 @@ const workOf = ({
   tier: spec.tier,
   conditions: status?.conditions ?? [],
   pending: status?.pending,
+  allowedTasks: status?.allowance?.tasks,
   updateStartedAt: status?.update?.startedAt,
 });

@@ -1,0 +1,86 @@
+import { groupBy } from '../../inventory/groupBy.ts';
+import { describeUnread } from '../../inventory/unread.ts';
+import { type Check, check, countPods, upgradeCommand } from '../check.ts';
+import type { Facts } from '../facts.ts';
+import { isAdmitted } from '../tenants.ts';
+
+const SCALING = ['health', 'parts', 'namespaces', 'work', 'autoscalers'] as const;
+
+/** True if work can wait for Mezzo without a Pod that a node autoscaler would notice. */
+function hidesDemand({ health, parts, namespaces, work }: Pick<Facts, (typeof SCALING)[number]>) {
+  const hasPlaceholders =
+    health.selfChecks?.hasPlaceholders ??
+    parts.some(({ flags }) => flags.includes('--placeholder-class'));
+  return (
+    !hasPlaceholders && (namespaces.some(isAdmitted) || work.some(({ kind }) => kind !== 'PodSet'))
+  );
+}
+
+export const OTHER_PROGRAM_CHECKS: readonly Check[] = [
+  check({
+    name: 'NoScaleUp',
+    severity: 'serious',
+    problem:
+      "The node autoscaler does not see admitted Pods and Mezzo's jobs while they wait for room, so the cluster does not grow for them.",
+    remedy: "Set `placeholders.enabled` in the chart's values.",
+    needs: SCALING,
+    find(facts) {
+      const upgrade = upgradeCommand(facts.release);
+      return (hidesDemand(facts) ? facts.autoscalers.items : []).map(({ name, sign }) => ({
+        where: name,
+        detail: `recognised by ${sign}`,
+        command: upgrade && `${upgrade} --set placeholders.enabled=true`,
+      }));
+    },
+  }),
+  check({
+    name: 'AutoscalerUnknown',
+    severity: 'warning',
+    problem: 'Placeholders are off, and the command cannot tell whether a node autoscaler runs.',
+    remedy: "If one does, set `placeholders.enabled` in the chart's values.",
+    needs: SCALING,
+    find(facts) {
+      const { unread } = facts.autoscalers;
+      return unread && hidesDemand(facts)
+        ? [{ where: 'cluster', detail: describeUnread(unread) }]
+        : [];
+    },
+  }),
+  check({
+    name: 'OtherScheduler',
+    severity: 'warning',
+    problem:
+      'Admitted Pods name another scheduler. They count against limits, but never reclaim a share or a guarantee, and are not evicted for one.',
+    remedy:
+      "Remove `schedulerName` from their template. In JupyterHub's chart, set `scheduling.userScheduler.enabled=false`.",
+    needs: ['namespaces', 'pods'],
+    find({ namespaces, pods }) {
+      const admitted = new Set(namespaces.filter(isAdmitted).map(({ name }) => name));
+      const concerned = pods.filter(
+        (pod) => pod.otherScheduler && !pod.isTask && !pod.isSystem && admitted.has(pod.namespace),
+      );
+      return Array.from(
+        groupBy(concerned, ({ title }) => title),
+        ([where, own]) => ({ where, detail: `${countPods(own)} of ${own[0].otherScheduler}` }),
+      );
+    },
+  }),
+  check({
+    name: 'DeletedWhileGated',
+    severity: 'warning',
+    problem:
+      'Pods were recently deleted after a long wait behind the gate. Their creator may have given up.',
+    remedy:
+      "Raise its start timeout (Airflow: `startup_timeout_seconds`; GitLab's runner: `poll_timeout`; JupyterHub: `singleuser.startTimeout`), or give the role a guarantee.",
+    needs: ['abandoned'],
+    find: ({ abandoned }) =>
+      Array.from(
+        groupBy(abandoned, ({ namespace }) => namespace),
+        ([where, pods]) => ({
+          where,
+          detail: `${countPods(pods)}, such as ${pods[0].name}`,
+          command: `kubectl get events -n ${where} --field-selector reason=DeletedWhileGated`,
+        }),
+      ),
+  }),
+];
