@@ -902,7 +902,9 @@ spec:
                                   type: string
                                   maxLength: 253
                                 instance:
-                                  description: Instance number of the replacement.
+                                  description: >-
+                                    Instance number of the replacement. For a PodSet it only identifies the
+                                    held room.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647
@@ -1120,7 +1122,9 @@ spec:
                                   type: string
                                   maxLength: 253
                                 instance:
-                                  description: Instance number of the replacement.
+                                  description: >-
+                                    Instance number of the replacement. For a PodSet it only identifies the
+                                    held room.
                                   type: integer
                                   minimum: 0
                                   maximum: 2147483647

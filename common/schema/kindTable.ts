@@ -163,9 +163,9 @@ export const KIND_TABLE = [
     selectableFields: ['.spec.role'],
     columns: [
       text('Role', '.spec.role', 'Path of the role that the quota applies to.'),
-      ...amounts('Limit', '.spec.limits', 'the role may hold at most'),
+      ...amounts('Limit', '.status.inEffect.limits', 'the role may hold at most'),
       ...amounts('Consumed', '.status.consumed', 'counted against the quota'),
-      ...amounts('Guarantee', '.spec.guarantees', 'guaranteed to the role').map(wide),
+      ...amounts('Guarantee', '.status.inEffect.guarantees', 'guaranteed to the role').map(wide),
       ...amounts('Headroom', '.status.headroom', 'remaining until the limit is reached').map(wide),
       condition('Ready'),
       text(

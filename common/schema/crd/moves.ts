@@ -19,7 +19,9 @@ const ROUTE = {
   pod: text(512, 'Pod that moves: namespace/name.'),
   from: text(253, 'Agent of that Pod.'),
   to: text(253, 'Agent on which room is held for its replacement.'),
-  instance: count('Instance number of the replacement.'),
+  instance: count(
+    'Instance number of the replacement. For a PodSet it only identifies the held room.',
+  ),
 };
 
 export const TaskMoveRecord = z.object({

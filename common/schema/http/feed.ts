@@ -135,6 +135,11 @@ interface GuestsCell {
   readonly sets: readonly string[];
   /** A fault in the settings of a Pod, and the number of Pods that faults keep gated. */
   readonly fault?: { readonly message: string; readonly gated: number } | undefined;
+  /**
+   * Set while the Pods have several revisions, so that `counts.desired` may include extra Pods.
+   * Without further progress, the rollout counts as stuck from `stuckAt` on.
+   */
+  readonly rollout?: { readonly stuckAt?: number } | undefined;
   /** Set if several roles pay for the Pods: the part of each. */
   readonly roles?: readonly Pick<JobRow, 'role' | 'allocated' | 'counts'>[] | undefined;
   readonly sizing?: NonNullable<ServiceJobObject['status']>['sizing'];

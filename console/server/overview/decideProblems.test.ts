@@ -276,3 +276,17 @@ test('names the pool whose limit a role has reached', () => {
     { about: 'eng', text: '7 instances of shop/a wait; not enough gpus of pool gpu/T4 left' },
   ]);
 });
+
+test.each([
+  [NOW + 1, {}, []],
+  [NOW, {}, [['Rollout stuck', 'a Pod does not become ready']]],
+  [
+    NOW,
+    { why: 'no room', waitingSince: 0, counts: { pending: 1 } },
+    [['Rollout stuck', 'no room']],
+  ],
+])('reports a rollout once, when it is stuck (row %#)', (stuckAt, more, expected) => {
+  const guests = { isAdmitted: true, sets: [], rollout: { stuckAt } };
+  const found = problems({ jobs: [job('web', { guests, ...more })] });
+  expect(found.map(({ title, text }) => [title, text])).toEqual(expected);
+});

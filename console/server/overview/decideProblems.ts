@@ -91,6 +91,24 @@ const refusedPods: Rule = ({ jobs }) =>
     link: { ...linkTo(job), text: 'Why' },
   }));
 
+/** Revocable work is meant to wait whenever nothing is lent. */
+const isRolloutStuck = ({ guests, tier }: FeedRows['jobs'], nowMs: number): boolean =>
+  guests?.isAdmitted === true &&
+  tier !== 'revocable' &&
+  nowMs >= (guests.rollout?.stuckAt ?? Infinity);
+
+const stuckRollouts: Rule = ({ jobs, nowMs }) =>
+  jobs
+    .filter((job) => isRolloutStuck(job, nowMs) && !isRefused(job))
+    .map((job) => ({
+      mark: 'failed',
+      title: 'Rollout stuck',
+      about: nameOf(job),
+      text: job.why ?? 'a Pod does not become ready',
+      since: job.waitingSince ?? null,
+      link: linkTo(job),
+    }));
+
 const awaitedApprovals: Rule = ({ jobs }) =>
   jobs.flatMap((job) => {
     if (job.approval === undefined || job.stalled !== undefined) return [];
@@ -190,6 +208,7 @@ const waitingFor = ({ jobs, nowMs }: ProblemFacts): readonly FeedRows['jobs'][] 
     .filter(
       (job) => !job.paused && !isRefused(job) && nowMs - (job.waitingSince ?? nowMs) >= WAITS_MS,
     )
+    .filter((job) => !isRolloutStuck(job, nowMs))
     .flatMap(byRole)
     .filter((job) => job.guests === undefined || instancesThatWait(job) > 0);
 
@@ -276,6 +295,7 @@ const RULES: readonly Rule[] = [
   failedUpdates,
   stalledJobs,
   refusedPods,
+  stuckRollouts,
   silentAgents,
   overAllocatedAgents,
   overCommittedQuotas,

@@ -272,7 +272,7 @@ function verdictsOn(
     const { own } = occupancy.heldOn(host.agent, group.jobKey);
     const widened = isEmpty(own) ? host : { ...host, resources: add(host.resources, own) };
     const rest = widened === host ? veto : check.veto(widened, context);
-    const lacks = check.lacks?.(host, group);
+    const lacks = rest && check.lacks?.(widened, group);
     const shortage = shortageOn(host, group, occupancy);
     verdicts.push(
       shortage

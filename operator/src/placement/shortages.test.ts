@@ -217,6 +217,17 @@ test.each<[string, Cluster, string, string]>([
   for (const row of heldBack) if (row.cause) expect(row.check).toMatch(/^Insufficient:/);
 });
 
+test('what an agent lacks leaves out the room that is held for the job', () => {
+  const gathering = {
+    heldFor: JOB,
+    held: { cpus: 1500, mem: 3 * GIB },
+    pods: [task('100m')],
+    needs: { cpus: 1500, mem: 4 * GIB },
+  };
+  expect(reportOn(gathering).heldBack[0]?.shortfall).toEqual({ mem: '64Mi' });
+  expect(reportOn({ heldFor: JOB }).summary).not.toContain('lacks');
+});
+
 test('a role at its limit is told of its own reservations, and not of those of others', () => {
   const summaryWith = (role: string) =>
     reportOn({ reserved: ['a', role, 1000], limit: '1' }).summary;

@@ -91,6 +91,18 @@ test.each<Scene>([
   expect(world.why('big')).toContain('moving tasks would not help');
 });
 
+test('the reason names the budget that alone prevents a move', async () => {
+  const world = await startWithMoves([4]);
+  await world.deploy('web/web', 2);
+  world.budget('web/web', { maxUnavailable: 0 });
+  world.apply({ kind: 'node', name: 'node-2', cpus: 4 });
+  await world.launch(BatchJob, 'web/wide', 1, { cpus: 3, ...MOVABLE });
+  world.apply({ kind: 'node', name: 'node-3', cpus: 2 });
+  world.service('big', 'batch', 1, { cpus: 4 });
+  await world.pass(25);
+  expect(world.why('big')).toContain('moving tasks is blocked by PodDisruptionBudget');
+});
+
 test('the second Pod stays if the replacement of the first does not start', async () => {
   const { world, fewest } = await inTheWay({});
   breakNewPods(world, 'web');

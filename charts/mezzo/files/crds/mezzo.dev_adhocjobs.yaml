@@ -2256,7 +2256,9 @@ spec:
                               type: string
                               maxLength: 253
                             instance:
-                              description: Instance number of the replacement.
+                              description: >-
+                                Instance number of the replacement. For a PodSet it only identifies the held
+                                room.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
@@ -2519,7 +2521,7 @@ spec:
                         type: string
                         maxLength: 253
                       instance:
-                        description: Instance number of the replacement.
+                        description: Instance number of the replacement. For a PodSet it only identifies the held room.
                         type: integer
                         minimum: 0
                         maximum: 2147483647

@@ -31,11 +31,11 @@ spec:
         - name: Limit CPU
           type: string
           description: CPUs the role may hold at most.
-          jsonPath: .spec.limits.cpus
+          jsonPath: .status.inEffect.limits.cpus
         - name: Limit Mem
           type: string
           description: Memory the role may hold at most.
-          jsonPath: .spec.limits.mem
+          jsonPath: .status.inEffect.limits.mem
         - name: Consumed CPU
           type: string
           description: CPUs counted against the quota.
@@ -47,12 +47,12 @@ spec:
         - name: Guarantee CPU
           type: string
           description: CPUs guaranteed to the role.
-          jsonPath: .spec.guarantees.cpus
+          jsonPath: .status.inEffect.guarantees.cpus
           priority: 1
         - name: Guarantee Mem
           type: string
           description: Memory guaranteed to the role.
-          jsonPath: .spec.guarantees.mem
+          jsonPath: .status.inEffect.guarantees.mem
           priority: 1
         - name: Headroom CPU
           type: string

@@ -2997,7 +2997,9 @@ spec:
                               type: string
                               maxLength: 253
                             instance:
-                              description: Instance number of the replacement.
+                              description: >-
+                                Instance number of the replacement. For a PodSet it only identifies the held
+                                room.
                               type: integer
                               minimum: 0
                               maximum: 2147483647
@@ -3260,7 +3262,7 @@ spec:
                         type: string
                         maxLength: 253
                       instance:
-                        description: Instance number of the replacement.
+                        description: Instance number of the replacement. For a PodSet it only identifies the held room.
                         type: integer
                         minimum: 0
                         maximum: 2147483647

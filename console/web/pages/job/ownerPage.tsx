@@ -96,7 +96,14 @@ function OwnerView({ row }: { readonly row: JobRow }) {
   const own = useOwnTasks('job', job);
   return (
     <>
-      <JobFacts row={row} role={row.role} wanted={row.counts?.['desired'] ?? 0}>
+      <JobFacts
+        row={row}
+        role={row.role}
+        {...(!guests?.rollout && { wanted: row.counts?.['desired'] ?? 0 })}
+      >
+        {guests?.rollout && (
+          <Fact name="Running">{countText(row.counts?.['running'] ?? 0, 'Pod')}, in a rollout</Fact>
+        )}
         <Fact name="Mezzo">{guests?.isAdmitted ? 'admits its Pods' : 'only counts its Pods'}</Fact>
       </JobFacts>
       <Obstacles row={row} />

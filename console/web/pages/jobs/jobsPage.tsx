@@ -70,7 +70,9 @@ const COLUMNS: readonly Column<JobRow>[] = [
       ) : (
         <>
           {numberText(count(job, 'running'))}
-          <span class="muted"> of {numberText(count(job, 'desired'))}</span>
+          {job.guests?.rollout ? null : (
+            <span class="muted"> of {numberText(count(job, 'desired'))}</span>
+          )}
         </>
       ),
   },

@@ -6,6 +6,7 @@ import { withOffers } from '../../capacity/sums.ts';
 import type { UsageBoard } from '../../capacity/usage.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import type { Offer } from '../../offers/types.ts';
+import type { World } from '../../runtime/world.ts';
 import { agentRow, offerRow, roundedSums } from './decideRows.ts';
 import type { FeedTables } from './feedTables.ts';
 import type { FrameworkRows } from './frameworkRows.ts';
@@ -14,6 +15,7 @@ import { markInTurns, readMarked } from './readMarked.ts';
 interface AgentRowsOptions {
   readonly allocation: Pick<AllocationState, 'followAgents' | 'lastFigures'>;
   readonly clock: Clock;
+  readonly world: Pick<World, 'nodes'>;
   readonly usage: Pick<UsageBoard, 'sums'>;
   readonly tables: FeedTables;
   readonly frameworks: Pick<FrameworkRows, 'object'>;
@@ -48,7 +50,7 @@ export class AgentRows {
   }
 
   #read(agent: AgentId): void {
-    const { allocation, usage, tables, lostAt } = this.#options;
+    const { allocation, usage, tables, lostAt, world } = this.#options;
     const figures = allocation.lastFigures(agent);
     this.#readOffers(agent, figures?.offers ?? []);
     if (figures === undefined) {
@@ -58,7 +60,12 @@ export class AgentRows {
     }
     const sums = withOffers(usage.sums().agents.of(agent), figures.offers);
     const guests = figures.ledger.tasks.filter(({ pod }) => pod.guest).length || undefined;
-    const row = { ...agentRow(figures.agent, roundedSums(sums)), lostAt: lostAt(agent), guests };
+    const awaited = world.nodes.get({ name: agent })?.status?.daemons?.held;
+    const row = {
+      ...agentRow(figures.agent, roundedSums(sums), awaited),
+      lostAt: lostAt(agent),
+      guests,
+    };
     tables.set('agents', agent, { row, access: { ref: AGENTS } });
   }
 

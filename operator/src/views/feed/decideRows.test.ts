@@ -137,3 +137,13 @@ test.each([0, 1, 31, 1_000, 987_654_321])(
     expect(Math.abs(shown - amount)).toBeLessThanOrEqual(amount * 0.02);
   },
 );
+
+test.each([
+  [1000, 3000],
+  [4000, 4000],
+  [5000, 4000],
+])('with %i allocated, an agent that awaits a daemon has the capacity %i', (cpus, capacity) => {
+  const agent = { total: { cpus: 3000 }, attributes: {} } as never;
+  const row = agentRow(agent, { ...SUMS, allocated: { cpus } }, { cpus: 1000 });
+  expect(row.capacity).toEqual({ cpus: capacity });
+});

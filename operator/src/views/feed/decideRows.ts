@@ -5,7 +5,13 @@ import {
   mainCondition,
 } from '../../../../common/model/dependencies/linkedJob.ts';
 import { cronOfRun, roundOf } from '../../../../common/model/dependencies/round.ts';
-import { type Resources, resources } from '../../../../common/model/resources.ts';
+import {
+  add,
+  min,
+  type Resources,
+  resources,
+  subtract,
+} from '../../../../common/model/resources.ts';
 import { stalledOf } from '../../../../common/model/update/situation.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type {
@@ -78,13 +84,20 @@ export const offerRow = (offer: Offer, since: number): FeedRows['offers'] => ({
   since,
 });
 
-export function agentRow(agent: AllocatorAgent, sums: FeedSums): FeedRows['agents'] {
+/** `awaited` is the room for waiting Pods of DaemonSets. It remains capacity while tasks still use it. */
+export function agentRow(
+  agent: AllocatorAgent,
+  sums: FeedSums,
+  awaited?: Resources,
+): FeedRows['agents'] {
   return {
     agent: agent.id,
     zone: agent.attributes[ZONE] ?? agent.attributes['zone'],
     rack: agent.attributes['rack'],
     pool: agent.pool?.name,
-    capacity: agent.total,
+    capacity: awaited
+      ? add(agent.total, min(awaited, subtract(sums.allocated, agent.total)))
+      : agent.total,
     lent: agent.revocable,
     closed: agent.unschedulableReason,
     ...sums,
@@ -125,7 +138,7 @@ export const serviceJobRow = (
   receiverFault: receiverFaultCell(status?.receivers),
   paused: spec.update?.paused === true,
   waitingSince: timeOf(status?.pending?.since),
-  why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
+  why: status?.pending?.summary,
   ...graphCells({ metadata, spec, status }),
 });
 
@@ -137,7 +150,7 @@ function graphCells(
   const state = job.status?.after?.state;
   const after = state === 'Met' ? undefined : state;
   const parents = cronOfRun(job) === undefined ? dependenciesOf(job) : [];
-  const why = mainCondition(job)?.message.slice(0, MAX_MESSAGE_LENGTH);
+  const why = mainCondition(job)?.message;
   return {
     parents: parents.length === 0 ? undefined : parents,
     parentStates: job.status?.after?.parents,
@@ -180,7 +193,7 @@ export const adhocJobRow = (
   ...jobBase('AdhocJob', metadata, spec, sums),
   counts: status?.counts,
   waitingSince: isAtParallelism(spec, status) ? undefined : timeOf(status?.pending?.since),
-  why: status?.pending?.summary.slice(0, MAX_MESSAGE_LENGTH),
+  why: status?.pending?.summary,
   result: status?.result,
   receiverFault: receiverFaultCell(status?.receivers),
   run: runCell(metadata),

@@ -25,6 +25,7 @@ import { DEFAULT_CONFIG } from '../../manager/operatorConfig.ts';
 import type { FeedRun } from './feedRun.ts';
 
 const TASK = { name: 'shop-0-0', namespace: 'apps' };
+const LONG_REASON = `${'no agent fits; '.repeat(30)}the role has its share`;
 const HELD = { cpus: 1000, mem: 64 * 2 ** 20 };
 /** The allocation loop runs at least this often. */
 const LOOP_MS = 7_000;
@@ -207,12 +208,12 @@ test('the row of an owner follows its Pods, and is guarded as they are', async (
   await clock.advance(LOOP_MS);
   const { set = '', owner } = all.world.pods.get({ namespace: 'apps', name: 'web-b' })?.guest ?? {};
   const made = all.make(POD_SETS, set, { owner, role, tier: 'preemptible', priority: 0 });
-  const status = { pending: { instances: 1, summary: 'no agent fits' } };
+  const status = { pending: { instances: 1, summary: LONG_REASON } };
   all.api.patch(POD_SETS, keyOf(made), 'merge', { status }, { subresource: 'status' });
   await clock.advance(1_000);
   expect(rowOf(run, 'jobs', web)).toMatchObject({
     counts: { running: 1, pending: 1, desired: 2 },
-    why: 'no agent fits',
+    why: LONG_REASON,
     guests: { sets: [set] },
   });
 
@@ -220,6 +221,23 @@ test('the row of an owner follows its Pods, and is guarded as they are', async (
   await clock.advance(LOOP_MS);
   expect(rowOf(run, 'jobs', 'StatefulSet/apps/db')).toBeUndefined();
   expect(rowOf(run, 'jobs', web)).toMatchObject({ tasks: 0, counts: { desired: 1 } });
+});
+
+test('the row of an owner says from when its rollout counts as stuck', async () => {
+  all.api.create(NAMESPACES, namespaceIn('eng', { admits: true }));
+  all.pod(ownedPod('web-a'));
+  all.pod(ownedPod('web-b', { gates: [ADMISSION_GATE] }));
+  const { run } = await follow();
+  const row = () => rowOf(run, 'jobs', 'Deployment/apps/web');
+  expect(row()).not.toHaveProperty('guests.rollout');
+  const labels = { 'pod-template-hash': 'new' };
+  const { metadata } = all.pod(
+    ownedPod('web-c', { owner: 'ReplicaSet/web-new', labels, gates: [ADMISSION_GATE] }),
+  );
+  await clock.advance(LOOP_MS);
+  expect(row()).toHaveProperty('guests.rollout', {
+    stuckAt: Date.parse(metadata.creationTimestamp ?? '') + 120_000,
+  });
 });
 
 test('the usage and the sizing of an owner follow the reports, although no Pod changes', async () => {

@@ -87,7 +87,7 @@ export class FeedRun {
       const sinceMs = node && notReadySinceMs(node);
       return sinceMs === undefined ? undefined : sinceMs + config.lostAfterMs;
     };
-    const agents = new AgentRows({ allocation, clock, usage, tables, frameworks, lostAt });
+    const agents = new AgentRows({ world, allocation, clock, usage, tables, frameworks, lostAt });
     const roles = new RoleRows({ world, allocation, shares, clock, tables, usage });
     const jobs = new JobRows({ world, tables, usage, sizing: options.sizing.guests });
     this.#parts = [tasks, agents, roles, jobs, frameworks];

@@ -1,9 +1,11 @@
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { START_MS, WAIT_MS } from '../../../../common/model/servicePatience.ts';
 import type { FeedRows, FeedSums } from '../../../../common/schema/http/feed.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded, ledgerOf } from '../../capacity/ledger.ts';
 import { countSums } from '../../capacity/sums.ts';
 import type { World } from '../../runtime/world.ts';
+import { revisionOf } from '../../scheduler/holds/storedReplacements.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
 import { isAdmittedGuest } from '../../tasks/shownJob.ts';
 import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
@@ -42,13 +44,14 @@ export function gatherOwnerRow(world: Sources, key: string): OwnerRow | undefine
     paused: false,
     counts: countsOf(pods),
     waitingSince: Number.isFinite(sinceMs) ? sinceMs : undefined,
-    why: whyGated(gated)?.slice(0, MAX_MESSAGE_LENGTH),
+    why: whyGated(gated),
     version: sets.map(({ metadata }) => metadata.resourceVersion).join(),
     guests: {
       isAdmitted: pods.some(isAdmittedGuest),
       sets: sets.map(({ metadata }) => metadata.name),
       fault: faultOf(pods, gated),
       roles: rolesOf(pods),
+      rollout: rolloutOf(pods),
     },
   };
 }
@@ -76,6 +79,27 @@ function countsOf(pods: readonly Pod[]): JobRow['counts'] {
   const counts = { pending: 0, unscheduled: 0, starting: 0, running: 0, killing: 0, ended: 0 };
   for (const pod of pods) counts[stateOf(pod)] += 1;
   return { ...counts, desired: pods.length - counts.killing - counts.ended };
+}
+
+/** The parts of a gang have different revisions without any rollout. */
+function rolloutOf(all: readonly Pod[]): OwnerRow['guests']['rollout'] {
+  const pods = all.filter(
+    (pod) =>
+      revisionOf(pod) && !pod.guest?.gang && !hasEnded(pod) && !pod.metadata.deletionTimestamp,
+  );
+  if (new Set(pods.map(revisionOf)).size < 2) return undefined;
+  const isReady = (pod: Pod): boolean => taskViewOf(pod).readySinceMs !== undefined;
+  // While only one revision serves, a further Pod of that revision is no progress.
+  const serving = new Set(pods.filter(isReady).map(revisionOf));
+  const watched = pods.filter((pod) => serving.size > 1 || !serving.has(revisionOf(pod)));
+  if (watched.every(isReady)) return {};
+  return { stuckAt: watched.reduce((last, pod) => Math.max(last, progressDueMs(pod)), 0) };
+}
+
+function progressDueMs(pod: Pod): number {
+  const { readySinceMs, createdAtMs } = taskViewOf(pod);
+  if (readySinceMs !== undefined) return readySinceMs + WAIT_MS;
+  return (pod.guest?.releasedAtMs ?? createdAtMs) + (hasNode(pod) ? START_MS : WAIT_MS);
 }
 
 /** The members of a gang share a PodSet. */

@@ -238,7 +238,7 @@ class MoveSearch {
       .tasksOn(agent.id)
       .map((task) => ({ task, hindrance: this.#hindranceOf(task, group) }));
     forecast.visits += tasks.length;
-    for (const kind of ['noRoom', 'fixed', 'budget', 'noPlace'] as const) {
+    for (const kind of ['noRoom', 'fixed', 'noPlace', 'budget'] as const) {
       const hindered = tasks.filter(({ hindrance }) => hindrance?.kind === kind);
       tasks = tasks.filter(({ hindrance }) => hindrance?.kind !== kind);
       const room = sumOf([free, ...tasks.map(({ task }) => task.resources)]);
@@ -260,10 +260,11 @@ class MoveSearch {
       const why = this.#question.whyFixed(task) ?? 'may not move now';
       return { kind: 'fixed', detail: `${task.key} ${why}` };
     }
+    if (!this.#mayFitElsewhere(mover)) return { kind: 'noPlace', detail: task.key };
     const limit = budgets.limitOf(task.pod);
-    if (limit?.left === 0 && !earnsEviction(budgets, mover))
-      return { kind: 'budget', detail: limit.cause };
-    return this.#mayFitElsewhere(mover) ? undefined : { kind: 'noPlace', detail: task.key };
+    return limit?.left === 0 && !earnsEviction(budgets, mover)
+      ? { kind: 'budget', detail: limit.cause }
+      : undefined;
   }
 
   /**

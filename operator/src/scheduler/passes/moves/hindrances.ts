@@ -9,10 +9,10 @@ const NO_HELP = 'moving tasks would not help';
 const SENTENCES = {
   noRoom: () => `${NO_HELP}: too little room would come free`,
   fixed: (cause) => `${NO_HELP}: ${cause}`,
-  budget: (cause) => `moving tasks is blocked ${cause}`,
   tooMany: () =>
     `${NO_HELP}: at most ${MAX_MOVED_PER_INSTANCE} tasks move for one instance, and ${MAX_MOVED} for a gang`,
   noPlace: (pod) => `${NO_HELP}: no other agent of its pool has room and quota for ${pod}`,
+  budget: (cause) => `moving tasks is blocked ${cause}`,
   limit: (cause) => `moving tasks is blocked: the replacement of ${cause}`,
   oneAgent: (pod) =>
     `moving tasks is blocked: a move of ${pod} would leave its service on a single agent; add a node`,
