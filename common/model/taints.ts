@@ -10,7 +10,7 @@ export interface Taint {
 /** Absent fields match anything; an absent `operator` means `Equal`. */
 export interface Toleration {
   readonly key?: string | undefined;
-  readonly operator?: 'Exists' | 'Equal' | undefined;
+  readonly operator?: 'Exists' | 'Equal' | 'Gt' | 'Lt' | undefined;
   readonly value?: string | undefined;
   readonly effect?: Taint['effect'] | undefined;
 }
@@ -59,5 +59,12 @@ function isMet({ key, operator, value, effect }: Toleration, taint: Taint): bool
   if (effect && effect !== taint.effect) return false;
   if (key && key !== taint.key) return false;
   if (operator === 'Exists') return true;
+  if (operator === 'Gt') return isLess(value, taint.value);
+  if (operator === 'Lt') return isLess(taint.value, value);
   return (!operator || operator === 'Equal') && (value ?? '') === (taint.value ?? '');
 }
+
+const INTEGER = /^(0|-?[1-9]\d*)$/;
+
+const isLess = (left = '', right = ''): boolean =>
+  INTEGER.test(left) && INTEGER.test(right) && BigInt(left) < BigInt(right);
