@@ -51,6 +51,7 @@ import {
   standInPod,
   standsFor,
 } from './decideStandIns.ts';
+import { Renewals } from './renewals.ts';
 
 interface Options {
   readonly world: Pick<World, 'pods' | 'nodes'>;
@@ -102,6 +103,7 @@ export class StandIns implements Controller, HandOver {
   readonly name = 'standIn';
   readonly watches: readonly Watch[];
   readonly #options: Options;
+  readonly #renewals: Renewals;
   /** For each node, the Pod that was last allowed to take over from its stand-in (`awaitTurn`). */
   readonly #turns: ExpiringCache<Pod>;
   /** For each controller, the last *stray*: a Pod that was bound to another node than Mezzo chose. */
@@ -118,6 +120,7 @@ export class StandIns implements Controller, HandOver {
 
   constructor(options: Options) {
     this.#options = options;
+    this.#renewals = new Renewals(options);
     this.#turns = new ExpiringCache(options.clock, MAX_NODES);
     this.#strays = new ExpiringCache(options.clock, MAX_STRAYS);
     const matters = (pod: Pod): boolean =>
@@ -141,6 +144,7 @@ export class StandIns implements Controller, HandOver {
 
   async reconcile(): Promise<WorkResult> {
     await this.#sync();
+    await this.#renewals.renew(this.#existing());
     return this.isIdle
       ? { kind: 'awaitChange' }
       : { kind: 'requeueAfter', delayMs: CHECK_MS, restMs: REST_MS };
