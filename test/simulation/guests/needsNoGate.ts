@@ -1,23 +1,32 @@
-import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
+import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
 import { reasonAgainst } from '../../support/kubeScheduler/nodeFilters.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { guestRoleOf } from './guestFacts.ts';
 
 /**
  * Whether kube-scheduler could give the Pod no room that Mezzo divides: it fits no empty node, or only
- * in place of lower Pods that are pause Pods or have no role.
+ * in place of lower Pods that are pause Pods or have no role. A node that is not ready has no such
+ * room, unless another role waits.
  */
 export function needsNoGate(api: FakeApiServer, pod: Pod): boolean {
   const nodes: readonly Node[] = [...api.all(NODES)];
   const live = ([...api.all(PODS)] as Pod[]).filter((other) => !isTerminal(other));
+  const hasRival = live.some(
+    (other) => !other.spec.nodeName && guestRoleOf(api, other) !== guestRoleOf(api, pod),
+  );
+  const divided = nodes.filter(
+    (node) =>
+      hasRival ||
+      !node.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False'),
+  );
   const fitsBeside = (others: readonly Pod[]): boolean => {
     const podsOn = ({ metadata }: Node) =>
       others.filter(
         ({ spec, status }) => (spec.nodeName ?? status?.nominatedNodeName) === metadata.name,
       );
-    return nodes.some((node) => !reasonAgainst({ api, pod, node, nodes, podsOn }, []));
+    return divided.some((node) => !reasonAgainst({ api, pod, node, nodes, podsOn }, []));
   };
   const isExpendable = (other: Pod): boolean =>
     (other.spec.priority ?? 0) < (pod.spec.priority ?? 0) &&

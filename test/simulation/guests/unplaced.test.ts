@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
 import { isUnplaced } from './guestFacts.ts';
@@ -62,6 +63,33 @@ describe('Pods of a lower priority', () => {
       row.started,
     ]);
   });
+});
+
+test('a rival on a node that a Pod cannot use does not keep it from preempting outsiders', async () => {
+  const world = await GuestWorld.start({ nodes: [1, 1] });
+  await world.deploy('batch/other', 1, { podSpec: onHost('node-1') });
+  await world.deploy('plain/outside', 1);
+  const shop = world.run(Deployment, 'web/shop', 1, {
+    podSpec: { priority: 1000, ...onHost('node-2') },
+  });
+  await world.pass(60);
+  expect(counts(shop)).toEqual([1]);
+});
+
+test.each([
+  { beside: 'nothing', nodes: [2], rivals: 0, bound: 2 },
+  { beside: 'a waiting rival', nodes: [2], rivals: 1, bound: 0 },
+  { beside: 'a full node that is ready', nodes: [2, 1], rivals: 0, bound: 0 },
+])('beside $beside, $bound Pods get a node that is not ready by tolerating that', async (row) => {
+  const world = await GuestWorld.start({ nodes: row.nodes });
+  const taint = { key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' } as const;
+  world.edit(NODES, 'node-1', { taints: [taint] });
+  world.setStatus(NODES, { name: 'node-1' }, { conditions: [{ type: 'Ready', status: 'False' }] });
+  await world.pass(1);
+  world.run(Deployment, 'batch/rival', row.rivals);
+  const network = world.run(Deployment, 'web/network', 3, { podSpec: { tolerations: [taint] } });
+  await world.pass(30);
+  expect(network.pods.filter(({ spec }) => spec.nodeName === 'node-1')).toHaveLength(row.bound);
 });
 
 describe('a Pod that suits no node', () => {

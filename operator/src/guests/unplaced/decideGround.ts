@@ -28,6 +28,8 @@ export interface Site {
   readonly pods: () => readonly Pod[];
   /** False if the node is not ready, or if the group's rules, claims or pools exclude it. */
   readonly allows: (group: TaskGroup) => boolean;
+  /** True if the kubelet reports that it is not ready, the group tolerates that, and nothing else closes the node. */
+  readonly allowsUnready: (group: TaskGroup) => boolean;
   /** The free room that holds, reservations or maintenance keep from the group. */
   readonly keptFrom: (group: TaskGroup) => Resources;
 }
@@ -42,6 +44,7 @@ export interface Candidate {
 export const GROUNDS = {
   noNode: 'no node has its size, labels or taints',
   uncounted: 'no node lists one of its resources, which an extender of kube-scheduler may provide',
+  notReady: 'it tolerates a node that is not ready, and can use no other',
   lowerPods: 'kube-scheduler can preempt pause Pods, or lower Pods outside Mezzo, for it',
 } as const;
 
@@ -54,8 +57,13 @@ export interface Ground {
 interface Facts {
   readonly sites: readonly Site[];
   readonly cluster: SeenCluster;
+  /** Returns the task groups that wait. */
+  readonly waiting: () => readonly TaskGroup[];
   /** Returns the Pods that kube-scheduler may preempt for a Pod, by node. */
-  readonly preemptibleBy: (pod: GuestPod) => ReadonlyMap<string, readonly Pod[]>;
+  readonly preemptibleBy: (
+    pod: GuestPod,
+    mayUse: (node: string) => boolean,
+  ) => ReadonlyMap<string, readonly Pod[]>;
 }
 
 /** Where kube-scheduler could bind a Pod, whatever Mezzo keeps there. It is empty without a ground. */
@@ -103,29 +111,40 @@ export class Grounds {
   }
 
   #search({ pod, task: { group } }: Candidate): Search {
-    const { sites, preemptibleBy } = this.#facts;
+    const { sites, cluster, preemptibleBy } = this.#facts;
     const asked = subtract(group.resources, group.devices ?? {});
     const isCounted = ([name]: readonly [string, number]): boolean =>
       !name.includes('/') || sites.some(({ capacity }) => name in capacity);
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
     const rules = lazy(() => this.#rulesFor(group));
+    const unready = sites.filter((site) => site.allowsUnready(group) && suits(site, pod, size));
+    const needsUnready =
+      unready.length > 0 &&
+      !unready.some((site) => this.#hasRival(site, group)) &&
+      !sites.some(
+        (site) => site.allows(group) && suits(site, pod, size) && passesWithout(rules(), site, []),
+      );
     const fitsOn = (site: Site, gone: readonly Pod[]): boolean =>
       this.#hasRoom(site, size, { gone, kept: {} }) &&
-      site.allows(group) &&
+      (site.allows(group) || (needsUnready && unready.includes(site))) &&
       passesWithout(rules(), site, gone);
-    const lower = preemptibleBy(pod);
+    const lower = preemptibleBy(pod, (name) => {
+      const node = cluster.node(name);
+      return node !== undefined && mayUse(pod, node);
+    });
     const lowerOn = ({ node }: Site) => lower.get(node.name) ?? [];
-    const isUncounted = !equal(size, asked);
-    if (lower.size === 0 && !isUncounted) return {};
+    // Why Mezzo cannot give the Pod even free room.
+    const unusable = needsUnready ? 'notReady' : equal(size, asked) ? undefined : 'uncounted';
+    if (lower.size === 0 && !unusable) return {};
     const full = sites.filter((site) => lower.has(site.node.name) && fitsOn(site, lowerOn(site)));
-    const free = full.length > 0 || isUncounted ? sites.filter((site) => fitsOn(site, [])) : [];
+    const free = full.length > 0 || unusable ? sites.filter((site) => fitsOn(site, [])) : [];
     // Mezzo itself decides who gets free room.
-    if (free.length > 0 && !isUncounted) return {};
+    if (free.length > 0 && !unusable) return {};
     const choices = free.length > 0 ? free : full;
     const fitsBeside = (site: Site, kept: Resources): boolean =>
       this.#hasRoom(site, size, { gone: choices === free ? [] : lowerOn(site), kept });
-    const kind = isUncounted ? 'uncounted' : 'lowerPods';
+    const kind = unusable ?? 'lowerPods';
     return choices.length === 0 ? {} : { kind, choices, fitsBeside };
   }
 
@@ -134,6 +153,13 @@ export class Grounds {
     const seen = { ...seenPodOf(pod), node: node.name };
     this.#assumed.push({ seen, resources: task.group.resources });
     this.#found.clear();
+  }
+
+  /** Whether another role waits for the node, so that a toleration would pass the queue. */
+  #hasRival({ node }: Site, { role }: TaskGroup): boolean {
+    return this.#facts
+      .waiting()
+      .some((other) => other.role !== role && selectsNode(groupPlacement(other), node));
   }
 
   #hasRoom(
@@ -157,15 +183,22 @@ export class Grounds {
 }
 
 /**
- * Whether the Pod could run on the node if that were healthy, and had only its DaemonSets.
+ * Whether the labels and taints of the node would allow the Pod if the node were healthy.
  * The author of a Pod without a controller may still add a toleration, so no taint counts for it.
  */
-function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
+function mayUse(pod: GuestPod, node: SeenNode): boolean {
   const { placement } = seenPodOf(pod);
   const taints = node.taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
   return (
     selectsNode(placement, node) &&
-    (controllerOf(pod) === undefined || !untolerated(placement.tolerations, taints)) &&
+    (controllerOf(pod) === undefined || !untolerated(placement.tolerations, taints))
+  );
+}
+
+/** Whether the Pod could run on the node if that were healthy, and had only its DaemonSets. */
+function suits({ node, capacity, pods }: Site, pod: GuestPod, size: Resources): boolean {
+  return (
+    mayUse(pod, node) &&
     fits(size, capacity) &&
     fits(size, subtract(capacity, requestsOf(pods().filter(isInfrastructure))))
   );

@@ -17,8 +17,8 @@ export class PodPriorities {
   readonly #ownNamespace: string;
   /** The pause Pods, and the Pods that no role pays for. */
   readonly #expendable = new Map<number, Map<string, Pod>>();
-  /** The number of tasks of each role. */
-  readonly #tasks = new Map<number, Map<string, number>>();
+  /** The number of tasks on each node, by priority and role. */
+  readonly #tasks = new Map<number, Map<string, Map<string, number>>>();
 
   constructor(pods: World['pods'], ownNamespace: string) {
     this.#ownNamespace = ownNamespace;
@@ -30,12 +30,18 @@ export class PodPriorities {
 
   /**
    * Returns the expendable Pods below a guest, by node. kube-scheduler takes the lowest priority
-   * first, so they must also rank below every task, except the preemptible ones of the guest's role.
+   * first, so they must also rank below every task on the nodes that the guest may use, except the
+   * preemptible ones of its role.
    */
-  readonly preemptibleBy = ({ spec, guest }: GuestPod): ReadonlyMap<string, readonly Pod[]> => {
+  readonly preemptibleBy = (
+    { spec, guest }: GuestPod,
+    mayUse: (node: string) => boolean,
+  ): ReadonlyMap<string, readonly Pod[]> => {
     if (spec.preemptionPolicy === 'Never') return NONE;
     const others = [...this.#tasks].filter(
-      ([, roles]) => roles.size > Number(roles.has(guest.role)),
+      ([priority, roles]) =>
+        priority < (spec.priority ?? 0) &&
+        [...roles].some(([role, nodes]) => role !== guest.role && [...nodes.keys()].some(mayUse)),
     );
     const bound = Math.min(spec.priority ?? 0, ...others.map(([priority]) => priority));
     return Map.groupBy(
@@ -53,9 +59,12 @@ export class PodPriorities {
     if (task !== undefined && !isPausePod(pod)) {
       const isPreemptible = task.tier !== 'production' && pod.guest?.isEvictable !== false;
       const role = isPreemptible ? task.role : NO_ROLE;
-      const roles = entryOf(this.#tasks, priority, () => new Map<string, number>());
-      roles.set(role, (roles.get(role) ?? 0) + by);
-      if (roles.get(role) === 0) roles.delete(role);
+      const roles = entryOf(this.#tasks, priority, () => new Map<string, Map<string, number>>());
+      const nodes = entryOf(roles, role, () => new Map<string, number>());
+      const { nodeName = '' } = pod.spec;
+      nodes.set(nodeName, (nodes.get(nodeName) ?? 0) + by);
+      if (nodes.get(nodeName) === 0) nodes.delete(nodeName);
+      if (nodes.size === 0) roles.delete(role);
     } else if (namespace !== this.#ownNamespace) {
       const pods = entryOf(this.#expendable, priority, () => new Map<string, Pod>());
       if (by === 1) pods.set(uid, pod);

@@ -74,10 +74,13 @@ export class UnplacedController implements Controller {
     if (lines.length === 0) return [];
     const { preemptibleBy } = this.#priorities;
     const sites = gatherSites(this.#options);
+    const waiting = lazy(() => [
+      ...new Set(this.#options.scheduler.waiting().map(({ group }) => group)),
+    ]);
     return decideReleases({
       lines,
       unplaced: unplaced.list(),
-      grounds: new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy }),
+      grounds: new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting }),
       order: lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total)),
       withinLimits: (candidate) => this.#withinLimits(candidate),
       hasPlaceholders: config.placeholders !== undefined,
