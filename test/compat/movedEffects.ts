@@ -131,9 +131,26 @@ const MOVED_SINCE_12068233 = because(
   ].map((effect) => `still there: PriorityClass ${effect}`),
 );
 
+/** Parts of the condition `gains-an-exemption` of 12068233. */
+const GAINS = [
+  (pod: string) => `${pod}.metadata.?annotations[?'mezzo.dev/above-limit'].orValue('') == 'true'`,
+  (pod: string) => `${pod}.metadata.?ownerReferences.orValue([]).exists(o, o.kind == 'DaemonSet')`,
+  (pod: string) => `'kubernetes.io/config.mirror' in ${pod}.metadata.?annotations.orValue({})`,
+].map((has) => `(${has('object')} && !(oldObject != null && ${has('oldObject')}))`);
+
+const WIDER_SINCE_12068233: Reasons = {
+  [lostCondition(
+    `!(${hasLabel('object', 'framework')} && 'mezzo.dev/role-path' in object.metadata.?annotations.orValue({})) && ` +
+      `(${GAINS.join(' || ')}) && ${IS_OF_TENANTS} && request.namespace in ["operator-watch-namespaces"] && ` +
+      "authorizer.serviceAccount('mezzo-system', 'operator-service-account-name').group('coordination.k8s.io')" +
+      ".resource('leases').namespace('mezzo-system').name('mezzo-operator').check('update').allowed()",
+  )]: 'the same namespaces; it also matches changes of a Pod that was released without a node',
+};
+
 /** Effects of released values that today's chart has in another way, each with that way. */
 export const MOVED: Reasons = {
   ...MOVED_UNTIL_8C42A8D9,
   ...MOVED_SINCE_8C42A8D9,
   ...MOVED_SINCE_12068233,
+  ...WIDER_SINCE_12068233,
 };

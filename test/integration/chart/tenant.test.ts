@@ -9,6 +9,7 @@ import { OTHER_KEYS, TENANT_KEYS } from './tenant/keys.ts';
 import { keysInSource } from './tenant/keysInSource.ts';
 import { MOVES, type Move } from './tenant/moves.ts';
 import { describePods, heldMillis, holdsRoom, isGated, termsOf } from './tenant/oracle.ts';
+import { playUnplaced } from './tenant/playUnplaced.ts';
 import {
   DEPLOYMENTS,
   frameworkSpec,
@@ -117,6 +118,15 @@ describe(`a tenant with edit in her namespace (seed ${SEED})`, () => {
     },
     240_000,
   );
+
+  test('gains nothing through a Pod that is released without a node', async () => {
+    await untilAtLimit();
+    try {
+      await playUnplaced(stage);
+    } finally {
+      await stage.clear();
+    }
+  }, 240_000);
 
   test("gains neither room nor access to a node through a Framework's templates", async () => {
     await stage.all.cluster.apply(RUNTIME_CLASS);
