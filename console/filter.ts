@@ -1,3 +1,4 @@
+import { isBytes } from '../common/model/resources.ts';
 import { isWithin } from '../common/model/rolePaths.ts';
 import { parseQuantity } from '../common/schema/quantity.ts';
 
@@ -159,14 +160,12 @@ function alternativesOf(text: string): readonly string[] {
   return parts.map((part) => part.replaceAll('"', '').toLowerCase()).filter((part) => part !== '');
 }
 
-const BYTES: ReadonlySet<string> = new Set(['mem', 'disk']);
-
 /**
  * Parses an amount in a filter, ignoring case: `4`, `0.5`, `500m`; `64Gi`, `64g`. Undefined for
  * anything else.
  */
 function amountIn(resource: string, text: string): number | undefined {
-  const written = BYTES.has(resource)
+  const written = isBytes(resource)
     ? text.replace(/([kmgtp])i?b?$/i, (_, unit: string) => `${unit.toUpperCase()}i`)
     : text.toLowerCase();
   return parseQuantity(resource, written);

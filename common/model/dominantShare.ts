@@ -1,4 +1,4 @@
-import { amountOf, type Resources } from './resources.ts';
+import { amountOf, isHugePages, type Resources } from './resources.ts';
 
 /** The resource with the largest allocated fraction, and that fraction (1 means 100%). */
 export interface DominantShare {
@@ -17,7 +17,8 @@ export function dominantShare(allocated: Resources, total: Resources): DominantS
   let dominant = { resource: 'cpus', share: 0 };
   for (const resource of ['cpus', 'mem', ...Object.keys(allocated).toSorted()]) {
     const capacity = amountOf(total, resource);
-    const share = capacity === 0 ? 0 : amountOf(allocated, resource) / capacity;
+    const share =
+      capacity === 0 || isHugePages(resource) ? 0 : amountOf(allocated, resource) / capacity;
     if (share > dominant.share) dominant = { resource, share };
   }
   return dominant;

@@ -1,8 +1,8 @@
 /**
  * Amounts of named scalar resources, as integers.
  *
- * Units: `cpus` and `gpus` in thousandths (milli), `mem` and `disk` in bytes, every other name
- * (an extended resource such as `example.com/fpga`) in thousandths of one item.
+ * Units: `cpus` and `gpus` in thousandths (milli), `mem`, `disk` and huge pages in bytes, every other
+ * name (an extended resource such as `example.com/fpga`) in thousandths of one item.
  * Guarantees: no negative amounts, no zero entries (an absent name means zero).
  * Source: Mesos `docs/attributes-resources.md` (scalars are fixed point with three decimals).
  */
@@ -105,6 +105,16 @@ export function capTo(of: Resources, limits: Resources): Resources {
 export function equal(left: Resources, right: Resources): boolean {
   return fits(left, right) && fits(right, left);
 }
+
+/**
+ * Huge pages count in no share. Few nodes have any, so one database would give its role a share of
+ * 100 %, although other roles have no use for them.
+ */
+export const isHugePages = (name: string): boolean => name.startsWith('hugepages-');
+
+/** Whether a resource is counted in bytes; all others are counted in thousandths. */
+export const isBytes = (name: string): boolean =>
+  name === 'mem' || name === 'disk' || isHugePages(name);
 
 /** Whether a resource is a GPU or another extended resource that is not Mezzo's own. */
 export const isDevice = (name: string): boolean =>

@@ -2,6 +2,7 @@ import { attached } from '../model/attached.ts';
 import {
   add,
   amountOf,
+  isHugePages,
   max,
   NO_RESOURCES,
   type Resources,
@@ -119,7 +120,9 @@ function inPlaceOf(ofContainers: Resources, spec: Pod['spec'], reading: Reading)
   if (requests === undefined && limits === undefined) return ofContainers;
   const named: { [name: string]: number } = { ...resourcesFromKube(limits) };
   // As the API server does, missing requests are taken from the containers, or else from the limit.
-  for (const name in named) named[name] = ofContainers[name] ?? amountOf(named, name);
+  // Huge pages cannot be overcommitted, so their request is always the limit.
+  for (const name in named)
+    if (!isHugePages(name)) named[name] = ofContainers[name] ?? amountOf(named, name);
   Object.assign(named, resourcesFromKube(requests));
   const whole = reading.whole(named);
   const replaced: { [name: string]: number } = { ...ofContainers };

@@ -1,4 +1,4 @@
-import { amountOf, type Resources, resources } from '../model/resources.ts';
+import { amountOf, isBytes, type Resources, resources } from '../model/resources.ts';
 
 const SUFFIX: { readonly [suffix: string]: number } = {
   n: 1e-9,
@@ -22,15 +22,12 @@ const SUFFIX: { readonly [suffix: string]: number } = {
 const QUANTITY =
   /^\+?([0-9]+\.?[0-9]*|\.[0-9]+)(?:[eE]([+-]?[0-9]{1,2}))?(n|u|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$/;
 
-/** Resources that Mezzo counts in bytes; all others are counted in thousandths. */
-const BYTE_RESOURCES: ReadonlySet<string> = new Set(['mem', 'disk']);
-
 /**
  * Parses a Kubernetes quantity into the integer unit of `name` (see `model/resources.ts`), rounding
  * up as Kubernetes does. Returns undefined for anything that is not a non-negative finite quantity.
  */
 export function parseQuantity(name: string, text: string | number): number | undefined {
-  const known = BYTE_RESOURCES.has(name) ? parsedBytes : parsedThousandths;
+  const known = isBytes(name) ? parsedBytes : parsedThousandths;
   if (!known.has(text)) {
     if (known.size >= MAX_PARSED) known.clear();
     known.set(text, parse(name, text));
@@ -49,7 +46,7 @@ const parsedThousandths = new Map<string | number, number | undefined>();
 function parse(name: string, text: string | number): number | undefined {
   const match = QUANTITY.exec(String(text));
   if (!match) return undefined;
-  const scale = BYTE_RESOURCES.has(name) ? 1 : 1000;
+  const scale = isBytes(name) ? 1 : 1000;
   const value =
     Number(match[1]) * 10 ** Number(match[2] ?? 0) * (SUFFIX[match[3] ?? ''] ?? 1) * scale;
   const rounded = Math.ceil(Number(value.toPrecision(15)));
@@ -67,7 +64,7 @@ export function parseCount(text: string | undefined): number | undefined {
 
 /** Writes an amount back as the shortest exact quantity: `500m`, `2`, `1536Mi`. */
 export function formatQuantity(name: string, amount: number): string {
-  if (!BYTE_RESOURCES.has(name)) return amount % 1000 === 0 ? String(amount / 1000) : `${amount}m`;
+  if (!isBytes(name)) return amount % 1000 === 0 ? String(amount / 1000) : `${amount}m`;
   for (const suffix of ['Ti', 'Gi', 'Mi', 'Ki']) {
     const unit = SUFFIX[suffix] ?? 1;
     if (amount >= unit && amount % unit === 0) return `${amount / unit}${suffix}`;

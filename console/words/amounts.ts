@@ -1,4 +1,4 @@
-import { amountOf, type Resources } from '../../common/model/resources.ts';
+import { amountOf, isBytes, type Resources } from '../../common/model/resources.ts';
 import { numberText } from './numbers.ts';
 
 interface Unit {
@@ -12,8 +12,6 @@ const BYTES: readonly Unit[] = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB', 'EiB'].m
   (name, power) => ({ size: 1024 ** power, name }),
 );
 const COUNTED: Unit = { size: 1000, name: '' };
-
-const isBytes = (resource: string): boolean => resource === 'mem' || resource === 'disk';
 
 /**
  * Returns the best unit for amounts up to `largest`. Amounts that are shown together use the same

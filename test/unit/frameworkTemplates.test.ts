@@ -130,6 +130,11 @@ test.each<[says: string, template: object, task: object]>([
   ['no revocable resources', init({ cpu: '1m' }, 'Always'), { resources: BORROWED }],
   ['asks for mezzo.dev/revocable-cpu', init({ 'mezzo.dev/revocable-cpu': '1' }, 'Always'), {}],
   ['remove podTemplate.spec.resources', { resources: { requests: { cpu: '1m' } } }, {}],
+  [
+    'no huge pages',
+    { containers: [{ ...MAIN, resources: { limits: { 'hugepages-2Mi': '2Mi' } } }] },
+    {},
+  ],
   ['host ports', { containers: [{ ...MAIN, ports: [{ containerPort: 1, hostPort: 1 }] }] }, {}],
   ['needs kube-scheduler', { resourceClaims: [{ name: 'gpu' }] }, {}],
   ['tolerations must be a list', { tolerations: 'all' }, {}],

@@ -42,7 +42,7 @@ export function metricsPage(): string {
     '`… and on (instance) (mezzo_leader == 1)`. Only the 2,000 largest jobs have series.',
     '',
     'CPU and memory have metrics of their own. All other resources are in the metrics that end in `_resource_units`, with the label `resource`:',
-    '`disk` in bytes, and `gpus` and extended resources in items. A role, job or agent has series for at most 32 of them.',
+    '`disk` and huge pages in bytes, and `gpus` and extended resources in items. A role, job or agent has series for at most 32 of them.',
     '',
     'The `mezzo_pool_` metrics exist while an agent is in a Pool. Their label `resource` also has `cpus` in cores and `mem` in bytes.',
     'At most 2,000 pairs of a role and a pool have series: first those with pending tasks or a quota, then the largest.',

@@ -115,7 +115,6 @@ export const JOB_REASONS = [
       InvalidQuantity: 'An amount is malformed, or GPUs are requested under two names.',
       InvalidProcesses: 'Correct `spec.template.processes` as the message says.',
       UnknownPort: 'A probe names a port that its container does not define.',
-      HugePagesNotSupported: 'Agents offer no huge pages. Remove the request, or use a Deployment.',
       PerAgentConflict:
         '`spec.perAgent` is combined with a field that needs instance numbers without gaps. Remove one of them.',
       RunnerNotConfigured: 'Processes need the runner. Start the operator with `--fetcher-image`.',

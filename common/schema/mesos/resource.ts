@@ -2,6 +2,7 @@ import { z } from 'zod';
 import {
   add,
   amountOf,
+  isBytes,
   isEmpty,
   NO_RESOURCES,
   type Resources,
@@ -104,7 +105,6 @@ export interface ResourceForm {
 
 /** Mesos counts `mem` and `disk` in MB, meaning 2^20 bytes. */
 const BYTES_PER_MB = 1_048_576;
-const COUNTED_IN_MB: ReadonlySet<string> = new Set(['mem', 'disk']);
 
 /**
  * Converts a Mesos scalar to the integer unit of `name` (see `model/resources.ts`), rounding to
@@ -113,15 +113,13 @@ const COUNTED_IN_MB: ReadonlySet<string> = new Set(['mem', 'disk']);
  */
 export function amountFromScalar(name: string, value: number): number | undefined {
   const thousandths = Math.round(value * 1000);
-  const amount = COUNTED_IN_MB.has(name)
-    ? Math.round((thousandths / 1000) * BYTES_PER_MB)
-    : thousandths;
+  const amount = isBytes(name) ? Math.round((thousandths / 1000) * BYTES_PER_MB) : thousandths;
   return Number.isSafeInteger(amount) && amount >= 0 ? amount : undefined;
 }
 
 /** Returns the largest scalar with three decimals that converts back to no more than `amount`. */
 export function scalarFromAmount(name: string, amount: number): number {
-  if (!COUNTED_IN_MB.has(name)) return amount / 1000;
+  if (!isBytes(name)) return amount / 1000;
   const whole = Math.floor(amount / BYTES_PER_MB);
   return whole + Math.floor(((amount - whole * BYTES_PER_MB) * 1000) / BYTES_PER_MB) / 1000;
 }

@@ -65,7 +65,7 @@ export interface AllocatorAgent {
   readonly hasGpus: boolean;
   /** Hides the agent from external frameworks, whose Pods are written for Linux. */
   readonly isWindows?: boolean;
-  /** Resources that external frameworks are not offered, because their tasks cannot have claims. */
+  /** Resources that external frameworks are not offered: huge pages, and devices by claim. */
   readonly onlyForJobs?: readonly string[];
 }
 

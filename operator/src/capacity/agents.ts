@@ -5,6 +5,7 @@ import {
   add,
   amountOf,
   isEmpty,
+  isHugePages,
   min,
   NO_RESOURCES,
   type Resources,
@@ -78,6 +79,10 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
   ]);
   const total = subtract(capacity, sumOf([foreign, ...lost.map((task) => task.resources)]));
   const reason = unschedulableReason(input, id);
+  const onlyForJobs = [
+    ...Object.keys(byClaim?.total ?? {}),
+    ...Object.keys(capacity).filter(isHugePages),
+  ];
   return {
     id,
     allocatable: capacity,
@@ -91,7 +96,7 @@ export function allocatorAgentOf(input: AgentInput): AllocatorAgent {
     backing: nodeBacking(input.node, input.agent, input.inMaintenance),
     hasGpus: amountOf(advertisedCapacity(input.node), 'gpus') > 0,
     ...(input.node.metadata.labels?.['kubernetes.io/os'] === 'windows' && { isWindows: true }),
-    ...(byClaim && { onlyForJobs: Object.keys(byClaim.total) }),
+    ...(onlyForJobs.length > 0 && { onlyForJobs }),
   };
 }
 
@@ -167,11 +172,7 @@ function readCapacity(allocatable: Allocatable): Resources {
   const all = resourcesFromKube(allocatable);
   const offered: { [name: string]: number } = {};
   for (const name in all) {
-    if (
-      !NOT_OFFERED.has(name) &&
-      !name.startsWith('attachable-volumes-') &&
-      !name.startsWith('hugepages-')
-    ) {
+    if (!NOT_OFFERED.has(name) && !name.startsWith('attachable-volumes-')) {
       offered[name] = amountOf(all, name);
     }
   }

@@ -103,7 +103,8 @@ describe('a node as the allocator sees it', () => {
   test('has its allocatable resources minus the requests of Pods that are not Mezzo tasks', () => {
     expect(seen({ ledger: ledgerOf([foreign('dns', '500m')], []) })).toMatchObject({
       id: 'node-1',
-      total: { cpus: 3500, mem: 8 * 2 ** 30 },
+      total: { cpus: 3500, mem: 8 * 2 ** 30, 'hugepages-2Mi': 2 ** 30 },
+      onlyForJobs: ['hugepages-2Mi'],
       schedulable: true,
       attributes: { hostname: 'node-1' },
     });

@@ -1,6 +1,11 @@
 import type { AgentId, RolePath } from '../../../common/model/ids.ts';
 import type { PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
-import { amountOf, type Resources, shortfall } from '../../../common/model/resources.ts';
+import {
+  amountOf,
+  isHugePages,
+  type Resources,
+  shortfall,
+} from '../../../common/model/resources.ts';
 import { taintText, untolerated } from '../../../common/model/taints.ts';
 import { meetsConstraints } from '../allocator/offerConstraints.ts';
 import type { AllocatorAgent, QuotaScope } from '../allocator/types.ts';
@@ -161,9 +166,9 @@ function whyNotOffered(agent: Host['agent'], { offer, resources }: TaskGroup): V
   if (offer.constraints && !meetsConstraints({ attributes }, offer.constraints))
     return because('its offer constraints');
   if (hasGpus && !offer.seesGpus) return because('its lack of GPU_RESOURCES');
-  return onlyForJobs?.some((name) => name in resources)
-    ? because('devices that need a ResourceClaim')
-    : undefined;
+  const omitted = onlyForJobs?.find((name) => name in resources);
+  if (omitted === undefined) return undefined;
+  return because(isHugePages(omitted) ? 'huge pages' : 'devices that need a ResourceClaim');
 }
 
 /** Returns how many checks an agent has passed if it fails `check` first, or fails none. */

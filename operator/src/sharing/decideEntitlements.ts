@@ -6,6 +6,7 @@ import {
   equal,
   fits,
   isEmpty,
+  isHugePages,
   max,
   min,
   type Resources,
@@ -105,7 +106,9 @@ export function decideEntitlements(input: EntitlementInput, former?: Entitlement
   const { capacity, unlent = {}, fairnessExclude } = input;
   const tree = treeOf(input, former);
   const total = resources(
-    mapBound(capacity, (all, name) => (fairnessExclude.includes(name) ? 0 : all)),
+    mapBound(capacity, (all, name) =>
+      fairnessExclude.includes(name) || isHugePages(name) ? 0 : all,
+    ),
   );
   const guaranteed = divided(tree, {}, (budget, branches) =>
     divide(budget, branches, total).map((part, at) => max(part, branches[at]?.guarantees ?? {})),

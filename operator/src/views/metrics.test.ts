@@ -7,7 +7,7 @@ import type { AgentView, JobView, Views } from './types.ts';
 
 const GIB = 2 ** 30;
 const AMOUNTS = {
-  allocated: { cpus: 1500, mem: GIB, gpus: 7000, disk: GIB },
+  allocated: { cpus: 1500, mem: GIB, gpus: 7000, disk: GIB, 'hugepages-2Mi': GIB },
   unmeasured: { cpus: 500 },
   offered: { cpus: 500, gpus: 1000 },
   used: { cpus: 250, mem: GIB / 2 },
@@ -220,6 +220,7 @@ describe('metric values', () => {
         'mezzo_role_limit_resource_units{role="eng/web",resource="example.com/fpga"} 0',
         'mezzo_role_consumed_resource_units{role="eng/web",resource="gpus"} 7',
         `mezzo_role_allocated_resource_units{role="eng/web",resource="disk"} ${GIB}`,
+        `mezzo_role_allocated_resource_units{role="eng/web",resource="hugepages-2Mi"} ${GIB}`,
         'mezzo_role_unmeasured_cpu_cores{role="eng/web"} 0.5',
         'mezzo_guaranteed_resource_units{resource="gpus"} 1',
         'mezzo_agent_capacity_resource_units{agent="node-1",resource="gpus"} 8',

@@ -1,6 +1,12 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { JOBS_FRAMEWORK } from '../../../common/model/ids.ts';
-import { add, NO_RESOURCES, type Resources, times } from '../../../common/model/resources.ts';
+import {
+  add,
+  isBytes,
+  NO_RESOURCES,
+  type Resources,
+  times,
+} from '../../../common/model/resources.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import { OPERATOR_METRICS, type OperatorMetric } from '../../../common/ports/metricTable.ts';
 import type { Sums } from '../capacity/sums.ts';
@@ -356,7 +362,7 @@ class StateFigures {
     names: readonly string[],
   ): void {
     for (const resource of names) {
-      const units = (amounts[resource] ?? 0) / (resource === 'disk' ? 1 : 1000);
+      const units = (amounts[resource] ?? 0) / (isBytes(resource) ? 1 : 1000);
       this.#set(`${prefix}_resource_units`, { ...labels, resource }, units);
     }
   }

@@ -1,6 +1,6 @@
 import type { PoolShare } from '../../../common/model/poolShare.ts';
 import { DEFAULT_POOL } from '../../../common/model/pools.ts';
-import { amountOf, type Resources, sumOf } from '../../../common/model/resources.ts';
+import { amountOf, isBytes, type Resources, sumOf } from '../../../common/model/resources.ts';
 import type { OperatorMetric } from '../../../common/ports/metricTable.ts';
 import type { RoleView } from '../capacity/roleView.ts';
 import { mapInSteps } from '../runtime/inSlices.ts';
@@ -94,11 +94,10 @@ const unitsWriter =
   (lines: MetricLines, labels: Labels, names: Resources) =>
   (metric: OperatorMetric, amounts: Resources): void => {
     for (const resource of Object.keys(names).slice(0, MAX_RESOURCES)) {
-      const isBytes = resource === 'mem' || resource === 'disk';
       lines.add(
         metric,
         { ...labels, resource },
-        amountOf(amounts, resource) / (isBytes ? 1 : 1000),
+        amountOf(amounts, resource) / (isBytes(resource) ? 1 : 1000),
       );
     }
   };

@@ -1,4 +1,5 @@
 import uPlot from 'uplot';
+import { isBytes } from '../../../../common/model/resources.ts';
 import type { History } from '../../../wire.ts';
 import { amountText } from '../../../words/amounts.ts';
 import { wallClock } from '../../../words/times.ts';
@@ -54,7 +55,6 @@ export function plot(
   const times = allocated.map((_, index) => (history.from + index * history.stepMs) / 1_000);
   const held = Math.max(0, ...allocated.map((value) => value ?? 0));
   const line = limit !== undefined && limit <= MAX_LIMIT_FACTOR * held ? limit : null;
-  const isBytes = resource === 'mem' || resource === 'disk';
   const axis: uPlot.Axis = {
     stroke: colour('muted'),
     font: '12px system-ui, sans-serif',
@@ -80,7 +80,7 @@ export function plot(
         {
           ...axis,
           size: 64,
-          ...(isBytes ? { incrs: BYTE_STEPS } : {}),
+          ...(isBytes(resource) ? { incrs: BYTE_STEPS } : {}),
           values: (_, splits) => splits.map((tick) => amountText(resource, tick)),
         },
       ],

@@ -1,3 +1,4 @@
+import { isHugePages } from '../../../../common/model/resources.ts';
 import { comparePaths } from '../../../../common/model/rolePaths.ts';
 import {
   grownBytes,
@@ -35,7 +36,8 @@ export class ClusterTotals {
 
   /** False for resources that are excluded from fair-share calculation. */
   counts(position: number): boolean {
-    return this.#excluded.size === 0 || !this.#excluded.has(this.space.names[position] as string);
+    const name = this.space.names[position] ?? '';
+    return !isHugePages(name) && (this.#excluded.size === 0 || !this.#excluded.has(name));
   }
 }
 

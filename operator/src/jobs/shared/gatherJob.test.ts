@@ -233,13 +233,8 @@ const ROWS: readonly Row[] = [
     reason: undefined,
   },
   {
-    sentence: 'huge pages, which no agent offers',
+    sentence: 'huge pages are allowed',
     job: podJob(pages('64Mi')),
-    reason: 'HugePagesNotSupported',
-  },
-  {
-    sentence: 'a request for zero huge pages is allowed',
-    job: podJob(pages('0')),
     reason: undefined,
   },
 ];

@@ -1,7 +1,7 @@
 import type { JobFault } from '../../../../common/model/job.ts';
 import { processFaults } from '../../../../common/model/processes/processFaults.ts';
 import { PULLABLE, PULLABLE_MUST } from '../../../../common/schema/crd/image.ts';
-import type { Container, PodTemplateSpec } from '../../../../common/schema/kubeObjects.ts';
+import type { Container } from '../../../../common/schema/kubeObjects.ts';
 import {
   gpuConflictMessage,
   hasGpuConflict,
@@ -56,26 +56,8 @@ function podTemplateFault(fields: JobTemplateFields): JobFault | undefined {
     unreadable(`${where}.resources.requests`, spec.resources?.requests),
     unreadable(`${where}.resources.limits`, spec.resources?.limits),
     unreadable(`${where}.overhead`, spec.overhead),
-    hugePages(spec),
   ];
   return faults.find((fault) => fault !== undefined);
-}
-
-/** Agents do not offer huge pages. */
-function hugePages({
-  containers,
-  initContainers = [],
-  resources,
-}: PodTemplateSpec['spec']): JobFault | undefined {
-  const asked = [...containers, ...initContainers, { resources }].flatMap((container) =>
-    Object.entries({ ...container.resources?.limits, ...container.resources?.requests }),
-  );
-  const found = asked.find(
-    ([name, text]) => name.startsWith('hugepages-') && parseQuantity(name, text) !== 0,
-  );
-  if (found === undefined) return undefined;
-  const message = `spec.podTemplate asks for ${found[0]}, which agents do not offer; leave it out, or use a Deployment`;
-  return { reason: 'HugePagesNotSupported', message };
 }
 
 function containerFault(list: string, container: Container): JobFault | undefined {

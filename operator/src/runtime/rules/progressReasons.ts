@@ -23,7 +23,6 @@ const JOB_FAULTS = {
   InvalidImageName: FAILED,
   InvalidQuantity: FAILED,
   InvalidProcesses: FAILED,
-  HugePagesNotSupported: FAILED,
   UnknownPort: FAILED,
   PodInvalid: FAILED,
   RoleNotFound: NEEDS_OBJECT,

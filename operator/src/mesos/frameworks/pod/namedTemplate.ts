@@ -1,9 +1,11 @@
 import { LABEL } from '../../../../../common/model/labels.ts';
+import { isHugePages } from '../../../../../common/model/resources.ts';
 import { ok, refuse } from '../../../../../common/model/result.ts';
 import type { PodTemplateSpec } from '../../../../../common/schema/kubeObjects.ts';
 import { printable } from '../../../../../common/schema/mesos/framework.ts';
 import type { TaskInfo } from '../../../../../common/schema/mesos/task.ts';
 import type { FrameworkObject } from '../../../../../common/schema/mezzoKinds.ts';
+import { requestsAsked } from '../../../../../common/schema/podRequests.ts';
 import { isLeftToScheduler } from '../../../jobs/shared/leftToScheduler.ts';
 import { templateFault } from '../../../jobs/shared/templateFault.ts';
 import { readPlacement } from '../../../placement/podRules/placementOf.ts';
@@ -50,6 +52,8 @@ function unsupportedIn(template: NamedTemplate): string | undefined {
     return 'it must have one container; list sidecars in initContainers, with restartPolicy Always';
   if (spec.resources !== undefined)
     return 'the task sets the resources of the Pod; remove podTemplate.spec.resources';
+  if (Object.keys(requestsAsked(spec)).some(isHugePages))
+    return 'frameworks are offered no huge pages; remove them, or use a job';
   if (readPlacement({ spec }, '').hostPorts.length > 0)
     return "host ports come from offers; remove them, and give the task 'ports' resources";
   if (isLeftToScheduler(template, undefined) || spec.volumes?.some(({ ephemeral }) => ephemeral))
