@@ -199,13 +199,10 @@ function apiHosts(advertiseAddress: string, serviceCidr: string): readonly strin
  * Starts kube-scheduler. Mezzo normally sets a task's node itself. It leaves placement to
  * kube-scheduler only if kube-scheduler must bind the task's volume claims.
  */
-export async function startScheduler({
-  dir,
-  url,
-  pki,
-  lifetime,
-  assets,
-}: ServedCluster): Promise<ManagedProcess> {
+export async function startScheduler(
+  { dir, url, pki, lifetime, assets }: ServedCluster,
+  extraArgs: readonly string[] = [],
+): Promise<ManagedProcess> {
   const { 'kube-scheduler': command } = await ensureAssets(['kube-scheduler'], assets);
   const user = 'system:kube-scheduler';
   const credentials = await pki.issueTo('scheduler', { commonName: user });
@@ -221,6 +218,7 @@ export async function startScheduler({
       `--kubeconfig=${path}`,
       '--leader-elect=false',
       '--secure-port=0', // disable the listener, which has no clients
+      ...extraArgs,
     ],
   });
 }

@@ -1,6 +1,6 @@
 import { NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
-import type { Admission, Commit, FakeApiServer } from '../../support/fakeApiServer.ts';
+import type { FakeApiServer } from '../../support/fakeApiServer.ts';
 import { reasonAgainst } from '../../support/kubeScheduler/nodeFilters.ts';
 import { isMezzo, isTerminal } from '../podFacts.ts';
 import { guestRoleOf } from './guestFacts.ts';
