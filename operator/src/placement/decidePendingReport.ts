@@ -1,7 +1,14 @@
 import { NAMESPACE_PROTECT_STATEFUL } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
 import { poolOf } from '../../../common/model/pools.ts';
-import { add, amountOf, fits, isEmpty, type Resources } from '../../../common/model/resources.ts';
+import {
+  add,
+  amountOf,
+  fits,
+  isDevice,
+  isEmpty,
+  type Resources,
+} from '../../../common/model/resources.ts';
 import { formatQuantity, formatResources } from '../../../common/schema/quantity.ts';
 import { freeBackingOf } from '../allocator/backing.ts';
 import {
@@ -313,17 +320,27 @@ const groupedBy =
 const byVeto = groupedBy('veto');
 const byCheck = groupedBy('check');
 
+function lackedDevices({ lacks }: Verdict): number {
+  let sum = 0;
+  for (const name in lacks) if (isDevice(name)) sum += amountOf(lacks, name);
+  return sum;
+}
+
+const distanceOf = ({ lacks }: Verdict): number =>
+  (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
+
+const isNearer = (left: Verdict, right: Verdict): boolean =>
+  (lackedDevices(left) - lackedDevices(right) || distanceOf(left) - distanceOf(right)) < 0;
+
 /**
  * Summarizes each list of verdicts in a row. The row with the most agents comes first. If there are
  * more than `max` rows, that row stays, and so do the rows whose agents pass the most checks.
  */
 function rowsOf(lists: readonly (readonly Verdict[])[], max: number): readonly Row[] {
-  const distanceOf = ({ lacks }: Verdict): number =>
-    (lacks?.['cpus'] ?? 0) + (lacks?.['mem'] ?? 0) / 2 ** 20;
   const rows = lists
     .map((same) => ({
       agents: same.length,
-      nearest: same.reduce((best, next) => (distanceOf(next) < distanceOf(best) ? next : best)),
+      nearest: same.reduce((best, next) => (isNearer(next, best) ? next : best)),
     }))
     .toSorted(
       (left, right) =>

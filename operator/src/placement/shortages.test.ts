@@ -257,3 +257,10 @@ test.each<PreemptionNotes>([{ roomBeingMade: 'the note' }, { whyNotPreempting: (
     expect(reportOn({ limit: '1', notes }).summary).toMatch(/^role web is at its .*; the note$/);
   },
 );
+
+test('the nearest agent lacks the fewest devices', () => {
+  const otherNodes = [nodeOf('b', { cpu: '2', memory: '4Gi', 'nvidia.com/gpu': '6' })];
+  expect(reportOn({ otherNodes, needs: { gpus: 8000 } }).heldBack).toMatchObject([
+    { agents: 2, nearestAgent: 'b', shortfall: { gpus: '2' } },
+  ]);
+});
