@@ -115,7 +115,7 @@ export class HeldOffers {
     };
     const used = sumOf(launches.map(({ resources }) => resources));
     for (const launch of launches) {
-      const task = this.#owner.tasks.take(offers[0], launch, heldOn);
+      const task = this.#owner.tasks.take(offers[0], launch, heldOn, offered);
       history.noteLaunch(pool, launch, task?.need);
       const hold = task && offered.get(task.instance);
       if (hold) offered.delete(hold.instance);
@@ -135,19 +135,14 @@ export class HeldOffers {
     if (launches.length === 0 && offered.size > 0) history.declined = declined;
   }
 
-  /** Returns the holds whose whole room is in these offers, by instance. */
+  /** Returns the holds whose whole room is in these offers, by instance. Older tasks go first. */
   #holdsIn(offers: OfferAnswer['offers']): Map<number, Hold> {
     const [{ agent, role }] = offers;
     const found = new Map<number, Hold>();
     let rest = sumOf(offers.map(({ fromHold }) => fromHold));
-    for (const hold of isEmpty(rest) ? [] : this.list()) {
-      if (
-        hold.agent !== agent ||
-        hold.role !== role ||
-        !isUsable(hold) ||
-        !fits(hold.resources, rest)
-      )
-        continue;
+    const here = isEmpty(rest) ? [] : this.list().filter((hold) => hold.agent === agent);
+    for (const hold of here.sort((left, right) => left.instance - right.instance)) {
+      if (hold.role !== role || !isUsable(hold) || !fits(hold.resources, rest)) continue;
       rest = subtract(rest, hold.resources);
       found.set(hold.instance, hold);
     }

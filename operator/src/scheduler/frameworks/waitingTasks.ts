@@ -75,8 +75,13 @@ export class WaitingTasks {
     return task;
   }
 
-  /** Removes the task that a launch most likely starts. */
-  take({ role, agent }: Offer, launch: AcceptedLaunch, heldOn: HeldOn): WaitingTask | undefined {
+  /** Removes the task that a launch most likely starts. `offered` has the holds in its offers. */
+  take(
+    { role, agent }: Offer,
+    launch: AcceptedLaunch,
+    heldOn: HeldOn,
+    offered: ReadonlyMap<number, unknown>,
+  ): WaitingTask | undefined {
     const isSame = (need: Need): boolean =>
       equal(need.resources, launch.resources) &&
       equal(need.revocable, launch.revocable) &&
@@ -88,6 +93,7 @@ export class WaitingTasks {
     // A pass may be planning for the first tasks, so the last ones go first.
     const candidates = same.length > 0 ? same.toReversed() : inRole;
     const task =
+      candidates.findLast(({ instance }) => offered.has(instance)) ??
       candidates.findLast(({ instance }) => heldOn(instance) === agent) ??
       candidates.find(({ instance }) => heldOn(instance) === undefined) ??
       // A launch elsewhere does not show that an assumed task was the last one.
