@@ -56,8 +56,10 @@ function findYielding(
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
-    // A hold also goes before a victim of its own rank if that is essential, or if the room is kept only for an undo.
-    const spared = unusable.has(holdKey(hold)) ? ranks : essential;
+    // A hold also goes before a victim of its own rank if that is essential, if no task was stopped
+    // for the room, or if the room is kept only for an undo.
+    const isCheap = hold.purpose === PURPOSES.comingRoom || unusable.has(holdKey(hold));
+    const spared = isCheap ? ranks : essential;
     const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
     if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
     const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
