@@ -15,6 +15,8 @@ import {
   SERVICE_JOBS,
 } from '../../common/schema/mezzoKinds.ts';
 import type { Operator } from '../../operator/src/manager/operator.ts';
+import { FailingTransport } from '../support/fakeApi/directTransport.ts';
+import { FakeKubeClient } from '../support/fakeApi/fakeKubeClient.ts';
 import { launchOf, taskInfo } from '../support/frameworkHarness.ts';
 import { PretendFramework } from '../support/pretendFramework.ts';
 import { waitFor } from '../support/waitFor.ts';
@@ -96,6 +98,29 @@ test.each([10, 400])('a launch %i ms after an offer leaves room to an update', a
   world.editService('job', { template: { resources: { cpus: '3' } } });
   await pass(20);
   expect([running('a'), running('b')]).toEqual([0, 1]);
+});
+
+test('a gang gets offered room although the write of its places is not answered', async () => {
+  world = plainWorld([4, 4]);
+  for (const role of ['a', 'b']) world.role(role);
+  const faultOf = (what: string) =>
+    what.startsWith('update servicejobs') ? 'unanswered' : undefined;
+  const transport = new FailingTransport(world.clock, () => undefined, faultOf);
+  operator = await world.startLeader({
+    kube: new FakeKubeClient(world.api, 'operator', transport),
+  });
+  await subscribe({ wanted: 8, delayMs: 8_000 }, { tier: 'preemptible' });
+  await pass(1);
+  const template = { image: 'shop:1', resources: { cpus: '3', mem: '64Mi' } };
+  world.make(SERVICE_JOBS, 'gang', {
+    role: 'b',
+    tier: 'production',
+    instances: 2,
+    gang: { minCount: 2 },
+    template,
+  });
+  await pass(5);
+  expect(running('b')).toBe(2);
 });
 
 test('a job leaves the room that the guaranteed victims of a framework need', async () => {

@@ -211,7 +211,7 @@ export interface Allocation {
   readonly holder?: HeldInstance;
   /** True for a hold whose room the successors of running tasks, and all other holds, may take. */
   readonly yieldsToHolds?: boolean;
-  /** True for the hold of a successor. An update plans without offers, so they must leave it room. */
+  /** True for a hold that older offers must leave room for. */
   readonly displacesOffers?: boolean;
   /** The tier of a task. Default: production. */
   readonly tier?: Tier;

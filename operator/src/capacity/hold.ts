@@ -111,7 +111,14 @@ export const isUsable = ({ state }: Hold): boolean => state === 'usable';
 
 export const isWhole = ({ purpose }: HoldTarget): boolean => purpose.covers === 'whole';
 
-export const displacesOffers = ({ purpose }: HoldTarget): boolean => purpose === PURPOSES.successor;
+/**
+ * True if the hold may begin beside offers of its room. An update plans without offers, and a pass
+ * rescinds none if its write seems to fail. The holds of frameworks are offered themselves.
+ */
+export const displacesOffers = ({ purpose, framework }: HoldTarget): boolean =>
+  framework === undefined &&
+  purpose !== PURPOSES.comingRoom &&
+  (purpose.covers === 'whole' || purpose === PURPOSES.startingGang);
 
 export const yieldsToHolds = ({ purpose }: HoldTarget): boolean =>
   purpose.yieldsTo === 'otherHolds';

@@ -83,7 +83,7 @@ export class AdmittedFit {
 
   /**
    * Returns the offers of one accept call that no longer fit their agent or their role's limits.
-   * An addition, a promise, a successor or a task may have come since a cycle has last checked them.
+   * An addition, a promise, a hold or a task may have come since a cycle has last checked them.
    */
   overdrawn(offers: readonly OutstandingOffer[]): readonly Rescind[] {
     const [first] = offers;

@@ -339,8 +339,7 @@ const NO_TASKS = noTasks();
 const sumsOf = new WeakMap<AllocatorSnapshot, ReadonlyMap<string, TaskSums>>();
 
 /**
- * Sums the resources of tasks and successors on each agent. Other holds are not counted: their
- * capacity is used by the victims' Pods or by offers made from the hold.
+ * Sums the resources of tasks on each agent, and of the holds that displace offers.
  */
 function tasksByAgent(snapshot: AllocatorSnapshot): ReadonlyMap<string, TaskSums> {
   const known = sumsOf.get(snapshot);
