@@ -36,6 +36,10 @@ function isPlainService(facts: Facts, record: PodRecord): boolean {
   return isService && !hasClaims && readGang(facts, record) === undefined;
 }
 
+/** The Pods of other controllers, such as a database's operator, move only if they say so. */
+const isReplica = ({ pod }: PodRecord): boolean =>
+  /^(ReplicaSet|StatefulSet)$/.test(pod.metadata.ownerReferences?.[0]?.kind ?? '');
+
 export function isMovable(facts: Facts, record: PodRecord): boolean {
   const { pod, kind, owner = '' } = record;
   const jobs = facts.jobs.get(owner)?.since(facts.nowMs - facts.lagMs - REACTION_MS) ?? [];
@@ -44,7 +48,8 @@ export function isMovable(facts: Facts, record: PodRecord): boolean {
       ? [settingOf(pod, 'movable')]
       : jobs.map(({ spec }) => spec.movable?.toString());
   const isByDefault =
-    isPlainService(facts, record) && !(kind === 'guest' && isIrreplaceable(facts.api, pod));
+    isPlainService(facts, record) &&
+    (kind !== 'guest' || (isReplica(record) && !isIrreplaceable(facts.api, pod)));
   return settings.some((value) => (value ? value === 'true' : isByDefault));
 }
 

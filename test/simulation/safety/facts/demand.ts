@@ -1,6 +1,7 @@
 import { LABEL } from '../../../../common/model/labels.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import type { JobObject } from '../../../../common/schema/mezzoKinds.ts';
+import { habitsOf } from '../../frameworkJobs.ts';
 import { isProtectedDatabase } from '../../guests/guestFacts.ts';
 import { type Amounts, perResource, readAmounts, readRequests } from './amounts.ts';
 import type { Facts } from './facts.ts';
@@ -83,6 +84,13 @@ const maxInstances = (facts: Facts, { spec }: JobObject, sinceMs: number): numbe
 
 const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
 
+/** A story's framework asks for another task when it gets TASK_UNREACHABLE. */
+const wasUnreachable = (facts: Facts, { node }: PodRecord, sinceMs: number): boolean =>
+  facts
+    .nodeVersions(node, sinceMs)
+    .flatMap(({ status }) => status?.conditions ?? [])
+    .some(({ type, status }) => type === 'Ready' && status === 'Unknown');
+
 function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, sinceMs: number) {
   const [recent, all] = [versions.since(sinceMs), versions.since(-Infinity)];
   if (recent.length === 0) return [];
@@ -104,6 +112,7 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
       record.createdMs < sinceMs &&
       record.endedMs === undefined &&
       !facts.isLost(record) &&
+      !(habitsOf(recent[0]) && wasUnreachable(facts, record, sinceMs)) &&
       !replaced.includes(record),
   );
   const isAdhoc = recent[0]?.kind === 'AdhocJob';
