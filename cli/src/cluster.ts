@@ -84,6 +84,27 @@ export class Cluster {
     return objectsIn(await kubectl(args, text));
   }
 
+  /** Returns the namespaced resources that the cluster serves, such as `jobs.batch`. */
+  async resources(): Promise<readonly string[]> {
+    const args = this.argsOf('api-resources', '--namespaced', '--output=name');
+    // If one API group is unavailable, kubectl prints the others and then fails.
+    const names = await kubectl(args).catch((error: unknown) => {
+      const { stdout } = (error as Error).cause as { readonly stdout?: string };
+      if (!stdout) throw error;
+      return stdout;
+    });
+    return names.split('\n');
+  }
+
+  /** Returns the objects of a manifest as they are written. Does not call the API server. */
+  async parse({ file, text }: Manifest): Promise<readonly KubeObject[]> {
+    // Only commands with --local accept unknown kinds. This one removes an unused annotation.
+    const args = ['annotate', '--local', `--filename=${file}`, '--output=json', 'mezzo-unused-'];
+    // With --namespace, kubectl would refuse the objects that name another one.
+    const anywhere = new Cluster({ ...this.#scope, namespace: undefined });
+    return (await kubectl(anywhere.argsOf(...args), text)).split(/^(?=\{)/m).flatMap(objectsIn);
+  }
+
   /** Returns the API server's response to a GET of `path`, which may have a query. */
   getRaw(path: string): Promise<string> {
     return kubectl(this.argsOf('get', `--raw=${path}`));

@@ -27,6 +27,11 @@ test.each([
   ).toContain(advice);
 });
 
+test("does not blame Mezzo for another project's missing CRD", () => {
+  const stderr = 'no matches for kind "JobSet" in version "jobset.x-k8s.io/v1alpha2"';
+  expect(explain({ stderr })).toContain('install its controller');
+});
+
 test("reports kubectl's error if kubectl exits before it has read a large manifest", async () => {
   const input = 'a'.repeat(8 * 1024 * 1024);
   const args = ['job', 'diff', '-f', '-'];

@@ -18,6 +18,10 @@ const ADVICE: readonly (readonly [error: RegExp, advice: string])[] = [
     'the kind of a job is written ServiceJob, AdhocJob or CronJob',
   ],
   [
+    /^(?!.*in version "mezzo\.dev).*no matches for kind "\w+" in version/s,
+    'this kind is not one of Mezzo; check its apiVersion, or install its controller',
+  ],
+  [
     /doesn't have a resource type|no matches for kind/,
     'Mezzo is not installed on this cluster; use --context to select another one',
   ],

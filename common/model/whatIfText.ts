@@ -4,6 +4,7 @@ export interface WhatIfAnswer {
   readonly wanted: number;
   readonly asked: number;
   readonly unjudged?: string;
+  readonly notes?: readonly string[];
   readonly starts: readonly { readonly agent: string; readonly instances: number }[];
   readonly why?: string;
   readonly moves?: PredictedMoves;
@@ -51,6 +52,8 @@ export function describeAnswer(
   const { running, wanted, asked, starts, why, preempts } = answer;
   const started = starts.reduce((sum, { instances }) => sum + instances, 0);
   const beside = running === 0 ? '' : ` beside the ${running} it has`;
+  if (running + asked === 0 && answer.unjudged !== undefined && why === undefined)
+    return `${name}: not evaluated: ${answer.unjudged}`;
   if (asked === 0 && why === undefined) return `${name}: already has all requested instances`;
   const rest = wanted > asked ? `; ${wanted - asked} more were not evaluated` : '';
   const lines = [
@@ -72,7 +75,7 @@ export function describeAnswer(
       `in all, ${instances} instances would get room by stopping ${victims} ${victims === 1 ? 'task' : 'tasks'}`,
     );
   if (answer.unjudged !== undefined) lines.push(`not evaluated: ${answer.unjudged}`);
-  return lines.join('\n  ');
+  return lines.concat(answer.notes ?? []).join('\n  ');
 }
 
 const hiddenText = (count: number, caller: string): readonly string[] =>

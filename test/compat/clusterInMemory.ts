@@ -9,6 +9,7 @@ import { customResourceDefinitionOf } from '../../tools/generate/customResourceD
 import type { ServedCluster } from './servedCluster.ts';
 import { STORED_KINDS } from './storedCluster.ts';
 
+const NOT_STORED = 'cronjobs.batch';
 const CRD_RESOURCE = 'customresourcedefinitions';
 const installedCrds = lazy(
   () => KIND_TABLE.map(customResourceDefinitionOf) as readonly object[] as readonly KubeObject[],
@@ -53,6 +54,7 @@ export class ClusterInMemory extends Cluster {
     kinds: string,
     ...flags: readonly string[]
   ): Promise<readonly T[]> {
+    if (kinds === NOT_STORED) return [];
     if (kinds === CRD_RESOURCE) return installedCrds() as readonly T[];
     const labelSelector = flags
       .find((flag) => flag.startsWith('--selector='))
@@ -73,6 +75,7 @@ export class ClusterInMemory extends Cluster {
   override async find<T extends KubeObject>(...names: readonly string[]): Promise<readonly T[]> {
     return names.flatMap((both) => {
       const [resource = '', name = ''] = both.split('/');
+      if (resource === NOT_STORED) return [];
       if (resource.startsWith(LEASES.plural)) return [this.#lease(name) as T];
       if (resource === CRD_RESOURCE)
         return installedCrds().filter(({ metadata }) => metadata.name === name) as T[];
@@ -103,9 +106,18 @@ export class ClusterInMemory extends Cluster {
     return this.#served.api.create(refOf(given.kind), given) as KubeObject;
   }
 
-  /** The manifest is one object in JSON. */
-  override async tryOut({ file, text }: Manifest): Promise<readonly KubeObject[]> {
-    return [JSON.parse(text ?? (await readFile(file, 'utf8'))) as KubeObject];
+  override async resources(): Promise<readonly string[]> {
+    return STORED_KINDS.map(({ plural, group }) => `${plural}.${group}`);
+  }
+
+  /** The manifest is one object or List in JSON. */
+  override async parse({ file, text }: Manifest): Promise<readonly KubeObject[]> {
+    const read = JSON.parse(text ?? (await readFile(file, 'utf8'))) as KubeObject;
+    return 'items' in read ? (read.items as KubeObject[]) : [read];
+  }
+
+  override tryOut(manifest: Manifest): Promise<readonly KubeObject[]> {
+    return this.parse(manifest);
   }
 
   override async findIn(manifest: Manifest): Promise<readonly KubeObject[]> {

@@ -41,8 +41,21 @@ const CLOSING = `\`task history\` and \`journal list\` read [the journal](../gui
 | \`web\`, \`sj/web\`, \`aj/load\`, \`servicejob.mezzo.dev/web\` | all commands |
 | a CronJob: \`nightly\`, \`cronjob/nightly\` | \`job status\`, \`why\`, \`graph\`, \`history\`, \`run\`, \`pause\`, \`resume\`, \`kill\`, and \`task history\`. \`task status\`, \`logs\` and \`exec\` use its newest run |
 | a Pod: \`web-1a2b3c-0-0\`, \`pod/web-1a2b3c-0-0\` | \`task …\`, \`top tasks\` and \`job why\`, for that Pod; \`job status\` and \`job history\`, for its job |
+| a workload of another controller: \`web\`, \`deploy/web\`, \`jobset/train\`, \`cronjob.batch/report\` | \`job status\`, \`job why\` and \`task logs\`. A job of Mezzo with the same name comes first |
 
 Agents, frameworks and stages may be written as \`KIND/NAME\` too.
+
+## Workloads of other controllers
+
+\`job list\` shows the workloads of counted and admitted namespaces, including suspended ones. With \`-o json\`, \`yaml\`, \`name\` or \`--no-headers\` it lists them
+only on request: \`--kind others\`, or one kind. Role and tier come from the Pods, so they are empty while there are none.
+
+\`what-if -f\` evaluates each Pod, Deployment, StatefulSet, Job, CronJob and [training job](../guide/training.md) of a manifest separately, and skips other objects.
+
+- It makes dry runs as you, to get the defaults of the cluster. It also answers if the kind is not installed yet.
+- \`-n\` replaces the namespace that such a workload names.
+- It evaluates the Pods that the workload lacks, and no rollout. Of a JobSet with steps, it evaluates the first.
+- It does not evaluate a TrainJob, whose templates are in its runtime, or predict whom kube-scheduler would preempt.
 
 ## Lists
 

@@ -3,7 +3,6 @@ import { ADMISSION_GATE } from '../../../common/model/guest.ts';
 import { ownedPod } from '../../../test/support/ownedPod.ts';
 import { Cluster } from '../cluster.ts';
 import { WHY_COMMAND } from '../job/whyCommand.ts';
-import { whyPods } from './whyPods.ts';
 
 const gates = [ADMISSION_GATE];
 const event = (eventTime: string, message: string) => ({
@@ -32,11 +31,14 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
     ownedPod('settle-1-a', { owner: 'Job/settle-1', gates: [] }),
     ownedPod('settle-2-a', { owner: 'Job/settle-2', gates: [] }),
   ],
-  'cronjobs.batch/settle': [{ metadata: { uid: 'settle' } }],
-  'cronjobs.batch/idle': [{ metadata: { uid: 'idle' } }],
+  'cronjobs.batch/settle': [{ kind: 'CronJob', metadata: { uid: 'settle' } }],
+  'cronjobs.batch/idle': [{ kind: 'CronJob', metadata: { uid: 'idle' } }],
   'jobs.batch': [
-    { metadata: { uid: 'uid-settle-1', ownerReferences: [{ uid: 'settle', controller: true }] } },
-    { metadata: { uid: 'uid-settle-2' } },
+    {
+      kind: 'Job',
+      metadata: { name: 'settle-1', ownerReferences: [{ uid: 'settle', controller: true }] },
+    },
+    { kind: 'Job', metadata: { name: 'settle-2' } },
   ],
   'podsets.mezzo.dev': [
     {
@@ -55,7 +57,11 @@ const OBJECTS: Readonly<Record<string, readonly object[]>> = {
   ],
 };
 const read = (kind: string) => Promise.resolve(OBJECTS[kind] ?? []);
-const cluster = { list: read, find: read } as unknown as Cluster;
+const cluster = {
+  list: read,
+  find: read,
+  resources: () => Promise.resolve([]),
+} as unknown as Cluster;
 
 test.each([
   [
@@ -73,7 +79,8 @@ test.each([
   ['cronjobs.mezzo.dev/settle', undefined],
   ['cronjob/idle', 'no Pod waits for a node (it has no Pods now)'],
 ])('explains %s', async (name, text) => {
-  expect((await whyPods(cluster, name))?.text).toBe(text);
+  const asking = WHY_COMMAND.run({ cluster, args: [name], options: {}, now: new Date() });
+  expect((await asking.catch(() => undefined))?.text).toBe(text);
 });
 
 test.each(['cronjob/settle', 'cj/settle', 'cronjob.batch/settle', 'settle'])(

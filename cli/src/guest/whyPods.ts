@@ -1,31 +1,22 @@
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import { gangOwnerOf } from '../../../common/schema/gangOwner.ts';
-import { controllerOf, guestOwnerOf } from '../../../common/schema/guestOwner.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
-import { Cluster } from '../cluster.ts';
-import type { Answer } from '../command.ts';
-import type { KubeObject } from '../objects.ts';
+import type { Cluster } from '../cluster.ts';
+import type { Answer, Call } from '../command.ts';
 import { explainPods, isUnschedulable, type PodEvent, waitsForMezzo } from './explainPods.ts';
-import { isNamedBy } from './ownerName.ts';
-
-type Listed<T> = T & KubeObject;
-
-const ownersOf = (pod: Pod) => [guestOwnerOf(pod), gangOwnerOf(pod) ?? []].flat();
+import type { Owners } from './orOwner.ts';
+import { obstacleOf } from './ownerState.ts';
+import { type Listed, ownersOf } from './owners.ts';
 
 /**
- * Explains why a Pod, or the Pods of an owner, wait. Returns undefined if the name matches nothing.
+ * Explains why a Pod, or the Pods of an owner, wait.
  * It reads only what the user may read, and does not call the operator.
  */
-export async function whyPods(cluster: Cluster, name: string): Promise<Answer | undefined> {
-  const all = await cluster.list<Listed<Pod>>('pods');
-  const named = all.filter(
-    (pod) =>
-      isNamedBy(name, { kind: 'Pod', name: pod.metadata.name }) ||
-      ownersOf(pod).some((owner) => isNamedBy(name, owner)),
-  );
-  const pods = named.length > 0 ? named : await podsOfCronJob(cluster, name, all);
-  if (pods === undefined) return undefined;
+export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer> {
+  const pods = owners.flatMap((owner) => owner.pods);
+  const obstacles = owners
+    .flatMap((owner) => [owner, ...(owner.runs?.slice(0, 1) ?? [])])
+    .flatMap(({ object }) => obstacleOf(object) ?? []);
   const gated = pods.filter(waitsForMezzo);
   const waiting = [...gated, ...pods.filter(isUnschedulable)];
   const sets = waiting.length === 0 ? [] : await pendingSetsOf(cluster, waiting);
@@ -35,20 +26,10 @@ export async function whyPods(cluster: Cluster, name: string): Promise<Answer | 
   const selector = `--field-selector=involvedObject.uid=${gated[0]?.metadata.uid}`;
   const events =
     gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
-  const text = explainPods({ pods, sets, events });
+  const ofPods =
+    pods.length === 0 && obstacles.length > 0 ? [] : [explainPods({ pods, sets, events })];
+  const text = [...ofPods, ...obstacles].join('\n');
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
-}
-
-/** Returns the Pods of the Jobs of a CronJob of Kubernetes, or undefined if `text` names none. */
-async function podsOfCronJob(cluster: Cluster, text: string, pods: readonly Pod[]) {
-  const name = text.slice(text.indexOf('/') + 1);
-  if (!isNamedBy(text, { kind: 'CronJob', name }) || text.includes('.mezzo.dev/')) return undefined;
-  const [cron] = await cluster.find<KubeObject>(`cronjobs.batch/${name}`);
-  if (cron === undefined) return undefined;
-  const runs = (await cluster.list<Listed<Pick<Pod, 'metadata'>>>('jobs.batch'))
-    .filter((job) => controllerOf(job)?.uid === cron.metadata.uid)
-    .map(({ metadata }) => metadata.uid);
-  return pods.filter((pod) => runs.includes(controllerOf(pod)?.uid));
 }
 
 /** The fault may be that of another member. */

@@ -23,6 +23,9 @@ export const resourceOf = (job: { readonly kind: string }): string =>
 
 export class JobNotFound extends Error {}
 
+/** The name is that of another kind, or of a Pod that Mezzo did not create. */
+export class NotOfMezzo extends Error {}
+
 export const CRON_JOBS = 'cronjobs.mezzo.dev';
 
 /** The name belongs to a CronJob. Commands that also work on CronJobs catch this error. */
@@ -118,7 +121,7 @@ export function parseJobName(name: string): {
 } {
   const kinds = jobKindsIn(name);
   if (kinds.length === 0)
-    throw new Error(
+    throw new NotOfMezzo(
       `${name} is not a valid job reference; write NAME, sj/NAME for a ServiceJob, aj/NAME for an AdhocJob or cronjob/NAME`,
     );
   return { kinds, plain: name.slice(name.indexOf('/') + 1) };

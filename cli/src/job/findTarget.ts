@@ -2,7 +2,7 @@ import { LABEL } from '../../../common/model/labels.ts';
 import type { Cluster } from '../cluster.ts';
 import type { CronObject, JobObject, PodObject } from '../objects.ts';
 import { withoutKind } from '../reference.ts';
-import { FoundCronJob, findJob, JobNotFound, resourceOf } from './findJob.ts';
+import { FoundCronJob, findJob, JobNotFound, NotOfMezzo, resourceOf } from './findJob.ts';
 
 /** A job, and the name of one of its Pods if the user named that Pod. */
 export interface Target {
@@ -37,7 +37,7 @@ export async function findTarget(cluster: Cluster, name: string): Promise<Target
 async function targetOfPod(cluster: Cluster, { metadata }: PodObject): Promise<Target> {
   const { [LABEL.job]: job, [LABEL.jobKind]: kind } = metadata.labels ?? {};
   if (job === undefined || kind === undefined)
-    throw new Error(`Pod ${metadata.name} belongs to no job of Mezzo; use kubectl for it`);
+    throw new NotOfMezzo(`Pod ${metadata.name} belongs to no job of Mezzo; use kubectl for it`);
   return { job: await findJob(cluster, `${kind}/${job}`), pod: metadata.name };
 }
 

@@ -1,7 +1,7 @@
 import { desiredInstances } from '../../../common/model/desiredInstances.ts';
 import { jobWarnings } from '../../../common/model/jobWarnings.ts';
 import { positionText } from '../../../common/model/queuePosition.ts';
-import type { Condition, CronObject, JobObject, PodObject } from '../objects.ts';
+import type { Condition, CronObject, JobObject, KubeObject, PodObject } from '../objects.ts';
 import { LABELS_COLUMN } from '../scope.ts';
 import { type Column, formatTable, since } from '../table.ts';
 
@@ -55,21 +55,43 @@ function imagesOf(job: AnyJob): string | undefined {
   return template?.image ?? podTemplate?.spec?.containers?.map(({ image }) => image).join(',');
 }
 
+/** The cells of a row of `job list` that do not come from metadata. */
+export type JobCells = {
+  readonly [cell in 'kind' | 'role' | 'tier' | 'running' | 'reason' | 'images']?:
+    | string
+    | undefined;
+} & { readonly pending?: number | undefined };
+
 /** The instances of a CronJob are counted in the rows of its runs. */
-export const jobColumns = (now: Date): readonly Column<AnyJob>[] => [
+export const jobCells = (job: AnyJob): JobCells => ({
+  kind: job.kind,
+  role: specOf(job).role,
+  tier: specOf(job).tier,
+  running: isCron(job) || hasEnded(job) ? undefined : runningOf(job),
+  pending: isCron(job) ? undefined : (job.status?.counts?.pending ?? 0),
+  reason: conditionOf(job)?.reason,
+  images: imagesOf(job),
+});
+
+export const columnsOf = <T extends KubeObject>(
+  cells: (job: T) => JobCells,
+  now: Date,
+): readonly Column<T>[] => [
   ['NAME', ({ metadata }) => metadata.name],
-  ['KIND', ({ kind }) => kind],
-  ['ROLE', (job) => specOf(job).role, 'minor'],
-  ['TIER', (job) => specOf(job).tier, 'minor'],
-  ['RUNNING', (job) => (isCron(job) || hasEnded(job) ? undefined : runningOf(job))],
-  ['PENDING', (job) => (isCron(job) ? undefined : (job.status?.counts?.pending ?? 0))],
-  ['REASON', (job) => conditionOf(job)?.reason],
+  ['KIND', (job) => cells(job).kind],
+  ['ROLE', (job) => cells(job).role, 'minor'],
+  ['TIER', (job) => cells(job).tier, 'minor'],
+  ['RUNNING', (job) => cells(job).running],
+  ['PENDING', (job) => cells(job).pending],
+  ['REASON', (job) => cells(job).reason],
   ['AGE', ({ metadata }) => since(metadata.creationTimestamp, now)],
-  ['IMAGES', imagesOf, 'wide'],
+  ['IMAGES', (job) => cells(job).images, 'wide'],
   LABELS_COLUMN,
 ];
 
-const taskColumns = (now: Date): readonly Column<PodObject>[] => [
+export const jobColumns = (now: Date): readonly Column<AnyJob>[] => columnsOf(jobCells, now);
+
+export const taskColumns = (now: Date): readonly Column<PodObject>[] => [
   ['TASK', ({ metadata }) => metadata.name],
   ['AGENT', ({ spec }) => spec.nodeName],
   ['STATE', ({ status }) => status?.phase],

@@ -2,7 +2,7 @@ import { streamItem } from '../print.ts';
 import { escapeControls } from '../terminal.ts';
 
 /** The start of a line of `kubectl logs --prefix`, without and with `--timestamps`. */
-const PREFIX = /^\[pod\/(\S+-(\d+)-\d+)\/(\S+)\] ?/;
+const PREFIX = /^\[pod\/(\S+-(\d+)-\d+|\S+)\/(\S+)\] ?/;
 const TIMED_PREFIX = new RegExp(`${PREFIX.source}(?:(\\d{4}-\\S+) ?)?`);
 
 /** A line of a task's log. A message of kubectl itself has only `text`. */
@@ -21,7 +21,8 @@ function parseLine(line: string, hasTimestamps: boolean): LogLine {
   if (match === null) return { text: line };
   const [prefix, pod = '', instance, container = '', timestamp] = match;
   const time = timestamp === undefined ? {} : { timestamp };
-  return { pod, instance: Number(instance), container, ...time, text: line.slice(prefix.length) };
+  const number = instance === undefined ? {} : { instance: Number(instance) };
+  return { pod, ...number, container, ...time, text: line.slice(prefix.length) };
 }
 
 /** A longer line is printed in parts. */
@@ -54,7 +55,8 @@ const COLOURS = [36, 33, 32, 35, 34, 96, 93, 92, 95, 94] as const;
 const MAIN_CONTAINER = 'task';
 
 export interface LogStyle {
-  readonly job: string;
+  /** Unset for the Pods of another controller, whose lines are labelled with the Pod's name. */
+  readonly job: string | undefined;
   readonly output?: unknown;
   /** Files and pipes get the text unchanged, as from `kubectl logs`. */
   readonly isTerminal?: boolean;
@@ -66,10 +68,13 @@ export function formatLine(
   { isContinued: _isContinued, ...line }: LogLine,
   { job, output, isTerminal, isColoured }: LogStyle,
 ): string {
-  if (output === 'json' || output === 'yaml') return streamItem(line, output);
-  const { instance, container, timestamp } = line;
+  const { instance, ...unnumbered } = line;
+  if (output === 'json' || output === 'yaml')
+    return streamItem(job === undefined ? unnumbered : line, output);
+  const { pod, container, timestamp } = line;
   const raw = timestamp === undefined ? line.text : `${timestamp} ${line.text}`;
   const text = isTerminal ? escapeControls(raw) : raw;
+  if (job === undefined && pod !== undefined) return `${pod} ${container} ${text}`;
   if (instance === undefined) return text;
   const label = `${job}/${instance}${container === MAIN_CONTAINER ? '' : ` ${container}`}`;
   const colour = COLOURS[instance % COLOURS.length];

@@ -3,12 +3,13 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster } from '../cluster.ts';
 import { type Call, type CommandEntry, type Options, UsageError } from '../command.ts';
-import { findTasks, isTargeted, type Target } from '../job/findTarget.ts';
-import { selectorOf } from '../job/podsOf.ts';
+import { onlyOwner, orOwner } from '../guest/orOwner.ts';
+import { findTasks } from '../job/findTarget.ts';
 import type { PodObject } from '../objects.ts';
 import { printNote } from '../terminal.ts';
 import { instanceIn } from './instanceIn.ts';
 import { formatLine, type LogLine, type LogStyle, logLines } from './logLines.ts';
+import { jobSource, type LogSource, ownerSource } from './logSource.ts';
 import { checkProcess, linesOfProcess } from './processFilter.ts';
 import { containersOf } from './taskStatus.ts';
 
@@ -26,7 +27,7 @@ const MAX_FOLLOWED = 100;
  */
 const READ_ERROR = /^error: (?!.* is waiting to start)/;
 
-interface LogReader extends Target {
+interface LogReader extends LogSource {
   readonly cluster: Cluster;
   readonly style: LogStyle;
   readonly hasTimestamps: boolean;
@@ -83,13 +84,7 @@ export const livesOf = (task: PodObject): readonly ContainerRun[] =>
  * Follows the logs of current and new tasks until the job is deleted or ends. Returns false if some
  * logs could not be read.
  */
-async function follow(
-  reader: LogReader,
-  selector: string,
-  flags: readonly string[],
-): Promise<boolean> {
-  const { cluster, job } = reader;
-  const { name } = job.metadata;
+async function follow(reader: LogReader, flags: readonly string[]): Promise<boolean> {
   const seen = new Set<string>();
   const open = new Set<ContainerRun>();
   let chosen = flags;
@@ -100,7 +95,7 @@ async function follow(
     open.delete(life);
   };
   for (;;) {
-    const pods = (await cluster.list<PodObject>('pods', selector)).filter(isTargeted(reader));
+    const pods = await reader.pods();
     const fresh = pods
       .flatMap(livesOf)
       .filter(
@@ -119,9 +114,8 @@ async function follow(
     // --tail and --since apply only to containers that had started before the first poll.
     chosen = [];
     if (open.size === 0 && pods.every(({ status }) => isOver(status?.phase))) {
-      if (reader.pod !== undefined) return isRead;
-      if ((await cluster.find(`${job.kind}.mezzo.dev/${name}`)).length === 0) return true;
-      if (job.kind === 'AdhocJob' && pods.length > 0) return isRead;
+      const end = await reader.endAfter(pods);
+      if (end !== undefined) return end === 'deleted' || isRead;
     }
     await sleep(POLL_MS);
   }
@@ -144,7 +138,7 @@ function checkContainer(container: string, pods: readonly PodObject[]): void {
     );
 }
 
-function logStyle(job: string, { output }: Options): LogStyle {
+function logStyle(job: string | undefined, { output }: Options): LogStyle {
   const isTerminal = process.stdout.isTTY;
   return {
     job,
@@ -154,17 +148,37 @@ function logStyle(job: string, { output }: Options): LogStyle {
   };
 }
 
-async function logs({ cluster, args: [name = ''], options }: Call): Promise<undefined> {
-  const { tail, since, follow: follows, process: source } = options;
+/** Prints the logs that exist now. Returns false if some could not be read. */
+async function printOnce(reader: LogReader, flags: readonly string[]): Promise<boolean> {
+  const { selector, container, name } = reader;
+  const containers = container === undefined ? '--all-containers' : `--container=${container}`;
+  if (selector !== undefined) return await stream(reader, [selector, containers, ...flags]);
+  const started = (await reader.pods()).filter((pod) =>
+    livesOf(pod).some((life) => life.container === (container ?? life.container)),
+  );
+  if (started.length === 0) printNote(`no such Pod has started; see mezzo job status ${name}`);
+  let isRead = true;
+  for (const { metadata } of started)
+    if (!(await stream(reader, [metadata.name, containers, ...flags]))) isRead = false;
+  return isRead;
+}
+
+async function jobLogs(call: Call): Promise<undefined> {
+  const { cluster, args, options } = call;
   const instance = instanceIn(options);
   checkRange(options);
-  const target = await findTasks(cluster, name);
-  const { job, pod } = target;
-  const selector = `--selector=${selectorOf(job, instance)}`;
+  return await logs(jobSource(cluster, await findTasks(cluster, args[0] ?? ''), instance), call);
+}
+
+async function logs(
+  target: LogSource,
+  { cluster, args: [name = ''], options }: Call,
+): Promise<undefined> {
+  const { tail, since, follow: follows, process: source } = options;
   const container = options['container']?.toString();
-  if (container !== undefined) checkContainer(container, await cluster.list('pods', selector));
+  if (container !== undefined) checkContainer(container, await target.pods());
   const isFiltered = typeof source === 'string';
-  if (isFiltered) checkProcess(source, await cluster.list<PodObject>('pods', selector));
+  if (isFiltered) checkProcess(source, await target.pods());
   const ownTail = isFiltered && follows !== true && Number(tail) >= 0 ? Number(tail) : undefined;
   const onEmpty = (): void => {
     if (isFiltered && follows !== true)
@@ -174,7 +188,7 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
     ...target,
     cluster,
     container,
-    style: logStyle(job.metadata.name, options),
+    style: logStyle(target.selector === undefined ? undefined : target.name, options),
     hasTimestamps: options['timestamps'] === true,
     filter: (lines) =>
       isFiltered ? linesOfProcess(lines, source, { tail: ownTail, onEmpty }) : lines,
@@ -183,18 +197,14 @@ async function logs({ cluster, args: [name = ''], options }: Call): Promise<unde
     `--tail=${typeof tail === 'string' && ownTail === undefined ? tail : -1}`,
     ...(typeof since === 'string' ? [`--since=${since}`] : []),
   ];
-  const containers = container === undefined ? '--all-containers' : `--container=${container}`;
-  const isRead =
-    follows === true
-      ? await follow(reader, selector, flags)
-      : await stream(reader, [pod ?? selector, containers, ...flags]);
-  if (!isRead) throw new Error(`not all logs of ${job.metadata.name} could be read`);
+  const isRead = await (follows === true ? follow : printOnce)(reader, flags);
+  if (!isRead) throw new Error(`not all logs of ${target.name} could be read`);
   return undefined;
 }
 
-export const LOGS_COMMAND: CommandEntry = {
+const JOB_LOGS: CommandEntry = {
   usage: 'task logs <job>',
-  does: 'logs of all instances of a job, in one stream; with -o json, one object per line',
+  does: 'logs of all instances of a job, or of deployment/web and the like, in one stream; with -o json, one object per line',
   options: [
     ['-f, --follow', 'streams new lines, including those from instances that start later'],
     ['--instance <number>', 'one instance only'],
@@ -207,5 +217,9 @@ export const LOGS_COMMAND: CommandEntry = {
     ['--timestamps', 'prints the time of each line'],
     ['-c, --container <name>', 'one container only'],
   ],
-  run: logs,
+  run: jobLogs,
 };
+
+export const LOGS_COMMAND: CommandEntry = orOwner(JOB_LOGS, (owners, call) =>
+  logs(ownerSource(call.cluster, onlyOwner(owners), instanceIn(call.options)), call),
+);

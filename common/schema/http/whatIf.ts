@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { ADHOC_JOBS, API_VERSION, SERVICE_JOBS } from '../mezzoKinds.ts';
+import { isWorkload } from '../workloadKinds.ts';
 
 export const WHAT_IF_PATH = '/api/what-if';
 
@@ -20,6 +21,27 @@ export const ImaginedHead = z.object({
   kind: z.enum(['ServiceJob', 'AdhocJob']),
   metadata: z.object({ name: Name, namespace: Name, uid: Name.optional() }),
 });
+
+export const WHAT_IF_WORKLOAD_PATH = `${WHAT_IF_PATH}/workload`;
+
+const Texts = z.record(z.string(), z.string()).optional();
+
+/** A Pod, or a workload of another controller. */
+export const ImaginedWorkload = z
+  .object({
+    apiVersion: Name,
+    kind: Name,
+    metadata: z.object({
+      name: Name,
+      namespace: Name,
+      uid: Name.optional(),
+      labels: Texts,
+      annotations: Texts,
+    }),
+    spec: z.looseObject({}),
+    status: z.object({ rayClusterName: Name.optional() }).optional(),
+  })
+  .refine(isWorkload, { path: ['kind'], message: 'Mezzo does not know the Pods of this kind' });
 
 export const WHAT_IF_RECLAIM_PATH = `${WHAT_IF_PATH}/reclaim`;
 

@@ -12,6 +12,7 @@ import type {
   ReclaimPreview,
 } from '../../../common/schema/http/whatIf.ts';
 import type { UsageBoard } from '../capacity/usage.ts';
+import type { ImaginedOwner } from '../guests/whatIf/whatIfOwner.ts';
 import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
 import type { FrameworkHub } from '../mesos/frameworks/hub.ts';
 import type { Feed } from '../views/feed/feed.ts';
@@ -98,6 +99,7 @@ export interface AppOptions {
   readonly journal?: Pick<Journal, 'read'> | undefined;
   /** Evaluates a hypothetical job. If absent, what-if requests are not supported. */
   readonly whatIf?: (imagined: ImaginedJob) => Promise<WhatIf>;
+  readonly whatIfOwner?: (imagined: ImaginedOwner) => Promise<WhatIf>;
   /** Returns undefined while the waiting tasks are unknown. */
   readonly whatIfReclaim?: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   /** Returns undefined while the waiting tasks are unknown. */

@@ -31,7 +31,7 @@ function withRequests(container: Container): Container {
   return { ...container, resources };
 }
 
-const asPod = memoize(
+export const asPod = memoize(
   ({ metadata, spec }: Template): Pod => ({
     metadata: { ...metadata, name: '' },
     spec: {
@@ -68,11 +68,12 @@ export function decideMembership(
   pod: Pod,
   owner: GuestOwner,
   object: KubeObject,
+  partName?: string,
 ): Membership | undefined {
   const gang = ownerKindOf(owner).gangs?.gangOf(object, pod.metadata);
   if (gang === undefined || !mayJoin(pod)) return undefined;
   const joining = joiningParts(gang.parts);
-  const own = joining.find(({ name }) => name === gang.part);
+  const own = joining.find(({ name }) => name === (partName ?? gang.part));
   if (own === undefined) return undefined;
   const shared = (among: typeof joining, key: string) =>
     among.map(({ template }) => settingOf(template, key)).find(Boolean);

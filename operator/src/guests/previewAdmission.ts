@@ -6,10 +6,6 @@ import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import type { AdmissionPreview, PreviewedPod } from '../../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { liveTaskOf } from '../capacity/ledger.ts';
-import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
-import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
-import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
-import type { RevisionSpec } from '../jobs/shared/revision.ts';
 import { Budgets } from '../placement/preemption/budgets.ts';
 import { inSlices } from '../runtime/inSlices.ts';
 import { tryEach } from '../runtime/tryEach.ts';
@@ -17,11 +13,9 @@ import type { World } from '../runtime/world.ts';
 import type { PreemptionController } from '../scheduler/passes/preemptionController.ts';
 import { readJobOf, whyJobWouldFail } from '../tasks/jobTracking.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
-import { decideDemand } from './decideDemand.ts';
-import { decideTickets } from './decideTickets.ts';
 import { asIfAdmitted, podSetKeysOf } from './guestBook.ts';
 import { type GuestPod, membersAmong } from './rules/members.ts';
-import { needsOf } from './rules/needs.ts';
+import { CONCURRENT_READS, gatherSupposedClaims, supposeDemand } from './supposeDemand.ts';
 
 interface Sources {
   readonly world: World;
@@ -30,8 +24,6 @@ interface Sources {
   readonly sliceMs?: number | undefined;
   readonly preemption: Pick<PreemptionController, 'previewSupposed'>;
 }
-
-const CONCURRENT_READS = 8;
 
 /**
  * Predicts what the label `mezzo.dev/admit=true` on namespaces would do: the terms of their Pods, and
@@ -50,8 +42,8 @@ export async function previewAdmission(
   const added = gated.filter(({ metadata }) => !queued.has(metadata.uid));
   const refusals = await gatherJobRefusals(sources, staying);
   let waiting: readonly PendingTask[] = [];
-  for (const [namespace = '', pods] of Map.groupBy(added, ({ metadata }) => metadata.namespace))
-    waiting = waiting.concat(await gatherDemand(sources, namespace, pods));
+  for (const pods of Map.groupBy(added, ({ metadata }) => metadata.namespace).values())
+    waiting = waiting.concat(await gatherDemand(sources, pods));
   const running = staying.flatMap((pod) => liveTaskOf(pod) ?? []);
   const { victims, truncated, essential } = await preemption.previewSupposed({
     running,
@@ -128,39 +120,10 @@ async function gatherJobRefusals({ kube }: Sources, pods: readonly GuestPod[]) {
 /** Returns the tasks of pending Pods. They have no gate, so they are in no gang. */
 async function gatherDemand(
   sources: Sources,
-  namespace: string,
   pods: readonly GuestPod[],
 ): Promise<readonly PendingTask[]> {
-  const claims = new Map<string, ClaimsVerdict | undefined>();
-  const read = async ([shape, { spec }]: readonly [string, GuestPod]): Promise<void> => {
-    const template = { podTemplate: { spec } } as unknown as RevisionSpec;
-    claims.set(shape, await gatherClaims({ ...sources, isGuest: true }, namespace, template));
-  };
-  await tryEach(new Map(pods.map((pod) => [needsOf(pod).shape, pod])), read, CONCURRENT_READS);
-  const facts = {
-    claims,
-    policy: gatherJobPolicy(sources.world),
-    nowMs: sources.clock.nowMs(),
-    ...WITHOUT_HISTORY,
-  };
-  return [...Map.groupBy(pods, ({ guest }) => guest.set).values()].flatMap((ofSet) => {
-    const tickets = decideTickets({ ...facts, members: membersAmong(ofSet) });
-    return decideDemand({ ...facts, ...tickets }).pending.map(({ task }) => task);
-  });
+  const claims = await gatherSupposedClaims(sources, pods);
+  return [...Map.groupBy(pods, ({ guest }) => guest.set).values()].flatMap((ofSet) =>
+    supposeDemand(sources, ofSet, claims).pending.map(({ task }) => task),
+  );
 }
-
-/** The facts of a PodSet for which no room or place is held. */
-const WITHOUT_HISTORY = {
-  parts: new Map(),
-  bounds: undefined,
-  staying: [],
-  former: new Map<string, never>(),
-  promised: new Map<number, never>(),
-  releasing: new Set<never>(),
-  vacancies: [],
-  vacated: [],
-  gang: undefined,
-  mayStartOn: () => true,
-  succession: { unneeded: [], ofRollout: [], own: [], overtaken: [] },
-  overtakenSinceMs: Infinity,
-};

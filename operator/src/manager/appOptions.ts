@@ -40,6 +40,7 @@ export function appOptions(operator: Operator, http: HttpOptions): AppOptions {
     usage,
     feed,
     whatIf,
+    whatIfOwner: operator.whatIfOwner,
     whatIfReclaim: operator.whatIfReclaim,
     whatIfAdmit: operator.whatIfAdmit,
     selfChecks: http.selfChecks,

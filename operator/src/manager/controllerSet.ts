@@ -4,7 +4,6 @@ import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
 import type { Metrics } from '../../../common/ports/metrics.ts';
 import type { Webhook } from '../../../common/ports/webhook.ts';
-import type { AdmissionPreview } from '../../../common/schema/http/whatIf.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { auditTaskTable } from '../capacity/auditTaskTable.ts';
 import { ledgerOf } from '../capacity/ledger.ts';
@@ -12,7 +11,6 @@ import type { UsageBoard } from '../capacity/usage.ts';
 import { withGuest } from '../guests/guestBook.ts';
 import { hasLostRoom } from '../guests/hasLostRoom.ts';
 import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWorkloads.ts';
-import { previewAdmission } from '../guests/previewAdmission.ts';
 import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
@@ -22,8 +20,6 @@ import { StatusPace } from '../jobs/shared/statusPace.ts';
 import { createGuestSizingStore } from '../jobs/sizing/guestSizingStore.ts';
 import { SizingBook } from '../jobs/sizing/sizingBook.ts';
 import { VolumeHolds } from '../jobs/state/volumeHolds.ts';
-import type { ImaginedJob, WhatIf } from '../jobs/whatIf/types.ts';
-import { whatIf } from '../jobs/whatIf/whatIf.ts';
 import { createNoticeController } from '../notices/noticeController.ts';
 import { AllocationLoop } from '../offers/allocationLoop.ts';
 import type { AllocationState } from '../offers/allocationState.ts';
@@ -67,6 +63,7 @@ import { Feed } from '../views/feed/feed.ts';
 import type { ViewInput } from '../views/gatherViews.ts';
 import { guestControllers } from './guestControllers.ts';
 import type { OperatorConfig } from './operatorConfig.ts';
+import { type Predictions, wireWhatIf } from './predictions.ts';
 import { roleControllers } from './roleControllers.ts';
 import { shownShares } from './shownShares.ts';
 
@@ -101,7 +98,7 @@ export interface ControllerSetOptions {
 }
 
 /** The controllers of one process, wired to each other. Nothing runs until it is started. */
-export interface ControllerSet {
+export interface ControllerSet extends Predictions {
   readonly jobs: Pick<JobWorkloads, 'memory'>;
   readonly controllers: readonly Controller[];
   readonly loop: AllocationLoop;
@@ -116,8 +113,6 @@ export interface ControllerSet {
   readonly placeholders: PlaceholderController | undefined;
   readonly sizing: SizingBook;
   readonly revoker: Revoker;
-  whatIf(imagined: ImaginedJob): Promise<WhatIf>;
-  whatIfAdmit(...namespaces: string[]): Promise<AdmissionPreview>;
   readonly feed: Feed;
   viewInput(): ViewInput;
   readonly launcher: LaunchQueue;
@@ -171,6 +166,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
     previousLeaderWritesUntilMs: options.previousLeaderWritesUntilMs,
   };
   const parts = { allocation, launcher, suspects, scheduler, preemption, sizing, viewInput, jobs };
+  const sliceMs = config.workSliceMs;
   return {
     ...allocating,
     ...parts,
@@ -203,13 +199,7 @@ function wireControllers(options: WiringOptions): ControllerSet {
     audit: wireAudit(options, loop),
     revoker: new Revoker({ world, kube, clock, log, recorder, usage, workloads }),
     feed: new Feed({ ...options, allocation, shares, sizing, demands }),
-    whatIfAdmit: (...names) =>
-      previewAdmission({ world, kube, clock, preemption, sliceMs: config.workSliceMs }, names),
-    whatIf: (imagined) =>
-      whatIf(
-        { world, kube, clock, allocation, preemption, sliceMs: config.workSliceMs, ...podSettings },
-        imagined,
-      ),
+    ...wireWhatIf({ world, kube, clock, allocation, preemption, sliceMs, ...podSettings }),
   };
 }
 

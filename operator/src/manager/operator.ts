@@ -82,6 +82,7 @@ export interface Operator {
   readonly reportAnswerFor: ControllerSet['sizing']['reportAnswerFor'];
   /** Predicts what would happen to a job; most precise on the leader. */
   readonly whatIf: ControllerSet['whatIf'];
+  readonly whatIfOwner: ControllerSet['whatIfOwner'];
   /** Returns undefined while this process does not know the waiting tasks. */
   readonly whatIfReclaim: (policy: ImaginedPolicy) => Promise<ReclaimPreview> | undefined;
   readonly whatIfAdmit: (...namespaces: string[]) => Promise<AdmissionPreview> | undefined;
@@ -152,6 +153,7 @@ class OperatorProcess implements Operator {
   readonly reportAnswerFor: Operator['reportAnswerFor'] = (node) =>
     this.#controllers.sizing.reportAnswerFor(node);
   readonly whatIf: Operator['whatIf'] = (imagined) => this.#controllers.whatIf(imagined);
+  readonly whatIfOwner: Operator['whatIfOwner'] = (owner) => this.#controllers.whatIfOwner(owner);
   readonly whatIfReclaim: Operator['whatIfReclaim'] = (policy) =>
     this.#knowsWaiting() ? this.#controllers.preemption.previewReclaim(policy) : undefined;
   readonly whatIfAdmit: Operator['whatIfAdmit'] = (...namespaces) =>

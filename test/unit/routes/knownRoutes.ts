@@ -35,6 +35,17 @@ const FILTERED = { reveals: true, partial: true } as const;
 const PLAIN: readonly Probe[] = [{}];
 const NODE = 'node-1';
 
+const workload = (role: string, namespace = 'shop'): Probe['body'] => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: {
+    name: 'big',
+    namespace,
+    labels: { 'mezzo.dev/role': role, 'mezzo.dev/tier': 'production' },
+  },
+  spec: { containers: [{ name: 'app', resources: { requests: { cpu: '3' } } }] },
+});
+
 const whatIf = (spec: object, namespace = 'shop'): Probe['body'] => ({
   apiVersion: 'mezzo.dev/v1alpha1',
   kind: 'ServiceJob',
@@ -119,6 +130,12 @@ export function operatorRoutes({ task, uid, framework }: HiddenNames): KnownRout
     ],
     'POST /api/what-if/reclaim': [{ body: { reclaim: 'FairShare' } }],
     'POST /api/what-if/admit': [{ body: { namespace: 'payroll' }, status: 403 }],
+    'POST /api/what-if/workload': [
+      { body: workload('sales'), ...FILTERED },
+      { body: workload('sales', 'empty'), ...FILTERED },
+      { body: workload('finance'), reveals: true },
+      { body: workload('finance', 'payroll'), status: 403 },
+    ],
     'POST /api/what-if': [
       { body: whatIf({ role: 'sales', tier: 'production' }), ...FILTERED },
       // A service account may ask about its own namespace without any permission.

@@ -6,15 +6,18 @@ import type { AccessScope } from '../../../../common/ports/access.ts';
 import {
   IMAGINED_KINDS,
   ImaginedHead,
+  ImaginedWorkload,
   RESTRICTED,
   WHAT_IF_ADMIT_PATH,
   WHAT_IF_PATH,
   WHAT_IF_RECLAIM_PATH,
+  WHAT_IF_WORKLOAD_PATH,
 } from '../../../../common/schema/http/whatIf.ts';
-import { PERSISTENT_VOLUME_CLAIMS } from '../../../../common/schema/kubeKinds.ts';
+import { PERSISTENT_VOLUME_CLAIMS, PODS } from '../../../../common/schema/kubeKinds.ts';
 import { faultOf } from '../../../../common/schema/mesos/lenient.ts';
 import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { kindEntryOf, schemaFaultOf } from '../../../../common/schema/schemaFault.ts';
+import type { ImaginedOwner } from '../../guests/whatIf/whatIfOwner.ts';
 import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
 import type { RouteContext } from '../context.ts';
 import { methodNotAllowed, sendError } from '../errors.ts';
@@ -42,7 +45,7 @@ const READ_CLAIMS = { group: '', resource: PERSISTENT_VOLUME_CLAIMS.plural, verb
  */
 export function whatIfRoutes(context: RouteContext): Router {
   const router = Router({ strict: true, caseSensitive: true });
-  const { whatIf, clock, log } = context;
+  const { whatIf, whatIfOwner, clock, log } = context;
   if (whatIf === undefined) return router;
   const guard = createGuard(context);
   const limit = limitOf(clock, ANSWERS_PER_SECOND, BURST);
@@ -66,54 +69,63 @@ export function whatIfRoutes(context: RouteContext): Router {
     });
     router.all(path, methodNotAllowed('POST'));
   }
-  router.post(WHAT_IF_PATH, async (request, response) => {
-    const principal = await admit(request, response);
-    if (principal === undefined) return;
-    const asked = await readJob(request, response);
-    if (asked === undefined) return;
-    const caller = { principal, response };
-    const imagined = await withPermissions(context, caller, asked);
-    if (imagined === undefined) return;
-    if (!limit.take('')) {
-      tooManyRequests(response);
-      return;
-    }
-    const limits = request.query[RESTRICTED] === undefined ? {} : FEWEST_PERMISSIONS;
-    const answer = await whatIf({ ...imagined, ...limits }).catch((error: unknown): undefined => {
-      log.warn('a what-if question could not be answered', { error });
-      sendError(response, 503, 'The what-if request could not be evaluated; retry later');
+  const serve = (path: string, read: (body: unknown) => Question | string): void => {
+    router.post(path, async (request, response) => {
+      const principal = await admit(request, response);
+      if (principal === undefined) return;
+      const json = await readJson(request, response);
+      if (json === undefined) return;
+      const asked = read(json.value);
+      if (typeof asked === 'string') {
+        sendError(response, 400, asked);
+        return;
+      }
+      const caller = { principal, response };
+      const permissions = await permissionsOf(context, caller, asked);
+      if (permissions === undefined) return;
+      if (!limit.take('')) {
+        tooManyRequests(response);
+        return;
+      }
+      const limits = request.query[RESTRICTED] === undefined ? {} : FEWEST_PERMISSIONS;
+      const answer = await asked
+        .answer({ ...permissions, ...limits })
+        .catch((error: unknown): undefined => {
+          log.warn('a what-if question could not be answered', { error });
+          sendError(response, 503, 'The what-if request could not be evaluated; retry later');
+        });
+      const part = answer && (await withSeenVictims(context, caller, answer));
+      if (part !== undefined) response.json(part);
     });
-    const part = answer && (await withSeenVictims(context, caller, answer));
-    if (part !== undefined) response.json(part);
-  });
-  router.all(WHAT_IF_PATH, methodNotAllowed('POST'));
+    router.all(path, methodNotAllowed('POST'));
+  };
+  serve(WHAT_IF_PATH, (body) => readJob(body, whatIf));
+  if (whatIfOwner) serve(WHAT_IF_WORKLOAD_PATH, (body) => readWorkload(body, whatIfOwner));
   return router;
 }
 
 /**
- * Adds the caller's permissions, which determine what the answer may reveal. Returns undefined if
+ * Reads the caller's permissions, which determine what the answer may reveal. Returns undefined if
  * an error was sent.
  */
-async function withPermissions(
+async function permissionsOf(
   context: RouteContext,
   caller: Caller,
-  asked: RequestedJob,
-): Promise<ImaginedJob | undefined> {
+  { ref, namespace }: Question,
+): Promise<Permissions | undefined> {
   const { principal, response } = caller;
-  const { namespace = '' } = asked.job.metadata;
-  const ref = IMAGINED_KINDS[asked.kind];
   const own: AccessScope = { ref, namespace };
   const all: AccessScope = { ref: SERVICE_JOBS };
   const visibility = await reviewVisibility(context, caller, [own, all]);
   if (visibility === undefined) return undefined;
   if (!visibility.sees(own)) {
-    const right = `list ${ref.plural}.${ref.group} in namespace ${namespace}`;
+    const right = `list ${[ref.plural, ref.group || []].flat().join('.')} in namespace ${namespace}`;
     sendError(response, 403, `You may not ${right}`);
     return undefined;
   }
   const verdict = await context.operatorApi.access.may(principal, { ...READ_CLAIMS, namespace });
   const mayReadClaims = verdict.kind === 'allowed';
-  return { ...asked, mayReadClaims, hidesOtherNamespaces: !visibility.sees(all) };
+  return { mayReadClaims, hidesOtherNamespaces: !visibility.sees(all) };
 }
 
 /**
@@ -149,7 +161,13 @@ async function withSeenVictims(
   };
 }
 
-type RequestedJob = Pick<ImaginedJob, 'kind' | 'job'>;
+type Permissions = Pick<ImaginedJob, 'mayReadClaims' | 'hidesOtherNamespaces'>;
+
+/** A valid request. The caller must be allowed to list `ref` in `namespace`. */
+interface Question extends Pick<AccessScope, 'ref'> {
+  readonly namespace: string;
+  readonly answer: (permissions: Permissions) => Promise<WhatIf>;
+}
 
 async function readJson(request: Request, response: Response) {
   const body = await readBody(request, JOB_BYTES);
@@ -162,20 +180,27 @@ async function readJson(request: Request, response: Response) {
   return json;
 }
 
-async function readJob(request: Request, response: Response): Promise<RequestedJob | undefined> {
-  const json = await readJson(request, response);
-  if (json === undefined) return undefined;
-  const head = ImaginedHead.safeParse(json.value);
-  if (!head.success) {
-    sendError(response, 400, faultOf(head.error, 'job'));
-    return undefined;
-  }
-  const { kind } = head.data;
-  const { spec } = json.value as ImaginedJob['job'];
+/** Returns the question, or what is wrong with the body. */
+function readJob(body: unknown, whatIf: NonNullable<RouteContext['whatIf']>): Question | string {
+  const head = ImaginedHead.safeParse(body);
+  if (!head.success) return faultOf(head.error, 'job');
+  const { kind, metadata } = head.data;
+  const { spec } = body as ImaginedJob['job'];
   const job = { ...head.data, spec } as ImaginedJob['job'];
-  const entry = kindEntryOf(IMAGINED_KINDS[kind]);
+  const ref = IMAGINED_KINDS[kind];
+  const entry = kindEntryOf(ref);
   const fault = entry && schemaFaultOf(entry, job);
-  if (fault === undefined) return { kind, job };
-  sendError(response, 400, fault.message);
-  return undefined;
+  if (fault !== undefined) return fault.message;
+  return { ref, namespace: metadata.namespace, answer: (may) => whatIf({ kind, job, ...may }) };
+}
+
+function readWorkload(
+  body: unknown,
+  whatIf: NonNullable<RouteContext['whatIfOwner']>,
+): Question | string {
+  const read = ImaginedWorkload.safeParse(body);
+  if (!read.success) return faultOf(read.error, 'workload');
+  const object = read.data as ImaginedOwner['object'];
+  const { namespace } = read.data.metadata;
+  return { ref: PODS, namespace, answer: (may) => whatIf({ object, ...may }) };
 }

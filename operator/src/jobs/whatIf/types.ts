@@ -29,6 +29,8 @@ export interface WhatIf {
   readonly asked: number;
   /** Explains which aspects were not evaluated, and why. */
   readonly unjudged?: string;
+  /** The terms of guests, and what the answer assumes. */
+  readonly notes?: readonly string[];
   /** Where instances would start now. */
   readonly starts: readonly { readonly agent: string; readonly instances: number }[];
   /**

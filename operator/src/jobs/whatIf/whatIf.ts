@@ -15,7 +15,10 @@ import type { AllocationState } from '../../offers/allocationState.ts';
 import { quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { decidePendingReport } from '../../placement/decidePendingReport.ts';
 import { decideStarts } from '../../placement/decideStarts.ts';
-import { gatherSimulation } from '../../placement/gather/gatherSimulation.ts';
+import {
+  gatherSimulation,
+  type SimulationSources,
+} from '../../placement/gather/gatherSimulation.ts';
 import type { Decision } from '../../placement/preemption/decidePreemption.ts';
 import { withBudget } from '../../placement/protectingBudget.ts';
 import type { Simulation } from '../../placement/simulation.ts';
@@ -62,9 +65,9 @@ export interface WhatIfOptions {
 /**
  * Maximum number of instances to evaluate, because each is compared with every agent that has room.
  */
-const MAX_EVALUATED_INSTANCES = 100;
+export const MAX_EVALUATED_INSTANCES = 100;
 /** The maximum for a gang, whose answer depends on its last member. */
-const MAX_EVALUATED_MEMBERS = 500;
+export const MAX_EVALUATED_MEMBERS = 500;
 
 /** The allowance of an existing job follows from the stored job, and not from the imagined one. */
 function gatherImaginedClosure(world: World, { kind, job }: ImaginedJob, nowMs: number) {
@@ -80,7 +83,7 @@ function gatherImaginedClosure(world: World, { kind, job }: ImaginedJob, nowMs: 
  * Predicts what the cluster would do with a job now, using the same functions as for existing jobs.
  */
 export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Promise<WhatIf> {
-  const { world, clock, allocation, sliceMs = Number.POSITIVE_INFINITY } = options;
+  const { world, clock, sliceMs = Number.POSITIVE_INFINITY } = options;
   const { kind, job, mayReadClaims, hidesOtherNamespaces = false } = imagined;
   const { namespace = '', uid } = job.metadata;
   const claims = mayReadClaims
@@ -138,17 +141,11 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
     podName: `${job.metadata.name}-${instance}`,
     sinceMs: nowMs,
   }));
-  const gathered = allocation.snapshot();
-  const kept = quotaLedgerAt(gathered);
-  const simulation = gatherSimulation({
-    world,
-    snapshot: gathered.snapshot,
-    kept: hidesOtherNamespaces ? hideOtherNamespaces(kept, namespace) : kept,
+  const simulation = simulationFor(options, {
     role: group.role,
     tasks,
-    nowMs,
-    cluster: allocation.cluster(),
-    podSlots: allocation.podSlots(),
+    namespace,
+    hidesOtherNamespaces,
   });
   // Instances are placed one by one, and `allOrNone` then applies the rule of a gang.
   const { gang: _gang, ...single } = together > 0 ? inBestPlace(simulation, open, pending) : open;
@@ -163,6 +160,30 @@ export async function whatIf(options: WhatIfOptions, imagined: ImaginedJob): Pro
   return await withMoves(options, answer, { group: open, together });
 }
 
+interface Asker extends Pick<SimulationSources, 'role' | 'tasks'> {
+  readonly namespace: string;
+  readonly hidesOtherNamespaces: boolean;
+}
+
+/** Returns a simulation of the present cluster, whose reports name only what the caller may see. */
+export function simulationFor(
+  { world, clock, allocation }: WhatIfOptions,
+  { role, tasks, namespace, hidesOtherNamespaces }: Asker,
+): Simulation {
+  const gathered = allocation.snapshot();
+  const kept = quotaLedgerAt(gathered);
+  return gatherSimulation({
+    world,
+    snapshot: gathered.snapshot,
+    kept: hidesOtherNamespaces ? hideOtherNamespaces(kept, namespace) : kept,
+    role,
+    tasks,
+    nowMs: clock.nowMs(),
+    cluster: allocation.cluster(),
+    podSlots: allocation.podSlots(),
+  });
+}
+
 /** Explains why the claims keep a gang from starting `together` instances. */
 function whyNotTogether(claims: ClaimsVerdict | undefined, together: number): string | undefined {
   const { starts = together } = startsOf(claims);
@@ -175,33 +196,43 @@ function* startOrPreempt(
   simulation: Simulation,
   { hidesOtherNamespaces, ...request }: StartRequest & { readonly hidesOtherNamespaces: boolean },
 ): Generator<void, Pick<WhatIf, 'starts' | 'why' | 'heldBack' | 'preempts'>> {
-  const nowMs = options.clock.nowMs();
-  const { agents, next, whyNot } = startClaimed(simulation, request);
-  const starts = [...Map.groupBy(agents, (agent) => agent)].map(([agent, placed]) => ({
-    agent,
-    instances: placed.length,
-  }));
+  const { agents: besides, next, whyNot } = startClaimed(simulation, request);
+  const starts = countStarts(besides);
   if (next === undefined) return { starts, ...whyNot };
-  const fromMs = preemptsFromMs(
-    gatherJobPolicy(options.world).roleOf.get(request.group.role),
-    nowMs,
+  const tasks = Math.max(1, request.pending.length - besides.length);
+  const rest = { group: next.group, besides, tasks, whyNot, hidesOtherNamespaces };
+  return { starts, ...(yield* preemptFor(options, rest)) };
+}
+
+export const countStarts = (agents: readonly AgentId[]): WhatIf['starts'] =>
+  Array.from(
+    Map.groupBy(agents, (agent) => agent),
+    ([agent, { length }]) => ({ agent, instances: length }),
   );
-  if (fromMs === undefined) return { starts, ...whyNot };
+
+interface Roomless extends Pick<StartResult, 'whyNot'> {
+  readonly group: TaskGroup;
+  /** The agents of the tasks that have room. */
+  readonly besides: readonly AgentId[];
+  readonly tasks: number;
+  readonly hidesOtherNamespaces: boolean;
+}
+
+/** Plans preemptions for tasks without room, if their role may preempt. */
+export function* preemptFor(
+  { world, clock, preemption }: WhatIfOptions,
+  { group, besides, tasks, whyNot, hidesOtherNamespaces }: Roomless,
+): Generator<void, Pick<WhatIf, 'why' | 'heldBack' | 'preempts'>> {
+  const nowMs = clock.nowMs();
+  const fromMs = preemptsFromMs(gatherJobPolicy(world).roleOf.get(group.role), nowMs);
+  if (fromMs === undefined) return whyNot;
   yield;
-  const decision = options.preemption.propose(
-    next.group,
-    agents,
-    Math.max(1, request.pending.length - agents.length),
-  );
+  const decision = preemption.propose(group, besides, tasks);
   const why =
     hidesOtherNamespaces && decision.noPlan?.kind === 'blocked'
       ? { ...decision, noPlan: { ...decision.noPlan, why: BLOCKED } }
       : decision;
-  return {
-    starts,
-    ...whyNot,
-    ...withPreemption(whyNot.why, why, (fromMs - nowMs) / 1000),
-  };
+  return { ...whyNot, ...withPreemption(whyNot.why, why, (fromMs - nowMs) / 1000) };
 }
 
 /** Replaces a reason that may name objects of other namespaces. */
@@ -277,7 +308,7 @@ function startAll(
   return { ...others, agents: [first, ...others.agents] };
 }
 
-function startIn(simulation: Simulation, pending: readonly PendingTask[]): StartResult {
+export function startIn(simulation: Simulation, pending: readonly PendingTask[]): StartResult {
   const agents = decideStarts(simulation, pending);
   const next = pending[agents.length];
   if (next === undefined) return { agents, next, whyNot: {} };

@@ -1,0 +1,78 @@
+import { podSetKeyOf } from '../../../common/model/guest.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import type { ClaimsVerdict } from '../jobs/claims/decideClaims.ts';
+import { gatherClaims } from '../jobs/claims/gatherClaims.ts';
+import { gatherJobPolicy } from '../jobs/shared/gatherJobPolicy.ts';
+import type { RevisionSpec } from '../jobs/shared/revision.ts';
+import { Budgets } from '../placement/preemption/budgets.ts';
+import { tryEach } from '../runtime/tryEach.ts';
+import type { World } from '../runtime/world.ts';
+import { type DemandFacts, decideDemand, type PodSetDemand } from './decideDemand.ts';
+import { decideGuestGang } from './decideGuestGang.ts';
+import { decideTickets } from './decideTickets.ts';
+import { gatherGangBounds } from './gatherGangBounds.ts';
+import { type GuestPod, membersAmong } from './rules/members.ts';
+import { needsOf } from './rules/needs.ts';
+
+interface Sources {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+}
+
+export const CONCURRENT_READS = 8;
+
+/** Reads the claims of Pods of one namespace, by shape. */
+export async function gatherSupposedClaims(
+  sources: Sources,
+  pods: readonly GuestPod[],
+): Promise<DemandFacts['claims']> {
+  const claims = new Map<string, ClaimsVerdict | undefined>();
+  const read = async ([shape, { metadata, spec }]: readonly [string, GuestPod]): Promise<void> => {
+    const template = { podTemplate: { spec } } as unknown as RevisionSpec;
+    const { namespace = '' } = metadata;
+    claims.set(shape, await gatherClaims({ ...sources, isGuest: true }, namespace, template));
+  };
+  await tryEach(new Map(pods.map((pod) => [needsOf(pod).shape, pod])), read, CONCURRENT_READS);
+  return claims;
+}
+
+/** Returns the demand of a PodSet that has only these waiting Pods, and for which no room is held. */
+export function supposeDemand(
+  { world, clock }: Sources,
+  pods: readonly GuestPod[],
+  claims: DemandFacts['claims'],
+): PodSetDemand {
+  const facts = {
+    ...WITHOUT_HISTORY,
+    claims,
+    members: membersAmong(pods),
+    policy: gatherJobPolicy(world),
+    nowMs: clock.nowMs(),
+  };
+  const gang = decideGuestGang({ ...facts, promised: 0 });
+  const bounds = gang && gatherGangBounds(world, gang, facts);
+  return decideDemand({ ...facts, ...decideTickets(facts), gang, bounds });
+}
+
+const WITHOUT_HISTORY = {
+  // No real PodSet has this key, so what the operator remembers of their pools stays as it is.
+  key: podSetKeyOf('', ''),
+  parts: new Map(),
+  staying: [],
+  former: new Map<string, never>(),
+  promised: new Map<number, never>(),
+  releasing: new Set<never>(),
+  vacancies: [],
+  vacated: [],
+  gathering: undefined,
+  incompleteSinceMs: undefined,
+  preempted: undefined,
+  leadsSinceMs: 0,
+  victims: () => new Set<never>(),
+  budgets: () => new Budgets([], new Map()),
+  mayStartOn: () => true,
+  succession: { unneeded: [], ofRollout: [], own: [], overtaken: [] },
+  overtakenSinceMs: Infinity,
+};

@@ -1,0 +1,208 @@
+import { NAMESPACE_QUEUES } from '../../../../common/model/queues.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { gangOwnerOf } from '../../../../common/schema/gangOwner.ts';
+import { guestOwnerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { resumingPatchOf } from '../../../../common/schema/workloadKinds.ts';
+import type { ImaginedJob, WhatIf } from '../../jobs/whatIf/types.ts';
+import {
+  MAX_EVALUATED_INSTANCES,
+  MAX_EVALUATED_MEMBERS,
+  type WhatIfOptions,
+} from '../../jobs/whatIf/whatIf.ts';
+import type { World } from '../../runtime/world.ts';
+import { hasClaims } from '../../tasks/hasClaims.ts';
+import { decideMembership } from '../decideMembership.ts';
+import { gatherReadings } from '../gatherReadings.ts';
+import { asIfAdmitted, isInAdmittedNamespace } from '../guestBook.ts';
+import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
+import { queueLabelOf } from '../rules/queues.ts';
+import { enabledGangOwnerOf } from '../rules/readings.ts';
+import { gatherSupposedClaims, supposeDemand } from '../supposeDemand.ts';
+import {
+  type ImaginedPart,
+  type ImaginedPods,
+  imaginePods,
+  type WrittenOwner,
+} from './imaginePods.ts';
+import { placeImagined } from './placeImagined.ts';
+
+export interface ImaginedOwner extends Pick<ImaginedJob, 'mayReadClaims' | 'hidesOtherNamespaces'> {
+  readonly object: WrittenOwner;
+}
+
+type GuestPart = ImaginedPart & { readonly pod: GuestPod };
+
+/** Each part is compared with every agent. */
+const MAX_PARTS = 32;
+
+const unanswered = (unjudged: string): WhatIf => ({
+  running: 0,
+  wanted: 0,
+  asked: 0,
+  starts: [],
+  unjudged,
+});
+
+/** Predicts what Mezzo would do with the Pods of a Deployment, Job or training job. Changes nothing. */
+export async function whatIfOwner(
+  options: WhatIfOptions,
+  question: ImaginedOwner,
+): Promise<WhatIf> {
+  const { world } = options;
+  const { object, mayReadClaims, hidesOtherNamespaces = false } = question;
+  const imagined = readPods(object);
+  if (imagined === undefined) return unanswered(`its spec is not that of a ${object.kind}`);
+  if (imagined.parts.length > MAX_PARTS)
+    return unanswered(`it has over ${MAX_PARTS} Pod templates`);
+  const parts = await gatherTerms(options, imagined);
+  const head = parts[0]?.pod;
+  if (head === undefined) return unanswered('it has no Pod template of its own');
+  const running = runningPodsOf(world, imagined.owner);
+  const { wanted, sets } = missingPods(parts, imagined.groups, running);
+  const pods = sets.flat();
+  const claims = await gatherSupposedClaims(options, mayReadClaims ? pods : []);
+  const demands = sets.map((set) => supposeDemand(options, set, claims));
+  const [fault] = demands.flatMap(({ blocked }) => [...blocked.values()]);
+  const placed = await placeImagined(options, {
+    sets: demands.map(({ pending }) => pending.map(({ task }) => task)),
+    namespace: object.metadata.namespace ?? '',
+    running,
+    hidesOtherNamespaces,
+  });
+  const why =
+    hidesOtherNamespaces && pods.some(({ guest }) => guest.fault?.reason === 'NamespaceNotAllowed')
+      ? ROLE_NOT_ALLOWED
+      : fault?.message;
+  const unjudged = [placed.unjudged ?? [], omissionsOf(question, parts)].flat().join('; ');
+  const expected = demands
+    .flatMap(({ pending }) => pending)
+    .filter(({ task }) => task.isExpected).length;
+  return {
+    running: running.length,
+    wanted: Math.max(wanted, pods.length + expected),
+    asked: pods.length + expected,
+    ...(why && { why }),
+    ...placed,
+    ...(unjudged && { unjudged }),
+    notes: notesOn(world, object, head),
+  };
+}
+
+/** Replaces a reason that lists the namespaces of the role. */
+const ROLE_NOT_ALLOWED =
+  'its role may not be used from this namespace; ask the platform team to add it to spec.namespaces of the Role';
+
+/** No API server has validated an object whose CRD is missing. */
+function readPods(object: WrittenOwner): ImaginedPods | undefined {
+  try {
+    const imagined = imaginePods(object);
+    const counts = [imagined.groups, ...imagined.parts.map(({ count }) => count)];
+    return counts.every((count) => Number.isInteger(count) && count >= 0) ? imagined : undefined;
+  } catch (error) {
+    if (error instanceof TypeError) return undefined;
+    throw error;
+  }
+}
+
+/** Gives each Pod its role, tier and gang, as if the API server had the owner. */
+async function gatherTerms(
+  { world, kube }: WhatIfOptions,
+  { owner, parts }: ImaginedPods,
+): Promise<readonly GuestPart[]> {
+  const first = parts[0]?.pod;
+  if (first === undefined) return [];
+  const get = ((ref, key) =>
+    ref.kind === owner.kind ? Promise.resolve(owner) : kube.get(ref, key)) as KubeApi['get'];
+  const read = await gatherReadings({ world, api: { get } }, first);
+  const gangOwner = enabledGangOwnerOf(first, world.gangsOf);
+  return parts.flatMap((part) => {
+    const member = gangOwner && decideMembership(part.pod, gangOwner, owner, part.name);
+    const reading = {
+      ...read(part.pod),
+      of: gangOwner ?? guestOwnerOf(first),
+      isRead: true,
+      member,
+    };
+    const pod = asIfAdmitted(world, { ...part.pod, guest: { reading } } as Pod);
+    return isGuestPod(pod) ? { ...part, pod } : [];
+  });
+}
+
+function runningPodsOf({ pods }: World, { kind, metadata }: WrittenOwner): readonly GuestPod[] {
+  const { staying } = membersAmong(pods.byIndex('dependsOn', `Namespace/${metadata.namespace}`));
+  return staying.filter((pod) =>
+    [pod.guest.owner, gangOwnerOf(pod), { kind: 'Pod', name: pod.metadata.name }].some(
+      (owner) => owner?.kind === kind && owner.name === metadata.name,
+    ),
+  );
+}
+
+/** Returns the number of Pods that do not run yet, and the first of them by PodSet. */
+function missingPods(parts: readonly GuestPart[], groups: number, running: readonly GuestPod[]) {
+  const size = parts.reduce((sum, { count }) => sum + count, 0);
+  const wanted = Math.max(0, size * groups - running.length);
+  const most = parts.some(({ pod }) => pod.guest.gang)
+    ? MAX_EVALUATED_MEMBERS
+    : MAX_EVALUATED_INSTANCES;
+  const pods: GuestPod[] = [];
+  // The running Pods are taken to be the first ones: leaders and heads come before workers.
+  let skipped = running.length % size;
+  for (let group = 0; pods.length < Math.min(wanted, MAX_EVALUATED_INSTANCES); group += 1) {
+    const hasStarted = skipped > 0;
+    for (const { pod, count } of parts) {
+      const { set, gang } = pod.guest;
+      const guest = {
+        ...pod.guest,
+        set: gang && groups > 1 ? `${set}-${group}` : set,
+        gang: hasStarted ? undefined : gang,
+      };
+      for (let index = skipped; index < count && pods.length < most; index += 1) {
+        const name = pod.metadata.name.replace(/0$/, String(running.length + pods.length));
+        pods.push({ ...pod, guest, metadata: { ...pod.metadata, name, uid: name } });
+      }
+      skipped = Math.max(0, skipped - count);
+    }
+  }
+  return { wanted, sets: [...Map.groupBy(pods, ({ guest }) => guest.set).values()] };
+}
+
+function omissionsOf(
+  { object, mayReadClaims }: ImaginedOwner,
+  parts: readonly GuestPart[],
+): string[] {
+  const { volumeClaimTemplates = [], replicatedJobs = [] } = object.spec;
+  return [
+    volumeClaimTemplates.length > 0 &&
+      'which agents can mount the claims of spec.volumeClaimTemplates',
+    !mayReadClaims &&
+      parts.some(({ pod }) => hasClaims(pod)) &&
+      'which agents can mount its volume claims, because you may not get persistentvolumeclaims',
+    replicatedJobs.length > parts.length && 'the jobs that start after others have completed',
+  ].filter((text) => text !== false);
+}
+
+/** Returns the terms of the Pods, and what the answer assumes. */
+function notesOn(world: World, object: WrittenOwner, head: GuestPod): string[] {
+  const { namespace: name = '', uid } = object.metadata;
+  const { role, tier, gang, fault } = head.guest;
+  const queues = world.namespaces.get({ name })?.metadata.annotations?.[NAMESPACE_QUEUES];
+  const hasQueue = queueLabelOf(object) !== undefined;
+  // An object with a uid comes from a dry run, in which admission has resumed it or not.
+  const isResumed = hasQueue && queues !== undefined && !uid && object.kind !== 'CronJob';
+  const gangKind = enabledGangOwnerOf(head, world.gangsOf) ? undefined : gangOwnerOf(head)?.kind;
+  return [
+    !fault && `role ${role}, tier ${tier}${gang ? `, in a gang of ${gang.size}` : ''}`,
+    !gang &&
+      gangKind !== undefined &&
+      `its Pods start one by one, because the chart value guests.gangsOf lacks ${gangKind}`,
+    hasQueue &&
+      queues === undefined &&
+      `its queue label has no effect, because namespace ${name} lacks the annotation ${NAMESPACE_QUEUES}`,
+    !isResumed &&
+      resumingPatchOf(object.spec) !== undefined &&
+      'it is suspended, so this applies only once it is resumed',
+    !isInAdmittedNamespace(world, head) &&
+      `this applies only once namespace ${name} is admitted; until then, kube-scheduler starts its Pods without shares, quotas or gangs`,
+  ].filter((text) => text !== false);
+}
