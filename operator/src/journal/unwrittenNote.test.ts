@@ -40,7 +40,8 @@ test('the next leader records a gap for the journal entries that its predecessor
       kind: 'gap',
       subject: 'one',
       scheduler: 'two',
-      message: 'entries were lost: up to 12 were still unwritten when the previous operator exited',
+      message:
+        'entries may be missing: up to 12 were still unconfirmed when the previous operator exited',
       details: { sinceMs: gap.sinceMs, untilMs: gap.untilMs, lost: 12 },
     },
   ]);

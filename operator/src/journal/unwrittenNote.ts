@@ -43,8 +43,12 @@ export class UnwrittenNote {
     this.#noted = lease.noted(ANNOTATION) ?? '';
     this.#left = gapIn(this.#noted);
     if (this.#left !== undefined) {
-      const why = `up to ${this.#left.lost} were still unwritten when the previous operator exited`;
-      record(gapEntry(this.#left, why, scheduler));
+      const why = `up to ${this.#left.lost} were still unconfirmed when the previous operator exited`;
+      // The previous operator may have written them after its last note.
+      record({
+        ...gapEntry(this.#left, why, scheduler),
+        message: `entries may be missing: ${why}`,
+      });
     }
     this.#cancel = repeat(clock, CHECK_MS, () => this.update());
   }
