@@ -35,7 +35,7 @@ export function gatherSites({ world, allocation, inMaintenance }: SiteSources): 
       allowsNode(world, group, node) &&
       !world.agents.get({ name })?.spec?.freeze &&
       !inMaintenance().has(name) &&
-      records().get(name)?.facts?.agent.suspendedReservations === undefined;
+      records().get(name)?.facts.agent?.suspendedReservations === undefined;
     const keptFrom = (group: TaskGroup): Resources => {
       const { agent, allocations = [] } = records().get(name)?.facts ?? {};
       if (agent === undefined || !(isOpen(name, group) || allowsUnready(group))) return capacity;
