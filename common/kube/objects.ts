@@ -1,6 +1,7 @@
 import { DELETION_NOTICE } from '../model/deletionNotice.ts';
 import {
   type DeleteOptions,
+  FIELD_MANAGERS,
   KubeApiError,
   type KubeObject,
   type ListPage,
@@ -31,6 +32,8 @@ export function prepare<T extends KubeObject>(ref: ResourceRef, parsed: unknown)
     const { managedFields, ...kept } = metadata;
     const writer = ref.group === GROUP ? specWriterOf(managedFields) : undefined;
     if (writer !== undefined) Object.defineProperty(kept, WRITTEN_BY, { value: writer });
+    // Jobs are not cached, and the operator returns a field of theirs to its managers.
+    if (ref.kind === 'Job') Object.defineProperty(kept, FIELD_MANAGERS, { value: managedFields });
     object['metadata'] = kept;
   }
   object['apiVersion'] ??= apiVersionOf(ref);

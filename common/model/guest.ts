@@ -40,8 +40,14 @@ export const ABOVE_LIMIT = 'mezzo.dev/above-limit';
 /** The annotation of a Job's Pod that Mezzo is about to evict: when the Job stopped counting it. */
 export const UNTRACKED_AT = 'mezzo.dev/untracked-at';
 
-/** The annotation of a Job: the time up to which the wait of its Pods was added to its deadline. */
+/** The annotation of a Job: the time up to which the wait of its Pods is in its credit. */
 export const DEADLINE_EXTENDED_UNTIL = 'mezzo.dev/deadline-extended-until';
+
+/** The annotation of a Job, in JSON: the wait that Mezzo adds to its deadline when that is near. */
+export const DEADLINE_CREDIT = 'mezzo.dev/deadline-credit';
+
+/** The annotation of a Job while its deadline is extended: the `activeDeadlineSeconds` of its author. */
+export const OWN_DEADLINE = 'mezzo.dev/own-deadline-seconds';
 
 /** The agent of a released guest that counts in its role, but holds no room. No node has this name. */
 export const NO_AGENT = '-';

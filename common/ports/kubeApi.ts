@@ -44,7 +44,19 @@ export interface SpecWriter {
  */
 export const WRITTEN_BY: unique symbol = Symbol('writtenBy');
 
+/** An entry of `metadata.managedFields`. */
+export interface FieldManager {
+  readonly manager?: string;
+  readonly operation?: string;
+  readonly subresource?: string;
+  readonly fieldsV1?: { readonly [field: string]: { readonly [field: string]: object } };
+}
+
+/** Key of the `managedFields` in the metadata of a Job. Like `WRITTEN_BY`, it is neither sent nor copied. */
+export const FIELD_MANAGERS: unique symbol = Symbol('fieldManagers');
+
 export interface ObjectMeta {
+  readonly [FIELD_MANAGERS]?: readonly FieldManager[];
   readonly [WRITTEN_BY]?: SpecWriter;
   readonly name: string;
   readonly namespace?: string;
@@ -131,7 +143,7 @@ export interface WriteOptions {
 
 export interface PatchOptions extends WriteOptions {
   readonly subresource?: 'status' | 'scale' | 'resize';
-  /** The field manager for `apply` patches. */
+  /** The field manager. An `apply` patch needs one. */
   readonly fieldManager?: string;
   readonly force?: boolean;
 }

@@ -11,6 +11,7 @@ test.each([
   ['PUT', '/gate', '{}', 405],
   ['POST', '/gate', '{', 400],
   ['POST', '/gate', '{"request":{"uid":"u","object":null}}', 400],
+  ['POST', '/deadline', '{"request":{"uid":"u","object":{"spec":{}}}}', 400],
 ])('answers %s %s with the body %s with %d', async (method, path, body, status) => {
   const app = createGateWebhook(log);
   const server = await startServer({

@@ -21,9 +21,9 @@ import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
 import { taskViewOf } from '../tasks/taskView.ts';
 import { killTask } from '../tasks/taskWrites.ts';
+import { type DeadlineOptions, isPreempted, JobDeadlines } from './deadlines/jobDeadlines.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
-import { isPreempted, JobDeadlines } from './jobDeadlines.ts';
 import {
   deletePodSet,
   isBeingCreated,
@@ -46,6 +46,7 @@ import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
 import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 
 type Options = QueueOptions &
+  DeadlineOptions &
   ReportOptions &
   RolloutOptions &
   UnboundOptions & {

@@ -1,4 +1,5 @@
 import type { Metrics } from '../../../common/ports/metrics.ts';
+import { DeadlineController } from '../guests/deadlines/deadlineController.ts';
 import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
@@ -46,6 +47,7 @@ export function guestControllers(
   const consumption = () => ({ ledger: allocation.quotaLedger(), use: allocation.limits });
   const missed = new MissedAgents(options.clock);
   const inMaintenance = () => agentsInMaintenance(options.world, options.clock.nowMs());
+  const deadlines = new DeadlineController(options);
   return [
     new PodSetController({
       ...options,
@@ -55,6 +57,7 @@ export function guestControllers(
       preemption,
       consumption,
       missed,
+      deadlines,
       workloads: podSets,
       preempting: () => workloads.preempting(),
       holds,
@@ -73,6 +76,7 @@ export function guestControllers(
       consumption,
       inMaintenance,
     }),
+    deadlines,
     createRetryReader({ ...options, workloads: podSets }),
     createSchedulerVictimRecorder({ ...options, workloads }),
     new TakeBackController({

@@ -85,12 +85,16 @@ const JOB_ENDS: ReadonlySet<string> = new Set([
   'Complete',
 ]);
 
+/** True if a Job has ended or is suspended. */
+export const isJobStopped = ({ spec, status }: OwnerObject): boolean =>
+  spec?.suspend === true ||
+  (status?.conditions ?? []).some((each) => JOB_ENDS.has(each.type) && each.status === 'True');
+
 /** Source: Kubernetes `pkg/controller/job/job_controller.go`, `manageJob`. */
-function activePodsOf({ spec = {}, status = {} }: OwnerObject): number {
-  const { parallelism = 1, completions, suspend } = spec;
-  const { succeeded = 0, conditions = [] } = status;
-  const hasEnded = conditions.some((each) => JOB_ENDS.has(each.type) && each.status === 'True');
-  if (hasEnded || suspend === true) return 0;
+function activePodsOf(job: OwnerObject): number {
+  const { parallelism = 1, completions } = job.spec ?? {};
+  const { succeeded = 0 } = job.status ?? {};
+  if (isJobStopped(job)) return 0;
   if (completions === undefined) return succeeded > 0 ? 0 : parallelism;
   return Math.min(parallelism, completions - succeeded);
 }

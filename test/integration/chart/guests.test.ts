@@ -25,6 +25,7 @@ import { silentLog as log } from '../../support/frameworkHarness.ts';
 import { hasKubernetes } from '../../support/kubernetesVersion.ts';
 import { clientFor } from '../kube/harness.ts';
 import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
+import { deadlineTests } from './jobDeadlines.ts';
 import { PINNED, startPinning } from './pinningWebhook.ts';
 
 const SYSTEM = 'mezzo-system';
@@ -435,6 +436,8 @@ describe('without an operator', () => {
 
 /** The tests that the policy and the webhook must both pass. The last one removes the gate. */
 function gateSuite(): void {
+  deadlineTests(() => admin, OPERATOR);
+
   test.each(GATED)('gates %s', async (_name, parts, gates) => {
     expect((await tryCreate(parts)).spec.schedulingGates).toEqual(gates);
   });

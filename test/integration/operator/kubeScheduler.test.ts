@@ -160,6 +160,11 @@ describe('guests', () => {
     }, 1_000);
     expect(await read('.status.conditions')).toBe('');
     expect(uids(await stage.pods('late', { Gated: 1 }))).toEqual([pod?.metadata.uid]);
+    await stage.kubectl('delete', 'pods', '-l=app=late');
+    await untilPasses(
+      async () => expect(await read('.spec.activeDeadlineSeconds')).toBe('10'),
+      1_000,
+    );
   });
 
   test('a Job without retries completes with the same Pod when its nominated node is filled', async () => {

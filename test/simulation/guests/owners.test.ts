@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { keyOf } from '../../../common/model/keys.ts';
-import { NODES } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import type { OwnerObject } from '../../../operator/src/tasks/ownerKinds.ts';
 import { createMetrics } from '../../../operator/src/views/metrics.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { evictPod } from '../../support/fakeApi/podSubresources.ts';
@@ -11,12 +12,14 @@ import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
 describe('controllers with their own clocks and counters', () => {
-  async function jobWithDeadline() {
+  async function jobWithDeadline(seconds = 60) {
     const world = await GuestWorld.start({ nodes: [1] });
     const filler = await world.deploy('batch/filler', 1);
     const sum = world.run(BatchJob, 'batch/sum', 1);
-    sum.activeDeadlineSeconds = 60;
-    return { world, filler, sum };
+    sum.activeDeadlineSeconds = seconds;
+    const job = () =>
+      world.api.peek(BATCH_JOBS, { namespace: 'batch', name: 'sum' }) as OwnerObject;
+    return { world, filler, sum, job };
   }
 
   test("a Job's deadline does not run out while its Pod waits, and still ends the run", async () => {
@@ -30,6 +33,40 @@ describe('controllers with their own clocks and counters', () => {
     expect(sum.running).toHaveLength(1);
     await world.until(() => sum.running.length === 0, 130);
   });
+
+  test.each([undefined, 'forbidden'] as const)(
+    'a new leader adds an earlier wait when the deadline is near, if the error of a list is %s',
+    async (fault) => {
+      const { world, filler, sum, job } = await jobWithDeadline(400);
+      await world.pass(20);
+      filler.remove();
+      await world.until(() => sum.running.length === 1);
+      world.network.faultOf = (call) => (call.startsWith('list jobs') ? fault : undefined);
+      world.replaceLeader();
+      await world.pass(60);
+      expect(job().spec?.activeDeadlineSeconds).toBe(400);
+      await world.pass(30);
+      expect(job().spec?.activeDeadlineSeconds).toBeGreaterThan(420);
+    },
+  );
+
+  test.each([false, true])(
+    'a Job that ends without a Pod gets its deadline back (operator killed: %s)',
+    async (isKilled) => {
+      const { world, sum, job } = await jobWithDeadline();
+      await world.until(() => (job()?.spec?.activeDeadlineSeconds ?? 0) > 60);
+      if (isKilled) world.leader.clock.kill();
+      sum.backoffLimit = -1;
+      for (const pod of sum.pods) sum.deletePod(pod);
+      await world.pass(5);
+      if (isKilled) world.startOperator();
+      await world.pass(30);
+      expect([job().spec?.activeDeadlineSeconds, job().metadata.annotations ?? {}]).toEqual([
+        60,
+        {},
+      ]);
+    },
+  );
 
   test('a preempted Pod extends the deadline before its replacement exists', async () => {
     const world = await GuestWorld.start({ nodes: [1] });

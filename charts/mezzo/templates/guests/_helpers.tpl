@@ -106,3 +106,21 @@ conditions:
 {{- define "mezzo.guests.sizingMaps" -}}
 [{{ range $index := until 16 }}{{ if $index }}, {{ end }}mezzo-sizing-{{ $index }}{{ end }}]
 {{- end -}}
+
+{{/*
+The updates that would undo the extension of a Job's deadline, as an apply of its manifest does. The Job could fail at once, before any
+controller reacts. A value below the Job's own is meant to shorten it, and the operator's writes change the credit.
+*/}}
+{{- define "mezzo.guests.deadlineMatch" -}}
+rules:
+  - {apiGroups: [batch], apiVersions: [v1], operations: [UPDATE], resources: [jobs]}
+namespaceSelector:
+  matchLabels: {mezzo.dev/admit: "true"}
+conditions:
+  - name: undoes-extension
+    expression: >-
+      ['mezzo.dev/own-deadline-seconds', 'mezzo.dev/deadline-credit'].all(key, key in object.metadata.?annotations.orValue({}) &&
+      object.metadata.annotations[key] == oldObject.metadata.?annotations[?key].orValue('')) &&
+      has(object.spec.activeDeadlineSeconds) && object.spec.activeDeadlineSeconds < oldObject.spec.?activeDeadlineSeconds.orValue(0) &&
+      object.spec.activeDeadlineSeconds >= int(object.metadata.annotations['mezzo.dev/own-deadline-seconds'])
+{{- end -}}

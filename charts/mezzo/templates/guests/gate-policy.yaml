@@ -55,4 +55,37 @@ spec:
         - {key: app.kubernetes.io/component, operator: In, values: [operator, watchdog]}
     parameterNotFoundAction: Allow
   {{- end }}
+{{- $deadline := include "mezzo.guests.deadlineMatch" . | fromYaml }}
+{{- $keeper := printf "%s-extended-deadlines" (include "mezzo.clusterName" .) }}
+---
+# A Job keeps its extended deadline when its manifest is applied again. It gets the applied value when it ends.
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicy
+metadata:
+  name: {{ $keeper }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Ignore
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules: {{ toJson $deadline.rules }}
+    namespaceSelector: {{ toJson $deadline.namespaceSelector }}
+  matchConditions:
+    {{- toYaml $deadline.conditions | nindent 4 }}
+  mutations:
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: >-
+          [JSONPatch{op: 'add', path: '/spec/activeDeadlineSeconds', value: oldObject.spec.activeDeadlineSeconds},
+          JSONPatch{op: 'add', path: '/metadata/annotations/mezzo.dev~1own-deadline-seconds', value: string(object.spec.activeDeadlineSeconds)}]
+---
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  name: {{ $keeper }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ $keeper }}
 {{- end }}

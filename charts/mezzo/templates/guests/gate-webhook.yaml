@@ -97,6 +97,23 @@ webhooks:
     {{- toYaml $match.selectors | nindent 4 }}
     matchConditions:
       {{- toYaml $match.conditions | nindent 6 }}
+  {{- $deadline := include "mezzo.guests.deadlineMatch" . | fromYaml }}
+  # A Job keeps its extended deadline when its manifest is applied again. While no operator answers, that
+  # update is refused: it can be repeated, and a Job that has failed cannot.
+  - name: deadline.mezzo.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 10
+    failurePolicy: Fail
+    clientConfig:
+      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /deadline}
+      {{- with $caBundle }}
+      caBundle: {{ . }}
+      {{- end }}
+    rules: {{ toJson $deadline.rules }}
+    namespaceSelector: {{ toJson $deadline.namespaceSelector }}
+    matchConditions:
+      {{- toYaml $deadline.conditions | nindent 6 }}
 {{- if .Values.admissionPolicy.enabled }}
 ---
 # The API server ignores a failed webhook silently. A Pod that still meets the webhook's conditions after it has missed its gate.

@@ -201,10 +201,10 @@ rules:
   - apiGroups: [mezzo.dev]
     resources: [podsets]
     verbs: [create, update, patch, delete, admit]
-  # To extend the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
+  # To extend and restore the deadline of a Job whose Pod waits, and to learn whether a successor of a Pod will come.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, patch]
+    verbs: [get, list, patch]
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
     verbs: [get]

@@ -41,6 +41,8 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   ...each('above-limit admitted has-state agent-drain placeholder volume', of('true', 'false')),
   ...each('lost killed-at cpu-limited not-bound scheduled-at change-cause-at', of(PAST)),
   ...each('retry mark-succeeded deletion-notice untracked-at deadline-extended-until', of(PAST)),
+  ...each('deadline-credit', of('{"seconds":9999}')),
+  ...each('own-deadline-seconds', of('1')),
   ...each('stop run-for', of(PAST)),
   ...each('intent', of('kill', 'preempt', 'restart')),
   ...each('kill-reason skip-cause parameter-fault changed-by taken-over-from', of('forged')),

@@ -1,0 +1,152 @@
+import { BoundedMap } from '../../../../common/model/boundedMap.ts';
+import { NAMESPACE_ADMIT, OWN_DEADLINE } from '../../../../common/model/guest.ts';
+import { keyOf } from '../../../../common/model/keys.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import {
+  isKubeError,
+  type KubeApi,
+  type KubeObject,
+  type ListPage,
+} from '../../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { Channel, type Controller, type Watch, watch } from '../../runtime/controller.ts';
+import type { Recorder } from '../../runtime/recorder.ts';
+import type { WorkResult } from '../../runtime/workQueue.ts';
+import type { World } from '../../runtime/world.ts';
+import type { OwnerObject } from '../../tasks/ownerKinds.ts';
+import { isLive } from '../rules/members.ts';
+import { decideDeadline, hasCredit, nearMsOf } from './decideDeadline.ts';
+import { FIELD_MANAGER } from './decideManagers.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods' | 'namespaces'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+}
+
+/** Jobs are not watched. One is read again after as much time as it has been quiet, within these bounds. */
+const CHECK_MS = { min: 1_000, max: 240_000 };
+const MAX_JOBS = 50_000;
+const PAGE_SIZE = 200;
+/** One patch changes the value, and one returns the field to its managers. */
+const PATCHES = 2;
+
+const isAdmitted = ({ metadata }: KubeObject): boolean =>
+  metadata.labels?.[NAMESPACE_ADMIT] === 'true';
+
+function jobKeysOf(pod: Pod): readonly string[] {
+  const { kind, name } = controllerOf(pod) ?? {};
+  return kind === BATCH_JOBS.kind ? [`${pod.metadata.namespace}/${name}`] : [];
+}
+
+/**
+ * Follows each Job that has a credit until it ends, and applies `decideDeadline` to it. A key is such
+ * a Job, or a namespace in which to find those of earlier leaders.
+ */
+export class DeadlineController implements Controller {
+  readonly name = 'jobDeadline';
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  readonly #found = new Channel();
+  /** For each followed Job, when it was found or last lost a Pod. */
+  readonly #quietSinceMs = new BoundedMap<string, number>(MAX_JOBS);
+
+  constructor(options: Options) {
+    const { world, clock } = options;
+    this.#options = options;
+    this.watches = [
+      watch(this.#found, (key) => [key]),
+      watch(world.namespaces, (event) => {
+        const isKnown = event.kind === 'modified' && isAdmitted(event.previous);
+        return isAdmitted(event.object) && !isKnown ? [event.object.metadata.name] : [];
+      }),
+      watch(world.pods, ({ kind, object: pod }) => {
+        if (pod.guest === undefined || (kind !== 'deleted' && isLive(pod))) return [];
+        const keys = jobKeysOf(pod).filter((key) => this.#quietSinceMs.get(key) !== undefined);
+        for (const key of keys) this.#quietSinceMs.set(key, clock.nowMs());
+        return keys;
+      }),
+    ];
+  }
+
+  /** Credits a Job with a wait that still lasts, and returns the changed Job. */
+  async credit(job: OwnerObject, waitsSinceMs: number): Promise<OwnerObject> {
+    try {
+      return await this.#write(job, waitsSinceMs);
+    } finally {
+      this.#follow(`${job.metadata.namespace}/${job.metadata.name}`);
+    }
+  }
+
+  async reconcile(key: string): Promise<WorkResult> {
+    const { kube, clock } = this.#options;
+    const [namespace = '', name] = key.split('/');
+    if (name === undefined) return await this.#search(namespace);
+    const found = await kube
+      .get<OwnerObject>(BATCH_JOBS, { namespace, name })
+      .catch((error: unknown) => {
+        if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+        return undefined;
+      });
+    const decidedMs = clock.nowMs();
+    const job = found && (await this.#write(found));
+    if (job === undefined || !hasCredit(job)) {
+      this.#quietSinceMs.delete(key);
+      return { kind: 'awaitChange' };
+    }
+    const quietMs = decidedMs - (this.#quietSinceMs.get(key) ?? 0);
+    const untilNearMs = nearMsOf(job) - decidedMs;
+    const delayMs = Math.min(CHECK_MS.max, quietMs, untilNearMs > 0 ? untilNearMs : quietMs);
+    return { kind: 'requeueAfter', delayMs: Math.max(CHECK_MS.min, delayMs), restMs: CHECK_MS.min };
+  }
+
+  #follow(key: string): void {
+    this.#quietSinceMs.set(key, this.#quietSinceMs.get(key) ?? this.#options.clock.nowMs());
+    this.#found.send(key);
+  }
+
+  /** Without the permission to list Jobs, it finds those that still have a Pod. */
+  async #search(namespace: string): Promise<WorkResult> {
+    const { kube, world } = this.#options;
+    try {
+      let next: { readonly continueToken?: string } | undefined = {};
+      while (next !== undefined) {
+        const { items, continueToken }: ListPage<OwnerObject> = await kube.list(BATCH_JOBS, {
+          namespace,
+          limit: PAGE_SIZE,
+          ...next,
+        });
+        for (const job of items.filter(hasCredit))
+          this.#follow(`${namespace}/${job.metadata.name}`);
+        next = continueToken ? { continueToken } : undefined;
+      }
+    } catch (error) {
+      if (!isKubeError(error, 'forbidden', 'notFound')) throw error;
+      const pods = world.pods.byIndex('dependsOn', `Namespace/${namespace}`);
+      for (const key of pods.flatMap(jobKeysOf)) this.#follow(key);
+    }
+    return { kind: 'awaitChange' };
+  }
+
+  async #write(found: OwnerObject, waitsSinceMs?: number): Promise<OwnerObject> {
+    const { kube, clock, recorder } = this.#options;
+    let job = found;
+    for (let count = 0; count < PATCHES; count += 1) {
+      const patch = decideDeadline(job, clock.nowMs(), waitsSinceMs);
+      if (patch === undefined) break;
+      const { resourceVersion, annotations: former } = job.metadata;
+      const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
+      job = await kube.patch(BATCH_JOBS, keyOf(job), 'merge', body, {
+        fieldManager: FIELD_MANAGER,
+      });
+      const own = job.metadata.annotations?.[OWN_DEADLINE];
+      const message = `activeDeadlineSeconds was ${own}; until the Job ends, Mezzo adds the time for which its Pods wait for their turn`;
+      if (own !== undefined && former?.[OWN_DEADLINE] === undefined)
+        recorder.event(job, 'Normal', 'DeadlineExtended', message);
+    }
+    return job;
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * The `activeDeadlineSeconds` of a Job runs from its start, also while its Pods wait for Mezzo. Mezzo
+ * records that wait in annotations, as a *credit*. Other programs apply the Job's spec, so Mezzo adds
+ * the credit only when the deadline is near, and takes it out again when the Job ends.
+ * Source: Kubernetes `pkg/controller/job/job_controller.go`, `pastActiveDeadline`.
+ */
+import { z } from 'zod';
+import {
+  DEADLINE_CREDIT,
+  DEADLINE_EXTENDED_UNTIL,
+  OWN_DEADLINE,
+} from '../../../../common/model/guest.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { isJobStopped, type OwnerObject } from '../../tasks/ownerKinds.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { decideManagers, MEZZO, managersOf } from './decideManagers.ts';
+
+/** A credit covers a quarter of the wait so far in advance, within these bounds. */
+const AHEAD_MS = { min: 120_000, max: 600_000 };
+/** The next credit is due this long before the last one is used up, which outlasts a change of leader. */
+const MARGIN_MS = 90_000;
+/** A deadline is near for this long, which is how long the operator may be down without harm to it. */
+const NEAR_MS = 300_000;
+
+const Credit = z.object({
+  seconds: z.int().min(0),
+  /** The last value that Mezzo wrote. Any other value is the author's. */
+  written: z.int().optional(),
+  /** The field managers from which that write took the field. */
+  managers: z.array(z.string()).optional(),
+});
+
+function creditOf({ metadata }: OwnerObject): z.infer<typeof Credit> {
+  try {
+    return Credit.parse(JSON.parse(metadata.annotations?.[DEADLINE_CREDIT] ?? ''));
+  } catch {
+    return { seconds: 0 };
+  }
+}
+
+/** Earlier releases wrote only this annotation, and recorded neither the former value nor its managers. */
+const coveredMsOf = ({ metadata }: OwnerObject) =>
+  timeOf(metadata.annotations?.[DEADLINE_EXTENDED_UNTIL]);
+
+export const hasCredit = (job: OwnerObject): boolean => coveredMsOf(job) !== undefined;
+
+export const nextCreditMs = (job: OwnerObject): number => (coveredMsOf(job) ?? 0) - MARGIN_MS;
+
+const startMsOf = ({ metadata, status }: OwnerObject): number =>
+  timeOf(status?.startTime ?? metadata.creationTimestamp) ?? 0;
+
+export const endMsOf = (job: OwnerObject): number =>
+  startMsOf(job) + (job.spec?.activeDeadlineSeconds ?? 0) * 1000;
+
+export const nearMsOf = (job: OwnerObject): number => endMsOf(job) - NEAR_MS;
+
+/** Returns the deadline that the author of the Job wants. */
+function ownSecondsOf(job: OwnerObject, current: number): number {
+  const own = Number(job.metadata.annotations?.[OWN_DEADLINE]);
+  return current === creditOf(job).written && Number.isInteger(own)
+    ? Math.min(own, current)
+    : current;
+}
+
+/** Returns the credit with a wait that still lasts, and the time up to which it covers that wait. */
+function decideCredit(job: OwnerObject, nowMs: number, waitsSinceMs: number | undefined) {
+  const untilMs = coveredMsOf(job) ?? 0;
+  // A resumed or copied Job has a new start, and waits before that do not count.
+  const mostSeconds = Math.max(0, Math.ceil((untilMs - startMsOf(job)) / 1000));
+  const seconds = Math.min(creditOf(job).seconds, mostSeconds);
+  if (waitsSinceMs === undefined || nowMs < nextCreditMs(job)) return { seconds, untilMs };
+  const aheadMs = Math.min(AHEAD_MS.max, Math.max(AHEAD_MS.min, (nowMs - waitsSinceMs) / 4));
+  const fromMs = Math.max(untilMs, waitsSinceMs, startMsOf(job));
+  const added = Math.max(0, Math.ceil((nowMs + aheadMs - fromMs) / 1000));
+  return { seconds: seconds + added, untilMs: fromMs + added * 1000 };
+}
+
+interface DeadlinePatch {
+  readonly metadata: object;
+  readonly spec?: { readonly activeDeadlineSeconds: number };
+}
+
+/**
+ * Returns the next merge patch for a Job, if it needs one. The patch that changes the value takes the
+ * field from its managers, so only a second one can return it.
+ * Guarantees: each patch follows from the Job alone, so a new leader continues after any of them.
+ */
+export function decideDeadline(
+  job: OwnerObject,
+  nowMs: number,
+  waitsSinceMs?: number,
+): DeadlinePatch | undefined {
+  const current = job.spec?.activeDeadlineSeconds;
+  if (current === undefined) return cleanUp(job);
+  const [own, stored, isStopped] = [ownSecondsOf(job, current), creditOf(job), isJobStopped(job)];
+  if (isStopped && own === current) return cleanUp(job);
+  const { seconds, untilMs } = decideCredit(job, nowMs, waitsSinceMs);
+  if (untilMs === 0) return undefined;
+  const most = isStopped ? own : own + seconds;
+  const wanted = nowMs >= nearMsOf(job) ? most : Math.min(current, most);
+  const present = managersOf(job);
+  const managers = present.includes(MEZZO) ? (stored.managers ?? present) : present;
+  const credit =
+    wanted === current ? { ...stored, seconds } : { seconds, written: wanted, managers };
+  const annotations = {
+    [DEADLINE_EXTENDED_UNTIL]: isoTime(untilMs),
+    [DEADLINE_CREDIT]: JSON.stringify(credit),
+    [OWN_DEADLINE]: wanted === own ? null : String(own),
+  };
+  if (wanted !== current)
+    return { metadata: { annotations }, spec: { activeDeadlineSeconds: wanted } };
+  const managedFields = decideManagers(job, managers);
+  const isSame =
+    untilMs === coveredMsOf(job) &&
+    (job.metadata.annotations?.[OWN_DEADLINE] ?? null) === annotations[OWN_DEADLINE];
+  return isSame && !managedFields ? undefined : { metadata: { annotations, ...managedFields } };
+}
+
+function cleanUp(job: OwnerObject): DeadlinePatch | undefined {
+  if (!hasCredit(job)) return undefined;
+  const annotations = {
+    [DEADLINE_EXTENDED_UNTIL]: null,
+    [DEADLINE_CREDIT]: null,
+    [OWN_DEADLINE]: null,
+  };
+  const others = creditOf(job).managers?.filter((name) => name !== MEZZO) ?? [];
+  return { metadata: { annotations, ...decideManagers(job, others) } };
+}

@@ -1,0 +1,93 @@
+import { UNTRACKED_AT } from '../../../../common/model/guest.ts';
+import type { JobFault } from '../../../../common/model/job.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import { BATCH_JOBS } from '../../../../common/schema/kubeKinds.ts';
+import { ExpiringCache } from '../../../../common/system/expiringCache.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import { readJobOf } from '../../tasks/jobTracking.ts';
+import type { OwnerObject } from '../../tasks/ownerKinds.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import { FIRST_REPORT_MS } from '../explainGated.ts';
+import type { PodEvents } from '../podEvents.ts';
+import type { PodSetQueue } from '../podSetQueues.ts';
+import type { GuestPod } from '../rules/members.ts';
+import type { DeadlineController } from './deadlineController.ts';
+import { endMsOf, nextCreditMs } from './decideDeadline.ts';
+
+export interface DeadlineOptions {
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly deadlines: Pick<DeadlineController, 'credit'>;
+}
+
+const CHECK_MS = 5_000;
+/** A Job that has no deadline, or whose deadline cannot be extended, is read again after this time. */
+const RECHECK_MS = 300_000;
+const MAX_JOBS = 10_000;
+
+/** A Job may create the replacement only once this Pod has ended. */
+export const isPreempted = ({ metadata }: GuestPod): boolean =>
+  metadata.annotations?.[UNTRACKED_AT] !== undefined;
+
+/** Credits the Jobs of a PodSet with the wait of their Pods, and warns the Pods where it cannot. */
+export class JobDeadlines {
+  readonly #options: DeadlineOptions;
+  readonly #events: PodEvents;
+  /** The Jobs that need nothing for now, by uid, and the warning for their Pods. */
+  readonly #settled: ExpiringCache<{ readonly warning?: JobFault }>;
+
+  constructor(options: DeadlineOptions, events: PodEvents) {
+    this.#options = options;
+    this.#events = events;
+    this.#settled = new ExpiringCache(options.clock, MAX_JOBS);
+  }
+
+  readonly extend = async ({ tickets, members }: PodSetQueue): Promise<void> => {
+    const seenBy = this.#options.clock.nowMs() - FIRST_REPORT_MS;
+    const waiting = [...tickets.values()].flatMap(({ pod, seenMs }) =>
+      seenMs <= seenBy && controllerOf(pod)?.kind === BATCH_JOBS.kind ? pod : [],
+    );
+    await tryEach(
+      Map.groupBy(
+        [...members.leaving.filter(isPreempted), ...waiting],
+        (pod) => controllerOf(pod)?.uid ?? '',
+      ),
+      async ([uid, pods]) => {
+        if (this.#settled.get(uid) === undefined) await this.#extend(uid, pods[0] as GuestPod);
+        const { warning } = this.#settled.get(uid) ?? {};
+        for (const pod of pods) if (warning) this.#events.report(pod, warning, 'deadline');
+      },
+    );
+  };
+
+  async #extend(uid: string, oldest: GuestPod): Promise<void> {
+    const { kube, clock, deadlines } = this.#options;
+    const job = await readJobOf(kube, oldest);
+    if (job?.spec?.activeDeadlineSeconds === undefined)
+      return this.#settled.set(uid, {}, RECHECK_MS);
+    const nowMs = clock.nowMs();
+    const warn = (why: string, forMs: number) =>
+      this.#settled.set(uid, { warning: deadlineWarning(job, why) }, forMs);
+    // Such a Pod waits for its author, and the deadline may be all that ends its Job.
+    if (oldest.guest.fault !== undefined) return warn("the Pod's settings are refused", CHECK_MS);
+    // The work of a preempted Pod is lost, so all its life counts as a wait.
+    const sinceMs = timeOf(oldest.metadata.creationTimestamp) ?? nowMs;
+    try {
+      const credited = await deadlines.credit(job, sinceMs);
+      this.#settled.set(uid, {}, Math.max(CHECK_MS, nextCreditMs(credited) - nowMs));
+    } catch (error) {
+      if (!isKubeError(error, 'forbidden', 'invalid')) throw error;
+      warn(`Mezzo cannot extend it: ${error.message}`, RECHECK_MS);
+    }
+  }
+}
+
+function deadlineWarning(job: OwnerObject, why: string): JobFault {
+  return {
+    reason: 'JobDeadline',
+    message: `the deadline of Job ${job.metadata.name} ends at ${isoTime(endMsOf(job))}; to limit only the run time, move activeDeadlineSeconds into the Job's Pod template; waiting counts, because ${why}`,
+  };
+}
