@@ -1,6 +1,6 @@
 import { joinHostPort } from '../common/model/addresses.ts';
 import { type ApiAccess, apiGet } from './apiProbe.ts';
-import { minorVersion } from './assets/kubernetesVersions.ts';
+import { minorVersion, sharedGates } from './assets/kubernetesVersions.ts';
 import { type ClusterPki, FRONT_PROXY } from './clusterPki.ts';
 import { reportsWatchProgress } from './etcd.ts';
 import { exec } from './support/exec.ts';
@@ -41,7 +41,8 @@ export async function startApiServer(options: ApiServerOptions): Promise<Managed
 
 /** Returns the feature flags that depend on the API server version and the etcd version. */
 async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<readonly string[]> {
-  const minor = minorVersion(await exec(binary, ['--version']));
+  const version = await exec(binary, ['--version']);
+  const minor = minorVersion(version);
   // MutatingAdmissionPolicy, which lets users write `cpus: 0.5`, is beta and off in 1.34 and 1.35.
   const mutatingPolicies = [
     '--feature-gates=MutatingAdmissionPolicy=true',
@@ -49,6 +50,8 @@ async function featureFlags({ binary, etcdUrl }: ApiServerOptions): Promise<read
   ];
   return [
     ...(minor === 34 || minor === 35 ? mutatingPolicies : []),
+    ...sharedGates(version),
+    ...(minor === 37 ? ['--runtime-config=scheduling.k8s.io/v1beta1=true'] : []),
     // With an old etcd, the API server would accept a streaming list and then fail it, which stalls
     // kwok.
     ...((await reportsWatchProgress(etcdUrl)) ? [] : ['--feature-gates=WatchList=false']),

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { joinHostPort } from '../common/model/addresses.ts';
 import { startApiServer } from './apiServer.ts';
 import { ensureAssets } from './assets/ensure.ts';
+import { chooseKubernetes, sharedGates } from './assets/kubernetesVersions.ts';
 import type { AssetOptions } from './assets/types.ts';
 import { type ClusterPki, createClusterPki } from './clusterPki.ts';
 import type { ServedCluster } from './controllerManager.ts';
@@ -217,6 +218,7 @@ export async function startScheduler(
     args: [
       `--kubeconfig=${path}`,
       '--leader-elect=false',
+      ...sharedGates(chooseKubernetes(assets?.kubernetes)),
       '--secure-port=0', // disable the listener, which has no clients
       ...extraArgs,
     ],

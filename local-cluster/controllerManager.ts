@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ApiAccess, apiCall } from './apiProbe.ts';
 import { ensureAssets } from './assets/ensure.ts';
+import { chooseKubernetes, sharedGates } from './assets/kubernetesVersions.ts';
 import type { AssetOptions } from './assets/types.ts';
 import type { ClusterPki } from './clusterPki.ts';
 import { kubeconfig } from './kubeconfig.ts';
@@ -41,6 +42,7 @@ export async function startControllerManager(
       '--bind-address=127.0.0.1',
       `--secure-port=${port}`,
       '--leader-elect=false',
+      ...sharedGates(chooseKubernetes(assets?.kubernetes)),
       '--use-service-account-credentials=true',
       `--service-account-private-key-file=${pki.path('service-accounts.key')}`,
       `--root-ca-file=${pki.path('ca.crt')}`,

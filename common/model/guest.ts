@@ -74,10 +74,25 @@ export interface OwnerReading {
   /** The Pod that owns the owner. */
   readonly parent?: string | undefined;
   readonly member?: Membership | undefined;
+  readonly group?: GroupReading;
   /** Why the owner cannot be read, and since which monotonic time. */
   readonly error?: string;
   readonly failsSinceMs?: number;
 }
+
+/** What the operator has read of the PodGroup that a guest names. */
+export type GroupReading =
+  | { readonly kind: 'missing' }
+  | { readonly kind: 'unreadable'; readonly error: string }
+  | {
+      readonly kind: 'read';
+      /** The number of Pods that Kubernetes binds together; 1 if the group is no gang. */
+      readonly minCount: number;
+      /** The number of Pods that Mezzo releases together. */
+      readonly size: number;
+      /** False if the group has rules that only kube-scheduler knows. */
+      readonly mayBind: boolean;
+    };
 
 /** The place of a guest in a gang that its owner describes. */
 export interface Membership {

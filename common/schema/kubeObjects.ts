@@ -202,7 +202,7 @@ export interface Pod extends KubeObject {
     readonly shareProcessNamespace?: boolean;
     readonly readinessGates?: readonly { readonly conditionType: string }[];
     /** Set only if the API server supports groups of Pods that are scheduled together. */
-    readonly schedulingGroup?: object;
+    readonly schedulingGroup?: { readonly podGroupName?: string };
     readonly dnsConfig?: {
       readonly nameservers?: readonly string[];
       readonly searches?: readonly string[];

@@ -46,3 +46,7 @@ export function parseKubernetes(text: string | undefined): string | undefined {
  */
 export const chooseKubernetes = (given?: string, env: NodeJS.ProcessEnv = process.env): string =>
   given ?? parseKubernetes(env['MEZZO_KUBERNETES']) ?? DEFAULT_KUBERNETES;
+
+/** Returns the feature gates that all of the control plane needs. PodGroups are beta and off in 1.37. */
+export const sharedGates = (version: string): readonly string[] =>
+  minorVersion(version) === 37 ? ['--feature-gates=GenericWorkload=true'] : [];

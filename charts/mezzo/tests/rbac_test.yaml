@@ -63,6 +63,15 @@ tests:
     template: templates/rbac/operator.yaml
     asserts:
       - containsDocument: {kind: ClusterRoleBinding, apiVersion: rbac.authorization.k8s.io/v1, name: mezzo-system-mezzo-operator-tasks, any: true}
+  - it: lists Jobs, and reads the objects that describe gangs
+    template: templates/rbac/operator.yaml
+    set: {guests.gangsOf: [JobSet, TFJob]}
+    documentSelector: {path: 'rules[1].resources[0]', value: pods/eviction}
+    asserts:
+      - contains: {path: rules, content: {apiGroups: [batch], resources: [jobs], verbs: [get, list, patch]}}
+      - contains: {path: rules, content: {apiGroups: [scheduling.k8s.io], resources: [podgroups], verbs: [get]}}
+      - contains: {path: rules, content: {apiGroups: [trainer.kubeflow.org], resources: [trainjobs], verbs: [get]}}
+      - contains: {path: rules, content: {apiGroups: [kubeflow.org], resources: [tfjobs], verbs: [get]}}
   - it: binds the right to write in each task namespace
     template: templates/rbac/operator.yaml
     set: {operator.watchNamespaces: [web, batch]}

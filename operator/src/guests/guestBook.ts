@@ -36,6 +36,7 @@ import { decideGuest, type GuestFacts } from './decideGuest.ts';
 import { isLive } from './rules/members.ts';
 import { ordinalOf, owningPodOf, parentNameOf } from './rules/owners.ts';
 import { decidePayer } from './rules/payer.ts';
+import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
 import { readingKeysOf } from './rules/readings.ts';
 
 type Sources = Pick<
@@ -54,6 +55,7 @@ export const GUEST_INDEXERS = {
   podSet: podSetKeysOf,
   guestOwner: (pod: Pod) => [ownerKeyOfPod(pod) ?? []].flat(),
   reading: readingKeysOf,
+  [POD_GROUP]: podGroupKeysOf,
   /** The live Pods that expect children, by namespace. */
   parents: (pod: Pod) =>
     pod.guest?.gang?.childResources && isLive(pod) ? [pod.metadata.namespace ?? ''] : [],

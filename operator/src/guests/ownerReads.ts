@@ -9,8 +9,10 @@ import { tryEach } from '../runtime/tryEach.ts';
 import { WorkQueue, type WorkQueueOptions, type WorkResult } from '../runtime/workQueue.ts';
 import { gatherReadings, type ReadingSources } from './gatherReadings.ts';
 import { withGuest } from './guestBook.ts';
+import { gatherPodGroups } from './podGroups/gatherPodGroups.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang } from './rules/owners.ts';
+import { needsPodGroup } from './rules/podGroups.ts';
 import { awaitsOwner, enabledGangOwnerOf, mayDescend, readingKeysOf } from './rules/readings.ts';
 
 interface Options extends Pick<WorkQueueOptions, 'clock' | 'rng' | 'log'>, ReadingSources {
@@ -20,6 +22,8 @@ interface Options extends Pick<WorkQueueOptions, 'clock' | 'rng' | 'log'>, Readi
 const CONCURRENT_READS = 8;
 /** An owner is read again after this time, because its label or its sizes may have changed. */
 const RECHECK_MS = 30_000;
+/** A manifest may have its PodGroup after the owner of the Pods. */
+const MISSING_GROUP_MS = 5_000;
 const RETRY = { firstMs: 200, longestMs: RECHECK_MS };
 /** If the owner of a gang cannot be read for this long, its Pods start one by one. */
 const PATIENCE_MS = 120_000;
@@ -76,7 +80,11 @@ export class OwnerReads {
     const due = world.pods.list().filter(this.#isDue);
     for (const key of due.flatMap(readingKeysOf)) queue.add(key);
     const urgent = due.filter(
-      (pod) => !pod.guest?.isWaiting || this.#hasGangOwner(pod) || this.#mayHaveParent(pod),
+      (pod) =>
+        !pod.guest?.isWaiting ||
+        this.#hasGangOwner(pod) ||
+        needsPodGroup(pod) ||
+        this.#mayHaveParent(pod),
     );
     const owners = new Set(urgent.flatMap(readingKeysOf));
     // The queue repeats and logs the reads that fail here.
@@ -103,6 +111,7 @@ export class OwnerReads {
   readonly #isDue = (pod: Pod): boolean => {
     const { reading, fault, isWaiting } = pod.guest ?? {};
     if (reading === undefined) return false;
+    if (needsPodGroup(pod) && isLive(pod)) return true;
     if (!this.#hasGangOwner(pod)) return !reading.isRead || Boolean(fault && isWaiting);
     return awaitsOwner(pod) ? !hasEnded(pod) : isLive(pod) && isInGang(pod);
   };
@@ -116,10 +125,15 @@ export class OwnerReads {
       if (this.#hasGangOwner(first)) this.#noteFailure(pods, describeFailure(error));
       throw error;
     });
+    const groupOf = await gatherPodGroups(this.#options, pods);
     for (const pod of pods)
-      this.#record(pod, (reading) => reading && { of: reading.of, isRead: true, ...answer(pod) });
+      this.#record(
+        pod,
+        (reading) => reading && { of: reading.of, isRead: true, ...answer(pod), ...groupOf(pod) },
+      );
+    const isMissing = pods.some((pod) => groupOf(pod)?.group.kind === 'missing');
     return ofOwner().some(this.#isDue)
-      ? { kind: 'requeueAfter', delayMs: RECHECK_MS }
+      ? { kind: 'requeueAfter', delayMs: isMissing ? MISSING_GROUP_MS : RECHECK_MS }
       : { kind: 'awaitChange' };
   };
 

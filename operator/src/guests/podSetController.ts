@@ -24,6 +24,7 @@ import { killTask } from '../tasks/taskWrites.ts';
 import { type DeadlineOptions, isPreempted, JobDeadlines } from './deadlines/jobDeadlines.ts';
 import { FIRST_REPORT_MS } from './explainGated.ts';
 import { podSetKeysOf } from './guestBook.ts';
+import { RELEASES_MS } from './podGroups/decidePodGroup.ts';
 import {
   deletePodSet,
   isBeingCreated,
@@ -42,6 +43,7 @@ import { keyOfPodSet } from './podSetWorkloads.ts';
 import { isRefusal } from './refusals.ts';
 import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
+import { needsPodGroup } from './rules/podGroups.ts';
 import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
 import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 
@@ -104,6 +106,7 @@ export class PodSetController implements Controller {
       this.#clearNominations,
       this.#unbound.freeRoom,
       this.#unbound.passOn,
+      this.#unbound.bindGroups,
       this.#trackAgain,
       this.#rollouts.makeRoom,
       this.#report,
@@ -248,6 +251,7 @@ export class PodSetController implements Controller {
   #unboundCheckMs(pod: GuestPod): readonly number[] {
     const step = this.#unbound.stepOf(pod);
     if (step?.kind === 'keep') return [step.untilMs];
+    if (needsPodGroup(pod)) return [this.#options.clock.nowMs() + RELEASES_MS];
     const reportMs = (pod.guest.releasedAtMs ?? 0) + OTHER_SCHEDULER_MS;
     return hasOtherScheduler(pod) && reportMs > this.#options.clock.nowMs() ? [reportMs] : [];
   }

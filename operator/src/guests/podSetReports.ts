@@ -18,6 +18,8 @@ import { PodEvents } from './podEvents.ts';
 import type { PodSetStatus } from './podSetObjects.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
+import { podGroupOf } from './rules/podGroups.ts';
+import { whyUnreadable } from './rules/readings.ts';
 import { whySizeIsUnclear } from './rules/unclearSize.ts';
 
 export interface ReportOptions
@@ -129,9 +131,9 @@ export class PodSetReports {
       for (const pod of pods) this.events.report(pod, { ...fault, message });
     }
     for (const pod of staying) {
-      const { of, error } = pod.guest.reading ?? {};
-      if (of === undefined || error === undefined) continue;
-      const message = `the Pod is treated as no member of a gang, because ${of.kind} ${of.name} could not be read: ${error}`;
+      const why = whyUnreadable(pod);
+      if (why === undefined) continue;
+      const message = `the Pod is treated as no member of a gang, because ${why}`;
       this.events.report(pod, { reason: 'OwnerUnreadable', message }, 'gang');
     }
     for (const pod of staying.filter(isUnbound)) {
@@ -153,6 +155,8 @@ function whyNotBound(pod: GuestPod, nowMs: number): string | undefined {
     return nowMs < releasedAtMs + OTHER_SCHEDULER_MS
       ? undefined
       : `Mezzo has released the Pod, but its scheduler ${pod.spec.schedulerName} has not bound it; check that this scheduler runs; ${counts}, and holds no room`;
+  if (podGroupOf(pod) && !isUnschedulable(pod) && nowMs >= releasedAtMs + OTHER_SCHEDULER_MS)
+    return `Mezzo has released the Pod, but kube-scheduler waits until PodGroup ${podGroupOf(pod)} has its minimum of Pods, and none of them has a gate; ${counts}`;
   if (!isUnschedulable(pod) || agentOfPod(pod) !== NO_AGENT) return undefined;
   return `Mezzo has released the Pod, but kube-scheduler finds no node for it (see FailedScheduling); ${counts} while kube-scheduler keeps trying, and has given up its room`;
 }

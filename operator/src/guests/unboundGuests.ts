@@ -17,6 +17,7 @@ import { tryEach } from '../runtime/tryEach.ts';
 import type { World } from '../runtime/world.ts';
 import type { Holds } from '../scheduler/holds/holds.ts';
 import { takesKeptRoom } from '../scheduler/holds/takesKeptRoom.ts';
+import { needsClaims } from '../scheduler/standIns/decideStandIns.ts';
 import { STAND_INS } from '../scheduler/standIns/standIns.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate, versionOf } from '../tasks/handOver.ts';
@@ -25,9 +26,11 @@ import { taskViewOf } from '../tasks/taskView.ts';
 import { AWAITS_QUOTA } from './decideDemand.ts';
 import { type Consumption, fitsLimits, isLimited } from './decideOverruns.ts';
 import { decideUnbound, type NodeFacts, type UnboundStep } from './decideUnbound.ts';
+import { decideBindings } from './podGroups/decidePodGroup.ts';
 import type { PodSetQueue } from './podSetQueues.ts';
 import type { GuestPod } from './rules/members.ts';
 import { needsOf, releasedPod } from './rules/needs.ts';
+import { POD_GROUP, podGroupKeysOf } from './rules/podGroups.ts';
 
 export interface UnboundOptions {
   readonly world: World;
@@ -80,6 +83,20 @@ export class UnboundGuests {
       const message = `its room on ${chosen} was lost before kube-scheduler bound it, so it waits for other room`;
       if (kind === 'waitAgain') recorder.event(pod, 'Normal', 'RoomLost', message);
     });
+  };
+
+  /** Binds the released Pods that kube-scheduler ignores, because others of their PodGroup are gated. */
+  readonly bindGroups = async ({ members }: PodSetQueue): Promise<void> => {
+    const { world, kube, clock } = this.#options;
+    const canStart = (pod: GuestPod): boolean => {
+      const node = world.nodes.get({ name: taskViewOf(pod).agent });
+      return node !== undefined && !needsClaims(pod, node) && this.#nodeOf(pod).hasRoom;
+    };
+    const keys = new Set(members.staying.filter(isUnbound).flatMap(podGroupKeysOf));
+    const due = [...keys].flatMap((key) =>
+      decideBindings(world.pods.byIndex(POD_GROUP, key), { canStart, nowMs: clock.nowMs() }),
+    );
+    await tryEach(due, (pod) => kube.bind(keyOf(pod), taskViewOf(pod).agent, { uid: uidOf(pod) }));
   };
 
   /** Releases the Pods of other schedulers without an agent, as far as their role's limits allow. */

@@ -22,6 +22,7 @@ import {
   untilPasses,
 } from './kubeScheduler/guestStage.ts';
 import { limitTests } from './kubeScheduler/limits.ts';
+import { podGroupTests } from './kubeScheduler/podGroups.ts';
 import { deviceClaimTests, volumeClaimTests } from './kubeScheduler/waitingClaims.ts';
 import {
   deployment,
@@ -290,6 +291,8 @@ describe('guests', () => {
     expect(uids(await stage.pods('waiter', { Gated: 1 }))).toEqual(uids(waiting));
   });
 });
+
+describe('PodGroups', () => podGroupTests(() => all));
 
 describe('Pods that avoid the gate or are resized', () => limitTests(() => all));
 

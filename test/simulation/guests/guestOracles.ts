@@ -94,9 +94,20 @@ const givesUpRoom = ({ before, after }: Write): boolean =>
   ['', '-'].includes(placeOf(after)) &&
   before.metadata.annotations?.[TERMS] === after.metadata.annotations?.[TERMS];
 
-/** Whether a refused Pod without claims is bound to the agent of its record. */
-const getsHeldRoom = ({ before, after }: Write): boolean =>
-  before.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true &&
+/** kube-scheduler ignores all Pods of a PodGroup while one of them is gated. */
+const isInGatedGroup = (books: Books, { metadata, spec }: Pod): boolean =>
+  spec.schedulingGroup !== undefined &&
+  ([...books.facts.api.all(PODS)] as Pod[]).some(
+    (other) =>
+      other.metadata.namespace === metadata.namespace &&
+      equalJson(other.spec.schedulingGroup, spec.schedulingGroup) &&
+      isGated(other),
+  );
+
+/** Whether a Pod without claims, which kube-scheduler refuses or ignores, is bound to the agent of its record. */
+const getsHeldRoom = ({ books, before, after }: Write): boolean =>
+  (before.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true ||
+    isInGatedGroup(books, before)) &&
   after.spec.nodeName === before.metadata.annotations?.['mezzo.dev/agent'] &&
   before.spec.resourceClaims === undefined &&
   !before.spec.volumes?.some((volume) => volume.persistentVolumeClaim ?? volume.ephemeral);

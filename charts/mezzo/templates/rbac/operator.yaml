@@ -163,7 +163,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # To give held room to an admitted Pod that has no gate.
+  # To give held room to an admitted Pod that has no gate, and to start a part of a PodGroup.
   - apiGroups: [""]
     resources: [pods/binding]
     verbs: [create]
@@ -207,6 +207,10 @@ rules:
     verbs: [get, list, patch]
   - apiGroups: [apps]
     resources: [deployments, replicasets, statefulsets]
+    verbs: [get]
+  # To read the minimum of a gang that Kubernetes describes.
+  - apiGroups: [scheduling.k8s.io]
+    resources: [podgroups]
     verbs: [get]
   {{- $groups := dict "JobSet" "jobset.x-k8s.io" "LeaderWorkerSet" "leaderworkerset.x-k8s.io" "RayCluster" "ray.io" }}
   {{- range (.Values.guests).gangsOf }}

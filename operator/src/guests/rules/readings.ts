@@ -6,6 +6,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { hasEnded } from '../../capacity/ledger.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { isInGang, readableOwnerOf } from './owners.ts';
+import { missingGroupFault, needsPodGroup, podGroupOf } from './podGroups.ts';
 import { needsOwnerQueue, type QueueFacts } from './queues.ts';
 import { hasGangSetting } from './settings.ts';
 
@@ -39,6 +40,7 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
   // A member that has succeeded counts towards its gang, so an ended one is read too.
   if (gangOwner) return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
   const isNeeded =
+    needsPodGroup(pod) ||
     (needsOwnerQueue(pod, facts) && readableOwnerOf(pod) !== undefined) ||
     (mayDescend(pod) && facts.hasParents?.() === true);
   if (!isNeeded || (hasEnded(pod) && !reading?.isRead)) return undefined;
@@ -46,7 +48,7 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
 }
 
 const needsGangOwner = (pod: Pod, facts: QueueFacts): boolean =>
-  isInGang(pod) || needsOwnerQueue(pod, facts);
+  isInGang(pod) || needsPodGroup(pod) || needsOwnerQueue(pod, facts);
 
 export const awaitsOwner = ({ guest }: Pod): boolean => guest?.reading?.isRead === false;
 
@@ -56,8 +58,16 @@ export const readingKeysOf = ({ guest, metadata }: Pod): readonly string[] =>
 
 /** A gated Pod must not start alone, or in the wrong role, because its owner is not known yet. */
 export function unreadFault(pod: Pod, reading: OwnerReading | undefined): Guest['fault'] {
-  if (reading?.isRead !== false || !hasAdmissionGate(pod)) return undefined;
+  if (reading?.isRead !== false || !hasAdmissionGate(pod)) return missingGroupFault(pod, reading);
   const { of, error } = reading;
   const message = `waits until the operator has read the labels and spec of ${of.kind} ${of.name}`;
   return { reason: 'Pending', message: error === undefined ? message : `${message}: ${error}` };
+}
+
+/** Names the object that describes a Pod's gang, if it could not be read. */
+export function whyUnreadable(pod: Pod): string | undefined {
+  const { of, error, group } = pod.guest?.reading ?? {};
+  if (of && error !== undefined) return `${of.kind} ${of.name} could not be read: ${error}`;
+  if (group?.kind !== 'unreadable' || pod.guest?.gang) return undefined;
+  return `PodGroup ${podGroupOf(pod)} could not be read: ${group.error}`;
 }

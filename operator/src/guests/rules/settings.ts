@@ -1,5 +1,6 @@
 import {
   ADMITTED_LABEL,
+  type GroupReading,
   GUEST_SETTING,
   type GuestGang,
   type Membership,
@@ -18,6 +19,7 @@ import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { podRequests } from '../../../../common/schema/podRequests.ts';
 import { mezzoNameOf, parseQuantity, parseResources } from '../../../../common/schema/quantity.ts';
 import { REVOCABLE_CPU } from '../../tasks/taskView.ts';
+import { podGroupOf } from './podGroups.ts';
 
 /** The valid settings of a Pod. */
 export interface Settings {
@@ -118,7 +120,8 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
   const tier = read(GUEST_SETTING.tier, TIER);
   const priority = read(GUEST_SETTING.priority, wholeNumber(0, MAX_PRIORITY));
   const pools = read(GUEST_SETTING.pools, POOLS);
-  const { gangName, gang } = member ? ownedGang(member, errors) : statedGang(pod, { read, errors });
+  const own = member ? ownedGang(member, errors) : statedGang(pod, { read, errors });
+  const { gangName, gang } = tier === 'revocable' ? own : withPodGroup(pod, own, reading?.group);
   const seconds = read(GUEST_SETTING.gangTimeout, wholeNumber(1, MAX_GANG_TIMEOUT_SECONDS));
   const topologyKey =
     read(GUEST_SETTING.topologyKey, NODE_LABEL) ??
@@ -142,6 +145,13 @@ export function readSettings(pod: Pod, reading = pod.guest?.reading): Settings {
 }
 
 type NamedGang = Pick<Settings, 'gangName' | 'gang'>;
+
+/** Kubernetes enforces the minimum of a PodGroup, so only a gang of at least that size can replace it. */
+function withPodGroup(pod: Pod, own: NamedGang, group: GroupReading | undefined): NamedGang {
+  if (group?.kind !== 'read' || group.size <= (own.gang?.size ?? 1)) return own;
+  const gangName = settingOf(pod, GUEST_SETTING.gang) ?? `PodGroup/${podGroupOf(pod)}`;
+  return { gangName, gang: { size: group.size } };
+}
 
 function ownedGang({ owner, name, parts, part }: Membership, errors: string[]): NamedGang {
   const size = parts.reduce((sum, { minCount }) => sum + minCount, 0);

@@ -5,6 +5,8 @@ import type { GuestPod } from './members.ts';
 /** Returns a warning if the Pods of a PodSet name several sizes of their gang, or lack Kueue's. */
 export function whySizeIsUnclear(pods: readonly GuestPod[]): string | undefined {
   const gangs = pods.flatMap(({ guest }) => guest.gang ?? []);
+  // The Pods of a PodGroup name no size, and may have been read at different times.
+  if (pods.some(({ guest }) => guest.reading?.group?.kind === 'read')) return undefined;
   const lacksSize = (pod: GuestPod) =>
     settingOf(pod, KUEUE_SETTING.group) !== undefined &&
     settingOf(pod, KUEUE_SETTING.groupSize) === undefined;

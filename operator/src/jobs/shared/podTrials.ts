@@ -76,7 +76,7 @@ const NOT_BEST_EFFORT =
 
 /** Scheduling groups are refused because Mezzo would start the group's Pods one by one. */
 const NO_GROUPS =
-  'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; leave it out, or use a Deployment';
+  'spec.podTemplate.spec.schedulingGroup does not work in a job, as Mezzo places its Pods; set spec.gang instead, or use a Deployment';
 
 const NO_RUNNER =
   "spec.template.processes needs the runner from Mezzo's image; start the operator with --fetcher-image";
