@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
-import { BatchJob, Deployment, StatefulSet } from './controllers.ts';
+import { BatchJob, DaemonSet, Deployment, StatefulSet } from './controllers.ts';
 import { isUnplaced } from './guestFacts.ts';
 import { type GuestPlan, guestTemplate, onHost, withRequests } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
@@ -91,6 +91,21 @@ test.each([
   await world.pass(30);
   expect(network.pods.filter(({ spec }) => spec.nodeName === 'node-1')).toHaveLength(row.bound);
 });
+
+test.each([
+  { task: 'higher', priority: 2000, daemons: 0 },
+  { task: 'equal', priority: 0, daemons: 1 },
+])(
+  'beside a task of $task priority, $daemons Pods of a DaemonSet outlast a high Pod',
+  async (row) => {
+    const world = await GuestWorld.start({ nodes: [2] });
+    const logs = await world.launch(DaemonSet, 'plain/logs', 1, { podSpec: onHost('node-1') });
+    await world.launch(BatchJob, 'web/other', 1, { podSpec: { priority: row.priority } });
+    const shop = world.run(Deployment, 'web/shop', 1, HIGH);
+    await world.pass(60);
+    expect(counts(shop, logs)).toEqual([1, row.daemons]);
+  },
+);
 
 describe('a Pod that suits no node', () => {
   test.each<{ lacks: string; plan: GuestPlan }>([

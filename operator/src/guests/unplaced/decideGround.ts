@@ -118,7 +118,7 @@ export class Grounds {
     const size = Object.fromEntries(Object.entries(asked).filter(isCounted));
     if (!sites.some((site) => suits(site, pod, size))) return { kind: 'noNode' };
     const rules = lazy(() => this.#rulesFor(group));
-    const unready = sites.filter((site) => site.allowsUnready(group) && suits(site, pod, size));
+    const unready = sites.filter((site) => site.allowsUnready(group) && fits(size, site.capacity));
     const needsUnready =
       unready.length > 0 &&
       !unready.some((site) => this.#hasRival(site, group)) &&

@@ -31,22 +31,27 @@ export class PodPriorities {
   /**
    * Returns the expendable Pods below a guest, by node. kube-scheduler takes the lowest priority
    * first, so they must also rank below every task on the nodes that the guest may use, except the
-   * preemptible ones of its role.
+   * preemptible ones of its role. A Pod that a node or the cluster needs must rank below those too.
    */
   readonly preemptibleBy = (
     { spec, guest }: GuestPod,
     mayUse: (node: string) => boolean,
   ): ReadonlyMap<string, readonly Pod[]> => {
     if (spec.preemptionPolicy === 'Never') return NONE;
-    const others = [...this.#tasks].filter(
-      ([priority, roles]) =>
-        priority < (spec.priority ?? 0) &&
-        [...roles].some(([role, nodes]) => role !== guest.role && [...nodes.keys()].some(mayUse)),
-    );
-    const bound = Math.min(spec.priority ?? 0, ...others.map(([priority]) => priority));
+    const lowest = (exceptRole?: string): number => {
+      const below = [...this.#tasks].filter(
+        ([priority, roles]) =>
+          priority < (spec.priority ?? 0) &&
+          [...roles].some(([role, nodes]) => role !== exceptRole && [...nodes.keys()].some(mayUse)),
+      );
+      return Math.min(spec.priority ?? 0, ...below.map(([priority]) => priority));
+    };
+    const [ofOthers, ofAll] = [lowest(guest.role), lowest()];
     return Map.groupBy(
       [...this.#expendable].flatMap(([priority, pods]) =>
-        priority < bound ? [...pods.values()] : [],
+        priority < ofOthers
+          ? [...pods.values()].filter((pod) => priority < ofAll || !isInfrastructure(pod))
+          : [],
       ),
       (pod) => pod.spec.nodeName ?? '',
     );
@@ -54,9 +59,9 @@ export class PodPriorities {
 
   #count(pod: Pod, by: 1 | -1): void {
     const { namespace, uid = '' } = pod.metadata;
-    if (!hasNode(pod) || hasEnded(pod) || isInfrastructure(pod)) return;
+    if (!hasNode(pod) || hasEnded(pod)) return;
     const [task, priority] = [chargedTaskOf(pod), pod.spec.priority ?? 0];
-    if (task !== undefined && !isPausePod(pod)) {
+    if (task !== undefined && !isPausePod(pod) && !isInfrastructure(pod)) {
       const isPreemptible = task.tier !== 'production' && pod.guest?.isEvictable !== false;
       const role = isPreemptible ? task.role : NO_ROLE;
       const roles = entryOf(this.#tasks, priority, () => new Map<string, Map<string, number>>());

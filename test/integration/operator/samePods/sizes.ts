@@ -124,7 +124,7 @@ export const PRIORITY: Variants = {
     draft.spec['priorityClassName'] = 'high';
     draft.neighbour(draft.node, { ...filler(draft), priorityClassName: undefined });
   },
-  "preempts a DaemonSet's Pod that fills the node"(draft) {
+  "preempts a DaemonSet's Pod"(draft) {
     const owner = {
       apiVersion: 'apps/v1',
       kind: 'DaemonSet',
