@@ -147,3 +147,29 @@ describe('a shared volume', () => {
     expect(holders).toHaveLength(1);
   });
 });
+
+test('each turn on a divided agent offers only the room that is left', () => {
+  const { agents, frameworks } = snapshotOf([]);
+  const [allocator, offers] = [new IncrementalAllocator(OPTIONS), [] as PlannedOffer[]];
+  const role = rolePath('jobs');
+  const enter = (): void => {
+    const parts = offers.map(() => task({ kind: 'offer', resources: { cpus: 1000 } }));
+    const allocations = [task({ role, resources: { disk: 100 } }), ...parts];
+    allocator.setAgent(agentId('A'), { agent: agents[0], allocations });
+  };
+  for (const framework of frameworks) allocator.setFramework(framework);
+  enter();
+  allocator.takeTurns({
+    ...OPTIONS,
+    roles: [role],
+    ask: () => 'none',
+    defers: () => false,
+    offered: new Map(),
+    onOffer(offer) {
+      offers.push(offer);
+      enter();
+      return 'part';
+    },
+  });
+  expect(offers.map(({ resources }) => resources['cpus'])).toEqual([4000, 3000, 2000, 1000]);
+});

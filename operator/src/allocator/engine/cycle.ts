@@ -94,8 +94,10 @@ export class Cycle {
     this.#agent = agent;
     this.#ledger.filters.refresh(agent);
     if (this.isExhausted(agent) || !this.#fits(client)) return undefined;
+    // The book would merge this offer with those of the client's earlier turns on the agent.
+    this.book.clear();
     this.#grant(client);
-    return this.book.offer(this.book.count - 1);
+    return this.book.offer(0);
   }
 
   /**
