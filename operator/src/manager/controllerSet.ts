@@ -273,6 +273,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     priorityClasses: config.priorityClasses,
     shares: () => preemption.shares(),
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
+    isDrained: (task) => holds.successors.isDrained(task),
   });
   const parts = { ...sources, holds, allocation: loop.state, coming: () => launcher.assumed() };
   const standIns: StandIns = new StandIns({

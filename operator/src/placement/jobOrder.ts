@@ -6,6 +6,8 @@ import { amountOf, type Resources } from '../../../common/model/resources.ts';
 export interface JobShares {
   /** Returns how many waiting tasks of the group's service are essential. Default: none. */
   readonly lackedBy?: (group: TaskGroup) => number;
+  /** True if the task replaces one of a service that a drain has left without room. */
+  readonly isDrained?: ((task: PendingTask) => boolean) | undefined;
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
   isFair(role: RolePath): boolean;
@@ -23,6 +25,7 @@ export interface JobShares {
 export interface Turn {
   readonly task: PendingTask;
   readonly isEssential: boolean;
+  readonly isDrained: boolean;
   /** The job's dominant share before the task starts. */
   readonly share: number;
   /** The dominant share of the job's past use (`JobShares.averageOf`). */
@@ -33,16 +36,24 @@ export interface Turn {
 export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const { role, jobUid } = task.group;
   const isEssential = (shares.lackedBy?.(task.group) ?? 0) > 0;
-  if (!shares.isFair(role)) return { task, isEssential, share: 0, pastShare: 0 };
+  const isDrained = shares.isDrained?.(task) ?? false;
+  if (!shares.isFair(role)) return { task, isEssential, isDrained, share: 0, pastShare: 0 };
   const share = shareOf(shares.heldBy(jobUid), shares);
-  return { task, isEssential, share, pastShare: shareOf(shares.averageOf(jobUid), shares) };
+  return {
+    task,
+    isEssential,
+    isDrained,
+    share,
+    pastShare: shareOf(shares.averageOf(jobUid), shares),
+  };
 }
 
-/** Orders a role's queue: by tier and priority, essential tasks first, then by share, past use and waiting time. */
+/** Orders a role's queue: by tier and priority, essential and then drained tasks first, then by share, past use and waiting time. */
 export const byTurn = (left: Turn, right: Turn): number =>
   TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
   right.task.group.priority - left.task.group.priority ||
   Number(right.isEssential) - Number(left.isEssential) ||
+  Number(right.isDrained) - Number(left.isDrained) ||
   left.share - right.share ||
   left.pastShare - right.pastShare ||
   byUrgency(left.task, right.task);

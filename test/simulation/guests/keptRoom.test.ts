@@ -90,6 +90,23 @@ describe.each([...Object.keys(OWNERS), 'ServiceJob'])('an evicted Pod of a %s', 
     await world.pass(30);
     expect([running().length, backlog.gated.length, backlog.created]).toEqual([3, 4, 4]);
   });
+
+  test.each(['the same', 'a new'])(
+    'returns to a full cluster before a backlog that has waited longer: %s leader',
+    async (leader) => {
+      const world = await GuestWorld.start({ nodes: [1, 3] });
+      const running = await serve(world, kind, 4, 1);
+      const backlog = world.run(BatchJob, 'web/backlog', 4);
+      await world.pass(5);
+      for (const pod of running().filter(({ spec }) => spec.nodeName === 'node-1'))
+        drain(world, [pod], NODE_SPECS.cordoned);
+      if (leader === 'a new') world.replaceLeader();
+      await world.pass(120);
+      world.api.patch(NODES, { name: 'node-1' }, 'merge', { spec: { unschedulable: false } });
+      await world.pass(15);
+      expect([running().length, backlog.running.length]).toEqual([4, 0]);
+    },
+  );
 });
 
 const LOSSES: Record<string, (world: GuestWorld, pod: Pod) => unknown> = {

@@ -10,7 +10,7 @@ import { quorumsOfWaiting, type Stake, serviceOf, stakeOf } from '../../tasks/es
 import { chargedTaskOf } from '../../tasks/taskView.ts';
 import { ownerTermsOf, type Workloads } from '../workload.ts';
 
-export interface JobShareSources {
+export interface JobShareSources extends Pick<JobShares, 'isDrained'> {
   readonly world: World;
   readonly workloads: Workloads;
   readonly shareTree: (pool?: string) => ShareTree;
@@ -25,7 +25,7 @@ type Launch = { readonly task: PendingTask };
  * in the cache yet.
  */
 export function gatherJobShares(
-  { world, workloads, shareTree, jobUse }: JobShareSources,
+  { world, workloads, shareTree, jobUse, isDrained }: JobShareSources,
   launching: ReadonlyMap<string, Launch>,
 ): JobShares {
   const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
@@ -34,6 +34,7 @@ export function gatherJobShares(
   return {
     lackedBy: (group) =>
       entryOf(lacked, group, () => countLacked({ world, workloads }, group, launching)),
+    isDrained,
     total: shareTree().total,
     isFair: (role) => roleOf.get(role)?.spec.jobOrder === 'fair',
     heldBy(jobUid) {

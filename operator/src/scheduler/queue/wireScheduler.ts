@@ -16,7 +16,15 @@ import {
 interface Options
   extends Pick<
     WorkloadSchedulerOptions,
-    'world' | 'clock' | 'log' | 'workloads' | 'kube' | 'priorityClasses' | 'onUnusable' | 'shares'
+    | 'world'
+    | 'clock'
+    | 'log'
+    | 'workloads'
+    | 'kube'
+    | 'priorityClasses'
+    | 'onUnusable'
+    | 'shares'
+    | 'isDrained'
   > {
   /** All workloads that preempt, including frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
@@ -39,6 +47,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     onUnusable,
     shareTree: (pool) => allocation.shareTree(pool),
     shares: options.shares,
+    isDrained: options.isDrained,
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {
