@@ -2,6 +2,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { throwAnyFailure } from '../support/failures/runFailure.ts';
 import { alerts } from './alerts.ts';
+import { controllers } from './controllers/controllers.ts';
 import { diamond } from './diamond.ts';
 import { type Drill, equal, type Finding } from './drill.ts';
 import { framework } from './framework/framework.ts';
@@ -40,6 +41,7 @@ const DRILLS: { readonly [name: string]: Drill } = {
   alerts,
   cassandra: storeDrill(CASSANDRA),
   ci,
+  controllers,
   diamond,
   framework,
   guides,
