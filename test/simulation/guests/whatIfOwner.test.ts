@@ -165,3 +165,20 @@ test('the predicted preemption comes true, and running Pods are subtracted', asy
   expect(stopped()).toContain(preempts?.victims[0]?.pod);
   expect(await ask(world, urgent(5))).toMatchObject({ running: 3, wanted: 2, asked: 2 });
 });
+
+test('the Pods of an existing PodGroup are judged as a gang', async () => {
+  const world = await start();
+  const ref = {
+    group: 'scheduling.k8s.io',
+    version: 'v1beta1',
+    kind: 'PodGroup',
+    plural: 'podgroups',
+    namespaced: true,
+  };
+  const group = { ref, spec: { schedulingPolicy: { gang: { minCount: 10 } } } };
+  world.api.register({ ref });
+  world.api.create(ref, objectOf(group, { name: 'ring', namespace: 'web' }));
+  const spec = { ...template.spec, schedulingGroup: { podGroupName: 'ring' } };
+  const { text } = await ask(world, of('batch', 'Job', { parallelism: 10, template: { spec } }));
+  expect(text).toMatch(/\b0 of 10 /);
+});

@@ -15,6 +15,7 @@ import { hasClaims } from '../../tasks/hasClaims.ts';
 import { decideMembership } from '../decideMembership.ts';
 import { gatherReadings } from '../gatherReadings.ts';
 import { asIfAdmitted, isInAdmittedNamespace } from '../guestBook.ts';
+import { gatherPodGroups } from '../podGroups/gatherPodGroups.ts';
 import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
 import { queueLabelOf } from '../rules/queues.ts';
 import { enabledGangOwnerOf } from '../rules/readings.ts';
@@ -115,11 +116,16 @@ async function gatherTerms(
   const get = ((ref, key) =>
     ref.kind === owner.kind ? Promise.resolve(owner) : kube.get(ref, key)) as KubeApi['get'];
   const read = await gatherReadings({ world, api: { get } }, first);
+  const groupOf = await gatherPodGroups(
+    { world, api: kube },
+    parts.map(({ pod }) => pod),
+  );
   const gangOwner = enabledGangOwnerOf(first, world.gangsOf);
   return parts.flatMap((part) => {
     const member = gangOwner && decideMembership(part.pod, gangOwner, owner, part.name);
     const reading = {
       ...read(part.pod),
+      ...groupOf(part.pod),
       of: gangOwner ?? guestOwnerOf(first),
       isRead: true,
       member,
