@@ -287,6 +287,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'standIn',
     'takeBack',
     'taskEnd',
+    'unplaced',
     'volume',
   ]);
 });
