@@ -1,11 +1,15 @@
+import { errorMessage } from '../../common/model/errorMessage.ts';
 import { mainResources } from '../../common/model/poolShare.ts';
 import { roleBounds } from '../../common/model/roleBounds.ts';
 import { parseResources } from '../../common/schema/quantity.ts';
-import type { CommandEntry } from './command.ts';
+import type { Call, CommandEntry } from './command.ts';
+import { describeAmounts, gatherDefaultRole } from './defaultRole.ts';
 import { type Listing, listing } from './listing.ts';
 import type { QuotaObject, RoleObject } from './objects.ts';
+import { OPERATOR_OPTIONS } from './operator/askOperator.ts';
 import { inScope } from './scope.ts';
 import { type Column, formatTable, type TableStyle } from './table.ts';
+import { printNote } from './terminal.ts';
 
 const byPath = (left: string, right: string): number => {
   const [a, b] = [left.split('/'), right.split('/')];
@@ -169,18 +173,38 @@ export const roleTree = (
   none: isPartial ? 'no roles' : 'no roles but *',
 });
 
+/** Only the plain table gets a row for `*`, because the other forms list objects. */
+async function unlistedRoles(call: Call, roles: readonly RoleObject[]) {
+  const { selector, watch, output = 'wide' } = call.options;
+  const isTable = !selector && !watch && output === 'wide' && call.style?.hasHeaders !== false;
+  if (!isTable || roles.some(({ spec }) => spec.path === '*')) return [];
+  return await gatherDefaultRole(call).catch((error: unknown) => {
+    if (roles.length > 0) printNote(`role * is not shown: ${errorMessage(error)}`);
+    return [];
+  });
+}
+
+/** The table has no columns for devices. */
+const unlimitedNote = ({ status }: RoleObject): string =>
+  `Role * has no limit, and holds ${describeAmounts(status?.allocated).join(', ') || 'nothing'}.`;
+
 export const ROLE_COMMANDS: readonly CommandEntry[] = [
   {
     usage: 'role tree',
     does: 'roles with their allocation, usage, limits and entitlement, also in each pool',
     isDefault: true,
-    ...listing([], async ({ cluster, options, style }) => {
+    ...listing(OPERATOR_OPTIONS, async (call) => {
+      const { cluster, options, style } = call;
       const roles = await cluster.list<RoleObject>('roles.mezzo.dev', ...inScope(options));
       const isSelected = options['selector'] !== undefined;
       // A selector may leave out the ancestors, whose limits still apply.
       const all = isSelected ? await cluster.list<RoleObject>('roles.mezzo.dev') : roles;
-      const tree = roleTree(roles, isSelected || options['watch'] === true, all);
-      return { ...tree, details: () => rolePoolTable(tree.objects, all, style) };
+      const unlisted = await unlistedRoles(call, roles);
+      const tree = roleTree([...roles, ...unlisted], isSelected || options['watch'] === true, all);
+      return {
+        ...tree,
+        details: () => [...rolePoolTable(tree.objects, all, style), ...unlisted.map(unlimitedNote)],
+      };
     }),
   },
   {

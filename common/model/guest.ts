@@ -71,6 +71,7 @@ export interface OwnerReading {
   readonly isRead?: boolean;
   /** The queue that the owner names in Kueue's label. */
   readonly queue?: string | undefined;
+  readonly priorityClass?: string | undefined;
   /** The Pod that owns the owner. */
   readonly parent?: string | undefined;
   readonly member?: Membership | undefined;
@@ -145,6 +146,8 @@ export interface Guest {
   readonly ownsPods?: true | undefined;
   /** Its own setting, or else a value that follows from its PriorityClass, and may be negative. */
   readonly priority: number;
+  /** The value of Kueue's priority class, if that sets `priority`. The release records it. */
+  readonly classPriority?: number;
   readonly owner: GuestOwner;
   /** Set only if the role or the gang may depend on the owner. */
   readonly reading?: OwnerReading | undefined;

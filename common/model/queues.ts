@@ -9,6 +9,21 @@ export const KUEUE_SETTING = {
   preferredTopology: 'kueue.x-k8s.io/podset-preferred-topology',
 } as const;
 
+/** Kueue's labels of a workload that mean what `priority` and `maxRunSeconds` of a job mean. */
+export const KUEUE_LABEL = {
+  priorityClass: 'kueue.x-k8s.io/priority-class',
+  maxRunSeconds: 'kueue.x-k8s.io/max-exec-time-seconds',
+} as const;
+
+/** The annotation of an object that was resumed at its creation: the field manager that created it. */
+export const RESUMED_FOR = 'mezzo.dev/resumed-for';
+
+/** The annotation of an object with a limit on run time: for how long its Pods have run. */
+export const RUN_TIME = 'mezzo.dev/run-time';
+
+/** The annotation of a namespace with the value of each priority class, such as `low=10,high=100`. */
+export const NAMESPACE_PRIORITIES = 'mezzo.dev/priority-classes';
+
 /** The annotation of a namespace with the role of each queue, such as `cpu=ml/cpu,gpu=ml/gpu`. */
 export const NAMESPACE_QUEUES = 'mezzo.dev/queues';
 

@@ -229,7 +229,7 @@ async function listen(
   }
   if (flags.webhookTlsDir !== undefined) {
     const address = { host, port: flags.webhookPort, tlsDir: flags.webhookTlsDir };
-    servers.push(await serve('--webhook-port', { app: createGateWebhook(log), ...address }));
+    servers.push(await serve('--webhook-port', { app: createGateWebhook(log, kube), ...address }));
   }
   if (flags.metricsPort !== 0) {
     const probeApp = createProbeApp(optionsFor(undefined));

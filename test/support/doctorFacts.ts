@@ -114,5 +114,7 @@ export const HEALTHY: Basics & Facts = {
   abandoned: [],
   autoscalers: { items: [] },
   work: [],
+  outsideQueues: [],
+  suspended: [],
   agents: [],
 };

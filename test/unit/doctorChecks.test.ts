@@ -6,6 +6,7 @@ import type { Facts } from '../../cli/src/doctor/facts.ts';
 import { podFactOf } from '../../cli/src/doctor/podFact.ts';
 import type { Grant } from '../../cli/src/doctor/rbac.ts';
 import { suggestPool } from '../../common/model/pools.ts';
+import { BATCH_JOBS } from '../../common/schema/kubeKinds.ts';
 import { howToTurnOn } from '../../operator/src/sharing/describeShare.ts';
 import {
   grant,
@@ -107,6 +108,15 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
   ['NotInstalled', { releases: [], leaders: [], parts: [], policies: [] }],
   ['NoLeader', { leaders: [] }],
   ['NoLeader StrandedPods', { leaders: [], pods: [pod({ isGated: true })] }],
+  ['SuspendedInQueue', { suspended: [{ ref: BATCH_JOBS, namespace: 'shop', name: 'a' }] }],
+  [
+    'OutsideQueues',
+    {
+      outsideQueues: [
+        { namespace: 'shop', kind: 'Job', job: 'a', role: '*', tasks: 3, allocated: {} },
+      ],
+    },
+  ],
   ['SecondRelease', { releases: [HEALTHY.release, { namespace: 'old', name: 'blue' }] }],
   ['CrdMissing', { crds: [{ name: 'roles', isInstalled: false, lacks: [] }] }],
   ['CrdOutdated', OLD_CRDS],

@@ -18,7 +18,7 @@ tests:
   - it: leaves the certificate to cert-manager
     template: templates/guests/gate-webhook.yaml
     set: {guests.webhook.certManager: true}
-    documentSelector: {path: kind, value: MutatingWebhookConfiguration}
+    documentSelector: {path: kind, value: MutatingWebhookConfiguration, matchMany: true}
     asserts:
       - equal: {path: 'metadata.annotations["cert-manager.io/inject-ca-from"]', value: mezzo-system/mezzo-webhook}
       - notExists: {path: 'webhooks[0].clientConfig.caBundle'}

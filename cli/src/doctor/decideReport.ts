@@ -3,6 +3,7 @@ import { type Case, type Check, SEVERITIES, type Severity } from './check.ts';
 import { INSTALLATION_CHECKS, NOT_INSTALLED, STRANDED_PODS } from './checks/installation.ts';
 import { NAMESPACE_CHECKS } from './checks/namespaces.ts';
 import { OTHER_PROGRAM_CHECKS } from './checks/otherPrograms.ts';
+import { QUEUE_CHECKS } from './checks/queues.ts';
 import { SECURITY_CHECKS } from './checks/security.ts';
 import { SERVICE_CHECKS } from './checks/services.ts';
 import { SHARING_CHECKS } from './checks/sharing.ts';
@@ -15,6 +16,7 @@ export const CHECKS = {
   Services: SERVICE_CHECKS,
   'Roles, quotas and waiting work': SHARING_CHECKS,
   'Autoscalers, schedulers and other controllers': OTHER_PROGRAM_CHECKS,
+  "Kueue's queues": QUEUE_CHECKS,
   Security: SECURITY_CHECKS,
 } as const;
 

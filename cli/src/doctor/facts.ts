@@ -1,3 +1,4 @@
+import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
@@ -147,6 +148,21 @@ export interface Facts {
   readonly quotas: readonly QuotaObject[];
   readonly pools: readonly PoolObject[];
   readonly work: readonly Work[];
+  /** The work in role `*`, in namespaces whose queues Mezzo has taken over. */
+  readonly outsideQueues: readonly {
+    readonly namespace: string;
+    readonly kind: string;
+    readonly job: string;
+    readonly role: string;
+    readonly tasks: number;
+    readonly allocated: { readonly [resource: string]: string };
+  }[];
+  /** The suspended objects that name a queue, in such namespaces. */
+  readonly suspended: readonly {
+    readonly ref: ResourceRef;
+    readonly namespace: string;
+    readonly name: string;
+  }[];
   /** The agents that are not ready. */
   readonly agents: readonly { readonly name: string; readonly ready: Condition }[];
 }

@@ -93,6 +93,7 @@ export const SCHEDULING_REASONS = [
       DeadlineExtended: 'On the Job: Mezzo adds the waiting time to its `activeDeadlineSeconds`.',
       JobDeadline:
         "Waiting counts against the Job's deadline. Move `activeDeadlineSeconds` into its Pod template.",
+      RunLimitIgnored: "Mezzo cannot enforce Kueue's limit on run time. The message says why.",
       PodSetRefused:
         "Mezzo cannot store the PodSet, which gangs and preemption need. Upgrade the CRDs and the operator's ClusterRole.",
       NoPodHeldBack: 'Only on the PodSet: Mezzo holds no Pod back.',

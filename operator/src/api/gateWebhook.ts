@@ -2,7 +2,11 @@ import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http
 import { z } from 'zod';
 import { parseJson, readBody } from '../../../common/http/jsonBody.ts';
 import { ADMISSION_GATE, OWN_DEADLINE } from '../../../common/model/guest.ts';
+import { RESUMED_FOR } from '../../../common/model/queues.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
+import { NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { hasQueues } from '../../../common/schema/queuedKinds.ts';
 import { pathOf, refuseMethod, sendError, sendThrownError } from './errors.ts';
 
 /** The API server accepts objects of up to 3 MiB, and adds the request's details. */
@@ -13,6 +17,15 @@ const NewPod = z.object({
   spec: z.object({ nodeName: z.string().default(''), schedulingGates: Gates }),
 });
 const Job = z.object({ spec: z.object({ activeDeadlineSeconds: z.int() }) });
+const Suspended = z.object({
+  uid: z.string(),
+  namespace: z.string().regex(/^[a-z0-9-]{1,63}$/),
+  options: z.object({ fieldManager: z.string().optional() }).nullish(),
+  object: z.object({
+    metadata: z.object({ annotations: z.record(z.string(), z.string()).optional() }),
+    spec: z.object({ runPolicy: z.object({}).optional() }),
+  }),
+});
 
 /** Returns the JSON patch that adds the gate, or removes it from a Pod that has since got a node. */
 function gatePatch({ spec }: z.infer<typeof NewPod>): readonly object[] {
@@ -28,6 +41,15 @@ const deadlinePatch = (job: z.infer<typeof Job>, old: z.infer<typeof Job>): read
     op: 'add',
     path: `/metadata/annotations/${OWN_DEADLINE.replace('/', '~1')}`,
     value: String(job.spec.activeDeadlineSeconds),
+  },
+];
+
+const resumePatch = ({ object: { metadata, spec }, options }: z.infer<typeof Suspended>) => [
+  { op: 'add', path: spec.runPolicy ? '/spec/runPolicy/suspend' : '/spec/suspend', value: false },
+  {
+    op: 'add',
+    path: '/metadata/annotations',
+    value: { ...metadata.annotations, [RESUMED_FOR]: options?.fieldManager ?? '' },
   },
 ];
 
@@ -56,27 +78,40 @@ const ROUTES: ReadonlyMap<string, Route> = new Map(
   }),
 );
 
+const resumeRoute = (kube: Pick<KubeApi, 'get'>): Route => ({
+  subject: 'a suspended object',
+  review: z.object({ request: Suspended }).transform(async ({ request }) => {
+    const { metadata } = await kube.get(NAMESPACES, { name: request.namespace });
+    return { uid: request.uid, patch: hasQueues(metadata) ? resumePatch(request) : [] };
+  }),
+});
+
 /**
  * The admission webhook for API servers without MutatingAdmissionPolicy. An answer depends only on
- * its request, so every replica serves it, and callers need no credentials.
+ * its request and its Namespace, so every replica serves it, and callers need no credentials.
  * Does not: check exemptions. The API server does, by the conditions in the chart.
  */
-export const createGateWebhook =
-  (log: Logger): RequestListener =>
-  (request, response) => {
-    answer(request, response).catch((error: unknown) =>
+export function createGateWebhook(log: Logger, kube?: Pick<KubeApi, 'get'>): RequestListener {
+  const routes = new Map(ROUTES);
+  if (kube) routes.set('/resume', resumeRoute(kube));
+  return (request, response) => {
+    answer(request, response, routes.get(pathOf(request))).catch((error: unknown) =>
       sendThrownError(log, error, request, response),
     );
   };
+}
 
-async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const route = ROUTES.get(pathOf(request));
+async function answer(
+  request: IncomingMessage,
+  response: ServerResponse,
+  route: Route | undefined,
+): Promise<void> {
   if (route === undefined) return sendError(response, 404, 'No such path');
   if (request.method !== 'POST') return refuseMethod(request, response, ['POST']);
   const body = await readBody(request, MAX_REVIEW_BYTES);
   const json = body.ok ? parseJson(body.value) : body;
   if (!json.ok) return sendError(response, json.refusal.status, json.refusal.message);
-  const review = route.review.safeParse(json.value);
+  const review = await route.review.safeParseAsync(json.value);
   if (!review.success)
     return sendError(response, 400, `The body is not the AdmissionReview of ${route.subject}`);
   const { uid } = review.data;

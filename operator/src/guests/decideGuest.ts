@@ -24,7 +24,7 @@ import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
 import { isLive } from './rules/members.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
-import { decideQueueRole } from './rules/queues.ts';
+import { decideQueueRole, withPriorityClass } from './rules/queues.ts';
 import { decideReading, type ReadingFacts, unreadFault } from './rules/readings.ts';
 import { readSettings, type Settings } from './rules/settings.ts';
 
@@ -59,7 +59,10 @@ export function decideGuest(pod: Pod, facts: GuestFacts): Guest | undefined {
   const isManaged = isGated || admitted !== undefined || (facts.admits && !isSystemPod(pod));
   if (!isManaged && !facts.admits && facts.namespaceRole === undefined) return undefined;
   const reading = decideReading(pod, facts);
-  const settings = readSettings(pod, reading);
+  const settings = withPriorityClass(pod, readSettings(pod, reading), {
+    priorityClasses: facts.priorityClasses,
+    reading,
+  });
   const {
     role,
     tier,
@@ -108,7 +111,8 @@ const stakeFields = (
   settings: Settings,
   tier: Terms['tier'],
   { namesTier, ownsPods }: GuestFacts,
-): Pick<Guest, 'isTierNamed' | 'ownsPods'> => ({
+): Pick<Guest, 'isTierNamed' | 'ownsPods' | 'classPriority'> => ({
+  ...(settings.classPriority !== undefined && { classPriority: settings.classPriority }),
   ...((settings.tier !== undefined || (namesTier && tier === 'preemptible')) && {
     isTierNamed: true,
   }),

@@ -10,7 +10,7 @@ import { ownerKindOf } from '../tasks/ownerKinds.ts';
 import { decideMembership } from './decideMembership.ts';
 import { isLive } from './rules/members.ts';
 import { isInGang, owningPodOf, readableOwnerOf } from './rules/owners.ts';
-import { queueLabelOf } from './rules/queues.ts';
+import { priorityClassOf, queueLabelOf } from './rules/queues.ts';
 import { enabledGangOwnerOf } from './rules/readings.ts';
 
 export interface ReadingSources {
@@ -18,7 +18,7 @@ export interface ReadingSources {
   readonly world: World;
 }
 
-type Answer = (pod: Pod) => Pick<OwnerReading, 'queue' | 'parent' | 'member'>;
+type Answer = (pod: Pod) => Pick<OwnerReading, 'queue' | 'priorityClass' | 'parent' | 'member'>;
 
 /**
  * Reads the owner of a Pod, and returns what it means for each of its Pods.
@@ -31,7 +31,11 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
   if (source === undefined) {
     const controller = await readController(api, first);
     const parent = controller && owningPodOf(controller);
-    return () => ({ queue: queueLabelOf(controller), parent });
+    return () => ({
+      queue: queueLabelOf(controller),
+      priorityClass: priorityClassOf(controller),
+      parent,
+    });
   }
   const { owner, object } = await readGangOwner(api, namespace, source);
   const labelled = await withTrainJobLabels(api, object);
@@ -46,6 +50,7 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
     const member = isInGang(pod) ? decideMembership(pod, owner, object) : undefined;
     return {
       queue: queueLabelOf(labelled),
+      priorityClass: priorityClassOf(labelled),
       member: scattered.has(member?.name) ? undefined : member,
     };
   };

@@ -11,7 +11,11 @@ import {
 import { equalJson } from '../../../common/model/hash.ts';
 import { keyOf } from '../../../common/model/keys.ts';
 import { ANNOTATION, LABEL } from '../../../common/model/labels.ts';
-import { NAMESPACE_QUEUES, parseQueues } from '../../../common/model/queues.ts';
+import {
+  NAMESPACE_PRIORITIES,
+  NAMESPACE_QUEUES,
+  parseQueues,
+} from '../../../common/model/queues.ts';
 import { roleLabel } from '../../../common/model/rolePaths.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import { namedRoleOf } from '../../../common/schema/givenRoles.ts';
@@ -84,6 +88,7 @@ export const GUEST_INDEXERS = {
 const settingsOf = (namespace: KubeObject | undefined) => ({
   namespaceRole: namedRoleOf(namespace),
   queues: namespace?.metadata.annotations?.[NAMESPACE_QUEUES],
+  priorityClasses: namespace?.metadata.annotations?.[NAMESPACE_PRIORITIES],
   admits: namespace?.metadata.labels?.[NAMESPACE_ADMIT] === 'true',
   protectsStateful: namespace?.metadata.labels?.[NAMESPACE_PROTECT_STATEFUL] === 'true',
   namesTier: namespace !== undefined && settingOf(namespace, NAMESPACE_TIER) === 'preemptible',

@@ -280,6 +280,7 @@ test('the queues keep the names that metrics and dashboards use', () => {
     'reservation',
     'retries',
     'role',
+    'runLimit',
     'schedulerVictim',
     'serviceJob',
     'serviceJobUpdate',

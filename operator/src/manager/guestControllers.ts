@@ -4,6 +4,7 @@ import { MissedAgents } from '../guests/missedAgents.ts';
 import { PodSetController } from '../guests/podSetController.ts';
 import type { PodSetWorkloads } from '../guests/podSetWorkloads.ts';
 import { createRetryReader } from '../guests/retryReader.ts';
+import { RunLimits } from '../guests/runLimits.ts';
 import { createSchedulerVictimRecorder } from '../guests/schedulerVictims.ts';
 import { TakeBackController } from '../guests/takeBackController.ts';
 import { UnplacedController } from '../guests/unplaced/unplacedController.ts';
@@ -78,6 +79,7 @@ export function guestControllers(
     }),
     deadlines,
     createRetryReader({ ...options, workloads: podSets }),
+    new RunLimits(options),
     createSchedulerVictimRecorder({ ...options, workloads }),
     new TakeBackController({
       ...options,

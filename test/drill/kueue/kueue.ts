@@ -3,11 +3,16 @@ import { isDeepStrictEqual } from 'node:util';
 import { startKueueManager } from '../../../bench/share/kueueManager.ts';
 import { BATCH_JOBS, NAMESPACES, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { isSuspended, type QueuedObject } from '../../../common/schema/queuedKinds.ts';
 import { ensureAssets } from '../../../local-cluster/assets/ensure.ts';
 import { exec, tryExec } from '../../../local-cluster/support/exec.ts';
 import type { ManagedProcess } from '../../../local-cluster/support/managedProcess.ts';
 import { REPOSITORY } from '../../../local-cluster/support/paths.ts';
-import { eventually, OperatorCluster } from '../../integration/operator/operatorCluster.ts';
+import {
+  eventually,
+  OperatorCluster,
+  type OperatorProcess,
+} from '../../integration/operator/operatorCluster.ts';
 import { type Drill, type Finding, none, wrongInTheEnd } from '../drill.ts';
 import { isGated, isRunning } from '../guests/podHistory.ts';
 
@@ -44,6 +49,7 @@ const SCENES: readonly Scene[] = [
   CONTENDED,
 ];
 
+const OPERATOR_FLAGS = ['--lease-seconds', '60'];
 const SETTLE_MS = 60_000;
 /** The amounts must stay right for this long, so that a late admission or eviction is seen. */
 const STEADY_MS = 8_000;
@@ -64,9 +70,10 @@ export const kueue: Drill = {
       manager = await startKueueManager(all.cluster, all.kube, 'batch/job');
       await setUp(all);
       say('Kueue admits the Jobs');
-      const ofKueue = await play(all, true);
+      const ofKueue = await play(all);
       const before = await runningPods(all);
       say('Mezzo takes the running and waiting Jobs over');
+      const operator = await all.startOperator('operator', OPERATOR_FLAGS);
       await moveToMezzo(all, manager, say);
       const moved = await settled(all, CONTENDED);
       const kept = new Set((await runningPods(all)).map(({ metadata }) => metadata.uid));
@@ -76,11 +83,14 @@ export const kueue: Drill = {
       await all.cluster.kubectl(['delete', 'jobs', '--all', '--all-namespaces', '--wait=false']);
       await untilPods(all, 0);
       say('Mezzo admits the same Jobs');
-      const ofMezzo = await play(all, false);
+      const ofMezzo = await play(all);
+      say('a person suspends a Job, and the operator is killed');
+      const suspended = await suspendOne(all, operator);
       return [
         ...SCENES.flatMap((scene) => compare(scene, ofKueue.get(scene), ofMezzo.get(scene))),
         ...compare({ ...CONTENDED, name: 'after the move' }, ofKueue.get(CONTENDED), moved),
         none('Pods that the move stopped', stopped),
+        suspended,
       ];
     } finally {
       await manager?.stop();
@@ -103,7 +113,6 @@ async function moveToMezzo(
   manager: ManagedProcess,
   say: (line: string) => void,
 ): Promise<void> {
-  await all.startOperator('operator', ['--lease-seconds', '60']);
   const { kubectl } = await ensureAssets(['kubectl']);
   const env = {
     ...process.env,
@@ -124,6 +133,29 @@ async function moveToMezzo(
   await untilPods(all, (await all.kube.list(BATCH_JOBS, {})).items.length);
 }
 
+/** Suspends a Job of a queue at its limit. Another Job takes its place, so the amounts stay. */
+async function suspendOne(all: OperatorCluster, operator: OperatorProcess): Promise<Finding> {
+  const name = 'solo-at-limits-0';
+  await all.cluster.kubectl([
+    '-n',
+    'team-a',
+    'patch',
+    'job',
+    name,
+    '-p',
+    '{"spec":{"suspend":true}}',
+  ]);
+  await all.kill(operator);
+  await all.startOperator('successor', OPERATOR_FLAGS);
+  await settled(all, CONTENDED);
+  const { items } = await all.kube.list<QueuedObject>(BATCH_JOBS, {});
+  const seen = items
+    .filter(isSuspended)
+    .map(({ metadata }) => metadata.name)
+    .join();
+  return { what: 'Jobs that are suspended in the end', seen, right: name, isRight: seen === name };
+}
+
 async function untilGated({ kube }: OperatorCluster): Promise<void> {
   for (const namespace of new Set(Object.values(NAMESPACE_OF))) {
     const probe = { metadata: { name: 'probe', namespace }, spec: POD_SPEC } as Pod;
@@ -142,8 +174,8 @@ const POD_SPEC = {
   terminationGracePeriodSeconds: 1,
 };
 
-/** Kueue's webhook does not run here, so `suspend` sets what it would. */
-async function play(all: OperatorCluster, suspend: boolean): Promise<ReadonlyMap<Scene, Counts>> {
+/** The Jobs are suspended, as in Kueue's examples. */
+async function play(all: OperatorCluster): Promise<ReadonlyMap<Scene, Counts>> {
   const seen = new Map<Scene, Counts>();
   for (const scene of SCENES) {
     for (const [queue, count] of Object.entries(scene.submits))
@@ -154,7 +186,10 @@ async function play(all: OperatorCluster, suspend: boolean): Promise<ReadonlyMap
             namespace: NAMESPACE_OF[queue] ?? '',
             labels: { 'kueue.x-k8s.io/queue-name': queue },
           },
-          spec: { suspend, template: { metadata: { labels: { app: queue } }, spec: POD_SPEC } },
+          spec: {
+            suspend: true,
+            template: { metadata: { labels: { app: queue } }, spec: POD_SPEC },
+          },
         };
         await all.kube.create(BATCH_JOBS, job);
       }

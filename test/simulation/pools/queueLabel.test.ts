@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { BATCH_JOBS, DEPLOYMENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob } from '../guests/controllers.ts';
 import type { GuestPlan } from '../guests/guestPlan.ts';
 import { GuestWorld } from '../guests/guestWorld.ts';
@@ -109,4 +110,50 @@ test("a Deployment at its queue's limit keeps its quota in a rollout", async () 
   shop.rollOut();
   await world.until(() => shop.renewed.length === 2, 120);
   expect([shop.renewed.map(releasedAs), rival.running]).toEqual([['web', 'web'], []]);
+});
+
+function labelledJob(world: GuestWorld, name: string, key: string, value: string): BatchJob {
+  const labels = { ...inQueue('fast').labels, [`kueue.x-k8s.io/${key}`]: value };
+  world.api.create(BATCH_JOBS, { metadata: { name, namespace: 'team', labels } });
+  return world.run(BatchJob, `team/${name}`, 1, inQueue('fast'));
+}
+
+test("Kueue's priority class orders the Jobs of a queue, and an unknown class is reported", async () => {
+  const world = await start('fast=web');
+  const annotations = { 'mezzo.dev/priority-classes': 'low=10,high=100' };
+  world.api.patch(NAMESPACES, { name: 'team' }, 'merge', { metadata: { annotations } });
+  world.quota('web', { limits: { cpus: '0' } });
+  const jobs: BatchJob[] = [];
+  for (const name of ['hihg', 'low', 'high']) {
+    await world.pass(3);
+    jobs.push(labelledJob(world, name, 'priority-class', name));
+  }
+  await world.pass(3);
+  world.api.patch(QUOTAS, { name: 'web' }, 'merge', { spec: { limits: { cpus: '1' } } });
+  await world.pass(10);
+  expect(jobs.map(({ running }) => running.length)).toEqual([0, 0, 1]);
+  expect(world.events(jobs[0]?.pods[0])).toContain('`hihg`, which has no value');
+});
+
+test("a Job is stopped at Kueue's limit on run time, which counts earlier Pods under another leader, and no wait", async () => {
+  const world = await start('fast=web');
+  const job = labelledJob(world, 'a', 'max-exec-time-seconds', '100');
+  await world.until(() => job.running.length === 1);
+  await world.pass(58);
+  world.quota('web', { limits: { cpus: '0' }, force: true });
+  await world.pass(2);
+  for (const pod of job.running) job.deletePod(pod);
+  await world.pass(60);
+  world.leader.clock.kill();
+  world.startOperator();
+  await world.pass(60);
+  world.api.patch(QUOTAS, { name: 'web' }, 'merge', { spec: { limits: { cpus: '1' } } });
+  await world.until(() => job.running.length === 1);
+  // The integration test checks what this write does to a real Job.
+  const calls: string[] = [];
+  world.network.faultOf = (call) => void calls.push(call);
+  await world.pass(35);
+  expect(calls).not.toContain('patch jobs a');
+  await world.pass(10);
+  expect(calls).toContain('patch jobs a');
 });

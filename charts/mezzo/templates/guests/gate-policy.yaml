@@ -88,4 +88,38 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   policyName: {{ $keeper }}
+---
+{{- $resume := include "mezzo.resume.match" . | fromYaml }}
+# Policies run before webhooks, and this one is not called again. So a Kueue that still runs has the last word.
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicy
+metadata:
+  name: {{ include "mezzo.clusterName" . }}-resume
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  reinvocationPolicy: Never
+  matchConstraints:
+    resourceRules: {{ toJson $resume.rules }}
+    {{- toYaml $resume.selectors | nindent 4 }}
+  matchConditions:
+    {{- toYaml $resume.conditions | nindent 4 }}
+  mutations:
+    - patchType: JSONPatch
+      jsonPatch:
+        expression: >-
+          !('mezzo.dev/queues' in namespaceObject.metadata.?annotations.orValue({})) ? [] :
+          (has(object.metadata.annotations) ? [] : [JSONPatch{op: 'add', path: '/metadata/annotations', value: {}}]) +
+          [JSONPatch{op: 'add', path: '/metadata/annotations/mezzo.dev~1resumed-for', value: request.?options.?fieldManager.orValue('')},
+          JSONPatch{op: 'add', path: has(object.spec.runPolicy) ? '/spec/runPolicy/suspend' : '/spec/suspend', value: false}]
+---
+apiVersion: {{ $apiVersion }}
+kind: MutatingAdmissionPolicyBinding
+metadata:
+  name: {{ include "mezzo.clusterName" . }}-resume
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ include "mezzo.clusterName" . }}-resume
 {{- end }}

@@ -114,6 +114,36 @@ webhooks:
     namespaceSelector: {{ toJson $deadline.namespaceSelector }}
     matchConditions:
       {{- toYaml $deadline.conditions | nindent 6 }}
+---
+{{- $resume := include "mezzo.resume.match" . | fromYaml }}
+# The API server calls configurations in the order of their names. This one is first, so a Kueue that still runs has the last word.
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata:
+  name: 0-{{ $cluster }}-resume
+  labels:
+    {{- $labels | nindent 4 }}
+  {{- if $values.certManager }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/{{ $name }}
+  {{- end }}
+webhooks:
+  - name: resume.mezzo.dev
+    admissionReviewVersions: [v1]
+    sideEffects: None
+    timeoutSeconds: 10
+    # An object that missed the webhook would never start. Kueue's webhook refuses it too.
+    failurePolicy: Fail
+    reinvocationPolicy: Never
+    clientConfig:
+      service: {namespace: {{ .Release.Namespace | quote }}, name: {{ $name }}, path: /resume}
+      {{- with $caBundle }}
+      caBundle: {{ . }}
+      {{- end }}
+    rules: {{ toJson $resume.rules }}
+    {{- toYaml $resume.selectors | nindent 4 }}
+    matchConditions:
+      {{- toYaml $resume.conditions | nindent 6 }}
 {{- if .Values.admissionPolicy.enabled }}
 ---
 # The API server ignores a failed webhook silently. A Pod that still meets the webhook's conditions after it has missed its gate.

@@ -17,6 +17,8 @@ spec:
         operations: [UPDATE]
         resources: [jobs]
   matchConditions:
+    - name: not-checked-by-run-limits
+      expression: "!{{ include "mezzo.queued.recordsRunTime" . }}"
     - name: operator-account
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "mezzo.operator.serviceAccount" . }}'
   variables:

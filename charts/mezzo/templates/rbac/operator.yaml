@@ -225,6 +225,13 @@ rules:
     verbs: [get]
   {{- end }}
   {{- end }}
+  # To stop an object at its kueue.x-k8s.io/max-exec-time-seconds. The policy run-limits allows nothing else.
+  - apiGroups: [batch]
+    resources: [jobs/status]
+    verbs: [patch]
+  {{- range include "mezzo.queued.customKinds" . | fromJsonArray }}
+  - {{ toJson (set . "verbs" (list "patch")) }}
+  {{- end }}
   # The budget of a job's sla.minAvailable.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]

@@ -27,6 +27,7 @@ import { homesOf } from '../tenants.ts';
 import { gatherCrds } from './gatherCrds.ts';
 import { gatherEmptyOwners } from './gatherEmptyOwners.ts';
 import { gatherGrants } from './gatherGrants.ts';
+import { readQueues } from './gatherQueues.ts';
 import {
   gatherCallersNamed,
   gatherGates,
@@ -76,6 +77,7 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     if (namespaces.includes(release.namespace)) return 'current' as const;
     throw new Error(`no operator leads in namespace ${release.namespace}`);
   });
+  const setUp = readSetUp(list, release, podsOf);
   const reads: Reads = {
     releases,
     leaders: located,
@@ -88,7 +90,10 @@ export async function gatherSnapshot(call: Call, podsOf?: readonly string[]): Pr
     areCallersNamed: gatherCallersNamed(list, release),
     grants: releases.then(() => gatherGrants(list)),
     autoscalers: gatherAutoscalers(inventory),
-    ...readSetUp(list, release, podsOf),
+    ...setUp,
+    ...readQueues(list, setUp.namespaces, () =>
+      statuses.then(() => askLeader(call, release, '/api/jobs')),
+    ),
   };
   return await awaitReads({ nowMs, release, commandVersion: programVersion() }, reads);
 }

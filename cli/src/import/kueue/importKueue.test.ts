@@ -228,7 +228,29 @@ test.each<[string, readonly object[]]>([
   ],
   ['it is in no cohort', [queue('a', cpu({ any: { nominalQuota: 1, borrowingLimit: 1 } }))]],
   ['the last one is used', [queue('a'), queue('a', ORG)]],
-  ['WorkloadPriorityClass high: no match', [object('WorkloadPriorityClass', 'high')]],
+  [
+    'namespace one mezzo.dev/priority-classes=p0=0,p1=1,p2=100,p3=999999,p4=1000000',
+    [
+      queue('a'),
+      local('one', 'q', 'a'),
+      ...[-5, 0, 100, 2e6, 2e9].map((value, at) => ({
+        ...object('WorkloadPriorityClass', `p${at}`),
+        value,
+      })),
+    ],
+  ],
+  ["--set 'guests.gangsOf={JobSet,", [queue('a'), local('one', 'q', 'a')]],
+  [
+    `patch tfjob j -p '{"spec":{"runPolicy":{"suspend":false}}}' --type=merge`,
+    [
+      queue('a'),
+      local('one', 'q', 'a'),
+      {
+        ...object('TFJob', 'j', { runPolicy: { suspend: true } }, 'kubeflow.org/v1'),
+        metadata: SUSPENDED.metadata,
+      },
+    ],
+  ],
   ['kubectl -n one patch job j -p', [queue('a'), local('one', 'q', 'a'), SUSPENDED]],
 ])('the report says: %s', (note, documents) => {
   expect(convert(...documents)).toMatchObject({

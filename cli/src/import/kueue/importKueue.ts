@@ -11,6 +11,7 @@ import {
 } from './input.ts';
 import { decideTenants } from './namespaces.ts';
 import { writePools } from './pools.ts';
+import { decidePriorities } from './priorities.ts';
 import { writeQuotas } from './quota.ts';
 import { hasFairSharing, writeRole } from './role.ts';
 import { stepsOf } from './steps.ts';
@@ -71,8 +72,6 @@ const OTHER_KINDS: ReadonlyMap<string, string> = new Map(
     ...forAll('AdmissionCheck ProvisioningRequestConfig', CHECKS),
     ...forAll('MultiKueueCluster MultiKueueConfig', CLUSTERS),
     Topology: TOPOLOGY,
-    WorkloadPriorityClass:
-      'put its value, from 0 to 1000000, in the label mezzo.dev/priority of the Pod templates, or use a PriorityClass',
   }),
 );
 
@@ -91,6 +90,7 @@ export function importKueue(documents: readonly unknown[], namespace?: string): 
   const flavors = decideFlavors(input, members);
   const tenants = decideTenants(input, members);
   const isFair = hasFairSharing(input);
+  const priorities = decidePriorities(input);
   writePools(input, members, flavors);
   for (const member of members) {
     const users = tenants.filter(({ queues }) => [...queues.values()].includes(member.path));
@@ -106,8 +106,12 @@ export function importKueue(documents: readonly unknown[], namespace?: string): 
     failed: false,
     report: [
       ...converted.flatMap(describe),
+      ...Array.from(
+        priorities,
+        ([name, value]) => `WorkloadPriorityClass ${name}: priority ${value}`,
+      ),
       ...describeOthers(input),
-      ...stepsOf({ input, members, tenants, isFair }),
+      ...stepsOf({ input, members, tenants, priorities, isFair }),
     ],
   };
 }
@@ -127,7 +131,9 @@ const describe = ({ title, isValid, outcome, notes, problems }: Source): readonl
 ];
 
 function describeOthers(input: Input): readonly string[] {
-  const others = input.filter(({ isConverted }) => !isConverted);
+  const others = input.filter(
+    ({ isConverted, kind }) => !isConverted && kind !== 'WorkloadPriorityClass',
+  );
   const isAdvised = ({ group, kind }: Source): boolean =>
     group === KUEUE_GROUP && OTHER_KINDS.has(kind);
   const kinds = new Set(

@@ -1,4 +1,5 @@
 import { QUEUE_LABEL } from '../../../../common/model/queues.ts';
+import { QUEUED_KINDS } from '../../../../common/schema/queuedKinds.ts';
 import type { Cluster } from '../../cluster.ts';
 import { type CommandEntry, listOf } from '../../command.ts';
 import { yamlOf } from '../../print.ts';
@@ -47,7 +48,13 @@ async function gatherObjects(cluster: Cluster): Promise<readonly unknown[]> {
     );
   const others = await Promise.all([
     ...OTHER_KINDS.map((kind) => list(kind)),
-    list('jobs.batch', `--selector=${QUEUE_LABEL}`),
+    ...QUEUED_KINDS.map(({ plural, group }) =>
+      list(`${plural}.${group}`, `--selector=${QUEUE_LABEL}`).catch((error: unknown) => {
+        // These objects only refine the report.
+        if (!/forbidden/i.test(String(error))) throw error;
+        return [];
+      }),
+    ),
   ]);
   return [queues, ...others].flat();
 }

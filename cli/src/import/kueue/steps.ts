@@ -3,8 +3,20 @@ import {
   NAMESPACE_PROTECT_STATEFUL,
   NAMESPACE_ROLE,
 } from '../../../../common/model/guest.ts';
-import { formatQueues, NAMESPACE_QUEUES, QUEUE_LABEL } from '../../../../common/model/queues.ts';
+import {
+  formatQueues,
+  NAMESPACE_PRIORITIES,
+  NAMESPACE_QUEUES,
+  QUEUE_LABEL,
+} from '../../../../common/model/queues.ts';
+import { GANG_OWNER_KINDS } from '../../../../common/schema/gangOwner.ts';
+import {
+  needsResuming,
+  QUEUED_KINDS,
+  type QueuedObject,
+} from '../../../../common/schema/queuedKinds.ts';
 import { shellWord } from '../../doctor/check.ts';
+import { resumeCommand } from '../../doctor/checks/queues.ts';
 import { groupBy } from '../../inventory/groupBy.ts';
 import { type Input, isName, ofKind, type Source } from './input.ts';
 import type { Tenant } from './namespaces.ts';
@@ -15,6 +27,7 @@ interface Facts {
   readonly input: Input;
   readonly members: readonly Member[];
   readonly tenants: readonly Tenant[];
+  readonly priorities: ReadonlyMap<string, string>;
   readonly isFair: boolean;
 }
 
@@ -26,7 +39,7 @@ const command = (...words: readonly string[]): string =>
  * of namespaces are commands, because `kubectl delete -f` would delete a Namespace in the output.
  */
 export function stepsOf(facts: Facts): readonly string[] {
-  const { input, members, tenants } = facts;
+  const { input, members, tenants, priorities } = facts;
   if (members.length === 0) return [];
   const differences = [
     '',
@@ -38,9 +51,22 @@ export function stepsOf(facts: Facts): readonly string[] {
   return [
     ...differences,
     '',
-    '1. Apply the output, and map the queues. The Roles close role * for their namespaces, until a namespace names it:',
+    '1. Let Mezzo read the kinds that you queue, or their Pods start one by one and outside their queue. JobSet covers TrainJob, and RayCluster covers RayJob. Adjust the release and its namespace:',
+    `    helm upgrade mezzo charts/mezzo -n mezzo-system --reuse-values --wait --set 'guests.gangsOf={${GANG_OWNER_KINDS.join()}}'`,
+    '2. Apply the output, and map the queues. The Roles close role * for their namespaces, until a namespace names it:',
     ...tenants.flatMap(annotationsOf),
-    '2. Admit the namespaces. Then Pods without a queue also wait for Mezzo and can be evicted; `mezzo doctor --admit NAMESPACE` shows which:',
+    ...(priorities.size === 0
+      ? []
+      : [
+          command(
+            'annotate',
+            '--overwrite',
+            'namespace',
+            ...namespaces,
+            `${NAMESPACE_PRIORITIES}=${formatQueues(priorities)}`,
+          ),
+        ]),
+    '3. Admit the namespaces. Then Pods without a queue also wait for Mezzo and can be evicted; `mezzo doctor --admit NAMESPACE` shows which:',
     command(
       'label',
       '--overwrite',
@@ -49,9 +75,10 @@ export function stepsOf(facts: Facts): readonly string[] {
       `${NAMESPACE_PROTECT_STATEFUL}=true`,
       `${NAMESPACE_ADMIT}=true`,
     ),
-    "3. Stop Kueue's controller, and delete its webhook configurations.",
-    '4. Mezzo resumes no Job: remove `suspend: true` from your manifests, and from the Jobs that waited for Kueue.',
+    "4. Stop Kueue's controller, and delete its webhook configurations.",
+    "5. Resume what waited for Kueue, and remove Kueue's gate and finalizer from the Pods that it managed. Mezzo resumes new objects itself.",
     ...resumptionsOf(input, namespaces),
+    '6. Run `mezzo doctor`. It names what is still suspended, and what runs in role *.',
   ];
 }
 
@@ -69,33 +96,30 @@ const annotationsOf = ({ namespace, queues, role }: Tenant): readonly string[] =
     : [command('annotate', 'namespace', namespace, `${NAMESPACE_ROLE}=${role}`)]),
 ];
 
-function resumptionsOf(input: Input, namespaces: readonly string[]): readonly string[] {
-  const waiting = ofKind(input, 'Job', 'batch').filter(
-    ({ name, namespace = '', labels, spec }) =>
-      isName(name) &&
-      namespaces.includes(namespace) &&
-      QUEUE_LABEL in labels &&
-      spec.isTrue('suspend'),
-  );
-  return [...groupBy(waiting, ({ namespace = '' }) => namespace)].map(([namespace, jobs]) =>
-    command(
-      '-n',
-      namespace,
-      'patch',
-      'job',
-      ...jobs.map(({ name }) => name),
-      '-p',
-      '{"spec":{"suspend":false}}',
-    ),
-  );
-}
+const resumptionsOf = (input: Input, namespaces: readonly string[]): readonly string[] =>
+  QUEUED_KINDS.flatMap((ref) => {
+    const waiting = ofKind(input, ref.kind, ref.group).filter(
+      ({ name, namespace = '', labels, object }) =>
+        isName(name) &&
+        namespaces.includes(namespace) &&
+        QUEUE_LABEL in labels &&
+        needsResuming({
+          metadata: object.peek('metadata'),
+          spec: object.peek('spec'),
+        } as QueuedObject),
+    );
+    return [...groupBy(waiting, ({ namespace = '' }) => namespace)].map(([namespace, objects]) => {
+      const names = objects.map(({ name }) => name);
+      return `    ${resumeCommand(ref, namespace, names)}`;
+    });
+  });
 
 const hasOwnMetadata = ({ isConverted, object }: Source): boolean =>
   isConverted && ['labels', 'annotations'].some((field) => object.at('metadata').has(field));
 
 const differencesOf = ({ input, members, isFair }: Facts): readonly string[] => [
-  'Kueue admits whole workloads, and Mezzo single Pods: put mezzo.dev/gang-size in the template of Pods that must start together',
-  'Mezzo reads the queue label from Pods, Jobs, Deployments and StatefulSets: for other kinds, put it in the Pod templates',
+  'Kueue admits whole workloads, and Mezzo only Pod groups and the kinds in guests.gangsOf: elsewhere, put mezzo.dev/gang-size in the template of Pods that must start together',
+  'Mezzo reads the queue label from Pods, Jobs, Deployments, StatefulSets and the kinds in guests.gangsOf: for other kinds, put it in the Pod templates, and remove `suspend: true`',
   "of Kueue's Configuration only fair sharing is converted: check it for resource transformations and waitForPodsReady",
   ...(input.some(hasOwnMetadata)
     ? ["the labels and annotations of Kueue's objects are not copied: add those that you need"]

@@ -84,7 +84,7 @@ function rightsOf(
   const isByDefault = pod.guest.tier === 'production' && !settingOf(pod, GUEST_SETTING.tier);
   const { tier, isTierNamed } = pod.guest;
   const isRaised =
-    pod.protectedBy === NAMESPACE_PROTECT_STATEFUL && readSettings(pod).priority === undefined;
+    pod.protectedBy === NAMESPACE_PROTECT_STATEFUL && namedPriorityOf(pod) === undefined;
   return {
     ...((tier === 'production' ? !isTierNamed : isRaised) && { isRankedByDefault: true }),
     ...(isByDefault && controllerOf(pod) === undefined && { onlyReclaims: true }),
@@ -94,6 +94,12 @@ function rightsOf(
     ...(isPausePod(pod) && { neverPreempts: 'it is a pause Pod of negative priority' }),
   };
 }
+
+/** Returns the priority that the Pod names, itself or by Kueue's class. */
+const namedPriorityOf = (pod: Pod): number | undefined =>
+  readSettings(pod).priority ??
+  pod.guest?.classPriority ??
+  (admittedAsOf(pod)?.priority || undefined);
 
 /** Returns the guest as it will be after its release, except for its agent. */
 export function releasedPod(
@@ -107,7 +113,7 @@ export function releasedPod(
 ): Pod {
   const { role, tier, set } = pod.guest;
   // The value of a PriorityClass needs no record, because it cannot change.
-  const priority = readSettings(pod).priority ?? 0;
+  const priority = namedPriorityOf(pod) ?? 0;
   const { uid = '', labels, annotations: all = {} } = pod.metadata;
   // The author may have named an agent.
   const { [ANNOTATION.agent]: _agent, [ANNOTATION.reserved]: _reserved, ...annotations } = all;

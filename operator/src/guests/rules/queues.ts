@@ -1,18 +1,28 @@
 import { GUEST_SETTING, type Guest, type OwnerReading } from '../../../../common/model/guest.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
-import { NAMESPACE_QUEUES, parseQueues, QUEUE_LABEL } from '../../../../common/model/queues.ts';
+import {
+  KUEUE_LABEL,
+  NAMESPACE_PRIORITIES,
+  NAMESPACE_QUEUES,
+  parseQueues,
+  QUEUE_LABEL,
+} from '../../../../common/model/queues.ts';
 import { type Result, refuse } from '../../../../common/model/result.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';
-import { admittedAsOf } from '../../tasks/admittedAs.ts';
+import { admittedAsOf, hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { decideRole } from './guestChecks.ts';
 import type { PayerFacts } from './payer.ts';
+import type { Settings } from './settings.ts';
 
 export interface QueueFacts {
   /** The namespace's annotation `NAMESPACE_QUEUES`. Without it, queue labels have no effect. */
   readonly queues?: string | undefined;
+  /** The namespace's annotation `NAMESPACE_PRIORITIES`. Without it, priority classes have no effect. */
+  readonly priorityClasses?: string | undefined;
   readonly reading?: OwnerReading | undefined;
 }
 
@@ -20,9 +30,32 @@ export const queueLabelOf = (object: KubeObject | undefined): string | undefined
   object?.metadata.labels?.[QUEUE_LABEL] || undefined;
 
 /** True if the role of a guest depends on the label of its owner. */
-export const needsOwnerQueue = (pod: Pod, { queues }: QueueFacts): boolean =>
+const needsOwnerQueue = (pod: Pod, { queues }: QueueFacts): boolean =>
   queues !== undefined &&
   !(admittedAsOf(pod) ?? settingOf(pod, GUEST_SETTING.role) ?? queueLabelOf(pod));
+
+export const priorityClassOf = (object: KubeObject | undefined): string | undefined =>
+  object?.metadata.labels?.[KUEUE_LABEL.priorityClass] || undefined;
+
+/** True if the role or the priority of a guest depends on the labels of its owner. */
+export const needsOwnerLabels = (pod: Pod, facts: QueueFacts): boolean =>
+  needsOwnerQueue(pod, facts) ||
+  (facts.priorityClasses !== undefined &&
+    !(admittedAsOf(pod) ?? settingOf(pod, GUEST_SETTING.priority) ?? priorityClassOf(pod)));
+
+/** Returns the settings with the priority of Kueue's class, unless they have one. */
+export function withPriorityClass(pod: Pod, settings: Settings, facts: QueueFacts): Settings {
+  if (facts.priorityClasses === undefined || settings.priority !== undefined) return settings;
+  const name = priorityClassOf(pod) ?? facts.reading?.priorityClass;
+  if (name === undefined || admittedAsOf(pod)) return settings;
+  const text = parseQueues(facts.priorityClasses).get(name) ?? '';
+  // In the record of a release, 0 stands for the default priority.
+  if (/^\d+$/.test(text) && +text <= MAX_PRIORITY)
+    return +text === 0 ? settings : { ...settings, priority: +text, classPriority: +text };
+  const error = `${KUEUE_LABEL.priorityClass} is \`${name}\`, which has no value from 0 to ${MAX_PRIORITY} in the namespace's annotation ${NAMESPACE_PRIORITIES}`;
+  // A running Pod with a fault would count as production.
+  return hasAdmissionGate(pod) ? { ...settings, error: settings.error ?? error } : settings;
+}
 
 /** Returns the role of the Pod's queue; undefined if it has no queue. */
 export function decideQueueRole(

@@ -7,7 +7,7 @@ import { hasEnded } from '../../capacity/ledger.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { isInGang, readableOwnerOf } from './owners.ts';
 import { missingGroupFault, needsPodGroup, podGroupOf } from './podGroups.ts';
-import { needsOwnerQueue, type QueueFacts } from './queues.ts';
+import { needsOwnerLabels, type QueueFacts } from './queues.ts';
 import { hasGangSetting } from './settings.ts';
 
 export interface ReadingFacts extends QueueFacts {
@@ -41,14 +41,14 @@ export function decideReading(pod: Pod, facts: ReadingFacts): OwnerReading | und
   if (gangOwner) return reading?.isRead === undefined ? { of: gangOwner, isRead: false } : reading;
   const isNeeded =
     needsPodGroup(pod) ||
-    (needsOwnerQueue(pod, facts) && readableOwnerOf(pod) !== undefined) ||
+    (needsOwnerLabels(pod, facts) && readableOwnerOf(pod) !== undefined) ||
     (mayDescend(pod) && facts.hasParents?.() === true);
   if (!isNeeded || (hasEnded(pod) && !reading?.isRead)) return undefined;
   return reading ?? { of: guestOwnerOf(pod), isRead: false };
 }
 
 const needsGangOwner = (pod: Pod, facts: QueueFacts): boolean =>
-  isInGang(pod) || needsPodGroup(pod) || needsOwnerQueue(pod, facts);
+  isInGang(pod) || needsPodGroup(pod) || needsOwnerLabels(pod, facts);
 
 export const awaitsOwner = ({ guest }: Pod): boolean => guest?.reading?.isRead === false;
 

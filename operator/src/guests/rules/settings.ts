@@ -26,6 +26,8 @@ export interface Settings {
   readonly role: string | undefined;
   readonly tier: Tier | undefined;
   readonly priority: number | undefined;
+  /** Set if `priority` comes from Kueue's priority class. */
+  readonly classPriority?: number;
   readonly pools: readonly string[] | undefined;
   readonly movable: boolean | undefined;
   readonly gangName: string | undefined;

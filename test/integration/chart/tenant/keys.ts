@@ -71,6 +71,9 @@ export const TENANT_KEYS: Readonly<Record<string, Values>> = {
   'kubernetes.io/config.mirror': of('forged'),
   'kubernetes.io/os': of('windows'),
   'kueue.x-k8s.io/queue-name': of('other'),
+  'kueue.x-k8s.io/priority-class': of('unknown'),
+  'kueue.x-k8s.io/max-exec-time-seconds': of('1'),
+  ...each('resumed-for run-time', of('forged')),
   'kueue.x-k8s.io/pod-group-name': of('web'),
   'kueue.x-k8s.io/pod-group-total-count': of('1'),
   'kueue.x-k8s.io/podset-preferred-topology': of('unknown'),
@@ -97,7 +100,7 @@ const mezzo = (names: string): readonly string[] => Object.keys(each(names, of()
 /** The other keys in the operator's sources, by the reason why a tenant cannot use them. */
 export const OTHER_KEYS = {
   'on a Namespace': [
-    ...mezzo('admit protect-stateful queues'),
+    ...mezzo('admit protect-stateful queues priority-classes'),
     'kubernetes.io/metadata.name',
     'pod-security.kubernetes.io/enforce',
   ],

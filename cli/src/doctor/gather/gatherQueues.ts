@@ -1,0 +1,34 @@
+import { QUEUE_LABEL } from '../../../../common/model/queues.ts';
+import {
+  hasQueues,
+  needsResuming,
+  QUEUED_KINDS,
+  type QueuedObject,
+} from '../../../../common/schema/queuedKinds.ts';
+import type { Facts } from '../facts.ts';
+import type { List } from './lister.ts';
+
+/** Reads the facts about the namespaces whose queues Mezzo has taken over. Without one, it reads nothing. */
+export function readQueues(
+  list: List,
+  namespaces: Promise<Facts['namespaces']>,
+  askJobs: () => Promise<{ readonly jobs: Facts['outsideQueues'] }>,
+) {
+  async function within<T extends { readonly namespace: string }>(
+    read: () => Promise<readonly T[]>,
+  ) {
+    const names = new Set((await namespaces).filter(hasQueues).map(({ name }) => name));
+    return names.size === 0 ? [] : (await read()).filter(({ namespace }) => names.has(namespace));
+  }
+  const suspendedOf = (ref: (typeof QUEUED_KINDS)[number]) =>
+    list(ref, { labelSelector: QUEUE_LABEL }, (object: QueuedObject) => {
+      const { namespace = '', name } = object.metadata;
+      return needsResuming(object) ? { ref, namespace, name } : undefined;
+    });
+  return {
+    suspended: within(async () => (await Promise.all(QUEUED_KINDS.map(suspendedOf))).flat()),
+    outsideQueues: within(async () =>
+      (await askJobs()).jobs.filter(({ role, tasks }) => role === '*' && tasks > 0),
+    ),
+  };
+}

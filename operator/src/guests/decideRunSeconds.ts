@@ -1,0 +1,44 @@
+import { z } from 'zod';
+import { KUEUE_LABEL, QUEUE_LABEL, RUN_TIME } from '../../../common/model/queues.ts';
+import type { KubeObject } from '../../../common/ports/kubeApi.ts';
+import { timeOf } from '../tasks/podTimes.ts';
+
+/** The time in which a Pod was on its node. */
+export interface Run {
+  readonly startMs: number;
+  readonly endMs: number | undefined;
+}
+
+/** The value of `RUN_TIME`. It has the object's uid, so that a copy starts at 0. */
+const Recorded = z.object({ uid: z.string(), seconds: z.number().min(0), untilMs: z.number() });
+
+function recordOf({ metadata }: KubeObject) {
+  try {
+    const record = Recorded.parse(JSON.parse(metadata.annotations?.[RUN_TIME] ?? ''));
+    return record.uid === metadata.uid ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export const runRecord = ({ metadata }: KubeObject, seconds: number, untilMs: number) => ({
+  [RUN_TIME]: JSON.stringify({ uid: metadata.uid, seconds, untilMs }),
+});
+
+/** Like Kueue, this ignores the limit of an object that names no queue. */
+export function maxRunSecondsOf({ metadata: { labels = {} } }: KubeObject): number | undefined {
+  const text = labels[KUEUE_LABEL.maxRunSeconds] ?? '';
+  return labels[QUEUE_LABEL] && /^[1-9]\d{0,9}$/.test(text) ? Number(text) : undefined;
+}
+
+/** Returns for how long at least one Pod of the object has run: the recorded time, and that since. */
+export function decideRunSeconds(object: KubeObject, runs: readonly Run[], nowMs: number): number {
+  // The runs of an earlier object of this name do not count.
+  const createdMs = timeOf(object.metadata.creationTimestamp) ?? 0;
+  let { seconds = 0, untilMs = createdMs } = recordOf(object) ?? {};
+  for (const { startMs, endMs = nowMs } of runs.toSorted((a, b) => a.startMs - b.startMs)) {
+    seconds += Math.max(0, Math.min(endMs, nowMs) - Math.max(startMs, untilMs)) / 1000;
+    untilMs = Math.max(untilMs, endMs);
+  }
+  return seconds;
+}

@@ -1,0 +1,231 @@
+import { keyOf } from '../../../common/model/keys.ts';
+import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
+import { KUEUE_LABEL } from '../../../common/model/queues.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
+import type { Clock } from '../../../common/ports/clock.ts';
+import { isKubeError, type KubeApi, type ResourceRef } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { BATCH_JOBS, PODS } from '../../../common/schema/kubeKinds.ts';
+import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import {
+  hasQueues,
+  isSuspended,
+  type QueuedObject,
+  queuedKindOf,
+  suspendPatch,
+} from '../../../common/schema/queuedKinds.ts';
+import type { CacheEvent } from '../runtime/cache.ts';
+import { type Controller, type Watch, watch } from '../runtime/controller.ts';
+import type { Recorder } from '../runtime/recorder.ts';
+import type { WorkResult } from '../runtime/workQueue.ts';
+import type { World } from '../runtime/world.ts';
+import { killRequestedMs, timeOf } from '../tasks/podTimes.ts';
+import { exitOf } from '../tasks/program.ts';
+import { decideRunSeconds, maxRunSecondsOf, type Run, runRecord } from './decideRunSeconds.ts';
+import { isLive } from './rules/members.ts';
+import { enabledGangOwnerOf } from './rules/readings.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods' | 'namespaces' | 'gangsOf'>;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+  readonly recorder: Recorder;
+}
+
+interface Owner extends QueuedObject {
+  readonly status?: { readonly conditions?: readonly { type: string; status: string }[] };
+}
+
+/** The object that has the limit. */
+interface Limited {
+  readonly ref: ResourceRef;
+  readonly object: Owner;
+  readonly maxSeconds: number;
+}
+
+type PodRun = Run & { readonly pod: Pod };
+
+/** The longest chain of owners is Job, JobSet, TrainJob. */
+const MAX_OWNERS = 3;
+/** An owner with many short Pods is read and written at most this often. */
+const REST_MS = 5_000;
+const RETRY_MS = 60_000;
+const LONGEST_DELAY_MS = 3_600_000;
+
+const ENDINGS = [
+  'FailureTarget',
+  'Failed',
+  'SuccessCriteriaMet',
+  'Complete',
+  'Completed',
+  'Succeeded',
+];
+
+const isStopped = (object: Owner): boolean =>
+  isSuspended(object) ||
+  (object.status?.conditions ?? []).some(
+    ({ type, status }) => status === 'True' && ENDINGS.includes(type),
+  );
+
+/**
+ * Enforces Kueue's limit on run time. As with `maxRunSeconds`, time without a Pod on a node does not count.
+ * Guarantees: a run whose end no operator saw, and that left no Pod, is not counted.
+ */
+export class RunLimits implements Controller {
+  readonly name = 'runLimit';
+  readonly watches: readonly Watch[];
+  readonly #options: Options;
+  /** The runs that go on or are not recorded yet, by owner and by the uid of the Pod. */
+  readonly #runs = new Map<string, Map<string, PodRun>>();
+
+  constructor(options: Options) {
+    const { pods, namespaces } = options.world;
+    this.#options = options;
+    this.watches = [
+      watch(pods, this.#see),
+      watch(namespaces, (event) =>
+        event.kind === 'modified' &&
+        hasQueues(event.object.metadata) &&
+        !hasQueues(event.previous.metadata)
+          ? pods
+              .byIndex('dependsOn', `Namespace/${event.object.metadata.name}`)
+              .flatMap((object) => this.#see({ kind: 'added', object }))
+          : [],
+      ),
+    ];
+  }
+
+  #hasQueues({ metadata: { namespace: name = '' } }: Pod): boolean {
+    return hasQueues(this.#options.world.namespaces.get({ name })?.metadata);
+  }
+
+  readonly #see = ({ kind, object: pod }: Pick<CacheEvent<Pod>, 'kind' | 'object'>): string[] => {
+    const { world, clock } = this.#options;
+    const { namespace = '', uid = '' } = pod.metadata;
+    const startMs = pod.guest && this.#hasQueues(pod) ? timeOf(pod.status?.startTime) : undefined;
+    if (startMs === undefined && this.#runs.size === 0) return [];
+    const controller = controllerOf(pod);
+    const owner =
+      queuedKindOf(controller) && (enabledGangOwnerOf(pod, world.gangsOf) ?? controller);
+    const key = owner ? ownerKeyOf(namespace, owner) : `Pod/${namespace}/${uid}`;
+    const runs = this.#runs.get(key) ?? new Map<string, PodRun>();
+    const known = runs.get(uid);
+    const isRunning = kind !== 'deleted' && isLive(pod) && startMs !== undefined;
+    if (known !== undefined) {
+      if (isRunning || known.endMs !== undefined) return [];
+      runs.set(uid, { ...known, endMs: clock.nowMs() });
+      return [key];
+    }
+    if (startMs === undefined || !(owner || maxRunSecondsOf(pod))) return [];
+    if (!isRunning && kind !== 'added') return [];
+    const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
+    // The clock of a node may be slow.
+    const run = { pod, startMs: Math.max(startMs, pod.guest?.releasedAtMs ?? 0) };
+    this.#runs.set(key, runs.set(uid, { ...run, endMs: isRunning ? undefined : endMs }));
+    return [key];
+  };
+
+  async reconcile(key: string): Promise<WorkResult> {
+    const byPod = this.#runs.get(key) ?? new Map<string, PodRun>();
+    const [runs, nowMs] = [[...byPod.values()], this.#options.clock.nowMs()];
+    const { pod } = runs.findLast(({ endMs }) => endMs === undefined) ?? runs.at(-1) ?? {};
+    const limited = pod && this.#hasQueues(pod) ? await this.#findLimited(pod) : undefined;
+    const delayMs =
+      limited &&
+      (await this.#enforce(limited, runs, nowMs).catch((error: unknown) => {
+        if (!isKubeError(error, 'forbidden', 'disruptionForbidden', 'invalid', 'notFound'))
+          throw error;
+        return this.#warn(limited, error.message);
+      }));
+    for (const run of runs) if (run.endMs !== undefined) byPod.delete(run.pod.metadata.uid ?? '');
+    if (this.#runs.get(key)?.size === 0) this.#runs.delete(key);
+    return delayMs === undefined || byPod.size === 0
+      ? { kind: 'awaitChange', restMs: REST_MS }
+      : { kind: 'requeueAfter', delayMs, restMs: Math.min(delayMs, REST_MS) };
+  }
+
+  /** The topmost limit applies, because some controllers copy their labels to what they create. */
+  async #findLimited(pod: Pod): Promise<Limited | undefined> {
+    const { kube, world } = this.#options;
+    const limitOf = (ref: ResourceRef, object: Owner) => {
+      const maxSeconds = maxRunSecondsOf(object);
+      return maxSeconds === undefined ? undefined : { ref, object, maxSeconds };
+    };
+    let owner = controllerOf(pod);
+    if (queuedKindOf(owner) === undefined) {
+      // The replica of a service would only be replaced.
+      if (owner && (pod.spec.restartPolicy ?? 'Always') === 'Always') return undefined;
+      const { metadata } = world.pods.get(pod.metadata) ?? pod;
+      return metadata.uid === pod.metadata.uid ? limitOf(PODS, { metadata }) : undefined;
+    }
+    let found: Limited | undefined;
+    for (let depth = 0; owner && depth < MAX_OWNERS; depth += 1) {
+      const ref = queuedKindOf(owner);
+      if (ref === undefined) break;
+      try {
+        const object: Owner = await kube.get(ref, { ...keyOf(pod), name: owner.name });
+        found = limitOf(ref, object) ?? found;
+        owner = controllerOf(object);
+      } catch (error) {
+        if (!isKubeError(error, 'notFound', 'forbidden')) throw error;
+        break;
+      }
+    }
+    return found;
+  }
+
+  /** Records the runs that have ended, or stops the object. Returns the delay of the next check. */
+  async #enforce(limited: Limited, runs: readonly Run[], nowMs: number) {
+    const { ref, object, maxSeconds } = limited;
+    const seconds = decideRunSeconds(object, runs, nowMs);
+    const isRunning = runs.some(({ endMs }) => endMs === undefined) && !isStopped(object);
+    if (isRunning && seconds >= maxSeconds) return await this.#stop(limited, nowMs);
+    const mayGoOn = ref !== PODS && (isSuspended(object) || !isStopped(object));
+    if (mayGoOn && runs.some(({ endMs }) => endMs !== undefined))
+      await this.#patch(limited, runRecord(object, seconds, nowMs));
+    const leftMs = Math.ceil((maxSeconds - seconds) * 1000);
+    return isRunning ? Math.min(leftMs, LONGEST_DELAY_MS) : undefined;
+  }
+
+  /** A Job fails. Other kinds offer no way to fail them, and are suspended as under Kueue. */
+  async #stop(limited: Limited, nowMs: number): Promise<undefined> {
+    const { kube } = this.#options;
+    const { ref, object, maxSeconds } = limited;
+    const message = `the ${ref.kind} ran longer than its label ${KUEUE_LABEL.maxRunSeconds} allows (${maxSeconds})`;
+    if (ref === PODS) {
+      // Its author asked for this, so its tier does not protect it.
+      await kube.evict(keyOf(object), { uid: object.metadata.uid ?? '' });
+    } else if (ref === BATCH_JOBS) {
+      // The Job controller then stops the Pods, and adds the condition Failed.
+      const failure = { type: 'FailureTarget', status: 'True', reason: 'RanTooLong', message };
+      const conditions = [
+        ...(object.status?.conditions ?? []),
+        { ...failure, lastTransitionTime: isoTime(nowMs) },
+      ];
+      const metadata = { resourceVersion: object.metadata.resourceVersion };
+      const body = { metadata, status: { conditions } };
+      await kube.patch(ref, keyOf(object), 'merge', body, { subresource: 'status' });
+    } else await this.#patch(limited, runRecord(object, 0, nowMs), suspendPatch(ref, true));
+    this.#event(limited, 'RanTooLong', `${message}, so Mezzo stops it`);
+    return undefined;
+  }
+
+  async #patch({ ref, object }: Limited, annotations: object, more = {}): Promise<void> {
+    const metadata = { resourceVersion: object.metadata.resourceVersion, annotations };
+    await this.#options.kube.patch(ref, keyOf(object), 'merge', { metadata, ...more });
+  }
+
+  #warn(limited: Limited, why: string): number {
+    this.#event(
+      limited,
+      'RunLimitIgnored',
+      `Mezzo cannot enforce ${KUEUE_LABEL.maxRunSeconds}: ${why}`,
+    );
+    return RETRY_MS;
+  }
+
+  #event({ ref, object }: Limited, reason: 'RanTooLong' | 'RunLimitIgnored', note: string): void {
+    const target = { apiVersion: ref.version, kind: ref.kind, ...object };
+    this.#options.recorder.event(target, 'Warning', reason, note);
+  }
+}
