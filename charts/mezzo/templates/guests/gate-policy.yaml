@@ -66,7 +66,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 spec:
-  failurePolicy: Ignore
+  failurePolicy: {{ $match.failurePolicy }}
   reinvocationPolicy: Never
   matchConstraints:
     resourceRules: {{ toJson $deadline.rules }}
