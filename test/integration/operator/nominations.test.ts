@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
@@ -11,6 +12,7 @@ import { eventually, NAMESPACE, OperatorCluster, template } from './operatorClus
 // Tests what stand-ins assume of kube-scheduler (ADR 19), on one node of 2 CPUs.
 
 const NODE = 'mezzo-fake-1';
+const RENEWED_WITHIN_MS = 20_000;
 let all: OperatorCluster;
 let scheduler: ManagedProcess;
 let probes = 0;
@@ -32,10 +34,10 @@ function create(name: string, cpu: string, more: object = {}) {
   return eventually(`Pod ${name} to be created`, () => all.kube.create(PODS, pod));
 }
 
-/** Returns whether kube-scheduler binds a new Pod of 500m, which is then deleted. */
-async function hasRoom(): Promise<boolean> {
+/** Returns whether kube-scheduler binds a new Pod, which is then deleted. */
+async function hasRoom(cpu = '500m'): Promise<boolean> {
   const name = `probe-${++probes}`;
-  await create(name, '500m');
+  await create(name, cpu);
   const { status } = await eventually('kube-scheduler to try a Pod', async () => {
     const { conditions = [] } = (await all.get<Pod>(PODS, name)).status ?? {};
     return conditions.find(({ type }) => type === 'PodScheduled');
@@ -91,6 +93,8 @@ test('a restarted kube-scheduler counts a stand-in again while its victim stops'
     return items.find(({ status }) => status?.nominatedNodeName === NODE);
   });
   await restartScheduler();
-  const isKept = async () => !(await hasRoom()) || undefined;
-  expect(await eventually('the room to be kept', isKept)).toBe(true);
+  // This shows that kube-scheduler has read all Pods. A Pod that took room would end the hold.
+  expect(await hasRoom('3')).toBe(false);
+  await sleep(RENEWED_WITHIN_MS);
+  expect(await hasRoom()).toBe(false);
 });
