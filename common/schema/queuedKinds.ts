@@ -27,6 +27,8 @@ export const QUEUED_KINDS: readonly ResourceRef[] = [
   ),
 ];
 
+export type QueuedKind = (typeof QUEUED_KINDS)[number];
+
 export interface QueuedObject extends KubeObject {
   readonly spec?: {
     readonly suspend?: boolean;

@@ -1,7 +1,7 @@
-import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import type { OperatorHealth } from '../../../common/schema/http/operatorHealth.ts';
 import type { DisruptionBudget } from '../../../common/schema/kubeObjects.ts';
 import type { PoolObject, QuotaObject, RoleObject } from '../../../common/schema/mezzoKinds.ts';
+import type { QueuedKind } from '../../../common/schema/queuedKinds.ts';
 import type { Autoscaler } from '../inventory/gatherAutoscalers.ts';
 import type { Listed } from '../inventory/inventory.ts';
 import type { PodRecord } from '../inventory/podRecord.ts';
@@ -159,7 +159,7 @@ export interface Facts {
   }[];
   /** The suspended objects that name a queue, in such namespaces. */
   readonly suspended: readonly {
-    readonly ref: ResourceRef;
+    readonly ref: QueuedKind;
     readonly namespace: string;
     readonly name: string;
   }[];

@@ -1,10 +1,9 @@
-import type { ResourceRef } from '../../../../common/ports/kubeApi.ts';
-import { suspendPatch } from '../../../../common/schema/queuedKinds.ts';
+import { type QueuedKind, suspendPatch } from '../../../../common/schema/queuedKinds.ts';
 import { describeAmounts } from '../../defaultRole.ts';
 import { type Check, check, countPods, shellWord } from '../check.ts';
 import { titleOf } from '../podFact.ts';
 
-export function resumeCommand(ref: ResourceRef, namespace: string, names: readonly string[]) {
+export function resumeCommand(ref: QueuedKind, namespace: string, names: readonly string[]) {
   const patch = JSON.stringify(suspendPatch(ref, false));
   const words = ['-n', namespace, 'patch', ref.kind.toLowerCase(), ...names, '-p', patch];
   return `kubectl ${words.map(shellWord).join(' ')} --type=merge`;

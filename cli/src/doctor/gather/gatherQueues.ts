@@ -3,6 +3,7 @@ import {
   hasQueues,
   needsResuming,
   QUEUED_KINDS,
+  type QueuedKind,
   type QueuedObject,
 } from '../../../../common/schema/queuedKinds.ts';
 import type { Facts } from '../facts.ts';
@@ -20,7 +21,7 @@ export function readQueues(
     const names = new Set((await namespaces).filter(hasQueues).map(({ name }) => name));
     return names.size === 0 ? [] : (await read()).filter(({ namespace }) => names.has(namespace));
   }
-  const suspendedOf = (ref: (typeof QUEUED_KINDS)[number]) =>
+  const suspendedOf = (ref: QueuedKind) =>
     list(ref, { labelSelector: QUEUE_LABEL }, (object: QueuedObject) => {
       const { namespace = '', name } = object.metadata;
       return needsResuming(object) ? { ref, namespace, name } : undefined;
