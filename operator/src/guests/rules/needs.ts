@@ -41,7 +41,7 @@ export const isService = ({ spec }: Pod): boolean => (spec.restartPolicy ?? 'Alw
 
 /** True for a Pod that only keeps a spare node. Source: Cluster Autoscaler's FAQ, overprovisioning. */
 export const isPausePod = ({ spec: { priority = 0, containers } }: Pod): boolean =>
-  priority < 0 && containers.every(({ image = '' }) => /(^|\/)pause([-:@][^/]*)?$/.test(image));
+  priority < 0 && containers.every(({ image }) => /(^|\/)pause([-:@][^/]*)?$/.test(image));
 
 function readNeeds(pod: GuestPod): Needs {
   const { namespace = '' } = pod.metadata;
