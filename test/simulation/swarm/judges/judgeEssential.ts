@@ -121,17 +121,29 @@ function substituteFor(rest: Rest, taker: Job, victim: LivePod, named: readonly 
 function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
   const { scene, facts } = rest;
   const open = workloads(facts).flatMap((workload) =>
-    (workload.status?.preemptions ?? []).filter(isOpen).map(({ rule, victims }) => ({
+    (workload.status?.preemptions ?? []).filter(isOpen).map(({ rule, victims, startedAt }) => ({
       rule,
+      startedAt,
       name: recordedJobOf(workload),
       uids: victims.map(({ uid }) => uid),
     })),
   );
-  const { rule, name = '?' } = open.find(({ uids }) => uids.includes(victim.uid ?? '')) ?? {};
-  const taker = scene.jobs.find((job) => job.name.startsWith(name));
-  if (taker === undefined) return undefined;
+  const own = open.find(({ uids }) => uids.includes(victim.uid ?? ''));
+  const takerOf = ({ name }: { readonly name: string }) =>
+    scene.jobs.find((job) => job.name.startsWith(name));
+  const taker = own && takerOf(own);
+  if (own === undefined || taker === undefined) return undefined;
+  const { rule } = own;
   const isUnnamed = rule === 'TierAboveVictims' && taker.isUnnamed;
-  const grade = gradeOf(scene, victim);
+  // Named production may take the last Pod. Its eviction can overtake one that was decided before it.
+  const later = open
+    .filter((each) => each !== own && each.startedAt >= own.startedAt)
+    .filter((each) => each.rule === 'TierAboveVictims' && !takerOf(each)?.isUnnamed)
+    .flatMap(({ uids }) => uids);
+  const pods = scene.pods.map((pod) =>
+    isUnnamed && later.includes(pod.uid ?? '') ? { ...pod, state: victim.state } : pod,
+  );
+  const grade = gradeOf({ ...scene, pods }, victim);
   if (grade === EXEMPT && (rule === 'ReclaimFairShare' || isUnnamed))
     return 'a fair share or an unnamed tier takes an exempt task';
   if (grade === SPARE) return undefined;
