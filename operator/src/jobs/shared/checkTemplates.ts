@@ -1,4 +1,4 @@
-import type { JobFault, JobKind } from '../../../../common/model/job.ts';
+import type { JobFault, JobKind, TaskGroup } from '../../../../common/model/job.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
 import { type JobObject } from '../../../../common/schema/mezzoKinds.ts';
@@ -6,9 +6,10 @@ import type { World } from '../../runtime/world.ts';
 import type { ClaimsVerdict } from '../claims/decideClaims.ts';
 import { gatherClaims } from '../claims/gatherClaims.ts';
 import { withoutClaimedVolumes } from '../claims/withoutClaimedVolumes.ts';
+import { gatherGangPools, withGangPools } from '../gang/gangPools.ts';
 import { decideJobFault } from './decideJobFault.ts';
 import { gatherClosure } from './gatherClosure.ts';
-import { type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
+import { isUpdating, type Prepared, tasksOf, withTemplate } from './gatherJob.ts';
 import { gatherJobPolicy } from './gatherJobPolicy.ts';
 import { groupOf } from './groupOf.ts';
 import { isStarting } from './isStarting.ts';
@@ -121,8 +122,16 @@ async function checkUpdate(
   const roles = { ...gatherJobPolicy(world), closure };
   const checks = await check(options, job, template);
   const group = groupOf(kind, updated, { hash: template.hash, trial: checks.trial });
-  const fault = decideJobFault(updated, group, roles);
+  const fault = decideJobFault(updated, inOnePool(world, job, group), roles);
   if (fault !== undefined) return fault;
   const { trial } = checks;
   return (trial?.kind === 'admitted' ? undefined : trial?.fault) ?? checks;
+}
+
+/** The new template of a gang must fit in one pool, unless the gang already runs in several. */
+function inOnePool(world: World, job: JobObject, group: TaskGroup): TaskGroup {
+  if (group.gang === undefined) return group;
+  const members = { ...group, tasks: tasksOf(world, group.jobUid), isUpdating: isUpdating(job) };
+  const isSplit = gatherGangPools(world, members, { remembers: false }).length > 1;
+  return isSplit ? group : withGangPools(world, group);
 }
