@@ -48,7 +48,7 @@ export class StoryFramework extends PretendFramework {
   #generation = 0;
   #requestedMs = -Infinity;
   #leader: Operator | undefined;
-  #isSubscribing = false;
+  #subscribingTo: Operator | undefined;
 
   constructor(api: FakeApiServer, given: Plan, namespace = 'tenants') {
     super(api.clock, given.role);
@@ -96,8 +96,10 @@ export class StoryFramework extends PretendFramework {
   }
 
   /** Takes the framework's next action. The story calls this every second. */
-  poll(operator: Operator | undefined): void {
-    if (operator?.hub() === undefined || this.#isSubscribing) return;
+  poll(operator: Operator | undefined, alive?: readonly Operator[]): void {
+    // A killed operator never answers, but its connection breaks.
+    if (alive?.every((other) => other !== this.#subscribingTo)) this.#subscribingTo = undefined;
+    if (operator?.hub() === undefined || this.#subscribingTo) return;
     if (operator !== this.#leader || this.state !== 'open') return this.#connect(operator);
     const unknown = [...this.taskIds].filter(
       (id) => !this.#ended.has(id) && !this.#reported.has(id),
@@ -175,12 +177,12 @@ export class StoryFramework extends PretendFramework {
     };
     const groups = constraintsOf(this.plan);
     const role_constraints = groups.length > 0 ? { [this.plan.role]: { groups } } : {};
-    this.#isSubscribing = true;
+    this.#subscribingTo = operator;
     // A subscription fails if its write does. The next poll tries again.
     void this.subscribe(operator, { offer_constraints: { role_constraints } })
       .then(connected, () => undefined)
       .finally(() => {
-        this.#isSubscribing = false;
+        if (this.#subscribingTo === operator) this.#subscribingTo = undefined;
       });
   }
 }

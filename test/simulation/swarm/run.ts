@@ -126,7 +126,8 @@ export class Run {
     const { stage } = this;
     const hasLeader = stage.operator?.isLeader() === true && !stage.isDisturbed;
     if (!hasLeader) stage.changedMs = stage.facts.nowMs;
-    for (const framework of this.frameworks.values()) framework.poll(stage.operator);
+    const alive = stage.replicas.map(({ operator }) => operator);
+    for (const framework of this.frameworks.values()) framework.poll(stage.operator, alive);
     this.nodeAgents.tick();
     for (const { onTick } of this.judges) onTick?.(hasLeader);
   }
