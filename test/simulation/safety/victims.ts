@@ -235,7 +235,8 @@ function followsItsGang(facts: Facts, victim: PodRecord): boolean {
 
 /**
  * Whether a newer Pod of the victim's Deployment waits, and the service can spare the victim: it does
- * not run, or another replica runs and each of the rest runs or waits for Mezzo.
+ * not run, or another replica runs and each of the rest runs or waits for Mezzo. A Pod that is
+ * lost with its node is no replica.
  */
 function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
   const { api } = facts;
@@ -249,7 +250,7 @@ function makesWayForRollout(facts: Facts, victim: PodRecord): boolean {
   } = (deployment as DeploymentObject | undefined)?.spec ?? {};
   const others = facts
     .podsOf(victim.owner ?? '')
-    .filter((other) => other !== victim && other.endedMs === undefined);
+    .filter((other) => other !== victim && other.endedMs === undefined && !facts.isLost(other));
   const setOf = ({ pod }: PodRecord) => pod.metadata.ownerReferences?.[0]?.uid;
   const isNewer = (other: PodRecord): boolean =>
     other.node === '' && setOf(other) !== setOf(victim) && other.createdMs > victim.createdMs;

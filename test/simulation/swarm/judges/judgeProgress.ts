@@ -4,9 +4,10 @@ import type { MoveClaim } from '../../safety/facts/moveClaims.ts';
 import { type PodRecord } from '../../safety/facts/podRecord.ts';
 import type { GangController } from '../../training/story/gangController.ts';
 import { consumed } from '../../untidy/books.ts';
-import { isWithin } from '../../untidy/cluster.ts';
+import { isOpen, isWithin } from '../../untidy/cluster.ts';
 import type { Run } from '../run.ts';
 import { type Judge, pronounce, type Verdict } from './judge.ts';
+import { objectOf } from './restScene.ts';
 
 /** The first part of a gang starts, and the late part is created and released, within this time. */
 const START_MS = 10_000;
@@ -36,12 +37,32 @@ function judgePlan({ stage: { facts }, editedMs }: Run, { waiter, tasks }: MoveC
   };
 }
 
-/** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
-function judgeStart(
-  { stage: { facts }, editedMs, observer: { cluster } }: Run,
+/** Whether production work waits for its victims, and a limit has no room for both it and the late parts. */
+function hasLostQuota(
+  { stage: { facts }, observer: { cluster } }: Run,
   gang: GangController,
-  first: PodRecord,
-): Verdict {
+): boolean {
+  const takers = cluster.jobs.filter((job) => job.tier === 'production');
+  const promised = (path: string): number =>
+    sum(
+      takers.filter(({ role }) => isWithin(role, path)),
+      (job) =>
+        (objectOf(facts, job)?.status?.preemptions ?? []).filter(isOpen).length *
+        (job.amounts.cpus ?? 0),
+    );
+  const needed = sum(gang.missing, ({ minCount, cpus }) => 1000 * minCount * cpus);
+  return (
+    gang.missing.every(({ isLate }) => isLate) &&
+    cluster.quotas.some(({ role, limits }) => {
+      const left = (limits.cpus ?? Infinity) - consumed(cluster, role, 'cpus') - needed;
+      return isWithin(gang.plan.role, role) && left >= 0 && left < promised(role);
+    })
+  );
+}
+
+/** Judges a gang once its first members have run for `START_MS`: the others must have followed. */
+function judgeStart(run: Run, gang: GangController, first: PodRecord): Verdict {
+  const [{ facts }, { cluster }] = [run.stage, run.observer];
   const startMs = first.placed?.atMs ?? 0;
   const hasLostAMember = facts
     .podsOf(first.owner ?? '')
@@ -63,13 +84,16 @@ function judgeStart(
   const yields = gang.missing.every(({ isLate }) => isLate) && later.some(isGuaranteed);
   const hasLostRoom = facts.edits.some(
     ({ atMs, plural }) =>
-      atMs >= startMs - facts.lagMs && atMs <= editedMs && !plural.endsWith('jobs'),
+      atMs >= startMs - facts.lagMs && atMs <= run.editedMs && !plural.endsWith('jobs'),
   );
   return {
     subject: `${gang.name} started at ${startMs / 1000} s, and lacks ${gang.missing.map(({ name }) => name).join(', ')}`,
     fault: gang.missing.length > 0 && !hasLostAMember && 'a part of a gang does not follow',
     excuse:
       (isOutranked && 'production work has started') ||
+      (first.tier !== 'production' &&
+        hasLostQuota(run, gang) &&
+        'production work is promised the quota') ||
       (yields && 'work within a guarantee has started') ||
       (hasLostRoom && 'a node or a setting has changed'),
   };
