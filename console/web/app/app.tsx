@@ -8,7 +8,6 @@ import { useLoaded } from '../data/loaded.ts';
 import { OverviewContext } from '../data/overview.ts';
 import { KEY_HELP } from '../keys/decideKey.ts';
 import { isHelpOpen } from '../keys/keys.ts';
-import { ActivityPage } from '../pages/activity/activityPage.tsx';
 import { AgentPage } from '../pages/agents/agentPage.tsx';
 import { AgentsPage } from '../pages/agents/agentsPage.tsx';
 import { JobPage } from '../pages/job/jobPage.tsx';
@@ -47,7 +46,7 @@ const PAGES: { readonly [Name in Route['page']]: ComponentType<PageProps> } = {
   agent: AgentPage,
   frameworks: lazy<PageProps>(async () => (await import('./rarePages.ts')).FrameworksPage),
   framework: lazy<PageProps>(async () => (await import('./rarePages.ts')).FrameworkPage),
-  activity: ActivityPage,
+  activity: lazy<PageProps>(async () => (await import('./rarePages.ts')).ActivityPage),
   waste: lazy<PageProps>(async () => (await import('./rarePages.ts')).WastePage),
   stages: lazy<PageProps>(async () => (await import('./rarePages.ts')).StagesPage),
   maintenance: lazy<PageProps>(async () => (await import('./rarePages.ts')).MaintenancePage),

@@ -1,5 +1,6 @@
 /** Pages and forms that load on demand. They share one file, because small chunks compress badly. */
 export { AboutPage } from '../pages/about/aboutPage.tsx';
+export { ActivityPage } from '../pages/activity/activityPage.tsx';
 export { FrameworkPage } from '../pages/frameworks/frameworkPage.tsx';
 export { FrameworksPage } from '../pages/frameworks/frameworksPage.tsx';
 export { BulkForm } from '../pages/jobs/bulkForm.tsx';
