@@ -116,6 +116,8 @@ describe('the steps of npm test', () => {
       'lws',
       'kuberay',
       'mpi-operator',
+      'argo-workflows',
+      'argo-rollouts',
     ]);
   });
 

@@ -129,7 +129,7 @@ function faultOfEviction(rest: Rest, victim: LivePod): Verdict['fault'] {
     })),
   );
   const own = open.find(({ uids }) => uids.includes(victim.uid ?? ''));
-  const takerOf = ({ name }: { readonly name: string }) =>
+  const takerOf = ({ name = '?' }: { readonly name: string | undefined }) =>
     scene.jobs.find((job) => job.name.startsWith(name));
   const taker = own && takerOf(own);
   if (own === undefined || taker === undefined) return undefined;
