@@ -33,7 +33,7 @@ export function podGroupTests(cluster: () => OperatorCluster): void {
       const [pod] = await stage.pods('ring', { Gated: 3 });
       await stage.described(pod, /PodGroup ring does not exist/);
       await stage.create(podGroup('ring', 3));
-      await stage.described(pod, /Pending .*limit/);
+      await stage.described(pod, /gang waits .* 3 instances.*Quota of role shop/);
       await stage.pods('ring', { Gated: 3 });
       await stage.change(filler, { replicas: 0 });
       expectOnNominatedNodes(await stage.pods('ring', { Running: 3 }));
