@@ -65,7 +65,16 @@ export function explainGated(sources: ExplainSources, queue: PodSetQueue): reado
     ...(at < MAX_REPORTS ? explainShape(sources, queue, demands[0] as GuestDemand) : behind(due)),
     pods: demands.map(({ pod }) => pod),
   }));
-  return [...faults, ...reports];
+  return [...faults, ...reports].map(withStatefulSetNote);
+}
+
+/** Source: Kubernetes's page on StatefulSets, "Forced rollback". */
+function withStatefulSetNote(explanation: Explanation): Explanation {
+  const { reason, message, pods } = explanation;
+  if (pods[0]?.guest.owner.kind !== 'StatefulSet') return explanation;
+  const stuck = pods.find((pod) => reason === 'QuotaExceeded' || admittedAsOf(pod)?.unplaced);
+  const note = `after you correct the template, delete Pod ${stuck?.metadata.name}, because a StatefulSet may not replace a waiting Pod`;
+  return stuck ? { ...explanation, message: `${message}; ${note}` } : explanation;
 }
 
 const behind = ([first]: readonly GuestDemand[]): JobFault => ({

@@ -7,7 +7,9 @@ import { cacheKey } from '../runtime/objectIndex.ts';
 import { type RecordTools, withRecords } from '../scheduler/records/preemptionRecords.ts';
 import { recordLoss } from '../scheduler/records/recordLoss.ts';
 import type { Preemption } from '../scheduler/workload.ts';
+import { admittedAsOf } from '../tasks/admittedAs.ts';
 import { chargedTaskOf, type TaskView } from '../tasks/taskView.ts';
+import { isPausePod } from './rules/needs.ts';
 import { isSchedulersVictim } from './rules/nominations.ts';
 
 interface Sighting {
@@ -30,8 +32,10 @@ export function createSchedulerVictimRecorder(tools: RecordTools): Controller {
   const { world, clock } = tools;
   const sightings = new BoundedMap<string, Sighting>(MAX_SIGHTINGS);
   const see = (victim: Pod): readonly string[] => {
+    const isExpendable = isPausePod(victim) || chargedTaskOf(victim) === undefined;
     const suspects = world.pods
       .byIndex('unboundGuest', 'released')
+      .filter((pod) => !(isExpendable && admittedAsOf(pod)?.unplaced))
       .filter(({ spec }) => (spec.priority ?? 0) > (victim.spec.priority ?? 0));
     if (suspects.length === 0) return [];
     const key = cacheKey(victim.metadata);
@@ -71,7 +75,7 @@ async function record(tools: RecordTools, preemptor: TaskView, victim: Pod): Pro
     chargedTaskOf(victim),
   ];
   const [id, at] = [`kube-scheduler.${uid}`, isoTime(tools.clock.nowMs())];
-  const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, whose room was taken after its release; a PriorityClass with preemptionPolicy Never prevents this`;
+  const message = `kube-scheduler preempted ${pod} on ${agent} for ${preemptor.key}, which had no room after its release; a PriorityClass with preemptionPolicy Never prevents this`;
   const event = {
     reason: 'TaskPreempted',
     why: `preempted by kube-scheduler for ${preemptor.key}`,

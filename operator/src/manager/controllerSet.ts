@@ -14,6 +14,7 @@ import { isPreempting, keyOfPodSet, PodSetWorkloads } from '../guests/podSetWork
 import { UnplacedGuests } from '../guests/unplaced/unplacedGuests.ts';
 import { readMovedClaims } from '../jobs/claims/readMovedClaims.ts';
 import { createJobControllers } from '../jobs/jobControllers.ts';
+import { gatherStoredDrains } from '../jobs/service/gatherStoredDrains.ts';
 import { watchOpenPreemptions } from '../jobs/shared/jobWatches.ts';
 import { JobWorkloads } from '../jobs/shared/jobWorkloads.ts';
 import { StatusPace } from '../jobs/shared/statusPace.ts';
@@ -239,8 +240,9 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
   const takers = combineWorkloads([...ownSources, frameworks]);
   const warnings = new EvictionWarnings(options, takers);
   const sources = { world, clock, workloads: takers, allocation, move: config.move };
-  const holds = new Holds({ ...options, ...sources }, [new VolumeHolds(sources)]);
-  const unplaced = new UnplacedGuests(world);
+  const storedDrains = () => gatherStoredDrains(world);
+  const holds = new Holds({ ...options, ...sources, storedDrains }, [new VolumeHolds(sources)]);
+  const unplaced = new UnplacedGuests(world, config.namespace);
   const suspects = new SuspectAgents({ world, clock, log, signal });
   const loop: AllocationLoop = new AllocationLoop({
     ...options,
@@ -296,6 +298,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     moves: config.move ? { ...config.sharing, readClaims: readers.readClaims } : undefined,
     ownPods: { ...options, namespace: config.namespace, readClaims: readers.readClaims },
     delayMs: config.preemptionDelayMs,
+    awaitingScheduler: unplaced.awaitingScheduler,
     topologyLevels: config.topologyLevels,
     sliceMs: config.workSliceMs,
     fairnessExclude: config.fairnessExclude,

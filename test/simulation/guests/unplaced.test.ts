@@ -41,6 +41,18 @@ describe('Pods of a lower priority', () => {
     expect([counts(first, more, shop), world.live.filter(isUnplaced)]).toEqual([[2, 2, 4], []]);
   });
 
+  test('they go before any task, and without a warning', async () => {
+    const world = await GuestWorld.start({ nodes: [4], config: { preemptionDelayMs: 0 } });
+    const pause = await world.deploy('plain/pause', 2, PAUSE);
+    const batch = await world.launch(BatchJob, 'batch/work', 2);
+    const shop = await world.deploy('web/shop', 3, { tier: 'production' });
+    await world.pass(15);
+    expect([counts(shop, pause, batch), batch.created]).toEqual([[3, 0, 1], 3]);
+    expect(shop.pods.map((pod) => world.events(pod)).join()).not.toContain(
+      'KubeSchedulerPreempted',
+    );
+  });
+
   test('their room is taken only up to the limit', async () => {
     const world = await GuestWorld.start({ nodes: [4], limits: { web: 2 } });
     const pause = await world.deploy('plain/pause', 4, PAUSE);
@@ -169,7 +181,8 @@ describe('a Pod that suits no node', () => {
     await world.pass(5);
     db.rollOut(guestTemplate('db', { cpus: 500 }));
     await world.until(() => db.pods.some(isUnschedulable), 30);
-    await world.pass(5);
+    await world.pass(8);
+    expect(world.podSets('web')[0]?.pending?.summary).toContain('delete Pod db-0');
     db.rollOut(guestTemplate('db', { cpus: 1 }));
     for (const pod of db.pods) db.deletePod(pod);
     await world.pass(10);

@@ -57,6 +57,10 @@ export class PodPriorities {
     );
   };
 
+  hasExpendableBelow(bound = 0): boolean {
+    return [...this.#expendable].some(([priority, pods]) => priority < bound && pods.size > 0);
+  }
+
   #count(pod: Pod, by: 1 | -1): void {
     const { namespace, uid = '' } = pod.metadata;
     if (!hasNode(pod) || hasEnded(pod)) return;

@@ -1,3 +1,4 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
 import { keyOf, parseJobKey } from '../../../../common/model/keys.ts';
 import { lazy } from '../../../../common/model/memo.ts';
 import type { Resources } from '../../../../common/model/resources.ts';
@@ -25,7 +26,6 @@ import { releasedPod } from '../rules/needs.ts';
 import { type Candidate, GROUNDS, Grounds } from './decideGround.ts';
 import { decideReleases, type Release } from './decideReleases.ts';
 import { gatherSites, type SiteSources } from './gatherSites.ts';
-import { PodPriorities } from './podPriorities.ts';
 import { UnplacedGuests } from './unplacedGuests.ts';
 
 interface Options extends SiteSources {
@@ -33,7 +33,7 @@ interface Options extends SiteSources {
   readonly clock: Clock;
   readonly log: Logger;
   readonly recorder: Recorder;
-  readonly config: { readonly namespace: string; readonly placeholders?: object | undefined };
+  readonly config: { readonly placeholders?: object | undefined };
   readonly allocation: AllocationState;
   readonly scheduler: Pick<WorkloadScheduler, 'waiting'>;
   readonly holds: Pick<Holds, 'list'>;
@@ -52,12 +52,10 @@ export class UnplacedController implements Controller {
   readonly concurrency = 1;
   readonly watches: readonly Watch[];
   readonly #options: Options;
-  readonly #priorities: PodPriorities;
 
   constructor(options: Options) {
     const { pods } = options.world;
     this.#options = options;
-    this.#priorities = new PodPriorities(pods, options.config.namespace);
     this.watches = [watch(pods, ({ object }) => (object.guest?.isWaiting ? ['all'] : []))];
   }
 
@@ -69,14 +67,14 @@ export class UnplacedController implements Controller {
   }
 
   #decide(): Iterable<Release> {
-    const { allocation, unplaced, clock, config } = this.#options;
-    const lines = this.#lines();
+    const { allocation, unplaced, scheduler, clock, config } = this.#options;
+    const due = scheduler.waiting().filter(({ sinceMs }) => clock.nowMs() - sinceMs >= ROUND_MS);
+    unplaced.considered = new Set(due.map(({ gatedUid }) => gatedUid));
+    const lines = this.#lines(due);
     if (lines.length === 0) return [];
-    const { preemptibleBy } = this.#priorities;
+    const { preemptibleBy } = unplaced.priorities;
     const sites = gatherSites(this.#options);
-    const waiting = lazy(() => [
-      ...new Set(this.#options.scheduler.waiting().map(({ group }) => group)),
-    ]);
+    const waiting = lazy(() => [...new Set(scheduler.waiting().map(({ group }) => group))]);
     return decideReleases({
       lines,
       unplaced: unplaced.list(),
@@ -89,8 +87,8 @@ export class UnplacedController implements Controller {
   }
 
   /** Returns the gated Pods that have no room yet, by task group. Gangs and borrowers need their gates. */
-  #lines(): readonly Candidate[][] {
-    const { world, scheduler, holds, clock } = this.#options;
+  #lines(due: readonly PendingTask[]): readonly Candidate[][] {
+    const { world, holds } = this.#options;
     const held = lazy(
       () =>
         new Set(
@@ -100,10 +98,9 @@ export class UnplacedController implements Controller {
             .map(holdKey),
         ),
     );
-    const candidates = scheduler.waiting().flatMap((task) => {
-      const { group, instance, podName: name, gatedUid, sinceMs } = task;
+    const candidates = due.flatMap((task) => {
+      const { group, instance, podName: name, gatedUid } = task;
       if (!gatedUid || group.gang || group.tier === 'revocable') return [];
-      if (clock.nowMs() - sinceMs < ROUND_MS) return [];
       if (held().has(holdKey({ jobKey: group.jobKey, instance }))) return [];
       const pod = world.pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
       return pod?.metadata.uid === gatedUid && isGuestPod(pod) && hasAdmissionGate(pod)

@@ -1,19 +1,52 @@
 import { NO_AGENT } from '../../../../common/model/guest.ts';
 import { agentId } from '../../../../common/model/ids.ts';
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import type { World } from '../../runtime/world.ts';
-import { UNPLACED } from '../guestBook.ts';
+import { admittedAsOf } from '../../tasks/admittedAs.ts';
+import { isUnschedulable } from '../../tasks/unschedulable.ts';
+import { podSetKeysOf, UNPLACED } from '../guestBook.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { needsOf } from '../rules/needs.ts';
+import { PodPriorities } from './podPriorities.ts';
+
+/** Covers the default grace period of kube-scheduler's victims. */
+const SCHEDULER_PATIENCE_MS = 45_000;
 
 /** The guests that were released without a node, and have none yet. Their quota is promised to them. */
 export class UnplacedGuests {
+  readonly priorities: PodPriorities;
+  /** The uids of the waiting Pods that the last round has considered. */
+  considered: ReadonlySet<string | undefined> = new Set();
   readonly #pods: World['pods'];
   readonly #releasing = new Set<GuestPod>();
 
-  constructor({ pods }: Pick<World, 'pods'>) {
+  constructor({ pods }: Pick<World, 'pods'>, ownNamespace: string) {
     this.#pods = pods;
+    this.priorities = new PodPriorities(pods, ownNamespace);
   }
+
+  /** Returns a test of whether kube-scheduler may yet make room for a task. Mezzo evicts nothing for it meanwhile. */
+  readonly awaitingScheduler = (nowMs: number): ((task: PendingTask) => boolean) => {
+    const untried = this.list().filter((pod) => !isUnschedulable(pod));
+    // Until their victims have ended, the node of these Pods looks fuller than it will be.
+    const nominated = this.#pods
+      .byIndex('unboundGuest', 'released')
+      .filter((pod) => admittedAsOf(pod)?.unplaced);
+    const sets = new Set(
+      [...untried, ...nominated]
+        .filter(({ guest }) => nowMs < (guest?.releasedAtMs ?? 0) + SCHEDULER_PATIENCE_MS)
+        .flatMap(podSetKeysOf),
+    );
+    return ({ group, gatedUid, podName: name }) => {
+      if (gatedUid === undefined || group.gang) return false;
+      if (sets.has(group.jobKey)) return true;
+      if (this.considered.has(gatedUid)) return false;
+      const pod = this.#pods.get({ namespace: parseJobKey(group.jobKey).namespace, name });
+      return this.priorities.hasExpendableBelow(pod?.spec.priority);
+    };
+  };
 
   /** Counts a Pod from the start of its release until the cache has a later version of it. */
   async whileReleasing(pod: GuestPod, release: () => Promise<unknown>): Promise<void> {

@@ -11,12 +11,14 @@ import {
   type WhatIfOptions,
 } from '../../jobs/whatIf/whatIf.ts';
 import type { World } from '../../runtime/world.ts';
+import { hasNode } from '../../tasks/agentOfPod.ts';
 import { hasClaims } from '../../tasks/hasClaims.ts';
 import { decideMembership } from '../decideMembership.ts';
 import { gatherReadings } from '../gatherReadings.ts';
 import { asIfAdmitted, isInAdmittedNamespace } from '../guestBook.ts';
 import { gatherPodGroups } from '../podGroups/gatherPodGroups.ts';
 import { type GuestPod, isGuestPod, membersAmong } from '../rules/members.ts';
+import { isPausePod } from '../rules/needs.ts';
 import { queueLabelOf } from '../rules/queues.ts';
 import { enabledGangOwnerOf } from '../rules/readings.ts';
 import { gatherSupposedClaims, supposeDemand } from '../supposeDemand.ts';
@@ -75,7 +77,8 @@ export async function whatIfOwner(
     hidesOtherNamespaces && pods.some(({ guest }) => guest.fault?.reason === 'NamespaceNotAllowed')
       ? ROLE_NOT_ALLOWED
       : fault?.message;
-  const unjudged = [placed.unjudged ?? [], omissionsOf(question, parts)].flat().join('; ');
+  const pauses = placed.why === undefined ? [] : pauseNote(world, head);
+  const unjudged = [placed.unjudged ?? [], pauses, omissionsOf(question, parts)].flat().join('; ');
   const expected = demands
     .flatMap(({ pending }) => pending)
     .filter(({ task }) => task.isExpected).length;
@@ -172,6 +175,13 @@ function missingPods(parts: readonly GuestPart[], groups: number, running: reado
   }
   return { wanted, sets: [...Map.groupBy(pods, ({ guest }) => guest.set).values()] };
 }
+
+const pauseNote = ({ pods }: World, head: GuestPod): string[] =>
+  !head.guest.gang &&
+  !isPausePod(head) &&
+  pods.list().some((pod) => isPausePod(pod) && hasNode(pod))
+    ? ['the room of pause Pods, which it takes before it waits or stops any task']
+    : [];
 
 function omissionsOf(
   { object, mayReadClaims }: ImaginedOwner,

@@ -47,10 +47,11 @@ import { HoldTable, isSameList, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { DecidedStarts } from './promisedStarts.ts';
+import type { StoredDrains } from './replacements.ts';
 import { reservedForOthers } from './reservedForOthers.ts';
 import { SuccessorHolds } from './successorHolds.ts';
 
-export interface HoldsOptions {
+export interface HoldsOptions extends StoredDrains {
   readonly world: World;
   readonly clock: Clock;
   readonly workloads: Workloads;

@@ -1,8 +1,7 @@
 import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { decodeIndexRanges, MAX_INDEX } from '../../../../common/model/indexRanges.ts';
-import { jobKeyOf } from '../../../../common/model/job.ts';
+import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
 import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
@@ -78,8 +77,13 @@ export interface Replacement {
 
 export type OldGuest = OldTask & { readonly jobKey: string | undefined };
 
-interface Sources {
-  readonly world: Pick<World, 'pods' | 'podSets' | 'serviceJobs' | 'quotas'>;
+export interface StoredDrains {
+  /** Returns the instances of jobs that a former leader knew as drained, by job key. */
+  readonly storedDrains?: () => Iterable<readonly [string, Iterable<number>]>;
+}
+
+interface Sources extends StoredDrains {
+  readonly world: Pick<World, 'pods' | 'podSets' | 'quotas'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;
 }
@@ -159,13 +163,10 @@ export class Replacements {
   }
 
   #inheritDrained(): void {
-    const { podSets, serviceJobs, pods } = this.#sources.world;
+    const { podSets, pods } = this.#sources.world;
     this.drainedPods = new Set(podSets.list().flatMap(({ status }) => status?.drained ?? []));
-    for (const { metadata, status } of serviceJobs.list()) {
-      if (status?.drained === undefined) continue;
-      const jobKey = jobKeyOf('ServiceJob', metadata.namespace ?? '', metadata.name);
-      for (const instance of decodeIndexRanges(status.drained))
-        this.drained.set(holdKey({ jobKey, instance }), true);
+    for (const [jobKey, instances] of this.#sources.storedDrains?.() ?? []) {
+      for (const instance of instances) this.drained.set(holdKey({ jobKey, instance }), true);
       // The status may be older than a start.
       for (const task of pods.byIndex('job', jobKey).map(chargedTaskOf))
         if (task?.terminal === false) this.drained.delete(holdKey({ ...task, jobKey }));

@@ -37,6 +37,7 @@ import {
   type OldGuest,
   type Replacement,
   Replacements,
+  type StoredDrains,
 } from './replacements.ts';
 import {
   isProtected,
@@ -86,11 +87,8 @@ export interface Vacancy
   readonly instance: number;
 }
 
-interface Options {
-  readonly world: Pick<
-    World,
-    'pods' | 'podSets' | 'serviceJobs' | 'nodes' | 'agents' | 'quotas' | 'budgets'
-  >;
+interface Options extends StoredDrains {
+  readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;

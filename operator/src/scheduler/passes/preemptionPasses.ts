@@ -179,8 +179,12 @@ export class PreemptionPasses {
       if (fromMs === undefined || task.group.neverPreempts !== undefined) return false;
       return nowMs >= fromMs || purposeOf(task)?.hasWaited === true;
     };
+    const awaitsScheduler = this.#tools.awaitingScheduler?.(nowMs);
     const needy = waiting.filter(
-      (task) => task.group.tier !== 'revocable' && purposeOf(task)?.covers !== 'whole',
+      (task) =>
+        task.group.tier !== 'revocable' &&
+        purposeOf(task)?.covers !== 'whole' &&
+        !awaitsScheduler?.(task),
     );
     const groups = Map.groupBy(needy, ({ group }) => (group.gang ? group.jobKey : group));
     const contenders = [...groups.values()].flatMap((all): Contender[] => {
