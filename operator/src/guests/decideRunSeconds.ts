@@ -25,10 +25,11 @@ export const runRecord = ({ metadata }: KubeObject, seconds: number, untilMs: nu
   [RUN_TIME]: JSON.stringify({ uid: metadata.uid, seconds, untilMs }),
 });
 
-/** Like Kueue, this ignores the limit of an object that names no queue. */
+/** Like Kueue, this ignores the limit of an object that names no queue. A malformed limit is NaN. */
 export function maxRunSecondsOf({ metadata: { labels = {} } }: KubeObject): number | undefined {
-  const text = labels[KUEUE_LABEL.maxRunSeconds] ?? '';
-  return labels[QUEUE_LABEL] && /^[1-9]\d{0,9}$/.test(text) ? Number(text) : undefined;
+  const text = labels[KUEUE_LABEL.maxRunSeconds];
+  if (text === undefined || !labels[QUEUE_LABEL]) return undefined;
+  return /^[1-9]\d{0,9}$/.test(text) ? Number(text) : Number.NaN;
 }
 
 /** Returns for how long at least one Pod of the object has run: the recorded time, and that since. */

@@ -116,7 +116,7 @@ export class RunLimits implements Controller {
       runs.set(uid, { ...known, endMs: clock.nowMs() });
       return [key];
     }
-    if (startMs === undefined || !(owner || maxRunSecondsOf(pod))) return [];
+    if (startMs === undefined || (!owner && maxRunSecondsOf(pod) === undefined)) return [];
     if (!isRunning && kind !== 'added') return [];
     const endMs = killRequestedMs(pod) ?? timeOf(exitOf(pod)?.finishedAt) ?? startMs;
     // The clock of a node may be slow.
@@ -177,6 +177,11 @@ export class RunLimits implements Controller {
   /** Records the runs that have ended, or stops the object. Returns the delay of the next check. */
   async #enforce(limited: Limited, runs: readonly Run[], nowMs: number) {
     const { ref, object, maxSeconds } = limited;
+    if (Number.isNaN(maxSeconds))
+      return this.#warn(
+        limited,
+        'write its value as a positive number without a unit, such as "600"',
+      );
     const seconds = decideRunSeconds(object, runs, nowMs);
     const isRunning = runs.some(({ endMs }) => endMs === undefined) && !isStopped(object);
     if (isRunning && seconds >= maxSeconds) return await this.#stop(limited, nowMs);

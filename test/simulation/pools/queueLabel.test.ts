@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { BATCH_JOBS, DEPLOYMENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
+import { BATCH_JOBS, DEPLOYMENTS, EVENTS, NAMESPACES } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import { QUOTAS } from '../../../common/schema/mezzoKinds.ts';
 import { BatchJob } from '../guests/controllers.ts';
@@ -156,4 +156,11 @@ test("a Job is stopped at Kueue's limit on run time, which counts earlier Pods u
   expect(calls).not.toContain('patch jobs a');
   await world.pass(10);
   expect(calls).toContain('patch jobs a');
+});
+
+test('a limit on run time with a unit is reported', async () => {
+  const world = await start('fast=web');
+  labelledJob(world, 'a', 'max-exec-time-seconds', '10s');
+  await world.pass(15);
+  expect(JSON.stringify([...world.api.all(EVENTS)])).toContain('a positive number without a unit');
 });
