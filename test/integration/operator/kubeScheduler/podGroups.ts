@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect } from '@jest/globals';
-import { SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
+import { QUOTAS, SERVICE_JOBS } from '../../../../common/schema/mezzoKinds.ts';
 import { testFrom } from '../../../support/kubernetesVersion.ts';
 import type { OperatorCluster } from '../operatorCluster.ts';
 import { expectOnNominatedNodes, GuestStage, untilPasses } from './guestStage.ts';
@@ -19,8 +19,9 @@ const memberOf = (podGroupName: string) =>
 
 export function podGroupTests(cluster: () => OperatorCluster): void {
   let stage: GuestStage;
-  beforeEach(() => {
+  beforeEach(async () => {
     stage = new GuestStage(cluster());
+    await cluster().change(QUOTAS, 'shop', { spec: { limits: { cpus: '600m' } } });
   });
   afterEach(() => stage.clear());
 
