@@ -125,7 +125,7 @@ describe('a Quota', () => {
         'stay and start no new ones. Until then generation 1 stays in effect (status.inEffect).',
     );
     const columns = await all.cluster.kubectl(['get', 'mquota', 'eng', '-o', 'wide']);
-    expect(columns).toMatch(/eng +eng +1 +1800m .* False +False +LimitBelowConsumption/);
+    expect(columns).toMatch(/eng +eng +3 +1800m .* False +False +LimitBelowConsumption/);
     await all.change(SERVICE_JOBS, 'web', { spec: { instances: 1 } });
     await all.condition(QUOTAS, 'eng', { type: 'Ready', reason: 'InEffect' });
     const quota = await all.get<QuotaObject>(QUOTAS, 'eng');

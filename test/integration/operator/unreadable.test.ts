@@ -100,7 +100,7 @@ describe('objects that the operator cannot read because they were stored under a
     });
     expect(condition.message).toContain('the limit of role `eng` is 0');
     const { items } = await all.kube.list<AgentObject>(AGENTS, {});
-    const frozen = items.find(({ spec }) => spec?.freeze !== undefined)?.metadata.name;
+    const frozen = items.find(({ spec }) => typeof spec?.freeze === 'string')?.metadata.name;
     const nodesBefore = before.map(({ spec }) => spec.nodeName);
     await all.make(SERVICE_JOBS, 'elsewhere', {
       role: 'web',
