@@ -44,7 +44,7 @@ export function upgradeSuite(cluster: () => ChartCluster): void {
       );
       await realNodes?.importImage(image.path);
       const install = ['install', NAME, releasedChart(release), '--create-namespace', ...WAITING];
-      await cluster().helm('helm', ...install, ...values, `--set=image.tag=${release}`);
+      await cluster().helm('helm', ...install, ...values, `--set-string=image.tag=${release}`);
       await jobs.start();
     }, STEP_MS);
 
