@@ -191,3 +191,5 @@ export const TIER_RANK = {
   preemptible: 1,
   revocable: 0,
 } as const satisfies Record<Tier, number>;
+
+export const MAX_PRIORITY = 1_000_000;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { MAX_PRIORITY } from '../../model/job.ts';
 import { TaskTemplate, Tier } from './common.ts';
 import { type CelRule, kube } from './kubeMeta.ts';
 import { PodTemplate } from './podTemplate.ts';
@@ -6,8 +7,6 @@ import { PodTemplate } from './podTemplate.ts';
 /** Fields and rules that service jobs and ad-hoc jobs have in common. */
 
 export const jobTier = Tier.optional().meta(kube({ default: 'preemptible' }));
-
-export const MAX_PRIORITY = 1_000_000;
 
 export const instancePriority = z
   .int()

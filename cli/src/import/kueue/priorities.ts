@@ -1,4 +1,4 @@
-import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
+import { MAX_PRIORITY } from '../../../../common/model/job.ts';
 import { type Input, isName, ofKind } from './input.ts';
 
 /** Returns the priority of each WorkloadPriorityClass. Values outside Mezzo's range move into it, and keep their order. */

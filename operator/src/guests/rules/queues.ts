@@ -1,5 +1,6 @@
 import { GUEST_SETTING, type Guest, type OwnerReading } from '../../../../common/model/guest.ts';
 import type { RolePath } from '../../../../common/model/ids.ts';
+import { MAX_PRIORITY } from '../../../../common/model/job.ts';
 import {
   KUEUE_LABEL,
   NAMESPACE_PRIORITIES,
@@ -9,7 +10,6 @@ import {
 } from '../../../../common/model/queues.ts';
 import { type Result, refuse } from '../../../../common/model/result.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
-import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { shortList } from '../../capacity/rolePermissions.ts';

@@ -5,14 +5,13 @@ import {
   type GuestGang,
   type Membership,
 } from '../../../../common/model/guest.ts';
-import { TIERS, type Tier } from '../../../../common/model/job.ts';
+import { MAX_PRIORITY, TIERS, type Tier } from '../../../../common/model/job.ts';
 import { resembles } from '../../../../common/model/nearestNames.ts';
 import { MAX_POOLS } from '../../../../common/model/pools.ts';
 import { KUEUE_SETTING } from '../../../../common/model/queues.ts';
 import { isEmpty, type Resources } from '../../../../common/model/resources.ts';
 import { LABEL_KEY } from '../../../../common/schema/crd/fields.ts';
 import { MAX_GANG_SIZE, MAX_GANG_TIMEOUT_SECONDS } from '../../../../common/schema/crd/gang.ts';
-import { MAX_PRIORITY } from '../../../../common/schema/crd/jobFields.ts';
 import { JobPools } from '../../../../common/schema/crd/pool.ts';
 import { settingOf } from '../../../../common/schema/guestTier.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
