@@ -1,5 +1,11 @@
 import type { AgentId } from '../../../../common/model/ids.ts';
-import { amountOf, fits, type Resources, subtract } from '../../../../common/model/resources.ts';
+import {
+  amountOf,
+  fits,
+  min,
+  type Resources,
+  subtract,
+} from '../../../../common/model/resources.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { nodeFaultFor } from '../../placement/podRules/placementRules.ts';
 import type { SeenNode } from '../../placement/podRules/seen.ts';
@@ -16,6 +22,7 @@ export interface WaitingService {
   /** When one of the service's Pods was last preempted. */
   readonly lastPreemptedMs: number;
   readonly hasPlacedPods: boolean;
+  readonly placed?: Pod | undefined;
   /** How many vacancies of the service this leader already knows. */
   readonly vacancies: number;
 }
@@ -52,6 +59,13 @@ function successorsIn(service: WaitingService, awayFromMs: number): readonly Pod
     .slice(vacancies);
 }
 
+/** A larger Pod without room is taken to replace one like `old`, whose room an undo will need. */
+function withRevisionOf(old: Pod, task: TaskView): TaskView {
+  const { name, uid = '' } = task.pod.metadata;
+  const pod = { ...task.pod, metadata: { ...old.metadata, name, uid } };
+  return { ...task, pod, resources: min(task.resources, taskViewOf(old).resources) };
+}
+
 /**
  * Guesses which waiting Pods are successors of Pods that ended while no operator ran. It must
  * guess, because an ended Pod leaves no trace but free room. A wrong guess does little harm: a
@@ -65,14 +79,18 @@ export function decideMissedVacancies(
   free: () => { readonly agents: readonly FreeAgent[]; readonly quota: QuotaUse },
   awayFromMs: number,
 ): readonly TaskView[] {
-  const pods = services.flatMap((service) => successorsIn(service, awayFromMs));
+  const pods = services.flatMap((service) =>
+    successorsIn(service, awayFromMs).map((pod) => ({ pod, service })),
+  );
   if (pods.length === 0) return [];
   const { agents, quota: before } = free();
   let quota = before;
   const room = new Map(agents.map((agent) => [agent, agent.free]));
   const cpusOf = (agent: FreeAgent): number => amountOf(room.get(agent) ?? {}, 'cpus');
-  return pods.slice(0, MAX_MISSED).flatMap((pod) => {
-    const task = taskViewOf(pod);
+  return pods.slice(0, MAX_MISSED).flatMap(({ pod, service }) => {
+    const own = taskViewOf(pod);
+    const hasRoom = [...room.values()].some((left) => fits(own.resources, left));
+    const task = hasRoom || !service.placed ? own : withRevisionOf(service.placed, own);
     const { role, tier, resources, revocable, protectedBy, jobUid = '' } = task;
     const request = { role, tier, resources, revocable, protectedBy, jobUid };
     const mayRunIn = ({ id, pool }: FreeAgent): boolean => {

@@ -402,7 +402,8 @@ export class SuccessorHolds implements HoldSource {
     const fitsWhole = isChecked && this.#hasRoom(whole, replacement);
     if (fitsWhole && isSlow && isStuckTerminating(live.pod, clock.nowMs())) return undefined;
     if (fitsWhole && !isSlow) return whole;
-    if (whole.tier === 'revocable' || replacement.isPresumed) return undefined;
+    const isGuess = replacement.isPresumed && !isLarger && !replacement.isForRollout;
+    if (whole.tier === 'revocable' || isGuess) return undefined;
     const resources = min(whole.resources, old.resources);
     const terms =
       hasOtherRank || (isGuest && !keepsQuota)
