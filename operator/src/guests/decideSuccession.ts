@@ -11,6 +11,7 @@ import { type TaskView, taskViewOf } from '../tasks/taskView.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 import { followsMember, wantedVacancies } from './rules/memberVacancies.ts';
+import { ordinalOf } from './rules/owners.ts';
 
 export interface SuccessionFacts {
   /** The key of the PodSet that is being reconciled. */
@@ -180,6 +181,20 @@ export function fitsIn(pod: GuestPod, old: Vacancy['old']): boolean {
 export const hasRevisions = ({ gated, staying }: Members): boolean =>
   new Set([...gated, ...staying].map(replicaSetOf)).size > 1;
 
+/** True if a member of a StatefulSet waits while a later one runs. An ordered set cannot scale down then. */
+export function hasGap({ gated, staying }: Members): boolean {
+  if (gated[0]?.guest.owner.kind !== 'StatefulSet') return false;
+  const first = Math.min(...gated.map((pod) => ordinalOf(pod) ?? Infinity));
+  return staying.some((pod) => (ordinalOf(pod) ?? 0) > first);
+}
+
+/** Returns the live Pods that a StatefulSet needs before it removes its surplus members; 0 without any. */
+function sizeForScaleDown({ staying }: Members, { spec }: Owner): number {
+  const { replicas = 1, ordinals: { start = 0 } = {} } = spec ?? {};
+  const surplus = staying.filter((pod) => (ordinalOf(pod) ?? 0) >= start + replicas).length;
+  return surplus === 0 ? 0 : replicas + surplus;
+}
+
 /** True while a Deployment has Pods of several ReplicaSets, and some of them wait. */
 export function isRollingOut({ gated, staying, leaving }: Members): boolean {
   if (gated[0]?.guest.owner.kind !== 'Deployment') return false;
@@ -202,6 +217,7 @@ function canShrink({ spec }: OwnerObject): boolean {
  * replaced, or one more than its replicas if it cannot shrink.
  */
 export function decideRolloutSize(ofOwner: Members, owner: SuccessionFacts['owner']): number {
+  if (typeof owner === 'object' && hasGap(ofOwner)) return sizeForScaleDown(ofOwner, owner);
   if (!hasRevisions(ofOwner) || owner === 'gone' || owner?.spec?.paused) return 0;
   // A Deployment that is cut down keeps waiting Pods of its old template after the last one has run.
   if (ofOwner.staying.every((pod) => replicaSetOf(pod) === owner?.current)) return 0;

@@ -11,6 +11,7 @@ import {
   blockedVacancy,
   decideRolloutSize,
   decideSuccession,
+  hasGap,
   hasRevisions,
   isRollingOut,
   replicaSetOf,
@@ -33,7 +34,8 @@ export async function gatherOwner(
 ): Promise<SuccessionFacts['owner']> {
   const { owner, ofOwner, vacancies } = readOwnerPods(options, key);
   const { ref } = ownerKindOf(owner).succession;
-  const isChanging = vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner);
+  const isChanging =
+    vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner);
   if (!owner || !ref || !isChanging) return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;

@@ -5,6 +5,7 @@ import {
   DISRUPTION_BUDGETS,
   PODS,
   REPLICA_SETS,
+  STATEFUL_SETS,
 } from '../../../common/schema/kubeKinds.ts';
 import { habitsOf, onlyReclaims } from '../frameworkJobs.ts';
 import {
@@ -177,6 +178,14 @@ const isOnlyReplica = (facts: Facts, record: PodRecord, sinceMs: number): boolea
   (isServiceJob(facts, record.owner ?? '') || deploymentOf(record) !== undefined) &&
   facts.aliveSince(sinceMs).filter(({ owner }) => owner === record.owner).length === 1;
 
+/** Whether a StatefulSet wants to remove the Pod. It first needs all the members that it keeps. */
+function isSurplusMember({ api }: Facts, { pod: { metadata } }: PodRecord): boolean {
+  const owner = (
+    [...api.all(STATEFUL_SETS)] as (KubeObject & { spec: { replicas: number } })[]
+  ).find((each) => each.metadata.uid === metadata.ownerReferences?.[0]?.uid);
+  return Number(metadata.name.split('-').at(-1)) >= (owner?.spec.replicas ?? Infinity);
+}
+
 /** Whether the work is a service that has lacked its minimum or margin at some time since `sinceMs`. */
 function mayBeEssential(
   facts: Facts,
@@ -195,6 +204,7 @@ function mayBeEssential(
   const steady = recent.filter(
     (record) => isActive(record) && !facts.isLost(record) && (record.placed?.atMs ?? 0) < sinceMs,
   );
+  if (steady.some((record) => isSurplusMember(facts, record))) return true;
   const ofBudgets = ([...facts.api.all(DISRUPTION_BUDGETS)] as BudgetObject[])
     .filter(({ spec }) =>
       shapes.some(({ labels }) => matches({ ...spec.selector.matchLabels }, labels)),
