@@ -21,7 +21,6 @@ import { hasNode } from '../tasks/agentOfPod.ts';
 import { chargedTaskOf } from '../tasks/taskView.ts';
 import { isUnschedulable } from '../tasks/unschedulable.ts';
 import { decideGuestFault, decideRole } from './rules/guestChecks.ts';
-import { isLive } from './rules/members.ts';
 import { GANG_PREFIX, isInGang, ordinalOf } from './rules/owners.ts';
 import { decidePayer, defaultPayer, type PayerFacts } from './rules/payer.ts';
 import { decideQueueRole, withPriorityClass } from './rules/queues.ts';
@@ -124,7 +123,7 @@ const ungatedMark = (pod: Pod, { hadGate }: GuestFacts): Pick<Guest, 'isUngated'
 
 /** True for a Pod without a gate for which neither Mezzo nor kube-scheduler has room. */
 const lacksRoom = (pod: Pod, admitted: AdmittedAs | undefined): boolean =>
-  (isUnschedulable(pod) || (admitted?.unplaced === true && isLive(pod) && !hasNode(pod))) &&
+  (isUnschedulable(pod) || (admitted?.unplaced === true && !hasNode(pod))) &&
   !pod.status?.nominatedNodeName &&
   !(admitted && pod.metadata.annotations?.[ANNOTATION.agent]);
 

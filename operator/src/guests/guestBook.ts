@@ -70,7 +70,8 @@ export const GUEST_INDEXERS = {
     return guest.releasedAtMs === undefined ? [] : ['released'];
   },
   /** The guests that were released without a node, and still wait. */
-  [UNPLACED]: (pod: Pod) => (pod.guest?.isWaiting && admittedAsOf(pod)?.unplaced ? [UNPLACED] : []),
+  [UNPLACED]: (pod: Pod) =>
+    pod.guest?.isWaiting && isLive(pod) && admittedAsOf(pod)?.unplaced ? [UNPLACED] : [],
   /** The objects whose changes may change the terms of a Pod. */
   dependsOn: (pod: Pod) => {
     const { namespace } = pod.metadata;

@@ -189,3 +189,25 @@ describe('a Pod that suits no node', () => {
     expect(counts(db, backlog)).toEqual([1, 1]);
   });
 });
+
+test.each([false, true])(
+  'an undone rollout gets its room back from a deleted Pod without a node (new leader: %s)',
+  async (isKilled) => {
+    const world = await GuestWorld.start({ nodes: [4] });
+    const web = await world.deploy('web/web', 4);
+    const backlog = world.run(Deployment, 'batch/backlog', 2);
+    await world.pass(30);
+    web.rollOut(guestTemplate('web', { cpus: 500 }));
+    await world.pass(2);
+    if (isKilled) world.replaceLeader();
+    await world.until(() => web.pods.some(isUnschedulable), 30);
+    // A real API server shows the Pod as terminating before it removes it.
+    const pod = web.pods.find(isUnschedulable) as Pod;
+    world.patchPod(pod, { metadata: { finalizers: ['example.com/slow'] } });
+    web.undo();
+    await world.pass(0.2);
+    world.patchPod(pod, { metadata: { finalizers: null } });
+    await world.pass(30);
+    expect(counts(web, backlog)).toEqual([4, 0]);
+  },
+);

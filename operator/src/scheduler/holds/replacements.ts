@@ -12,6 +12,7 @@ import type { PromisedStart } from '../../capacity/quotaLedger.ts';
 import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import type { CacheEvent } from '../../runtime/cache.ts';
 import type { World } from '../../runtime/world.ts';
+import { neverRuns } from '../../tasks/agentOfPod.ts';
 import { isEvicted as isEvictedPod, isLostWithNode } from '../../tasks/endCause.ts';
 import { leavesRoom, ownerKindOf } from '../../tasks/ownerKinds.ts';
 import { killRequestedMs } from '../../tasks/podTimes.ts';
@@ -361,7 +362,7 @@ function endOf({ pod, terminalAtMs }: OldTask): number | undefined {
 function isNews(event: CacheEvent<Pod>): boolean {
   if (event.kind !== 'modified') return event.kind === 'added';
   const { object, previous } = event;
-  if (previous.guest?.isWaiting === true) return true;
+  if (previous.guest?.isWaiting === true) return !neverRuns(object);
   if (object.guest !== undefined)
     return leavesRoom(object) && !leavesRoom(previous) && !previous.metadata.deletionTimestamp;
   if (isReplaced(object) !== isReplaced(previous)) return true;
