@@ -50,6 +50,7 @@ export const secondDay: Drill = {
   },
   // The journal's volume is on one of the drained nodes.
   allowedErrors: [
+    'old entries of the journal cannot be removed',
     'the journal cannot be written; entries are buffered',
     'the journal cannot be searched for deletions that no operator saw',
   ],
