@@ -180,6 +180,7 @@ const isOnlyReplica = (facts: Facts, record: PodRecord, sinceMs: number): boolea
 
 /** Whether a StatefulSet wants to remove the Pod. It first needs all the members that it keeps. */
 function isSurplusMember({ api }: Facts, { pod: { metadata } }: PodRecord): boolean {
+  if (metadata.ownerReferences?.[0]?.kind !== STATEFUL_SETS.kind) return false;
   const owner = (
     [...api.all(STATEFUL_SETS)] as (KubeObject & { spec: { replicas: number } })[]
   ).find((each) => each.metadata.uid === metadata.ownerReferences?.[0]?.uid);
