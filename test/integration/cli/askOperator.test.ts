@@ -73,9 +73,10 @@ async function twoManifests(): Promise<string> {
 }
 
 test('what-if predicts the placement of a job without creating it', async () => {
-  const small = await eventually('the end of the head start of DaemonSets', async () => {
+  // A new node first loses its taint, and then DaemonSets have a head start.
+  const small = await eventually('the new nodes to be usable', async () => {
     const result = await run('what-if', '-f', await manifest());
-    return result.stdout.includes('just become usable') ? undefined : result;
+    return /not-ready|just become usable/.test(result.stdout) ? undefined : result;
   });
   expect(small).toMatchObject({ code: 0, stderr: '' });
   expect(small.stdout).toMatch(/^web: 2 of 2 instances would start now\n {2}on mezzo-fake-/);
