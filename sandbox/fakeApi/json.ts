@@ -1,21 +1,13 @@
 /**
- * Values that have already been copied and deep-frozen. They are shared instead of being copied
- * again.
- */
-const frozen = new WeakSet<object>();
-
-/**
  * Returns a deep-frozen copy. As in JSON, `undefined` fields are dropped. Parts that are already
  * frozen are shared, not copied.
  */
 export function frozenCopy<T>(value: T): T {
-  if (typeof value !== 'object' || value === null || frozen.has(value)) return value;
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   const copy = Array.isArray(value)
     ? value.map((item) => frozenCopy(item) ?? null)
     : copyFields(value);
-  Object.freeze(copy);
-  frozen.add(copy);
-  return copy as T;
+  return Object.freeze(copy) as T;
 }
 
 function copyFields(value: object): object {
