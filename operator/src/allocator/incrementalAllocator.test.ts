@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
+import { type AgentId, agentId, frameworkId, rolePath } from '../../../common/model/ids.ts';
 import { Core } from './engine/core.ts';
 import { engineOptionsOf } from './engine/options.ts';
 import { IncrementalAllocator } from './incrementalAllocator.ts';
@@ -49,6 +49,40 @@ test('a change makes other agents due only if it frees quota for which they were
   expect(visits()).toBe(1);
   empty('full-0');
   expect(visits()).toBe(5);
+});
+
+test('an idle run reads neither the clients nor the quotas of roles at their limit', () => {
+  const core = new Core(engineOptionsOf({ ...OPTIONS, minAllocatable: [{ cpus: 10 }] }));
+  const allocator = new IncrementalAllocator(OPTIONS, core);
+  const [paths, quota] = [Array.from({ length: 40 }, (_, at) => rolePath(`r${at}`)), { cpus: 500 }];
+  allocator.setRoles(
+    paths.map((path) => ({ path, weightMilli: 1000, guarantees: quota, limits: quota })),
+  );
+  for (const path of paths) {
+    allocator.setFramework({ ...SPARK, id: frameworkId(path), roles: [path] });
+    allocator.setAgent(agentId(path), { agent: agentNamed(path), allocations: [] });
+  }
+  const offered: AgentId[] = [];
+  const work = () => {
+    const agents = jest.spyOn(core.cycle, 'visit').mockClear().mock.calls;
+    const clients = jest.spyOn(core.cycle, 'isVisible').mockClear().mock.calls;
+    const quotas = jest.spyOn(core.ledger.quota, 'hardRoom').mockClear().mock.calls;
+    const run = allocator.begin({ nowMs: 0, seed: 1 });
+    run.step(1000);
+    offered.push(...run.take().map(({ agent }) => agent));
+    return { agents: agents.length, clients: clients.length, quotas: quotas.length };
+  };
+  const [first, idle] = [work(), work()];
+  allocator.markAllDue();
+  expect({ first, idle, allDue: work() }).toEqual({
+    first: { agents: 80, clients: 40, quotas: 40 },
+    idle: { agents: 0, clients: 0, quotas: 0 },
+    allDue: { agents: 40, clients: 0, quotas: 0 },
+  });
+  // The two roles that lose their offers get one of the agents that were withheld.
+  allocator.setAgent(offered[0] as AgentId, { agent: undefined, allocations: [] });
+  work();
+  expect(offered).toHaveLength(42);
 });
 
 test('a decline frees the offer without reading the allocations of the agent', () => {

@@ -29,6 +29,8 @@ export class Cycle {
   readonly book: PlanBook;
   readonly draft: Draft;
   readonly caps: QuotaCaps;
+  /** The clients to whose drafts the last visit applied the quotas in the stage `rest`. */
+  readonly capped: number[] = [];
   readonly #ledger: Ledger;
   readonly #constraints: ConstraintTable;
   readonly #free: VectorColumn;
@@ -51,6 +53,7 @@ export class Cycle {
   start(rng: { next(): number }): void {
     this.#rng = rng;
     this.book.clear();
+    this.capped.length = 0;
   }
 
   /** Orders roles and frameworks by their shares of this pool, and serves its guarantees. */
@@ -71,6 +74,7 @@ export class Cycle {
     filters.refresh(agent);
     if (!filters.someUnblocked(agent)) return false;
     this.enterPool(this.#ledger.pools.of(agent));
+    if (this.capped.length > 0) this.capped.length = 0;
     return !this.#visitRoles(this.#hasMoreThanUnreserved());
   }
 
@@ -251,6 +255,7 @@ export class Cycle {
     const minimum = clients.minimum[client] as number;
     if (!this.accepts(minimum)) return false;
     if (!this.#ledger.isBoundByQuotas) return !this.isRefused(client, this.#agent);
+    this.capped.push(client);
     caps.toLimits(this.#ledger, client);
     caps.toLimits(this.#pool, client);
     caps.toTiers(client);

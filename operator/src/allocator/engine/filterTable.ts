@@ -126,16 +126,14 @@ export class FilterTable {
     }
   }
 
-  /** Whether an eligible client that `matches` has not declined all that is free on the agent. */
-  someUnblocked(agent: number, matches?: (client: number) => boolean): boolean {
+  /** Whether an eligible client has not declined all that is free on the agent. */
+  someUnblocked(agent: number): boolean {
     const { data, words } = this.blocked;
     const eligible = this.#clients.eligibleBits;
     const from = agent * words;
     for (let word = 0; word < eligible.length; word++) {
       const refused = word < words && from + word < data.length ? (data[from + word] as number) : 0;
-      for (let bits = (eligible[word] as number) & ~refused; bits !== 0; bits &= bits - 1)
-        if (matches === undefined || matches(word * 32 + 31 - Math.clz32(bits & -bits)))
-          return true;
+      if (((eligible[word] as number) & ~refused) !== 0) return true;
     }
     return false;
   }

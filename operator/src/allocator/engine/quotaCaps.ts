@@ -29,7 +29,8 @@ export class QuotaCaps {
   /** Reads the larger of a role's claims in the cluster and the pool. False if it has neither. */
   readClaim(role: number, pool: Scope | undefined): boolean {
     const { quota, space } = this.#ledger;
-    const [claim, inPool] = [this.claim.data, this.#poolClaim.data];
+    const claim = this.claim.data;
+    const inPool = this.#poolClaim.data;
     const hasClaim = quota.claim(role, claim, this.#held.data);
     if (pool?.quota.claim(role, inPool, this.#held.data) !== true) return hasClaim;
     for (let k = 0; k < space.stride; k++)
@@ -49,7 +50,9 @@ export class QuotaCaps {
     if (pool?.quota.isSet) this.#toClaimInPool(pool, client, agent);
     this.toPoolBounds(client, agent);
     const role = clients.role[client] as number;
-    const [granted, room, claim] = [this.#granted.data, this.#room.data, this.claim.data];
+    const granted = this.#granted.data;
+    const room = this.#room.data;
+    const claim = this.claim.data;
     quota.hardRoom(role, room);
     tiers.narrow(role, clients.tiers[client] as number, room);
     let isAny = false;
@@ -76,7 +79,9 @@ export class QuotaCaps {
   /** Caps the draft at `#granted` plus the amount that limits and other roles' guarantees leave. */
   #toGrantedAndSpare(scope: Scope, client: number, agent: number): void {
     const { clients, space } = this.#ledger;
-    const [granted, room, held] = [this.#granted.data, this.#room.data, this.#held.data];
+    const granted = this.#granted.data;
+    const room = this.#room.data;
+    const held = this.#held.data;
     const role = clients.role[client] as number;
     scope.quota.roomBesideGuarantees(role, clients.borrows(client), room, held);
     this.#headroomLeft(scope, client, agent, granted, held);

@@ -130,7 +130,7 @@ export class QuotaColumns {
    */
   hardRoom(role: number, into: Float64Array): void {
     const { stride } = this.#space;
-    into.fill(Number.POSITIVE_INFINITY, 0, stride);
+    fill(into, Number.POSITIVE_INFINITY, stride);
     if (this.limited.size === 0) return;
     for (let row = role; row !== ROOT; row = this.#above(row))
       for (let k = 0; k < stride; k++)
@@ -148,8 +148,8 @@ export class QuotaColumns {
     held: Float64Array,
   ): void {
     const { stride } = this.#space;
-    into.fill(Number.POSITIVE_INFINITY, 0, stride);
-    held.fill(0, 0, stride);
+    fill(into, Number.POSITIVE_INFINITY, stride);
+    fill(held, 0, stride);
     if (this.limited.size === 0) return;
     let below = NONE;
     for (let row = role; row !== ROOT; row = this.#above(row)) {
@@ -170,9 +170,9 @@ export class QuotaColumns {
   claim(role: number, into: Float64Array, held: Float64Array): boolean {
     const { stride } = this.#space;
     const room = this.#room.data;
-    into.fill(0, 0, stride);
-    held.fill(0, 0, stride);
-    room.fill(Number.POSITIVE_INFINITY, 0, stride);
+    fill(into, 0, stride);
+    fill(held, 0, stride);
+    fill(room, Number.POSITIVE_INFINITY, stride);
     let isAny = false;
     let below = NONE;
     for (let row = role; row !== ROOT; row = this.#above(row)) {
@@ -200,7 +200,7 @@ export class QuotaColumns {
    */
   heldFrom(role: number, borrows: boolean, granted: Float64Array, into: Float64Array): void {
     const { stride } = this.#space;
-    into.fill(0, 0, stride);
+    fill(into, 0, stride);
     if (this.guaranteed.size === 0) return;
     if (this.#chainOnly) {
       for (let k = 0; k < stride; k++)
@@ -217,7 +217,8 @@ export class QuotaColumns {
   /** Adds the pending amounts of other roles to the result of `heldFrom`. */
   addPending(role: number, into: Float64Array): void {
     const { stride } = this.#space;
-    const [pending, pendingBelow] = [this.#pending.data, this.#pendingBelow.data];
+    const pending = this.#pending.data;
+    const pendingBelow = this.#pendingBelow.data;
     for (let row = role, below = NONE; row !== NONE; row = this.#tree.parent[row] as number) {
       for (let k = 0; k < stride; k++) {
         const own = below === NONE ? 0 : (pending[below * stride + k] as number);
@@ -282,4 +283,9 @@ export class QuotaColumns {
       (pendingBelow[above] as number) + lacking - unmet - (pending[at] as number);
     pending[at] = lacking - unmet;
   }
+}
+
+/** For vectors this short, a loop is faster than the native `fill`. */
+function fill(vector: Float64Array, amount: number, stride: number): void {
+  for (let k = 0; k < stride; k++) vector[k] = amount;
 }

@@ -11,9 +11,10 @@ interface Core {
 }
 
 /**
- * Remembers the agents that a run left with free room, and the clients that neither took nor
- * declined that room. A quota may have kept it from them, so these agents are due again when the
- * allowance of such a client grows. No other agent is visited because of a change elsewhere.
+ * Remembers the agents that a run left with free room, which a quota may have kept from a client.
+ * A visit either caps a client's draft, or skips its role as closed. So these agents are due again
+ * when the allowance of a capped client grows, or a role reopens. No other agent is visited because
+ * of a change elsewhere, and the clients of closed roles cost nothing.
  */
 export class QuotaWaits {
   readonly #core: Core;
@@ -24,7 +25,7 @@ export class QuotaWaits {
     this.#core = core;
   }
 
-  /** Call it when a run has finished with an agent that still has room. */
+  /** Call it right after the last visit of a run to an agent that still has room. */
   note(agent: number): void {
     const pool = this.#core.ledger.pools.of(agent);
     const key = pool?.quota.isSet ? pool : undefined;
@@ -51,20 +52,18 @@ class PoolWaits {
   /** The allowances with which the woken clients begin the next run. */
   #woken = new Map<number, readonly number[]>();
   #hasGrown = false;
+  #reopenings: number;
 
   constructor(core: Core, pool: PoolSums | undefined) {
     this.#core = core;
     this.#pool = pool;
+    this.#reopenings = core.ledger.roles.reopenings;
   }
 
   note(agent: number): void {
-    const { cycle, ledger } = this.#core;
-    ledger.filters.someUnblocked(agent, (client) => {
-      if (!cycle.isVisible(client, agent)) return false;
-      this.#agents.add(agent);
+    this.#agents.add(agent);
+    for (const client of this.#core.cycle.capped)
       if (!this.#clients.has(client)) this.#clients.set(client, this.#woken.get(client) ?? []);
-      return false;
-    });
   }
 
   read(): void {
@@ -80,7 +79,9 @@ class PoolWaits {
 
   wake(): void {
     this.read();
-    if (!this.#hasGrown) return;
+    const { reopenings } = this.#core.ledger.roles;
+    if (!this.#hasGrown && reopenings === this.#reopenings) return;
+    this.#reopenings = reopenings;
     for (const agent of this.#agents) this.#core.due(agent);
     this.#agents.clear();
     [this.#woken, this.#clients, this.#hasGrown] = [this.#clients, new Map(), false];

@@ -23,6 +23,8 @@ const CLOSED = 2;
  * Source: Mesos `sorter/drf/sorter.cpp` for the tree; closed groups are a Mezzo extension.
  */
 export class RoleTree {
+  /** Grows whenever a role stops being closed. */
+  reopenings = 0;
   readonly shares: ShareTable;
   readonly paths: string[] = [];
   /** Parent of each row. The parent of a virtual leaf is its role. */
@@ -152,6 +154,7 @@ export class RoleTree {
     const before = this.#place[row] as number;
     if (before === place || row === ROOT) return;
     const parent = this.parent[row] as number;
+    if (before === CLOSED) this.reopenings++;
     if (before !== ABSENT) this.#group(parent, before).remove(row);
     if (place !== ABSENT) this.#group(parent, place).add(row);
     this.#place[row] = place;

@@ -95,7 +95,6 @@ export class Run {
       case 'names':
         ledger.clients.shares.rankNames();
         ledger.roles.shares.rankNames();
-        ledger.refreshClosed();
         break;
       case 'order':
         this.#order = inSeededOrder(this.#core, this.#candidates, this.#rng);
@@ -114,7 +113,7 @@ export class Run {
     this.#at = 0;
     if (this.#phase === 'rest')
       this.#order = inSeededOrder(this.#core, this.#candidates, this.#rng);
-    if (this.#phase === 'offers') this.#core.quotaWaits.read();
+    if (this.#phase === 'offers' && this.#candidates.length > 0) this.#core.quotaWaits.read();
   }
 }
 
@@ -126,6 +125,7 @@ export function findDue(core: Core, nowMs: number, pool?: PoolSums): void {
     if (core.options.mode === 'mezzo') core.due(agent);
   });
   if (ledger.hasGuarantees) ledger.refreshHeadroom();
+  ledger.refreshClosed();
   core.quotaWaits.wake(pool);
 }
 
