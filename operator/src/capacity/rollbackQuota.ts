@@ -216,21 +216,25 @@ export function heldInPoolsOf(
 }
 
 /**
- * Returns the job's `status.update` without the quota of a reclaimed task. That quota is owed to
- * another role, so it must not become rollback quota when the task ends.
+ * Returns the job's `status.update` without the quota of reclaimed tasks. That quota is owed to
+ * another role, so it must not become rollback quota when they end.
  */
 export function withoutQuotaOf(
   { nodes }: Pick<World, 'nodes'>,
   { status = {} }: JobObject,
-  task: TaskView,
+  tasks: readonly TaskView[],
 ) {
   const update = 'update' in status ? status.update : undefined;
-  if (update?.held === undefined) return undefined;
-  const less = (held: typeof update.held) =>
-    formatResources(subtract(parseResources(held), task.resources));
-  const pool = poolOfAgentOrDefault(nodes, task.agent);
+  if (update?.held === undefined || tasks.length === 0) return undefined;
+  const less = (held: typeof update.held, lost = tasks) =>
+    formatResources(
+      lost.reduce((left, task) => subtract(left, task.resources), parseResources(held)),
+    );
+  const byPool = Map.groupBy(tasks, ({ agent }): string => poolOfAgentOrDefault(nodes, agent));
   const heldInPools = update.heldInPools?.map((part) =>
-    part.name === pool ? { ...part, resources: less(part.resources) } : part,
+    byPool.has(part.name)
+      ? { ...part, resources: less(part.resources, byPool.get(part.name)) }
+      : part,
   );
   return { update: { ...update, held: less(update.held), ...(heldInPools && { heldInPools }) } };
 }

@@ -90,10 +90,10 @@ export interface Workload<Task extends Demand = Demand> {
   readonly records: PreemptionRecords;
   /**
    * Stores the given records durably, in place of their previous values. The same write gives up
-   * any quota that the workload keeps for the `reclaimed` task.
+   * any quota that the workload keeps for the `reclaimed` tasks.
    * Errors: `conflict` if the Kubernetes object has changed since this `Workload` was read.
    */
-  saveRecords(records: Partial<PreemptionRecords>, reclaimed?: TaskView): Promise<void>;
+  saveRecords(records: Partial<PreemptionRecords>, reclaimed?: readonly TaskView[]): Promise<void>;
 }
 
 /** The ways in which an external framework differs from a job. */

@@ -68,6 +68,8 @@ export interface KillTaskOrder {
   readonly leavesFirst?: boolean;
   /** Lets a drain take the task's job below `sla.minAvailable`. A preemption always may. */
   readonly overridesSla?: boolean;
+  /** Skips the dry run of an eviction, because the caller has asked `evictionRefusal`. */
+  readonly hasPassedDryRun?: boolean;
   /** Called when the task may be stopped, before any change. */
   readonly onAllowed?: () => Promise<void> | void;
   /** Called with the Pod that has the kill reason, before it is deleted. Evictions do not call it. */
@@ -141,7 +143,12 @@ async function evictTask(
   try {
     // Do a dry run first. If the eviction were refused after the kill reason was written, the
     // running Pod would look as if it were stopping.
-    await evictPod(kube, task.pod, { ...deletionOf(task.pod, order), overridesSla, dryRun: true });
+    if (!order.hasPassedDryRun)
+      await evictPod(kube, task.pod, {
+        ...deletionOf(task.pod, order),
+        overridesSla,
+        dryRun: true,
+      });
     await order.onAllowed?.();
     marked = await writeKillReason(kube, task, order);
     if (order.leavesFirst !== true)
@@ -160,7 +167,7 @@ async function evictGuest(
   task: TaskView,
   order: KillTaskOrder,
 ): Promise<KillOutcome> {
-  const message = await evictionRefusal(kube, task);
+  const message = order.hasPassedDryRun ? undefined : await evictionRefusal(kube, task);
   if (message !== undefined) return { kind: 'blocked', message };
   await order.onAllowed?.();
   let { pod } = task;
@@ -183,9 +190,10 @@ const NOT_EVICTABLE =
 export async function evictionRefusal(
   kube: EvictionApi,
   { pod }: TaskView,
+  jobOf = (guest: Pod) => readJobOf(kube, guest),
 ): Promise<string | undefined> {
   if (pod.guest?.isEvictable === false) return NOT_EVICTABLE;
-  const harm = pod.guest && whyJobWouldFail(await readJobOf(kube, pod));
+  const harm = pod.guest && whyJobWouldFail(await jobOf(pod));
   if (harm !== undefined) return harm;
   try {
     await evictPod(kube, pod, { overridesSla: pod.guest === undefined, dryRun: true });

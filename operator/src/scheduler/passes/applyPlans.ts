@@ -10,13 +10,14 @@ import type { PreemptionPlan } from '../../placement/preemption/decidePreemption
 import type { Forecast } from '../../placement/preemption/forecast.ts';
 import { MAX_VICTIMS } from '../../placement/preemption/searchVictims.ts';
 import { type PreemptionState } from '../../placement/preemption/state.ts';
+import { logIfBug } from '../../runtime/tryEach.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
-import { evictionRefusal } from '../../tasks/taskWrites.ts';
 import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Obstacles } from '../obstacles/obstacles.ts';
+import { MAX_WAIT_MS } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
 import { attemptOf, podNameOf } from '../records/decidePause.ts';
 import { subjectOf } from '../records/decideStep.ts';
@@ -24,6 +25,7 @@ import { describeGround, withGround } from '../records/describeGround.ts';
 import { recordPlaces } from '../records/gatheringRecords.ts';
 import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/preemptionRecords.ts';
 import type { Gathering, Preemption, Workload } from '../workload.ts';
+import { dryRunEvictions } from './evictVictims.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
 import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
@@ -177,18 +179,42 @@ export async function askServer(
   const held = holds.filter(({ jobKey }) => jobKey === key).length;
   const tasks = planned.map(({ task }) => task);
   const admitted = planned.slice(0, await tools.scheduler.admittedCount(workload, tasks, held));
-  let count = admitted.length;
-  let refusal: string | undefined;
-  for (const [at, { plan, askedLater }] of admitted.entries())
-    for (const victim of plan.victims) {
-      if (askedLater?.includes(victim)) continue;
-      const answer = await evictionRefusal(tools.kube, victim);
-      if (answer === undefined) continue;
-      tools.refusedEvictions.add(victim, answer);
-      refusal ??= refusalCause(victim.pod, answer);
-      count = Math.min(count, at);
-    }
-  return { agreed: admitted.slice(0, count), refusal };
+  const victims = admitted.flatMap(({ plan, askedLater }) =>
+    plan.victims.filter((victim) => !askedLater?.includes(victim)),
+  );
+  const refusals = victims.length === 0 ? undefined : await refusalsAmong(tools, victims);
+  const refused = victims.find((victim) => refusals?.has(victim));
+  if (refused === undefined) return { agreed: admitted };
+  const count = admitted.findIndex(({ plan }) => plan.victims.includes(refused));
+  return { agreed: admitted.slice(0, count), refusal: refusals?.get(refused) };
+}
+
+/**
+ * Returns the refusals that arrive while a pass may wait. The other victims need no answer yet,
+ * because all are asked for again before the first is evicted.
+ */
+async function refusalsAmong(
+  { kube, clock, log, refusedEvictions }: PlanTools,
+  victims: readonly TaskView[],
+): Promise<ReadonlyMap<TaskView, string>> {
+  const refusals = new Map<TaskView, string>();
+  let isLate = false;
+  function* inTime() {
+    for (const victim of victims) if (!isLate) yield victim;
+  }
+  const asking = dryRunEvictions(kube, inTime(), (victim, answer) => {
+    if (answer === undefined) return;
+    refusedEvictions.add(victim, answer);
+    refusals.set(victim, refusalCause(victim.pod, answer));
+  });
+  const timeout = Promise.withResolvers<void>();
+  const cancel = clock.setTimer(MAX_WAIT_MS, () => {
+    isLate = true;
+    asking.catch(logIfBug(log));
+    timeout.resolve();
+  });
+  await Promise.race([asking, timeout.promise]).finally(cancel);
+  return refusals;
 }
 
 function requestFor(
@@ -204,7 +230,7 @@ function requestFor(
 }
 
 /** Returns the time by which a task will have ended if it is evicted now. */
-const endOf = ({ pod }: TaskView, nowMs: number): number =>
+export const endOf = ({ pod }: TaskView, nowMs: number): number =>
   timeOf(pod.metadata.deletionTimestamp) ??
   nowMs + (pod.spec.terminationGracePeriodSeconds ?? 30) * 1000;
 

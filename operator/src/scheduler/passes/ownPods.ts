@@ -12,11 +12,10 @@ import { readPlacement } from '../../placement/podRules/placementOf.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import type { Cache } from '../../runtime/cache.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
-import type { TaskView } from '../../tasks/taskView.ts';
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import { isUnschedulable, UNSCHEDULABLE } from '../../tasks/unschedulable.ts';
-import type { Preemption, Workload } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
+import { Evictions } from './evictVictims.ts';
 import { gatherPreemption } from './gatherPreemption.ts';
 
 export interface OwnPodOptions {
@@ -26,12 +25,6 @@ export interface OwnPodOptions {
   /** Resolves with undefined if the Pod's claims let it start nowhere. */
   readonly readClaims: (pod: Pod) => Promise<Pick<TaskGroup, 'constraints'> | undefined>;
 }
-
-type Evict = (
-  preemptor: Pick<Workload, 'key' | 'object'>,
-  cause: Pick<Preemption, 'id' | 'rule' | 'instance'>,
-  victims: readonly TaskView[],
-) => Promise<unknown>;
 
 const COMPONENTS = new Set(['operator', 'watchdog', 'agent', 'journal', 'console', 'test']);
 /** The node agents of all nodes may wait at once. They take turns. */
@@ -47,11 +40,9 @@ const MAX_PODS_PER_PASS = 5;
 export class OwnPods {
   readonly #tools: PlanTools;
   readonly #options: OwnPodOptions;
-  readonly #evict: Evict;
   #next = 0;
 
-  constructor(tools: PlanTools, options: OwnPodOptions, evict: Evict) {
-    this.#evict = evict;
+  constructor(tools: PlanTools, options: OwnPodOptions) {
     this.#tools = tools;
     this.#options = options;
   }
@@ -97,8 +88,9 @@ export class OwnPods {
     this.#charge(pod, plan?.agent.id ?? fallback);
     if (plan === undefined) return;
     tools.rescind(plan.rescind);
-    const cause = { id: `own.${pod.metadata.uid}`, rule: 'TierAboveVictims', instance: 0 };
-    await this.#evict({ key: group.jobKey, object: pod }, cause, plan.victims);
+    const record = { id: `own.${pod.metadata.uid}`, rule: 'TierAboveVictims', instance: 0 };
+    const order = { record, victims: plan.victims, due: plan.victims };
+    await new Evictions(tools, { key: group.jobKey, object: pod }).run([order]);
   }
 
   /** Returns an open node on which a Pod of the same component is ending, as in an upgrade. */

@@ -1,9 +1,7 @@
 import { equalJson } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { ANNOTATION } from '../../../../common/model/labels.ts';
 import { lazy } from '../../../../common/model/memo.ts';
-import { isoTime } from '../../../../common/model/timestamps.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
@@ -17,13 +15,11 @@ import { inSlices } from '../../runtime/inSlices.ts';
 import { tryEach } from '../../runtime/tryEach.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
-import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { killTask } from '../../tasks/taskWrites.ts';
+import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import { saveEndedHolds } from '../holds/endedHolds.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
 import type { ClusterSources } from '../obstacles/simulate.ts';
-import { decideStep, finished } from '../records/decideStep.ts';
-import { describeGround, withGround } from '../records/describeGround.ts';
+import { decideStep } from '../records/decideStep.ts';
 import { droppableRecords, isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import {
   isOpen,
@@ -32,7 +28,6 @@ import {
   replacedTaskOf,
   saveChanges,
 } from '../records/preemptionRecords.ts';
-import { recordLoss, stopsGang } from '../records/recordLoss.ts';
 import {
   ownerTermsIn,
   type Preemption,
@@ -57,6 +52,7 @@ import { type ProposedVictims, proposeVictims, type VictimQuestion } from './pro
 import { ReclaimPace } from './reclaimPace.ts';
 import { RefusedEvictions } from './refusedEvictions.ts';
 import { Shares } from './shares.ts';
+import { StepRound } from './stepRound.ts';
 import type { SupposedTasks } from './supposeTasks.ts';
 import { taskShareOf } from './taskShare.ts';
 
@@ -74,10 +70,10 @@ export interface PreemptionOptions
    */
   readonly frameworks?: FrameworkParts;
   /**
-   * Creates stand-ins, so that kube-scheduler leaves the agent's held room free. The controller
+   * Creates stand-ins, so that kube-scheduler leaves the agents' held room free. The controller
    * awaits this call before it evicts victims.
    */
-  readonly protectHolds?: (agent: string) => Promise<void>;
+  readonly protectHolds?: (...agents: readonly string[]) => Promise<void>;
   /** If omitted, no task is moved. */
   readonly moves?: MoveOptions | undefined;
   /** If omitted, no room is made for the chart's Pods. */
@@ -152,8 +148,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const moves = options.moves && new MovePasses(tools, options.moves);
   const passes = new PreemptionPasses(tools, moves);
   const frameworkPasses = frameworks && new FrameworkPasses(tools, frameworks);
-  const ownPods =
-    options.ownPods && new OwnPods(tools, options.ownPods, (...args) => evictAll(tools, ...args));
+  const ownPods = options.ownPods && new OwnPods(tools, options.ownPods);
   const inherited = lazy(() => droppableRecords(options.world, options.workloads));
   let isConsidering = false;
   return {
@@ -223,43 +218,38 @@ async function drive(
     },
   );
   const firstKeys = new Set([...first].map((task) => task.key));
-  const steps: Preemption[] = [];
-  try {
-    await tryEach(open, async (record) => {
-      // Read the record again. A pass may have abandoned this preemption while the loop was
-      // evicting the victims of earlier records.
-      const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
-      if (stored === undefined || !isOpen(stored)) return;
-      const outcome = workload.framework?.outcomeOf(record.instance);
-      if (outcome?.kind === 'launching') return;
-      const placedOn =
-        outcome?.kind === 'placed' ? outcome.agent : agentOf(world, workload, record);
-      if (stored.moves)
-        return void steps.push(...(await stepMove(tools, workload, stored, placedOn)));
-      const { evict, next } = decideStep(record, {
-        nowMs: clock.nowMs(),
-        ...instanceFacts(tools, workload, record, placedOn),
-        // The victims in the set `first` must end before other victims are evicted. A Pending Pod
-        // is evicted without this wait: once it runs, its disruption budget could forbid the
-        // eviction.
-        isDue: (task) =>
-          !tools.frameworks?.warnings.protects(record, task) &&
-          (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
-        isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
-        victims: liveVictims(world, record),
-      });
-      if (evict.length > 0 && tools.holds.isInDoubt(record)) return;
-      if (evict.length > 0) await tools.protectHolds?.(record.agent);
-      const refusal = await evictAll(tools, workload, record, evict);
-      steps.push(
-        refusal === undefined ? next : finished(record, 'Abandoned', refusal, clock.nowMs()),
-      );
+  const round = new StepRound(tools, workload);
+  const decide = async (record: Preemption): Promise<void> => {
+    // Read the record again. A pass may have abandoned this preemption while the loop was
+    // moving the tasks of earlier records.
+    const stored = workloads.get(key)?.records.preemptions.find(({ id }) => id === record.id);
+    if (stored === undefined || !isOpen(stored)) return;
+    const outcome = workload.framework?.outcomeOf(record.instance);
+    if (outcome?.kind === 'launching') return;
+    const placedOn = outcome?.kind === 'placed' ? outcome.agent : agentOf(world, workload, record);
+    if (stored.moves) return round.note(...(await stepMove(tools, workload, stored, placedOn)));
+    const step = decideStep(record, {
+      nowMs: clock.nowMs(),
+      othersFreeAtMs: round.othersFreeAtMs(record),
+      ...instanceFacts(tools, workload, record, placedOn),
+      // The victims in the set `first` must end before other victims are evicted. A Pending Pod
+      // is evicted without this wait: once it runs, its disruption budget could forbid the
+      // eviction.
+      isDue: (task) =>
+        !tools.frameworks?.warnings.protects(record, task) &&
+        (first.size === 0 || firstKeys.has(task.key) || task.pod.status?.phase === 'Pending'),
+      isInherited: inherited.has(recordKey(workload, record)) && isUntouched(world, record),
+      victims: liveVictims(world, record),
     });
+    round.add(step);
+  };
+  try {
+    await tryEach([() => tryEach(open, decide), () => round.evict()], (stage) => stage());
   } finally {
-    await saveChanges(tools, key, withShareAfter(tools, workload, steps));
+    await saveChanges(tools, key, withShareAfter(tools, workload, round.steps));
     await saveEndedHolds(workloads.get(key), tools.holds);
   }
-  if (steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
+  if (round.steps.some(({ phase }) => phase === 'Held')) tools.scheduler.nudge(workload.role);
   return { kind: 'requeueAfter', delayMs: CHECK_MS };
 }
 
@@ -299,47 +289,4 @@ function withShareAfter(
   const held = index.kinds().map(({ rank, resources }) => ({ role: rank.role, resources }));
   const shareAfter = taskShareOf(roleOfInstance(workload, steps[0]?.instance ?? 0), held, agents);
   return steps.map((step) => (step.phase === 'Completed' ? { ...step, shareAfter } : step));
-}
-
-/**
- * Evicts the victims. Before each eviction, it records the loss on the victim's workload. If the
- * API server refuses an eviction, the function stops and returns the reason.
- */
-async function evictAll(
-  tools: PlanTools,
-  preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>,
-  { id, rule, instance }: Pick<Preemption, 'id' | 'rule' | 'instance'>,
-  victims: readonly TaskView[],
-): Promise<string | undefined> {
-  const what = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
-  for (const task of victims) {
-    const ground = describeGround(tools.workloads, { rule, preemptor: preemptor.key }, [task]);
-    const why = withGround(what, ground);
-    const nowMs = tools.clock.nowMs();
-    const outcome = await killTask(tools.kube, task, {
-      intent: 'preempt',
-      nowMs,
-      why,
-      annotations: { [ANNOTATION.preemptedBy]: id },
-      onAllowed: () =>
-        recordLoss(tools, {
-          task,
-          record: {
-            id,
-            by: preemptor.key,
-            rule,
-            at: isoTime(nowMs),
-            ...(ground && { message: ground }),
-            ...(stopsGang(tools, task) && { stopsGang: true }),
-          },
-          event: { reason: 'TaskPreempted', why },
-        }),
-    });
-    if (outcome.kind !== 'blocked') continue;
-    tools.refusedEvictions.add(task, outcome.message);
-    const refusal = `${task.key} on ${task.agent} cannot be evicted: ${outcome.message}`;
-    tools.recorder.event(preemptor.object, 'Warning', 'PreemptionBlocked', refusal);
-    return `needs other victims, because ${refusal}`;
-  }
-  return undefined;
 }

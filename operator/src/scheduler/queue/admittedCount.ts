@@ -57,7 +57,7 @@ const RETRY: BackOff = { firstMs: 2_000, longestMs: 10_000 };
 /** How long a refusal stays in the cache. Each refused dry run restarts this time. */
 const REFUSAL_TTL_MS = 30_000;
 /** A pass serves all namespaces, so it waits only this long for a check. */
-const MAX_WAIT_MS = 2_000;
+export const MAX_WAIT_MS = 2_000;
 /** How long a late answer is kept for a later pass. */
 const LATE_TTL_MS = 5_000;
 

@@ -20,6 +20,8 @@ export interface StepFacts<Victim> {
   readonly isInherited?: boolean;
   /** True while the task that the instance replaces is being stopped. */
   readonly isOldStopping?: boolean;
+  /** When the last victim ends of the other preemptions that this one has to wait for. */
+  readonly othersFreeAtMs?: number;
   /** The victims that still hold resources. */
   readonly victims: readonly Victim[];
   /** Whether the victim may be evicted now. For example, other victims may have to end first. */
@@ -33,7 +35,7 @@ export interface Step<Victim> {
 }
 
 /** A preemption is abandoned if its task has not used the freed room within this time. */
-const HOLD_MS = 180_000;
+export const HOLD_MS = 180_000;
 /**
  * A new leader may find a preemption that was recorded but has evicted nothing yet. If the record
  * is older than this, the leader abandons the preemption and decides again: room may have become
@@ -70,9 +72,13 @@ export function decideStep<Victim extends { readonly deleting: boolean }>(
       'Abandoned',
       'is considered again, because the leader changed before any eviction',
     );
-  // The preempting task has `HOLD_MS` to use the freed room, counted from the end of the victims'
-  // grace period.
-  const freeAtMs = Math.max(timeOf(record.startedAt) ?? 0, timeOf(record.graceDeadline) ?? 0);
+  // The preempting task has `HOLD_MS` to use the freed room, counted from the end of the last
+  // victim's grace period. Each eviction moves `graceDeadline`.
+  const freeAtMs = Math.max(
+    timeOf(record.startedAt) ?? 0,
+    timeOf(record.graceDeadline) ?? 0,
+    facts.othersFreeAtMs ?? 0,
+  );
   // Do not time out while a victim is still terminating. If the victim gets stuck, a pass abandons
   // the preemption instead.
   if (nowMs - freeAtMs > HOLD_MS && !isOldStopping && !victims.some((victim) => victim.deleting))

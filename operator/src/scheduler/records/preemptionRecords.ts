@@ -15,7 +15,7 @@ import { describeGround, withGround } from './describeGround.ts';
  * If a workload's status lists more records than this, the oldest finished records are dropped, so
  * that the object stays small.
  */
-const MAX_RECORDS = 10;
+export const MAX_RECORDS = 10;
 /**
  * Maximum number of open (unfinished) preemptions of one workload. Further instances may preempt
  * only after some of these preemptions have finished.
@@ -97,8 +97,8 @@ export interface RecordTools {
 }
 
 /**
- * Stores the records whose phase has changed, and emits their events and metrics. A record is
- * ignored unless the workload's status already lists it as an unfinished preemption.
+ * Stores the records that have a new phase or a later deadline, and emits the events and metrics of
+ * new phases. A record is ignored unless the workload's status lists it as an unfinished preemption.
  */
 export async function saveChanges(
   { world, workloads, metrics, recorder }: RecordTools,
@@ -106,11 +106,15 @@ export async function saveChanges(
   records: readonly Preemption[],
 ): Promise<void> {
   const workload = workloads.get(key);
-  const phases = new Map(openPreemptions(workloads, key).map(({ id, phase }) => [id, phase]));
-  const changed = records.filter(({ id, phase }) => phases.has(id) && phases.get(id) !== phase);
+  const open = new Map(openPreemptions(workloads, key).map((record) => [record.id, record]));
+  const changed = records.filter(({ id, phase, graceDeadline }) => {
+    const stored = open.get(id);
+    return stored && (stored.phase !== phase || stored.graceDeadline < graceDeadline);
+  });
   if (workload === undefined || changed.length === 0) return;
   await workload.saveRecords({ preemptions: withRecords(workload.records.preemptions, changed) });
-  for (const { phase, victims, agent, instance, rule, moves, message = '' } of changed) {
+  for (const { id, phase, victims, agent, instance, rule, moves, message = '' } of changed) {
+    if (open.get(id)?.phase === phase) continue;
     if (moves !== undefined) {
       if (phase === 'Completed' || phase === 'Abandoned') metrics.move(phase);
       if (phase === 'Completed')

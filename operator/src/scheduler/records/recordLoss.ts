@@ -7,7 +7,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import type { Preempted, Workloads } from '../workload.ts';
 import type { RecordTools } from './preemptionRecords.ts';
-import { openVictimsOf, withPreempted } from './preemptionRecords.ts';
+import { withPreempted } from './preemptionRecords.ts';
 
 export interface Loss {
   readonly task: TaskView;
@@ -19,48 +19,56 @@ export interface Loss {
 }
 
 /**
- * Records in the victim's workload why the victim is evicted, and which workload or Pod gets its
- * room. If the eviction is Mezzo's own, call this function before evicting.
+ * Records why victims of one workload are evicted, and which workload or Pod gets their room, in one
+ * write. If the evictions are Mezzo's own, call this function before evicting.
  */
 export async function recordLoss(
   { workloads, recorder }: { readonly workloads: Workloads; readonly recorder: Recorder },
-  { task, record, event }: Loss,
+  ...losses: readonly Loss[]
 ): Promise<void> {
-  const workload = task.jobKey === undefined ? undefined : workloads.get(task.jobKey);
-  const preempted = workload?.records.preempted ?? [];
-  const isNew = !preempted.some(({ id, pod }) => id === record.id && pod === task.key);
+  const jobKey = losses[0]?.task.jobKey;
+  const workload = jobKey === undefined ? undefined : workloads.get(jobKey);
+  const stored = workload?.records.preempted ?? [];
+  const added = losses.filter(
+    ({ task, record }) => !stored.some(({ id, pod }) => id === record.id && pod === task.key),
+  );
   // Only a higher tier or priority may use the quota that the victim's job keeps for a rollback.
-  const preemptor = workloads.get(record.by);
-  const isForPeer = preemptor && workload && arePeers(preemptor, workload);
-  const reclaimed = record.rule.startsWith('Reclaim') || isForPeer ? task : undefined;
-  if (isNew)
-    await workload
-      ?.saveRecords(
-        { preempted: withPreempted(preempted, { ...record, pod: task.key }) },
-        reclaimed,
-      )
-      .catch((error: unknown) => {
-        // Ignore these errors, or a workload with an unwritable status could never be preempted.
-        if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
-      });
+  const reclaimed = added.flatMap(({ task, record }) => {
+    const preemptor = workloads.get(record.by);
+    const isForPeer = preemptor && workload && arePeers(preemptor, workload);
+    return record.rule.startsWith('Reclaim') || isForPeer ? task : [];
+  });
+  const preempted = added.reduce(
+    (all, { task, record }) => withPreempted(all, { ...record, pod: task.key }),
+    [...stored],
+  );
+  if (added.length > 0)
+    await workload?.saveRecords({ preempted }, reclaimed).catch((error: unknown) => {
+      // Ignore these errors, or a workload with an unwritable status could never be preempted.
+      if (!isKubeError(error, 'invalid', 'forbidden', 'notFound')) throw error;
+    });
   // A guest gets the event even if the record already exists. An earlier call may have stored the
   // record and then failed to emit the event. Only the event shows the cause on a guest's Pod.
-  const [object, subject] =
-    task.pod.guest || task.jobKey === undefined
-      ? [task.pod, `Pod ${task.pod.metadata.name}`]
-      : [isNew ? workload?.object : undefined, `instance ${task.instance}`];
-  if (object === undefined) return;
-  recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
+  for (const loss of losses) {
+    const { task, event } = loss;
+    const [object, subject] =
+      task.pod.guest || task.jobKey === undefined
+        ? [task.pod, `Pod ${task.pod.metadata.name}`]
+        : [added.includes(loss) ? workload?.object : undefined, `instance ${task.instance}`];
+    if (object === undefined) continue;
+    recorder.event(object, 'Warning', event.reason, `${subject} on ${task.agent} was ${event.why}`);
+  }
 }
 
 /** True if the unfinished preemptions take the gang of this victim below its minimum. */
 export function stopsGang(
   { world, workloads }: Pick<RecordTools, 'world' | 'workloads'>,
   { pod, jobKey = '', jobUid = '' }: TaskView,
+  openVictims: () => ReadonlySet<string | undefined>,
 ): boolean {
   const gang = workloads.get(jobKey)?.gang;
   if ((gang ?? pod.guest?.gang) === undefined) return false;
-  const victims = openVictimsOf(workloads.preempting());
+  const victims = openVictims();
   const spared = (
     pod.guest ? world.pods.byIndex('podSet', jobKey) : world.pods.byIndex('jobUid', jobUid)
   )

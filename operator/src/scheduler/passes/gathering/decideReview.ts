@@ -29,6 +29,8 @@ export interface ReviewFacts {
    * the time is unknown if a task without a time limit occupies the room.
    */
   readonly startsByMs: number;
+  /** True while a starting gang has unfinished preemptions. These have their own deadline. */
+  readonly isPreempting?: boolean;
 }
 
 export type Review =
@@ -48,7 +50,7 @@ export function decideReview(record: Gathering, facts: ReviewFacts): Review {
     places: encodePlaces(places),
     ...(isKnown && { startsBy: isoTime(isSame ? storedMs : Math.ceil(startsByMs / 1000) * 1000) }),
   };
-  if (nowMs < parseTime(record.until)) return { kind: 'keep', record: kept };
+  if (facts.isPreempting || nowMs < parseTime(record.until)) return { kind: 'keep', record: kept };
   const hasGrown = !fits(held, parseResources(record.baseline));
   if (!hasGrown && !(isKnown && startsByMs > nowMs)) return { kind: 'move' };
   const renewed = { baseline: formatResources(held), until: isoTime(nowMs + PROGRESS_MS) };

@@ -4,6 +4,7 @@ import { gangDomainOf } from '../../../placement/gangStarts.ts';
 import { checkPlaces } from '../../../placement/gathering/decidePlaces.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { placesOf } from '../../records/gatheringRecords.ts';
+import { isOpen } from '../../records/preemptionRecords.ts';
 import { membersOf } from '../gangs.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import { decideReview, type Review } from './decideReview.ts';
@@ -58,6 +59,7 @@ export function reviewGatherer(
     places: placesOf(record).filter(({ instance }) => kept.has(instance)),
     minPlaces: isForming ? (group.gang?.minCount ?? 1) - elsewhere : 1,
     held: gathered.beside([gatherer], (held) => held),
+    isPreempting: record.phase === 'Starting' && gatherer.workload.records.preemptions.some(isOpen),
     startsByMs:
       checked.freeAtMs > 0
         ? checked.freeAtMs + START_MARGIN_MS

@@ -6,7 +6,6 @@ import { TASK_CONTAINER } from '../../../tasks/containerFacts.ts';
 import { type EndCause, endOf, endOfPod } from '../../../tasks/endCause.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import { chargedTaskOf, isLeaving, type TaskView } from '../../../tasks/taskView.ts';
-import { evictionRefusal } from '../../../tasks/taskWrites.ts';
 import { moveKey } from '../../holds/moveHolds.ts';
 import { newTaskOf, oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import {
@@ -17,6 +16,7 @@ import {
 } from '../../records/preemptionRecords.ts';
 import type { Preemption, TaskMove, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
+import { dryRunEvictions } from '../evictVictims.ts';
 import type { Pass } from '../pass.ts';
 import { REPLACEMENT_FAILED } from './decideMovePause.ts';
 import { hasSpare, isReady, mayStopOne, recentMovesOf } from './gatherMovers.ts';
@@ -160,11 +160,13 @@ async function maybeCommit(
     return undefined;
   if ((await scheduler.admittedCount(waiter, tasks, 0)) < tasks.length)
     return scheduler.rejectionOf(waiter.key) && { why: 'would be refused by the API server' };
-  for (const task of records.flatMap((record) => liveVictims(world, record))) {
-    const refusal = await evictionRefusal(kube, task);
+  const moved = records.flatMap((record) => liveVictims(world, record));
+  const failures: Failure[] = [];
+  await dryRunEvictions(kube, moved, (task, refusal) => {
     if (refusal !== undefined)
-      return { why: `gets no room, because ${task.key} cannot be evicted: ${refusal}` };
-  }
+      failures.push({ why: `gets no room, because ${task.key} cannot be evicted: ${refusal}` });
+  });
+  if (failures.length > 0) return failures[0];
   pass.dropState();
   if (hasAllHolds(pass, waiter, records))
     await saveChanges(

@@ -1,0 +1,189 @@
+import { ANNOTATION } from '../../../../common/model/labels.ts';
+import { entryOf, lazy } from '../../../../common/model/memo.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../../common/schema/guestOwner.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import { Budgets } from '../../placement/preemption/budgets.ts';
+import { tryEach } from '../../runtime/tryEach.ts';
+import { readJobOf } from '../../tasks/jobTracking.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
+import { evictionRefusal, killTask, spareTask } from '../../tasks/taskWrites.ts';
+import { describeGround, withGround } from '../records/describeGround.ts';
+import { MAX_RECORDS, openVictimsOf, type RecordTools } from '../records/preemptionRecords.ts';
+import { type Loss, recordLoss, stopsGang } from '../records/recordLoss.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import type { RefusedEvictions } from './refusedEvictions.ts';
+
+/** The number of dry runs, or of workloads that lose tasks, that one preemptor has at a time. */
+const CONCURRENCY = 16;
+/**
+ * The number of losses in one write. A status lists only the last few. A retry, the journal and a
+ * gang that must stop whole read them there, so a write must not push out the one before it.
+ */
+const LOSSES_PER_WRITE = MAX_RECORDS / 2;
+
+/** Tries evictions in concurrent dry runs, and reads each Job once. Errors: as `tryEach`. */
+export async function dryRunEvictions(
+  kube: KubeApi,
+  victims: Iterable<TaskView>,
+  onAnswer: (victim: TaskView, refusal: string | undefined) => unknown,
+): Promise<void> {
+  const jobs = new Map<string, ReturnType<typeof readJobOf>>();
+  const jobOf = (pod: Pod) =>
+    entryOf(jobs, JSON.stringify([pod.metadata.namespace, controllerOf(pod)]), () =>
+      readJobOf(kube, pod),
+    );
+  const ask = async (victim: TaskView) =>
+    void (await onAnswer(victim, await evictionRefusal(kube, victim, jobOf)));
+  await tryEach(victims, ask, CONCURRENCY);
+}
+
+interface Tools extends RecordTools {
+  readonly kube: KubeApi;
+  readonly refusedEvictions: RefusedEvictions;
+}
+
+/** The evictions of one preemption. */
+export interface EvictionOrder {
+  readonly record: Pick<Preemption, 'id' | 'rule' | 'instance'>;
+  /** The victims that still run. None is evicted unless all pass their dry runs. */
+  readonly victims: readonly TaskView[];
+  /** The victims to evict now. */
+  readonly due: readonly TaskView[];
+  /** Asked before each write, because a pass may end the preemption in the meantime. */
+  readonly isWanted?: () => boolean;
+  /** Awaited before each write. */
+  readonly prepare?: () => Promise<void>;
+  readonly onEvicted?: (victim: TaskView) => Promise<void>;
+  readonly onRefused?: (why: string) => void;
+}
+
+interface Eviction {
+  readonly order: EvictionOrder;
+  readonly task: TaskView;
+}
+
+/**
+ * Evicts the victims of one preemptor. All dry runs come first. Then the workloads lose their tasks
+ * concurrently, and each records a loss before its eviction. A refusal ends its order.
+ */
+export class Evictions {
+  readonly #tools: Tools;
+  readonly #preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>;
+  readonly #allowed = new Set<TaskView>();
+  readonly #refused = new Set<EvictionOrder>();
+
+  constructor(tools: Tools, preemptor: Pick<Workload, 'key' | 'object' | 'titleOf'>) {
+    this.#tools = tools;
+    this.#preemptor = preemptor;
+  }
+
+  /** Errors: as `tryEach`. A failed dry run keeps only its own order from going on. */
+  async run(orders: readonly EvictionOrder[]): Promise<void> {
+    if (orders.every(({ due }) => due.length === 0)) return;
+    try {
+      await this.#ask(orders.flatMap((order) => order.victims.map((task) => ({ order, task }))));
+    } finally {
+      const due = orders
+        .filter(({ victims }) => victims.every((task) => this.#allowed.has(task)))
+        .flatMap((order) => order.due.map((task) => ({ order, task })));
+      await this.#evictAll(due);
+    }
+  }
+
+  async #ask(evictions: readonly Eviction[]): Promise<void> {
+    const { kube } = this.#tools;
+    const byTask = Map.groupBy(evictions, ({ task }) => task);
+    await dryRunEvictions(kube, [...byTask.keys()], async (task, refusal) => {
+      if (refusal === undefined) return void this.#allowed.add(task);
+      // An interrupted attempt may have left its kill reason.
+      if (!task.pod.guest && task.pod.metadata.annotations?.[ANNOTATION.intent] !== undefined)
+        await spareTask(kube, task.pod);
+      for (const eviction of byTask.get(task) ?? []) this.#refuse(eviction, refusal);
+    });
+  }
+
+  /** Each eviction changes what its budget allows, so Pods under one budget go one at a time. */
+  async #evictAll(due: readonly Eviction[]): Promise<void> {
+    const budgets = new Budgets(this.#tools.world.budgets.list(), new Map());
+    const budgetOf = (some: readonly Eviction[]) =>
+      some.map(({ task }) => budgets.limitOf(task.pod)).find((limit) => limit !== undefined);
+    const byWorkload = Map.groupBy(due, ({ task }) => task.jobKey ?? task.key).values();
+    const queues = Map.groupBy(byWorkload, (own) => budgetOf(own) ?? own).values();
+    const work = async (queue: readonly Eviction[]): Promise<void> => {
+      const hasBudget = budgetOf(queue) !== undefined;
+      const size = hasBudget ? 1 : LOSSES_PER_WRITE;
+      await tryEach(
+        Map.groupBy(queue, (_each, at) => Math.floor(at / size)),
+        async ([at, batch]) => {
+          if (hasBudget && at > 0) await this.#ask(this.#stillDue(batch));
+          await this.#evictBatch(batch);
+        },
+      );
+    };
+    await tryEach([...queues], (queue) => work(queue.flat()), CONCURRENCY);
+  }
+
+  async #evictBatch(batch: readonly Eviction[]): Promise<void> {
+    const { kube, clock, workloads } = this.#tools;
+    for (const { order } of this.#stillDue(batch)) await order.prepare?.();
+    const openVictims = lazy(() => openVictimsOf(workloads.preempting()));
+    const losses = this.#stillDue(batch).map((each) => this.#lossOf(each, openVictims));
+    await recordLoss(this.#tools, ...losses);
+    const evict = async ({ order, task, event: { why } }: Eviction & Loss): Promise<void> => {
+      const outcome = await killTask(kube, task, {
+        intent: 'preempt',
+        nowMs: clock.nowMs(),
+        why,
+        annotations: { [ANNOTATION.preemptedBy]: order.record.id },
+        hasPassedDryRun: true,
+      });
+      if (outcome.kind === 'blocked') this.#refuse({ order, task }, outcome.message);
+      else await order.onEvicted?.(task);
+    };
+    await tryEach(losses, evict, losses.length);
+  }
+
+  /** Returns the evictions that are still needed, each with the latest version of its Pod. */
+  #stillDue(evictions: readonly Eviction[]): readonly Eviction[] {
+    return evictions.flatMap(({ order, task: { pod: former } }) => {
+      const pod = this.#tools.world.pods.get(former.metadata);
+      if (pod === undefined || pod.metadata.uid !== former.metadata.uid) return [];
+      const task = taskViewOf(pod);
+      const isOver = task.terminal || task.deleting || this.#refused.has(order);
+      return isOver || order.isWanted?.() === false ? [] : { order, task };
+    });
+  }
+
+  #lossOf(
+    { order, task }: Eviction,
+    openVictims: Parameters<typeof stopsGang>[2],
+  ): Eviction & Loss {
+    const [tools, preemptor, { id, rule, instance }] = [this.#tools, this.#preemptor, order.record];
+    const what = `preempted by ${preemptor.titleOf?.(instance) ?? preemptor.key} (${rule}, record ${id})`;
+    const ground = describeGround(tools.workloads, { rule, preemptor: preemptor.key }, [task]);
+    return {
+      order,
+      task,
+      record: {
+        id,
+        by: preemptor.key,
+        rule,
+        at: isoTime(tools.clock.nowMs()),
+        ...(ground && { message: ground }),
+        ...(stopsGang(tools, task, openVictims) && { stopsGang: true }),
+      },
+      event: { reason: 'TaskPreempted', why: withGround(what, ground) },
+    };
+  }
+
+  #refuse({ order, task }: Eviction, answer: string): void {
+    this.#tools.refusedEvictions.add(task, answer);
+    if (this.#refused.has(order)) return;
+    this.#refused.add(order);
+    const refusal = `${task.key} on ${task.agent} cannot be evicted: ${answer}`;
+    this.#tools.recorder.event(this.#preemptor.object, 'Warning', 'PreemptionBlocked', refusal);
+    order.onRefused?.(`needs other victims, because ${refusal}`);
+  }
+}

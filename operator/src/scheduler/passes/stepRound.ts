@@ -1,0 +1,125 @@
+import { lazy } from '../../../../common/model/memo.ts';
+import { isoTime } from '../../../../common/model/timestamps.ts';
+import { logIfBug } from '../../runtime/tryEach.ts';
+import { timeOf } from '../../tasks/podTimes.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { finished, HOLD_MS, type Step } from '../records/decideStep.ts';
+import { isUntouched, recordKey } from '../records/inheritedRecords.ts';
+import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/preemptionRecords.ts';
+import type { Preemption, Workload } from '../workload.ts';
+import { endOf, type PlanTools } from './applyPlans.ts';
+import { type EvictionOrder, Evictions } from './evictVictims.ts';
+
+type Tools = PlanTools & {
+  readonly protectHolds?: (...agents: readonly string[]) => Promise<void>;
+};
+
+/** While evictions go on, the stored deadline lags by at most this. A new leader counts from it. */
+const MAX_LAG_MS = HOLD_MS / 6;
+
+/** Carries out one step of each unfinished preemption of a workload, with all evictions together. */
+export class StepRound {
+  readonly #tools: Tools;
+  readonly #workload: Workload;
+  readonly #open: readonly Preemption[];
+  readonly #orders: EvictionOrder[] = [];
+  readonly #steps = new Map<string, Preemption>();
+  #hasBegun = false;
+  #isSaving = false;
+
+  constructor(tools: Tools, workload: Workload) {
+    this.#tools = tools;
+    this.#workload = workload;
+    this.#open = workload.records.preemptions.filter((record) => isOpen(record) && !record.moves);
+  }
+
+  /** The records as they are to be stored. */
+  get steps(): readonly Preemption[] {
+    return [...this.#steps.values()];
+  }
+
+  /** The members of a gang wait for each other. Victims wait for the others of their plan. */
+  othersFreeAtMs(record: Preemption): number {
+    return this.#isGang || record.phase !== 'Held' ? lastDeadline(this.#planOf(record)) : 0;
+  }
+
+  note(...records: readonly Preemption[]): void {
+    for (const record of records) this.#steps.set(record.id, record);
+  }
+
+  add({ evict: due, next: record }: Step<TaskView>): void {
+    const { world, holds, protectHolds } = this.#tools;
+    if (due.length === 0) this.note(record);
+    if (record.phase !== 'Evicting' || holds.isInDoubt(record)) return;
+    const agents = new Set([record.agent, ...due.map(({ agent }) => agent)]);
+    this.#orders.push({
+      record,
+      due,
+      victims: liveVictims(world, record).filter(({ deleting }) => !deleting),
+      isWanted: () => this.#isWanted(record),
+      prepare: lazy(async () => {
+        this.#hasBegun = true;
+        await protectHolds?.(...agents);
+      }),
+      onEvicted: (victim) => this.#noteEviction(this.#latest(record), victim),
+      onRefused: (why) => this.#abandon(record, why),
+    });
+  }
+
+  evict(): Promise<void> {
+    return new Evictions(this.#tools, this.#workload).run(this.#orders);
+  }
+
+  get #isGang(): boolean {
+    return this.#workload.records.gathering?.phase === 'Starting';
+  }
+
+  #planOf(record: Preemption, among = this.#open): readonly Preemption[] {
+    return among.filter(({ startedAt }) => this.#isGang || startedAt === record.startedAt);
+  }
+
+  #latest(record: Preemption): Preemption {
+    return this.#steps.get(record.id) ?? record;
+  }
+
+  #isWanted(record: Preemption): boolean {
+    const { workloads, holds } = this.#tools;
+    const now = workloads.get(this.#workload.key);
+    return (
+      isOpen(this.#latest(record)) &&
+      now?.records.preemptions.some((each) => each.id === record.id && isOpen(each)) === true &&
+      now.needs(record.instance) &&
+      !holds.hasEnded(recordKey(now, record)) &&
+      !holds.isInDoubt(record)
+    );
+  }
+
+  /** If a plan has evicted nothing yet, a refusal ends as much of it as in `askServer`. */
+  #abandon(record: Preemption, why: string): void {
+    const { world, clock } = this.#tools;
+    const plan = this.#planOf(record);
+    const isIntact =
+      !this.#hasBegun &&
+      plan.every((each) => each.victims.length === 0 || isUntouched(world, each));
+    const from = this.#isGang ? 0 : plan.findIndex(({ id }) => id === record.id);
+    const lost = (isIntact ? plan.slice(from) : [record]).map((each) => this.#latest(each));
+    this.note(
+      ...lost.filter(isOpen).map((each) => finished(each, 'Abandoned', why, clock.nowMs())),
+    );
+  }
+
+  async #noteEviction(record: Preemption, victim: TaskView): Promise<void> {
+    const [{ clock, workloads, log }, { key }] = [this.#tools, this.#workload];
+    const endMs = endOf(victim, clock.nowMs());
+    this.note({ ...record, graceDeadline: isoTime(Math.max(endMs, lastDeadline([record]))) });
+    const storedMs = lastDeadline(this.#planOf(record, openPreemptions(workloads, key)));
+    if (this.#isSaving || endMs - storedMs <= MAX_LAG_MS) return;
+    this.#isSaving = true;
+    // If the write fails, the next eviction tries again.
+    await saveChanges(this.#tools, key, this.steps.filter(isOpen)).catch(logIfBug(log));
+    this.#isSaving = false;
+  }
+}
+
+const lastDeadline = (records: readonly Preemption[]): number =>
+  Math.max(0, ...records.map(({ graceDeadline }) => timeOf(graceDeadline) ?? 0));
