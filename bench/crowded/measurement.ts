@@ -130,14 +130,13 @@ export class Measurement {
     });
     this.#operator = operator;
     core.queueStep(0, () => void operator.start());
-    void operator.exited.then(() => {
+    const restart = (): void => {
       this.#counts.leasesLost += 1;
-      core.clusterClock.setTimer(1, () => {
-        transport.cut();
-        core.dropSteps();
-        this.#startProcess(config);
-      });
-    });
+      transport.cut();
+      core.dropSteps();
+      this.#startProcess(config);
+    };
+    void operator.exited.then(() => core.clusterClock.setTimer(1, restart));
   }
 
   #addBystanders(): void {
