@@ -326,7 +326,7 @@ export const PreemptionRecord = z.object({
   shareAfter: text(32, "Dominant share of the preemptor's role after the preemption.").optional(),
   reason: text(
     64,
-    'VictimStuck if the preemption was abandoned because a victim does not terminate. ReplacementFailed if a move was abandoned because a task could not be replaced. Otherwise unset.',
+    'VictimStuck if the preemption was abandoned because a victim does not terminate. PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if a move was abandoned because a task could not be replaced. Otherwise unset.',
   ).optional(),
   message: text(1024, 'Human-readable details.').optional(),
 });

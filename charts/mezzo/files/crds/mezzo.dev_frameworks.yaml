@@ -1007,6 +1007,7 @@ spec:
                           reason:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
+                              PreemptionBlocked if a dry run was refused before any eviction.
                               ReplacementFailed if a move was abandoned because a task could not be replaced.
                               Otherwise unset.
                             type: string
@@ -1230,6 +1231,7 @@ spec:
                           reason:
                             description: >-
                               VictimStuck if the preemption was abandoned because a victim does not terminate.
+                              PreemptionBlocked if a dry run was refused before any eviction.
                               ReplacementFailed if a move was abandoned because a task could not be replaced.
                               Otherwise unset.
                             type: string

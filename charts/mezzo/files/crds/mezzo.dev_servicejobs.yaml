@@ -3094,8 +3094,8 @@ spec:
                       reason:
                         description: >-
                           VictimStuck if the preemption was abandoned because a victim does not terminate.
-                          ReplacementFailed if a move was abandoned because a task could not be replaced.
-                          Otherwise unset.
+                          PreemptionBlocked if a dry run was refused before any eviction. ReplacementFailed if
+                          a move was abandoned because a task could not be replaced. Otherwise unset.
                         type: string
                         maxLength: 64
                       message:

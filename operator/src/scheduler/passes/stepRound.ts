@@ -3,6 +3,7 @@ import { isoTime } from '../../../../common/model/timestamps.ts';
 import { logIfBug } from '../../runtime/tryEach.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
+import { BLOCKED } from '../records/decidePause.ts';
 import { finished, HOLD_MS, type Step } from '../records/decideStep.ts';
 import { isUntouched, recordKey } from '../records/inheritedRecords.ts';
 import { isOpen, liveVictims, openPreemptions, saveChanges } from '../records/preemptionRecords.ts';
@@ -103,9 +104,11 @@ export class StepRound {
       plan.every((each) => each.victims.length === 0 || isUntouched(world, each));
     const from = this.#isGang ? 0 : plan.findIndex(({ id }) => id === record.id);
     const lost = (isIntact ? plan.slice(from) : [record]).map((each) => this.#latest(each));
-    this.note(
-      ...lost.filter(isOpen).map((each) => finished(each, 'Abandoned', why, clock.nowMs())),
-    );
+    for (const each of lost.filter(isOpen))
+      this.note({
+        ...finished(each, 'Abandoned', why, clock.nowMs()),
+        ...(isIntact && { reason: BLOCKED }),
+      });
   }
 
   async #noteEviction(record: Preemption, victim: TaskView): Promise<void> {

@@ -1,5 +1,6 @@
 import { isEssential } from '../../../../common/model/grade.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
@@ -53,6 +54,7 @@ function findYielding(
     holds.successors.vacancies().flatMap((each) => (each.isUnusable ? holdKey(each) : [])),
   );
   let changesAtMs = Number.POSITIVE_INFINITY;
+  const byPool = new Map<string, Rights>();
   const yielding = all.filter((hold) => {
     const held = placedFor(holdKey(ownerOf(hold)));
     if (held === undefined || held.group.tier === 'revocable') return false;
@@ -62,7 +64,8 @@ function findYielding(
     const spared = isCheap ? ranks : essential;
     const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
     if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;
-    const rights = new Rights(state, group, { ...terms, pool: poolOf(held.agent).name });
+    const pool = poolOf(held.agent).name;
+    const rights = entryOf(byPool, pool, () => new Rights(state, group, { ...terms, pool }));
     const yields = rights.mayDisplace(held) && !holds.successors.isProtected(hold);
     changesAtMs = Math.min(changesAtMs, rights.changesAtMs);
     return yields;

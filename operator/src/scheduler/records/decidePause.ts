@@ -11,6 +11,8 @@ export const FREE_ATTEMPTS = 3;
  * never chosen again.
  */
 export const VICTIM_STUCK = 'VictimStuck';
+/** The `reason` of a preemption that was refused in a dry run. It cost no task, so no pause follows. */
+export const BLOCKED = 'PreemptionBlocked';
 /**
  * Older Mezzo versions wrote preemption records without a `reason`. In such a record, a message
  * with this ending means that a victim is stuck.
@@ -30,6 +32,7 @@ export const podNameOf = ({ id }: Preemption): string => id.slice(0, id.lastInde
 export function decidePause(records: readonly Preemption[], nowMs: number): string | undefined {
   const last = records.findLast(({ moves }) => moves === undefined);
   if (last?.phase !== 'Abandoned' || attemptOf(last) < FREE_ATTEMPTS) return undefined;
+  if (last.reason === BLOCKED) return undefined;
   if (last.reason === VICTIM_STUCK || last.message?.endsWith(RELEASED_STUCK_MESSAGE))
     return undefined;
   const untilMs =

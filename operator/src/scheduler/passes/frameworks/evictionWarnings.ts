@@ -17,6 +17,8 @@ const WARNING_MS = 30_000;
 export const warningMsOf = (rule: string, { framework }: TaskView): number =>
   rule.startsWith('Reclaim') && framework !== JOBS_FRAMEWORK ? WARNING_MS : 0;
 
+const isOfFramework = ({ job }: Preemption['victims'][number]) => job.startsWith('Framework/');
+
 /**
  * Warns external frameworks before their tasks are reclaimed. A warning is a Mesos *inverse offer*:
  * a message that asks a framework to give resources back. It names the agent and the time of the
@@ -50,7 +52,7 @@ export class EvictionWarnings {
       .preempting()
       .flatMap(({ records }) => records.preemptions.filter(isOpen))
       .flatMap((record) =>
-        liveVictims(this.#sources.world, record)
+        liveVictims(this.#sources.world, { victims: record.victims.filter(isOfFramework) })
           .filter((task) => warningMsOf(record.rule, task) > 0)
           .map(({ framework, agent, resources }) => ({
             resources,

@@ -26,6 +26,11 @@ test.each<[string, Partial<ReviewFacts>, object]>([
   ['growth alone causes no write', { held: { cpus: 2000 } }, kept({})],
   ['a record without places ends', { places: [] }, { kind: 'end' }],
   ['a gang that has lost a place gives up the others', { minPlaces: 2 }, { kind: 'end' }],
+  [
+    'a gang that still preempts keeps its places',
+    { nowMs: PROGRESS_MS, isPreempting: true },
+    kept({}),
+  ],
   ['room that has not grown moves', { nowMs: PROGRESS_MS }, { kind: 'move' }],
   [
     'room that has grown is kept for another period',
