@@ -54,6 +54,8 @@ type Options = QueueOptions &
   UnboundOptions & {
     readonly log: Logger;
     readonly metrics: Pick<Metrics, 'gatedPodDeleted'>;
+    /** True while the eviction of the Pod with this uid awaits its answer. */
+    readonly isEvicting: (uid: string) => boolean;
   };
 
 /** A PodSet that waits is reconciled at a quarter of its wait so far, within these bounds. */
@@ -179,9 +181,11 @@ export class PodSetController implements Controller {
 
   /** Lets a Job count those of its Pods again whose eviction was interrupted. */
   readonly #trackAgain = async ({ members }: PodSetQueue): Promise<void> => {
-    const { kube, clock } = this.#options;
+    const { kube, clock, isEvicting } = this.#options;
     const due = [...members.staying, ...members.ended].filter(
-      (pod) => (trackedAgainAtMs(pod) ?? Number.POSITIVE_INFINITY) <= clock.nowMs(),
+      (pod) =>
+        (trackedAgainAtMs(pod) ?? Number.POSITIVE_INFINITY) <= clock.nowMs() &&
+        !isEvicting(pod.metadata.uid ?? ''),
     );
     await tryEach(due, (pod) => trackAgain(kube, pod));
   };

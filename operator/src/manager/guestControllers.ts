@@ -22,7 +22,7 @@ import type { OperatorConfig } from './operatorConfig.ts';
 
 type Options = Pick<
   ConstructorParameters<typeof PodSetController>[0],
-  'world' | 'kube' | 'clock' | 'log' | 'recorder'
+  'world' | 'kube' | 'clock' | 'log' | 'recorder' | 'isEvicting'
 > & {
   readonly metrics: Metrics;
   readonly config: Pick<OperatorConfig, 'namespace' | 'placeholders'>;

@@ -6,20 +6,33 @@ const MAX_PODS = 10_000;
 /**
  * A guest does not show who has evicted it. Returns a client that remembers its evictions, and
  * `hasEvicted`, which takes the uid of a Pod. An eviction counts from its request until it is refused.
+ * `isEvicting` is true while a request awaits its answer.
  */
 export function withOwnEvictions(api: KubeApi) {
   const uids = new BoundedMap<string, true>(MAX_PODS);
-  const evict: KubeApi['evict'] = (pod, options) => {
+  const unanswered = new Set<string>();
+  const evict: KubeApi['evict'] = async (pod, options) => {
     const { uid, dryRun } = options ?? {};
-    if (uid === undefined || dryRun || uids.has(uid)) return api.evict(pod, options);
+    if (uid === undefined || dryRun) return await api.evict(pod, options);
+    const isFirst = !uids.has(uid);
     uids.set(uid, true);
-    return api.evict(pod, options).catch((error: unknown) => {
-      if (isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided')) uids.delete(uid);
+    unanswered.add(uid);
+    try {
+      return await api.evict(pod, options);
+    } catch (error) {
+      if (isFirst && isKubeError(error, 'disruptionForbidden', 'forbidden', 'undecided'))
+        uids.delete(uid);
       throw error;
-    });
+    } finally {
+      unanswered.delete(uid);
+    }
   };
   const kube = new Proxy(api, {
     get: (_api, name: keyof KubeApi) => (name === 'evict' ? evict : api[name]?.bind(api)),
   });
-  return { kube, hasEvicted: (uid: string): boolean => uids.has(uid) };
+  return {
+    kube,
+    hasEvicted: (uid: string): boolean => uids.has(uid),
+    isEvicting: (uid: string): boolean => unanswered.has(uid),
+  };
 }

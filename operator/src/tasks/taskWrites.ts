@@ -11,7 +11,13 @@ import { hasLeft } from './discovery.ts';
 import { disruptionOf } from './endCause.ts';
 import { type EvictionApi, evictPod } from './evictPod.ts';
 import { isOfPodTemplate, jobOfPod, POD_TEMPLATE_HASH } from './jobOfPod.ts';
-import { readJobOf, trackAgain, untrack, whyJobWouldFail } from './jobTracking.ts';
+import {
+  readJobOf,
+  trackAgain,
+  trackedAgainAtMs,
+  untrack,
+  whyJobWouldFail,
+} from './jobTracking.ts';
 import { programEndOf } from './program.ts';
 import type { Intent } from './rules/podState.ts';
 import { DELETED_BY_OTHERS, type TaskView } from './taskView.ts';
@@ -173,7 +179,9 @@ async function evictGuest(
   let { pod } = task;
   try {
     pod = await untrack(kube, pod, order.nowMs);
-    const { resourceVersion: _version, ...options } = deletionOf(pod, order);
+    const { resourceVersion: _version, ...anyVersion } = deletionOf(pod, order);
+    // A Pod that an earlier attempt has untracked may get its finalizer back at any moment.
+    const options = trackedAgainAtMs(task.pod) === undefined ? anyVersion : deletionOf(pod, order);
     await kube.evict(keyOf(pod), options);
     return { kind: 'stopped' };
   } catch (error) {

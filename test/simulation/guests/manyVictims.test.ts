@@ -52,10 +52,10 @@ test('the victims of one Job share its reads, its writes and the round trips', a
 test.each([
   ['under one leader', false],
   ['over a change of leader', true],
-])('a gang waits for evictions that take six minutes, %s', async (_, isReplaced) => {
+])('a gang waits for evictions that take eight minutes, %s', async (_, isReplaced) => {
   const { world, gang, phases } = await crowded(2);
   addBudget(world, 0);
-  world.network.webhook = slow(/^evict/, 9_000);
+  world.network.webhook = slow(/^evict/, 12_000);
   await world.pass(300);
   expect(gang.running).toEqual([]);
   if (isReplaced) world.replaceLeader();
