@@ -1,4 +1,5 @@
 import { loadAll } from 'js-yaml';
+import { podRulesOf } from './podRules.ts';
 
 /** Manifests as lines, `Deployment spec.replicas = 2`, without order: what a list gains elsewhere moves nothing. */
 export type Lines = ReadonlySet<string>;
@@ -8,7 +9,11 @@ export const documentsOf = (manifests: string): readonly { readonly kind: string
   JSON.parse(JSON.stringify(loadAll(manifests).filter(Boolean)), (_name, value) => insideOf(value));
 
 export const linesOf = (manifests: string): Lines =>
-  new Set(documentsOf(manifests).flatMap((document) => flat(document, document.kind, '')));
+  new Set(
+    documentsOf(manifests)
+      .flatMap((document) => [document, ...podRulesOf(document)])
+      .flatMap((document) => flat(document, document.kind, '')),
+  );
 
 function flat(value: unknown, kind: string, path: string): string[] {
   if (typeof value !== 'object' || value === null)

@@ -147,10 +147,20 @@ const WIDER_SINCE_12068233: Reasons = {
   )]: 'the same namespaces; it also matches changes of a Pod that was released without a node',
 };
 
+const MERGED_SINCE_12068233 = because(
+  'the policy pod-rules has their rules, which `podRulesOf` compares',
+  ['admission', 'exemptions', 'guests', 'task-metadata', 'task-pods'].flatMap((policy) =>
+    ['Policy metadata.name', 'PolicyBinding metadata.name', 'PolicyBinding spec.policyName'].map(
+      (path) => lost(`ValidatingAdmission${path}`, `mezzo-system-mezzo-name-override-${policy}`),
+    ),
+  ),
+);
+
 /** Effects of released values that today's chart has in another way, each with that way. */
 export const MOVED: Reasons = {
   ...MOVED_UNTIL_8C42A8D9,
   ...MOVED_SINCE_8C42A8D9,
   ...MOVED_SINCE_12068233,
   ...WIDER_SINCE_12068233,
+  ...MERGED_SINCE_12068233,
 };

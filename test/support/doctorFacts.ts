@@ -87,7 +87,7 @@ export const HEALTHY: Basics & Facts = {
   crds: [{ name: 'roles.mezzo.dev', isInstalled: true, lacks: [] }],
   parts: [part('operator')],
   gates: [{ name: 'blue-gate', isComplete: true }],
-  policies: 'admission bindings evictions exemptions guests jobs task-metadata task-pods'
+  policies: 'pod-rules bindings evictions jobs'
     .split(' ')
     .map((name) => ({ name: `blue-${name}`, isComplete: true })),
   areCallersNamed: false,

@@ -346,6 +346,14 @@ test("folds 500 namespaces into one finding, and keeps a user's text on its line
   expect(describeReport(report, { isWide: true })).toContain('n499');
 });
 
+test("takes an older release's policies for pod-rules only if it has all of them", () => {
+  const policies = 'admission bindings evictions exemptions guests jobs task-metadata task-pods'
+    .split(' ')
+    .map((name) => ({ name: `blue-${name}`, isComplete: true }));
+  expect(reportOn({ policies }).findings).toEqual([]);
+  expect(describeReport(reportOn({ policies: policies.slice(1) }))).toContain('pod-rules');
+});
+
 test('says how to bring back an operator that is scaled to 0', () => {
   const report = reportOn({ parts: [part('operator', { wanted: 0, ready: 0 })] });
   expect(describeReport(report)).toContain(

@@ -11,7 +11,7 @@ tests:
     asserts:
       - contains: {path: 'spec.template.spec.containers[0].args', content: mezzo-system-mezzo-placeholder-10}
   - it: refuse a priority that Cluster Autoscaler ignores
-    template: templates/policy/taskpods.yaml
+    template: templates/policy/pod-rules.yaml
     set: {placeholders: {enabled: true, priority: -1000000000}}
     asserts:
       - failedTemplate: {errorPattern: must be from -10 to -1}

@@ -2,24 +2,24 @@ suite: admission and network policies
 release: {name: mezzo, namespace: mezzo-system}
 tests:
   - it: fences the operator's account and fails closed
-    template: templates/policy/taskpods.yaml
+    template: templates/policy/pod-rules.yaml
     documentIndex: 0
     asserts:
       - equal: {path: spec.failurePolicy, value: Fail}
-      - equal:
+      - matchRegex:
           path: 'spec.matchConditions[0].expression'
-          value: request.userInfo.username == 'system:serviceaccount:mezzo-system:mezzo-operator'
+          pattern: ^\(request.userInfo.username == 'system:serviceaccount:mezzo-system:mezzo-operator'\)
   - it: denies
-    template: templates/policy/taskpods.yaml
+    template: templates/policy/pod-rules.yaml
     documentIndex: 1
     asserts:
       - equal: {path: spec.validationActions, value: [Deny]}
   - it: holds tasks to their namespaces
-    template: templates/policy/taskpods.yaml
+    template: templates/policy/pod-rules.yaml
     set: {operator.watchNamespaces: [web, batch]}
     documentIndex: 0
     asserts:
-      - contains: {path: spec.validations, any: true, content: {expression: "variables.folderPod || variables.standIn || request.namespace in ['web', 'batch']"}}
+      - contains: {path: spec.validations, any: true, content: {expression: "variables.taskPods ? (variables.folderPod || variables.standIn || request.namespace in ['web', 'batch']) : true"}}
   - it: holds volumes to their folder
     template: templates/policy/volumes.yaml
     set: {operator.volumeRoot: /data/volumes}
@@ -37,7 +37,7 @@ tests:
           value: request.userInfo.username == 'system:serviceaccount:mezzo-system:mezzo-agent'
   - it: can be switched off
     templates:
-      - templates/policy/taskpods.yaml
+      - templates/policy/pod-rules.yaml
       - templates/policy/evictions.yaml
       - templates/policy/frameworks.yaml
       - templates/policy/jobs.yaml

@@ -23,7 +23,7 @@ const COMMON_CAPABILITIES: ReadonlySet<string> = new Set([
 const SELINUX_TYPE = /^(|container(_init|_kvm|_engine)?_t)$/;
 
 /**
- * Adds a note about the privileges that the Pod needs. The chart's `task-pods` policy denies them
+ * Adds a note about the privileges that the Pod needs. The chart's `pod-rules` policy denies them
  * by default.
  */
 export function noteNodeAccess(pod: Fields, findings: Findings): void {

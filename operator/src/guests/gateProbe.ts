@@ -28,7 +28,7 @@ interface Attempt {
 }
 
 export const GATE_PROBE_INTERVAL_MS = 30_000;
-/** The chart's policy task-pods allows the operator a dry run of a Pod with this name. */
+/** The chart's policy pod-rules allows the operator a dry run of a Pod with this name. */
 const PROBE_NAME = 'mezzo-gate-probe';
 /** The API server names the webhook when it refuses a Pod because the call failed. */
 const WEBHOOK_NAME = 'gate.mezzo.dev';

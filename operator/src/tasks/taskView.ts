@@ -83,7 +83,7 @@ export const chargedTaskOf = (pod: Pod): TaskView | undefined =>
 /**
  * True if the Pod is marked as a task, or a job or framework owns it. Mezzo manages the lifecycle of
  * such a Pod: it launches, drains and releases the Pod, and records how it ended. The chart's policy
- * task-metadata keeps users from creating one.
+ * pod-rules keeps users from creating one.
  */
 export const isCreatedByMezzo = (pod: Pod): boolean =>
   isMarkedAsTask(pod) || ownerOf(pod) !== undefined || isOfFramework(pod);

@@ -12,7 +12,7 @@ import { ScaledCluster } from './scaledCluster.ts';
 import { NODE_CPUS, startKarpenter, ZONE } from './startKarpenter.ts';
 
 const PRIORITY_CLASS = 'mezzo-system-mezzo-placeholder-10';
-const TEMPLATES = /^# Source: .*\/(placeholders|taskpods)\.yaml$/m;
+const TEMPLATES = /^# Source: .*\/(placeholders|pod-rules)\.yaml$/m;
 /** The flags that the operator takes from the chart's Deployment. The others need a Pod. */
 const OPERATOR_FLAGS = /- (--placeholder-class|--reclaim)\n +- "?([\w-]+)/g;
 /** Longer than Karpenter needs to order a node for a new Pod. */

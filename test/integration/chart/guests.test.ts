@@ -27,6 +27,7 @@ import { clientFor } from '../kube/harness.ts';
 import { EXEMPT, GATED, OURS, type PodParts, podOf, RECORD, THEIRS } from './gateCases.ts';
 import { deadlineTests } from './jobDeadlines.ts';
 import { PINNED, startPinning } from './pinningWebhook.ts';
+import { policiesMet } from './policiesMet.ts';
 
 const SYSTEM = 'mezzo-system';
 /** The system's namespaces are listed, so that RBAC does not hide what the policies decide. */
@@ -324,6 +325,19 @@ describe('the admission policies', () => {
     await withoutMezzo(() => patch(pod, UNGATE, dryRunAs('developer')));
   });
 
+  test("three rules for users lapse together, and the operator's account stays confined", async () => {
+    const pod = await create(PODS_BY_STATE.gated);
+    const annotations = { ...TASK.annotations, 'mezzo.dev/above-limit': 'true' };
+    const changeAs = (user: string) =>
+      verdict(patch(pod, { ...UNGATE, metadata: { annotations } }, dryRunAs(user)));
+    await eventually(async () => expect(await changeAs('developer')).toContain('only Mezzo and'));
+    expect(await changeAs('platform')).toBe(ALLOWED);
+    await withoutMezzo(async () => {
+      expect(await changeAs('developer')).toBe(ALLOWED);
+      expect(await changeAs(OPERATOR)).toContain('only record');
+    });
+  });
+
   test('the platform team may remove the gate', () =>
     check('gated', ALLOWED, (pod) => patch(pod, UNGATE, dryRunAs('platform'))));
 });
@@ -359,7 +373,6 @@ describe('a frequent write reaches no validation, which would cost the API serve
         ];
       });
     await cluster.apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-    // task-pods is the last policy for Pods.
     const task = await traced('task');
     await eventually(async () =>
       expect(await verdict(patch(task, NOMINATE, dryRunAs(OPERATOR)))).toContain(REACHED),
@@ -451,6 +464,25 @@ function gateSuite(): void {
       const { spec } = await tryCreate({ metadata: PINNED });
       expect([spec.nodeName, spec.schedulingGates]).toEqual(['node-1', undefined]);
     }));
+
+  test('each request for a Pod outside Mezzo meets one policy', async () => {
+    const pod = podOf({ namespace: 'plain', metadata: { name: 'outside' } });
+    const met = async (request: () => Promise<unknown>) =>
+      (await policiesMet(cluster, request)).join(' ').replaceAll(`${SYSTEM}-mezzo-`, '');
+    expect({
+      create: await met(() => admin.create(PODS, pod)),
+      bind: await met(() => admin.bind(keyOf(pod), 'node-1')),
+      update: await met(() => patch(pod, label('a', 'b'))),
+      status: await met(() => patch(pod, { status: { phase: 'Running' } })),
+      delete: await met(() => admin.delete(PODS, keyOf(pod), { gracePeriodSeconds: 0 })),
+    }).toEqual({
+      create: 'pod-rules',
+      bind: 'bindings',
+      update: 'pod-rules',
+      status: 'pod-rules',
+      delete: 'pod-rules',
+    });
+  });
 
   test("passes the operator's probe", async () => {
     expect(await probe()).toEqual(['gated']);

@@ -21,7 +21,7 @@ import {
 } from './tenant/tenantStage.ts';
 
 // A tenant at her limit plays every move once, in rounds. MEZZO_SEED=N chooses another order and
-// other values. To see the test fail, MEZZO_WITHOUT_POLICY=task-metadata takes a policy out.
+// other values. To see the test fail, MEZZO_WITHOUT_POLICY=pod-rules takes a policy out.
 
 const SEED = process.env['MEZZO_SEED'] ?? '1';
 const ROUNDS = 8;

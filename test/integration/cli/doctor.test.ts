@@ -45,8 +45,8 @@ const MISTAKES: readonly { check: string; where: string; plant: string; undo?: s
   },
   {
     check: 'PolicyMissing',
-    where: `${PREFIX}-admission`,
-    plant: `kubectl delete validatingadmissionpolicybinding ${PREFIX}-admission`,
+    where: `${PREFIX}-pod-rules`,
+    plant: `kubectl delete validatingadmissionpolicybinding ${PREFIX}-pod-rules`,
   },
   {
     check: 'CrdOutdated',

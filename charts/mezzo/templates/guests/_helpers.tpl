@@ -52,7 +52,7 @@ defaults are repeated here.
 {{ . }}.spec.?schedulingGates.orValue([]).exists(g, g.name == 'mezzo.dev/stand-in')
 {{- end -}}
 
-{{/* The label alone does not make a task: any user may copy it, but the policy task-metadata guards the annotation. */}}
+{{/* The label alone does not make a task: any user may copy it, but the rule task-metadata guards the annotation. */}}
 {{- define "mezzo.isTask" -}}
 ('mezzo.dev/framework' in {{ . }}.metadata.?labels.orValue({}) && 'mezzo.dev/role-path' in {{ . }}.metadata.?annotations.orValue({}))
 {{- end -}}

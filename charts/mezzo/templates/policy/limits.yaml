@@ -8,10 +8,6 @@
 {{- define "mezzo.limits.isMirror" -}}
 'kubernetes.io/config.mirror' in {{ . }}.metadata.?annotations.orValue({})
 {{- end -}}
-{{- /* CEL: the request gives the Pod the property that the argument defines. */ -}}
-{{- define "mezzo.limits.gains" -}}
-({{ include . "object" }} && !(oldObject != null && {{ include . "oldObject" }}))
-{{- end -}}
 {{- /* CEL: what a running Pod requests of the resource `r`, without the overhead, which cannot change. */ -}}
 {{- define "mezzo.limits.request" -}}
 ({{ . }}.spec.?resources.?requests[?r].hasValue() ? [{{ . }}.spec] :
@@ -23,65 +19,6 @@
 {{- $labels := include "mezzo.labels" (dict "root" . "component" "operator") -}}
 {{- $isAdmitted := "namespaceObject.metadata.?labels[?'mezzo.dev/admit'].orValue('') == 'true'" -}}
 {{- $isInScope := include "mezzo.isInScope" . -}}
-{{- /* CEL: a Pod that was released because no node suited it would come to suit some, and pass the queue. */ -}}
-{{- $widens := "(oldObject != null && oldObject.spec.?nodeName.orValue('') == '' && oldObject.metadata.?annotations[?'mezzo.dev/admitted-as'].orValue('').contains('\"unplaced\":') && (request.?subResource.orValue('') == 'resize' || object.spec.?tolerations != oldObject.spec.?tolerations))" -}}
-# Keeps users from giving their Pods what exempts a Pod from limits or shares.
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata:
-  name: {{ $cluster }}-exemptions
-  labels:
-    {{- $labels | nindent 4 }}
-spec:
-  failurePolicy: Fail
-  matchConstraints:
-    resourceRules:
-      - apiGroups: [""]
-        apiVersions: [v1]
-        operations: [CREATE, UPDATE]
-        resources: [pods, pods/resize]
-    namespaceSelector:
-      matchExpressions:
-        - {key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system, {{ .Release.Namespace | quote }}]}
-  matchConditions:
-    - name: gains-an-exemption
-      expression: >-
-        !{{ include "mezzo.isTask" "object" }} &&
-        ({{ include "mezzo.limits.gains" "mezzo.limits.isAllowedAbove" }} ||
-        {{ include "mezzo.limits.gains" "mezzo.limits.isOfDaemonSet" }} ||
-        {{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }} || {{ $widens }}) &&
-        {{ $isInScope }} && {{ include "mezzo.isInstalled" . }}
-  variables:
-    - name: mayAdmit
-      expression: authorizer.group('mezzo.dev').resource('podsets').namespace(request.namespace).check('admit').allowed()
-    - name: isManaged
-      expression: >-
-        {{ $isAdmitted }} || {{ include "mezzo.guests.isGated" "object" }} || {{ include "mezzo.guests.hasRecord" "object" }}
-  validations:
-    - expression: >-
-        !{{ include "mezzo.limits.gains" "mezzo.limits.isAllowedAbove" }} || variables.mayAdmit
-      reason: Forbidden
-      message: >-
-        only users with the permission admit on podsets.mezzo.dev may set the annotation mezzo.dev/above-limit, and only on the Pod
-        itself, not in a template
-    # The controller of a kind of DaemonSet writes its status in all namespaces.
-    - expression: >-
-        !{{ include "mezzo.limits.gains" "mezzo.limits.isOfDaemonSet" }} || !variables.isManaged ||
-        object.metadata.ownerReferences.exists(o, o.kind == 'DaemonSet' &&
-        authorizer.group(o.apiVersion.split('/')[0]).resource('daemonsets').subresource('status').check('update').allowed()) ||
-        variables.mayAdmit
-      reason: Forbidden
-      message: only the controller of DaemonSets may make a DaemonSet the owner of this Pod; remove that entry of metadata.ownerReferences
-    - expression: >-
-        !{{ include "mezzo.limits.gains" "mezzo.limits.isMirror" }} || !variables.isManaged ||
-        'system:nodes' in request.userInfo.?groups.orValue([]) || variables.mayAdmit
-      reason: Forbidden
-      message: only a kubelet may create a mirror Pod in this namespace; remove the annotation kubernetes.io/config.mirror
-    - expression: >-
-        !{{ $widens }} || variables.mayAdmit
-      reason: Forbidden
-      message: Mezzo has released this Pod without a node, so its size and tolerations cannot change until it has one; replace the Pod instead
----
 # Keeps a controller from replacing a Pod that the operator has evicted for passing a limit. The parameters are the PodSets that the
 # operator stores for this, so the policy costs nothing in a namespace without one.
 apiVersion: admissionregistration.k8s.io/v1
@@ -198,7 +135,7 @@ spec:
       messageExpression: >-
         'the resize would pass a limit of role ' + params.spec.role + ': Quota ' + params.metadata.name + ' has only ' +
         variables.lacks.join(', ') + ' left that is neither used nor promised; request less, or raise the Quota'
-{{- $params := dict "exemptions" nil "resize" dict "over-limit" (dict "matchExpressions" (list (dict "key" "mezzo.dev/refuses" "operator" "Exists"))) }}
+{{- $params := dict "resize" dict "over-limit" (dict "matchExpressions" (list (dict "key" "mezzo.dev/refuses" "operator" "Exists"))) }}
 {{- range $name, $selector := $params }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -209,11 +146,9 @@ metadata:
     {{- $labels | nindent 4 }}
 spec:
   policyName: {{ $cluster }}-{{ $name }}
-  {{- if kindIs "map" $selector }}
   paramRef:
     selector: {{ toJson $selector }}
     parameterNotFoundAction: Allow
-  {{- end }}
   validationActions: [Deny]
 {{- end }}
 {{- end }}

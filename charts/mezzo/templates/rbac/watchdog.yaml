@@ -67,7 +67,7 @@ subjects:
     name: {{ $account }}
     namespace: {{ .Release.Namespace }}
 ---
-# The admission policy of guests restricts the patches to removing what Mezzo has put on a gated Pod.
+# The admission policy pod-rules restricts the patches to removing what Mezzo has put on a gated Pod.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -7,16 +7,18 @@ import { RESOURCE_QUOTA_CHECKS } from './resourceQuotas.ts';
 
 const WRITE = ['create', 'update', 'patch'];
 /** The policies on which the guarantees of SECURITY.md rest, without the release's prefix. */
-const ESSENTIAL_POLICIES = [
-  'admission',
-  'bindings',
-  'evictions',
-  'exemptions',
-  'guests',
-  'jobs',
-  'task-metadata',
-  'task-pods',
-];
+const ESSENTIAL_POLICIES = ['bindings', 'evictions', 'jobs'];
+/** The release 12068233 has these instead of `pod-rules`. */
+const SEPARATE_POD_POLICIES = ['admission', 'exemptions', 'guests', 'task-metadata', 'task-pods'];
+
+function missingPolicies(policies: Facts['policies']): readonly string[] {
+  const lacks = (suffix: string): boolean =>
+    !policies.some(
+      ({ name }) => name.endsWith(`-${suffix}`) && !name.endsWith('-system-evictions'),
+    );
+  const forPods = SEPARATE_POD_POLICIES.some(lacks) ? ['pod-rules'] : [];
+  return [...ESSENTIAL_POLICIES, ...forPods].filter(lacks);
+}
 
 type UserFacts = Basics & Pick<Facts, 'grants' | 'namespaces' | 'roles'>;
 
@@ -54,12 +56,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
     needs: ['policies'],
     find: ({ policies, release }) =>
       [
-        ...ESSENTIAL_POLICIES.filter(
-          (suffix) =>
-            !policies.some(
-              ({ name }) => name.endsWith(`-${suffix}`) && !name.endsWith('-system-evictions'),
-            ),
-        ),
+        ...missingPolicies(policies),
         ...policies.flatMap(({ name, isComplete }) => (isComplete ? [] : name)),
       ].map((where) => ({ where, command: upgradeCommand(release) })),
   }),
