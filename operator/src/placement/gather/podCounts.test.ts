@@ -183,7 +183,7 @@ function spreadWorld() {
   }
   const rulesOf = (app: string) =>
     new PlacementRules(seenOf(spreadPod(app, 0)).placement, new CachedCluster(world, () => []));
-  return { world, read, writeNode, rulesOf };
+  return { world, read, watched, writeNode, rulesOf };
 }
 
 test('a known shape reads neither its Pods nor the nodes, and a new shape reads only its own Pods', () => {
@@ -228,4 +228,20 @@ test.each([
   expect([...pods.tallies()].some((tally) => tally === first)).toBe(false);
   write(world.pods, podOf(spreadPod('a', 9)));
   expect(rulesOf('a').podFault('n9')?.code).toBe('TopologySpread');
+});
+
+test('the rules of a guest count the lost Pods without reading them, until they are removed', () => {
+  const { world, read, watched, rulesOf } = spreadWorld();
+  write(world.nodes, nodeOf({ name: 'n9', labels: { host: 'n9', zone: '0' }, isReady: false }));
+  const lostPod = (app: string) => podOf({ ...spreadPod(app, 9), leaving: true, state: 'lost' });
+  for (const app of 'xyz') write(world.pods, watched(lostPod(app)));
+  const guest = { ...seenOf(spreadPod('x', 0)).placement, countsLostPods: true };
+  const fault = () => new PlacementRules(guest, new CachedCluster(world, () => [])).podFault('n9');
+  expect(rulesOf('x').podFault('n9')).toBeUndefined();
+  fault();
+  read.clear();
+  expect(fault()).toEqual({ code: 'PodAntiAffinity', detail: 'host' });
+  expect([...read]).toEqual([]);
+  write(world.pods, lostPod('x'), true);
+  expect(fault()).toBeUndefined();
 });

@@ -12,7 +12,6 @@ import { taskTableOf } from '../../capacity/taskTable.ts';
 import type { World } from '../../runtime/world.ts';
 import { agentOfPod } from '../../tasks/agentOfPod.ts';
 import { isLostWithNode } from '../../tasks/endCause.ts';
-import { TERMINATING } from '../../tasks/terminating.ts';
 import { type CommonSize, decideCommonSizes } from '../commonSizes.ts';
 import { ANY, lookupsFor, termMatchesPod } from '../podRules/podCounter.ts';
 import type {
@@ -37,7 +36,6 @@ export class CachedCluster implements SeenCluster {
   readonly #world: Caches;
   readonly #assumed: () => Iterable<Pod>;
   #comingTo: ReadonlyMap<string | undefined, readonly Pod[]> | undefined;
-  #lost: readonly SeenPod[] | undefined;
   #hasAvoiding: boolean | undefined;
 
   /** `assumed` returns the Pods that are being created and may not be in the cache yet. */
@@ -68,16 +66,18 @@ export class CachedCluster implements SeenCluster {
 
   /** Returns where a Pod counts, or undefined if it does not. */
   countedAt(counter: PodCounter, pod: Pod, read = readSeenPod): Counted | undefined {
-    const node = this.#isPresent(pod) ? this.node(agentOfPod(pod) ?? '') : undefined;
+    const counts = counter.countsLostPods ? isPlaced(pod) : this.#isPresent(pod);
+    const node = counts ? this.node(agentOfPod(pod) ?? '') : undefined;
     if (node === undefined) return undefined;
     const topologyKeys = counter.topologyKeysOf(read(pod), node, this);
     return topologyKeys.length === 0 ? undefined : { topologyKeys, node };
   }
 
   hasPodMatching(term: PodTerm): boolean {
-    return this.#hasPod(lookupsFor(term), ({ metadata: { namespace = '', labels = {} } }) =>
-      termMatchesPod(term, { namespace, labels }, this),
-    );
+    return this.#hasPod(lookupsFor(term), (pod) => {
+      const { namespace = '', labels = {} } = pod.metadata;
+      return termMatchesPod(term, { namespace, labels }, this) && this.#isPresent(pod);
+    });
   }
 
   podsOn(node: string): readonly SeenPod[] {
@@ -88,15 +88,10 @@ export class CachedCluster implements SeenCluster {
   }
 
   hasPodThatAvoids(): boolean {
-    return (this.#hasAvoiding ??= this.#hasPod([{ index: 'avoids', values: [ANY] }], isAvoiding));
-  }
-
-  lostPods(): readonly SeenPod[] {
-    this.#lost ??= this.#world.pods
-      .byIndex(TERMINATING, TERMINATING)
-      .filter((pod) => !hasEnded(pod) && !this.#isPresent(pod))
-      .map(seenPodOf);
-    return this.#lost;
+    return (this.#hasAvoiding ??= this.#hasPod(
+      [{ index: 'avoids', values: [ANY] }],
+      (pod) => isAvoiding(pod) && isPlaced(pod),
+    ));
   }
 
   commonSizes(): readonly CommonSize[] {
@@ -120,8 +115,7 @@ export class CachedCluster implements SeenCluster {
     return { ...labels, 'kubernetes.io/metadata.name': name };
   }
 
-  #hasPod(lookups: readonly PodLookup[], matches: (pod: Pod) => boolean): boolean {
-    const counts = (pod: Pod): boolean => matches(pod) && this.#isPresent(pod);
+  #hasPod(lookups: readonly PodLookup[], counts: (pod: Pod) => boolean): boolean {
     for (const pod of sharedCountsOf(this.#world).pods.find(lookups)) if (counts(pod)) return true;
     return [...this.#assumed()].some((pod) => counts(pod) && !this.#isCached(pod));
   }
@@ -132,10 +126,9 @@ export class CachedCluster implements SeenCluster {
    * recovers.
    */
   #isPresent(pod: Pod): boolean {
-    const name = agentOfPod(pod);
-    if (name === undefined || hasEnded(pod)) return false;
+    if (!isPlaced(pod)) return false;
     if (!isLostWithNode(pod)) return true;
-    const node = this.#world.nodes.get({ name });
+    const node = this.#world.nodes.get({ name: agentOfPod(pod) ?? '' });
     return node !== undefined && isNodeReady(node);
   }
 
@@ -145,6 +138,8 @@ export class CachedCluster implements SeenCluster {
     return known !== undefined && launchKeyOf(known) === launchKeyOf(pod);
   }
 }
+
+const isPlaced = (pod: Pod): boolean => agentOfPod(pod) !== undefined && !hasEnded(pod);
 
 /** The counts that all decisions share. They follow the events of the caches. */
 interface SharedCounts {

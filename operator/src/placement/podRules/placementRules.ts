@@ -3,7 +3,7 @@ import { taintText, untolerated } from '../../../../common/model/taints.ts';
 import type { Veto } from '../vetoes.ts';
 import { HostPorts } from './hostPorts.ts';
 import { selectsNode } from './nodeSelector.ts';
-import { lostPodsFor, PodAffinity } from './podAffinity.ts';
+import { PodAffinity } from './podAffinity.ts';
 import { Preferences } from './preferences.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { Spreading } from './spreading.ts';
@@ -50,7 +50,7 @@ export class PlacementRules {
     this.#ports = hostPorts.length === 0 ? undefined : new HostPorts(placement, cluster);
     this.#spreading = spread.length === 0 ? undefined : new Spreading(placement, spread, cluster);
     const hasTerms = podAffinity.length + podAntiAffinity.length > 0;
-    if (hasTerms || cluster.hasPodThatAvoids() || lostPodsFor(placement, cluster).length > 0)
+    if (hasTerms || cluster.hasPodThatAvoids())
       this.#affinity = new PodAffinity(placement, cluster);
   }
 

@@ -5,9 +5,6 @@ import { avoiding, matchingAll, termMatchesPod } from './podCounter.ts';
 import type { SeenCluster, SeenNode, SeenPod } from './seen.ts';
 import { TopologyCounts } from './topologyCounts.ts';
 
-export const lostPodsFor = (placement: PodPlacement, cluster: SeenCluster): readonly SeenPod[] =>
-  placement.countsLostPods === true ? (cluster.lostPods?.() ?? []) : [];
-
 /** Equal tasks may have separate task groups, such as the successor and the extra instance of an update. */
 const isAlike = (left: PodPlacement, right: PodPlacement): boolean =>
   left === right ||
@@ -29,14 +26,14 @@ export class PodAffinity {
   readonly #existingAntiAffinityCounts: TopologyCounts;
 
   constructor(placement: PodPlacement, cluster: SeenCluster) {
-    const { podAffinity, podAntiAffinity } = placement;
-    const countsOf = (terms: readonly PodTerm[]) => new TopologyCounts(matchingAll(terms), cluster);
+    const { podAffinity, podAntiAffinity, countsLostPods } = placement;
+    const countsOf = (terms: readonly PodTerm[]) =>
+      new TopologyCounts(matchingAll(terms, countsLostPods), cluster);
     this.#placement = placement;
     this.#cluster = cluster;
     this.#affinityCounts = podAffinity.length === 0 ? undefined : countsOf(podAffinity);
     this.#antiAffinityCounts = podAntiAffinity.map((term) => countsOf([term]));
     this.#existingAntiAffinityCounts = new TopologyCounts(avoiding(placement), cluster);
-    for (const pod of lostPodsFor(placement, cluster)) this.change(pod, 1);
   }
 
   /** Updates the counts after another Pod was added (`by` = 1) or removed (`by` = -1). */

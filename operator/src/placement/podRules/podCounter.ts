@@ -6,7 +6,7 @@ import type {
 } from '../../../../common/model/podPlacement.ts';
 import type { Namespaces, PodCounter, PodLookup } from './seen.ts';
 
-type Neighbour = Pick<PodPlacement, 'namespace' | 'labels'>;
+type Neighbour = Pick<PodPlacement, 'namespace' | 'labels' | 'countsLostPods'>;
 type Selection = Omit<PodTerm, 'topologyKey'>;
 
 /**
@@ -43,10 +43,11 @@ export function lookupsFor(term: Selection): readonly PodLookup[] {
 }
 
 /** Counts the Pods that match all terms, under the topology key of each term. */
-export function matchingAll(terms: readonly PodTerm[]): PodCounter {
+export function matchingAll(terms: readonly PodTerm[], countsLostPods = false): PodCounter {
   const keys = terms.map(({ topologyKey }) => topologyKey);
   return {
-    shape: ['matching', terms],
+    shape: ['matching', terms, countsLostPods],
+    countsLostPods,
     lookups: terms.flatMap(lookupsFor),
     topologyKeysOf: ({ placement }, _node, cluster) =>
       terms.every((term) => termMatchesPod(term, placement, cluster)) ? keys : [],
@@ -67,10 +68,11 @@ export const avoidedValues = (terms: readonly PodTerm[]): readonly string[] => [
 ];
 
 /** Counts the anti-affinity terms of other Pods that select this Pod. */
-export function avoiding({ namespace, labels }: Neighbour): PodCounter {
+export function avoiding({ namespace, labels, countsLostPods = false }: Neighbour): PodCounter {
   const own = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
   return {
-    shape: ['avoiding', namespace, labels],
+    shape: ['avoiding', namespace, labels, countsLostPods],
+    countsLostPods,
     lookups: [{ index: 'avoids', values: pairs([namespace, ANY], [...own, ANY]) }],
     topologyKeysOf: ({ placement }, _node, cluster) =>
       placement.podAntiAffinity

@@ -40,6 +40,8 @@ export interface PodCounter {
   readonly shape: unknown;
   /** Each lookup alone finds all Pods that count. There is at least one. */
   readonly lookups: readonly PodLookup[];
+  /** True if the Pods that were lost with their nodes count too. */
+  readonly countsLostPods?: boolean;
   /** Returns the topology keys under which a Pod on this node counts. */
   topologyKeysOf(pod: SeenPod, node: SeenNode, cluster: Namespaces): readonly string[];
 }
@@ -71,10 +73,8 @@ export interface SeenCluster {
   countPods(counter: PodCounter): DomainCounts;
   hasPodMatching(term: PodTerm): boolean;
   podsOn(node: string): readonly SeenPod[];
-  /** True if any Pod has required anti-affinity. */
+  /** True if any Pod has required anti-affinity, even one that was lost with its node. */
   hasPodThatAvoids(): boolean;
-  /** Returns the Pods whose node was lost. The other methods do not return these Pods. */
-  lostPods?(): readonly SeenPod[];
   /** Returns each node's scarce devices, such as GPUs. Default: no device is scarce. */
   scarceDevices?(): ScarceDevices;
   /** Returns the sizes of the running tasks with devices. Default: none. */
