@@ -11,6 +11,7 @@ import {
   type QuotaLedger,
   quotaLedgerOf,
 } from './quotaLedger.ts';
+import { withSummedStarts } from './summedStarts.ts';
 
 const [org, web, batch] = [rolePath('org'), rolePath('org/web'), rolePath('org/batch')];
 const quota = { guarantees: {}, limits: { cpus: 10 } };
@@ -139,4 +140,19 @@ test('a start uses the promise of its instance, and then the rollback quota of i
   const started = { ...task(3), pool: 'fast' };
   expect(promised(afterStart(ledger, started, 0))).toEqual([2, 2, 2, 2]);
   expect(promised(afterStart(ledger, { ...started, jobKey: 'mail' }, 0))).toEqual([5, 5, 5, 5]);
+});
+
+test('a task sees the starts of other workloads as one entry per limit and rank', () => {
+  const starts = ['a', 'b', 'c', 'd', 'e'].map((jobKey, at) => ({
+    ...start(2 ** at),
+    jobKey,
+    priority: at % 2,
+  }));
+  const cluster = { roles: ROLES, holds: [], factsOf: () => undefined };
+  const ledger = quotaLedgerOf(cluster, { ...NO_PROMISES, starts });
+  const seen = withSummedStarts(ledger, { role: batch, jobKey: 'c' });
+  expect(seen.map((each) => [each.limit.role, each.rank?.priority, each.promised])).toEqual([
+    [org, 0, { cpus: 1 + 16 }],
+    [org, 1, { cpus: 2 + 8 }],
+  ]);
 });

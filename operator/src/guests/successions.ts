@@ -5,7 +5,7 @@ import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
 import type { World } from '../runtime/world.ts';
-import type { SuccessorHolds, Vacancy } from '../scheduler/holds/successorHolds.ts';
+import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
 import {
   blockedVacancy,
@@ -24,7 +24,10 @@ import { awaitsOwner } from './rules/readings.ts';
 export interface SuccessionOptions {
   readonly world: World;
   readonly kube: KubeApi;
-  readonly successors: Pick<SuccessorHolds, 'vacancies' | 'release' | 'move' | 'noteRollout'>;
+  readonly successors: Pick<
+    SuccessorHolds,
+    'vacanciesOfOwner' | 'vacanciesOfPodSet' | 'release' | 'move' | 'noteRollout'
+  >;
 }
 
 /** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */
@@ -86,15 +89,11 @@ export function applySuccession(
 
 function readOwnerPods({ world, successors }: SuccessionOptions, key: string) {
   const { namespace } = parseJobKey(key);
-  const all = successors.vacancies();
   const owner =
     world.pods.byIndex('podSet', key).find((pod) => !awaitsOwner(pod))?.guest?.owner ??
-    all.find(({ jobKey }) => jobKey === key)?.old.pod.guest?.owner;
+    successors.vacanciesOfPodSet(key)[0]?.old.pod.guest?.owner;
   const ownerKey = owner && ownerKeyOf(namespace, owner);
-  const isOfOwner = ({ old: { pod } }: Vacancy): boolean =>
-    pod.guest !== undefined &&
-    ownerKeyOf(pod.metadata.namespace ?? '', pod.guest.owner) === ownerKey;
-  const vacancies = all.filter(isOfOwner);
+  const vacancies = ownerKey ? successors.vacanciesOfOwner(ownerKey) : [];
   const { isService, succession } = ownerKindOf(owner);
   const pods =
     ownerKey && (isService || vacancies.length > 0)

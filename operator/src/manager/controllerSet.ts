@@ -248,7 +248,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     ...options,
     launcher,
     holds: () => holds.list(),
-    promisedStarts: () => [...promisedStarts(holds, scheduler), ...unplaced.promises()],
+    promisedStarts: () => [...promisedStarts(holds, scheduler), unplaced.promises()],
     frameworkReservations,
     reservations: reservedNow(() => frameworkReservations.current()),
     inMaintenance: () => agentsInMaintenance(world, clock.nowMs()),
@@ -272,6 +272,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     loop,
     workloads: combineWorkloads(ownSources),
     takers,
+    onSync: (key) => holds.successors.noteWorkload(key),
     priorityClasses: config.priorityClasses,
     shares: () => preemption.shares(),
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
@@ -309,9 +310,9 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
 }
 
 const promisedStarts = ({ successors, decided }: Holds, scheduler: WorkloadScheduler) => [
-  ...successors.promises(),
-  ...scheduler.plannedSuccessors.promises(),
-  ...decided.list,
+  successors.promises(),
+  scheduler.plannedSuccessors.promises(),
+  decided.list,
 ];
 
 const wirePlaceholders = (

@@ -19,6 +19,7 @@ export class PromiseReader {
   readonly #options: Pick<SchedulingOptions, 'world' | 'launcher' | 'holds' | 'promisedStarts'>;
   readonly #agentCache: AgentCache;
   #last = NO_PROMISES;
+  #lastParts: unknown;
 
   constructor(options: SchedulingOptions, agentCache: AgentCache) {
     this.#options = options;
@@ -35,8 +36,11 @@ export class PromiseReader {
       .map(taskViewOf)
       .filter(({ jobKey, pod }) => updating.has(jobKey) && !isLaunchCached(world.pods, pod))
       .map((task) => ({ ...taskAllocation(task), jobKey: task.jobKey }));
-    const now = { starts: promisedStarts?.() ?? [], rollbacks, launches };
-    return equalJson(now, this.#last) ? this.#last : (this.#last = now);
+    // A list that is still the same object is not read.
+    const parts = { starts: promisedStarts?.() ?? [], rollbacks, launches };
+    if (!equalJson(parts, this.#lastParts)) this.#last = { ...parts, starts: parts.starts.flat() };
+    this.#lastParts = parts;
+    return this.#last;
   }
 
   /** Returns the ledger with the holds that the agent cache has last read. */

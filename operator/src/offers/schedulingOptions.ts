@@ -26,8 +26,8 @@ export interface SchedulingOptions {
   /** Returns false while this process is not allowed to act. No cycle runs during that time. */
   readonly mayAct: () => boolean;
   readonly holds: () => readonly Hold[];
-  /** The instances to which quota is promised apart from their holds. Defaults to none. */
-  readonly promisedStarts?: () => readonly PromisedStart[];
+  /** The instances to which quota is promised apart from their holds, by source. Defaults to none. */
+  readonly promisedStarts?: () => readonly (readonly PromisedStart[])[];
   readonly reservations: () => ReadonlyMap<string, readonly AgentReservation[]>;
   /** Executes the reservation operations of frameworks. */
   readonly frameworkReservations: FrameworkReservations;

@@ -22,6 +22,7 @@ import type { AllocatorAgent, Backing, QuotaScope, RoleConsumption } from '../al
 import { guaranteedRoles } from '../allocator/unmetGuarantees.ts';
 import { scopeKey, tierExcessSentence } from '../capacity/limits.ts';
 import { type LedgerEntry, type QuotaLedger, withPromised } from '../capacity/quotaLedger.ts';
+import { withSummedStarts } from '../capacity/summedStarts.ts';
 import type { AgentHost } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
 import {
@@ -125,11 +126,12 @@ function promisesFor(use: QuotaUse, request: QuotaRequest): ReturnType<typeof re
 }
 
 function readPromises(use: QuotaUse, request: QuotaRequest) {
-  const kept = keptFrom(use.kept, request);
+  const ledger = withSummedStarts(use.kept, request);
+  const kept = keptFrom(ledger, request);
   const rollbacks = kept.filter(
     (entry) => isRollback(entry) && (entry.limit.tier || !needsNoMore(request)),
   );
-  const own = use.kept.filter(({ jobKey }) => jobKey === use.holder);
+  const own = ledger.filter(({ jobKey }) => jobKey === use.holder);
   const instances = kept.filter(
     (entry) => !isRollback(entry) && isWithin(request.role, entry.limit.role),
   );

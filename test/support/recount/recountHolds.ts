@@ -7,11 +7,20 @@ const describe = (hold: HoldTarget | undefined): string =>
     ? 'nothing'
     : `${holdKey(hold)} ${JSON.stringify(hold, (key, value: unknown) => (key === 'pod' ? undefined : value))}`;
 
-/** Compares the table of holds with a derivation from nothing. */
+const byKey = (promises: readonly Pick<HoldTarget, 'jobKey' | 'instance'>[]) =>
+  Object.fromEntries(promises.map((promise) => [holdKey(promise), promise]));
+
+/** Compares the table of holds, and the promises to successors, with a derivation from nothing. */
 export const recountHolds: Recount =
   ({ controllers }) =>
   () => {
+    const { successors } = controllers.holds;
+    // The recount of the holds also advances the replacements that rest, so a missed wake shows here.
+    const promises = byKey(successors.promises());
     const [kept, derived] = controllers.holds.recount() ?? [];
+    const recounted = byKey(successors.recountPromises());
+    if (!equalJson(promises, recounted))
+      return `successors are promised ${JSON.stringify(promises)}, but a recount gives ${JSON.stringify(recounted)}`;
     if (kept === undefined || derived === undefined) return undefined;
     for (const list of ['allRequests', 'requests', 'holds'] as const)
       for (let at = 0; at < Math.max(kept[list].length, derived[list].length); at += 1)

@@ -13,6 +13,8 @@ export interface Dependencies {
 
 interface Row extends Dependencies {
   value?: unknown;
+  /** Set while the row rests. */
+  wake?: (() => void) | undefined;
   /** Undefined once an event has outdated the row. */
   inputs: readonly unknown[] | undefined;
 }
@@ -26,6 +28,10 @@ export class HoldTable {
   #rows = new Map<unknown, Row>();
   /** During `update`, the rows that have not been asked for yet. */
   #former = new Map<unknown, Row>();
+  /** The rows that `update` keeps although it does not ask for them, and their first deadlines. */
+  readonly #resting = new Map<unknown, Row>();
+  #restsUntil = { untilMs: Infinity, untilWallMs: Infinity };
+  #isNew = true;
   readonly #byTopic = new Map<string | undefined, Set<Row>>();
   #polls: (() => boolean)[] = [];
   #untilMs = -Infinity;
@@ -36,7 +42,12 @@ export class HoldTable {
   }
 
   get isEmpty(): boolean {
-    return this.#rows.size === 0;
+    return this.#rows.size + this.#resting.size === 0;
+  }
+
+  /** True before the first `update`, as in a recount. A source must then ask for all its rows. */
+  get isNew(): boolean {
+    return this.#isNew;
   }
 
   /** True if `update` would change nothing. */
@@ -46,9 +57,12 @@ export class HoldTable {
 
   /** Runs `read`, and drops the rows that it no longer asks for. */
   update(read: () => void): void {
+    this.#isNew = false;
+    this.#wakeDue();
     [this.#former, this.#rows] = [this.#rows, new Map()];
     // The table is not current if `read` throws.
-    [this.#polls, this.#untilMs, this.#untilWallMs] = [[() => false], Infinity, Infinity];
+    this.#polls = [() => false];
+    ({ untilMs: this.#untilMs, untilWallMs: this.#untilWallMs } = this.#restsUntil);
     read();
     this.#polls.shift();
     for (const row of this.#former.values()) this.#unwatch(row);
@@ -64,7 +78,7 @@ export class HoldTable {
 
   /** Returns the value of a row. If it is derived again and is equal, it stays the same object. */
   row<Value>(key: unknown, inputs: readonly unknown[], derive: (on: Dependencies) => Value): Value {
-    let row = this.#former.get(key) ?? this.#rows.get(key);
+    let row = this.#former.get(key) ?? this.#rows.get(key) ?? this.#resting.get(key);
     if (!row || !equalJson(row.inputs, inputs) || !this.#isBefore(row.untilMs, row.untilWallMs)) {
       const next: Row = { inputs, topics: [], untilMs: Infinity, untilWallMs: Infinity };
       const value = derive(next);
@@ -74,6 +88,8 @@ export class HoldTable {
       row = next;
     }
     row.inputs = inputs;
+    row.wake = undefined;
+    this.#resting.delete(key);
     this.#former.delete(key);
     this.#rows.set(key, row);
     this.#untilMs = Math.min(this.#untilMs, row.untilMs);
@@ -81,12 +97,42 @@ export class HoldTable {
     return row.value as Value;
   }
 
+  /** Keeps a row that was just asked for, without further asking. Calls `wake` once it is outdated. */
+  rest(key: unknown, wake: () => void): void {
+    const row = this.#rows.get(key) as Row;
+    this.#rows.delete(key);
+    this.#resting.set(key, row);
+    this.#noteRest(row);
+    row.wake = () => {
+      this.#resting.delete(key);
+      this.#unwatch(row);
+      wake();
+    };
+    if (row.inputs === undefined) row.wake();
+  }
+
   /** Outdates the rows that depend on the topic. */
   touch(topic: string | undefined): void {
     for (const row of this.#byTopic.get(topic) ?? []) {
       row.inputs = undefined;
+      row.wake?.();
       this.#untilMs = -Infinity;
     }
+  }
+
+  #wakeDue(): void {
+    if (this.#isBefore(this.#restsUntil.untilMs, this.#restsUntil.untilWallMs)) return;
+    const [nowMs, wallMs] = [this.#clock.monotonicMs(), this.#clock.nowMs()];
+    this.#restsUntil = { untilMs: Infinity, untilWallMs: Infinity };
+    for (const row of this.#resting.values())
+      if (nowMs < row.untilMs && wallMs < row.untilWallMs) this.#noteRest(row);
+      else row.wake?.();
+  }
+
+  #noteRest({ untilMs, untilWallMs }: Row): void {
+    const first = this.#restsUntil;
+    first.untilMs = Math.min(first.untilMs, untilMs);
+    first.untilWallMs = Math.min(first.untilWallMs, untilWallMs);
   }
 
   #isBefore(untilMs: number, untilWallMs: number): boolean {
@@ -104,3 +150,5 @@ export class HoldTable {
 
 /** The topic of all Roles and Quotas. */
 export const QUOTAS = '/quotas';
+/** The topic of which roles are over-committed. */
+export const OVER_COMMITTED = '/overCommitted';

@@ -30,6 +30,7 @@ import { entryOf, lazy } from '../../../../common/model/memo.ts';
 import { subtract, sumOf } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { type Hold, type HoldTarget, holdKey } from '../../capacity/hold.ts';
+import { reportsOverCommitted } from '../../capacity/roleTable.ts';
 import { type AgentFigures, isUsed } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
@@ -43,7 +44,7 @@ import { gatherEndedHolds } from './endedHolds.ts';
 import { GatheredHolds } from './gatheredHolds.ts';
 import { gatherMissedVacancies } from './gatherMissedVacancies.ts';
 import { type Decided, HoldBook, type HoldRequest, type HoldSource } from './holdBook.ts';
-import { HoldTable, isSameList, QUOTAS } from './holdTable.ts';
+import { HoldTable, isSameList, OVER_COMMITTED, QUOTAS } from './holdTable.ts';
 import { moveHolds } from './moveHolds.ts';
 import { preemptionHolds } from './preemptionHolds.ts';
 import { DecidedStarts } from './promisedStarts.ts';
@@ -269,6 +270,12 @@ export class Holds {
     this.#lists = { holds: [], requests: [], allRequests: [] };
     allocation().watchAgents((agent) => table.touch(agent));
     for (const cache of [world.roles, world.quotas]) cache.track(() => table.touch(QUOTAS));
+    world.quotas.track((...versions) => {
+      const [before, after] = versions.map(
+        (each) => each && reportsOverCommitted(each) && each.spec.role,
+      );
+      if (before !== after) table.touch(OVER_COMMITTED);
+    });
     world.pods.track((...versions) => {
       for (const pod of table.isEmpty ? [] : versions.filter((each) => each !== undefined)) {
         table.touch(cacheKey(pod.metadata));

@@ -2,7 +2,6 @@ import { BoundedMap } from '../../../../common/model/boundedMap.ts';
 import { shortHash } from '../../../../common/model/hash.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import { MAX_INDEX } from '../../../../common/model/indexRanges.ts';
-import { ownerKeyOf } from '../../../../common/model/ownerKey.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
@@ -24,6 +23,7 @@ import {
   successorOf,
 } from '../../tasks/successor.ts';
 import { chargedTaskOf, type TaskView } from '../../tasks/taskView.ts';
+import { ownerOfOld, ReplacementTable } from './replacementTable.ts';
 import { type OldTask, oldTasksIn } from './storedReplacements.ts';
 
 /** The replacement of one old task by a successor. It lasts until the successor is placed. */
@@ -92,8 +92,6 @@ interface Sources extends StoredDrains {
 /** Maximum time for which room is held for the successor after the old task has ended. */
 export const MAX_VACANT_MS = 10_000;
 const MAX_REPLACEMENTS = 10_000;
-/** Each start reads all replacements, so the loss of many nodes adds none beyond this number. */
-const MAX_WITH_LOST = 500;
 
 /**
  * Tracks the replacements that are in progress, by watching Pods. A replacement begins when an
@@ -102,22 +100,26 @@ const MAX_WITH_LOST = 500;
  */
 export class Replacements {
   /** The keys come from `holdKey`. */
-  readonly byInstance = new BoundedMap<string, Replacement>(MAX_REPLACEMENTS);
+  readonly byInstance: ReplacementTable<Replacement>;
   /** See `SuccessorHolds.takenFrom`. */
   readonly taken = new BoundedMap<string, number>(MAX_REPLACEMENTS);
   /** Each instance that a drain has left without room, until it has a Pod again. */
   readonly drained = new BoundedMap<string, true>(MAX_REPLACEMENTS);
   /** The uids of the waiting guests that a former leader knew as `drained`. */
   drainedPods: ReadonlySet<string | undefined> = new Set();
-  /** Increase this with each change of `byInstance` or its entries, so that the holds follow. */
-  version = 0;
   readonly #sources: Sources;
   /** The holds that a former leader stored in PodSets, by the uid of the old Pod. */
   readonly #stored = new Map<string | undefined, Pick<Hold, 'jobKey' | 'instance'>>();
 
-  constructor(sources: Sources) {
+  /** `onChange` is called when a workload gains or loses a replacement. */
+  constructor(sources: Sources, onChange: (jobKey: string) => void) {
+    this.byInstance = new ReplacementTable(MAX_REPLACEMENTS, onChange);
     this.#sources = sources;
-    sources.world.pods.subscribe((event) => {
+  }
+
+  /** Reads the cached Pods, and follows their changes. */
+  watch(): void {
+    this.#sources.world.pods.subscribe((event) => {
       if (isNews(event)) this.#see(event.object, event.kind === 'modified');
     });
   }
@@ -129,7 +131,6 @@ export class Replacements {
    */
   inherit(): void {
     const { world, clock } = this.#sources;
-    this.version += 1;
     this.#inheritStored();
     this.#inheritDrained();
     const { old = [], others = [] } = Object.groupBy(world.pods.list(), (pod) =>
@@ -294,31 +295,28 @@ export class Replacements {
     // A task of a later generation completes the replacement, even if that task has already
     // ended. A new leader may never have seen it running.
     const isSuccessor = old.generation > (this.byInstance.get(key)?.old.generation ?? 0);
-    if ((!old.terminal || isSuccessor) && this.byInstance.delete(key)) this.version += 1;
+    if (!old.terminal || isSuccessor) this.byInstance.delete(key);
   }
 
   /** If Mezzo has evicted the guest for its own rollout, the replacement exists already. */
   #seeVacancy(old: TaskView): void {
     const { uid = '' } = old.pod.metadata;
-    if (!isEvictedPod(old.pod)) this.addGuest(old, old.agent);
+    if (!isTakenGuest(old.pod)) this.addGuest(old, old.agent);
     else if (this.#sources.hasEvicted?.(uid)) {
-      if (![...this.byInstance.values()].some((each) => each.old.pod.metadata.uid === uid))
-        this.countTaken(old);
+      const ofOwner = this.byInstance.ofOwner(ownerOfOld(old) ?? '');
+      if (!ofOwner.some((each) => each.old.pod.metadata.uid === uid)) this.countTaken(old);
     } else if (!this.#stored.has(uid) && this.#leavesAnything(old))
       this.addGuest(old, old.agent, evictionOf(old.pod));
   }
 
   /** A lost task leaves only quota. */
   #leavesAnything({ pod, role }: TaskView): boolean {
-    return (
-      !isLostWithNode(pod) ||
-      (this.byInstance.size < MAX_WITH_LOST && quotasOver(this.#sources.world, role).length > 0)
-    );
+    return !isLostWithNode(pod) || quotasOver(this.#sources.world, role).length > 0;
   }
 
   /** True for an evicted or lost Pod that has outlived its hold. A drained one still says why its successor waits. */
   #isStale(pod: Pod): boolean {
-    const isTaken = leavesRoom(pod) ? isEvictedPod(pod) : isTakenFromService(pod);
+    const isTaken = leavesRoom(pod) ? isTakenGuest(pod) : isTakenFromService(pod);
     if (!isTaken || evictionOf(pod).isDrained || hasFailedWithoutQuota(this.#sources.world, pod))
       return false;
     const lostAtMs = isLostWithNode(pod) ? killRequestedMs(pod) : undefined;
@@ -327,8 +325,8 @@ export class Replacements {
     return this.#sources.clock.nowMs() - endedAtMs >= holdMs;
   }
 
-  countTaken({ pod: { metadata, guest } }: OldTask): void {
-    const key = guest && ownerKeyOf(metadata.namespace ?? '', guest.owner);
+  countTaken(old: OldTask): void {
+    const key = ownerOfOld(old);
     if (key !== undefined) this.taken.set(key, (this.taken.get(key) ?? 0) + 1);
   }
 
@@ -336,7 +334,6 @@ export class Replacements {
     const key = holdKey({ jobKey: facts.jobKey, instance: facts.old.instance });
     const stoppedMs = this.#sources.clock.monotonicMs();
     const wasOverCommitted = isOverCommitted(this.#sources.world, facts.old.role);
-    this.version += 1;
     this.byInstance.set(key, { stoppedMs, wasOverCommitted, hasLapsed: false, ...facts });
   }
 }
@@ -346,6 +343,11 @@ export class Replacements {
  * other Pods.
  */
 export const FIRST_SUCCESSOR = MAX_INDEX / 2;
+
+/** True if a guest was evicted, or is lost with its node and its successor need not wait for it. */
+const isTakenGuest = (pod: Pod): boolean =>
+  isEvictedPod(pod) ||
+  (isLostWithNode(pod) && !ownerKindOf(pod.guest?.owner).succession.isNumbered);
 
 const byGeneration = (left: Pod, right: Pod): number =>
   (chargedTaskOf(left)?.generation ?? 0) - (chargedTaskOf(right)?.generation ?? 0);

@@ -1,4 +1,3 @@
-import { memoize } from '../../../../common/model/memo.ts';
 import {
   fits,
   isEmpty,
@@ -9,7 +8,6 @@ import {
 } from '../../../../common/model/resources.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { MAX_STORED_SUCCESSORS } from '../../../../common/schema/crd/podSet.ts';
-import type { Pod } from '../../../../common/schema/kubeObjects.ts';
 import { type Hold, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { PromisedStart } from '../../capacity/quotaLedger.ts';
@@ -17,7 +15,6 @@ import { roomFor } from '../../capacity/roomFor.ts';
 import { allocationsOn } from '../../capacity/snapshot.ts';
 import type { AllocationState } from '../../offers/allocationState.ts';
 import { allowsNode } from '../../placement/gather/openNodes.ts';
-import { guestRulesOf } from '../../placement/guestRules.ts';
 import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { hasNode } from '../../tasks/agentOfPod.ts';
@@ -25,12 +22,11 @@ import { isLostWithNode } from '../../tasks/endCause.ts';
 import { ownerKindOf } from '../../tasks/ownerKinds.ts';
 import type { Successor } from '../../tasks/successor.ts';
 import { isLeaving, type TaskView, taskViewOf } from '../../tasks/taskView.ts';
-import { isStuckTerminating, stuckAfterMs } from '../../tasks/terminating.ts';
+import { isStuckTerminating } from '../../tasks/terminating.ts';
 import { movedPodsOf, openVictimsOf } from '../records/preemptionRecords.ts';
 import type { Demand, Workload, Workloads } from '../workload.ts';
 import { agentTakingSuccessors } from './agentTakingSuccessors.ts';
 import type { HoldBook, HoldRequest, HoldSource } from './holdBook.ts';
-import { type Dependencies, QUOTAS } from './holdTable.ts';
 import {
   isOverCommitted,
   MAX_VACANT_MS,
@@ -45,41 +41,21 @@ import {
   type StoredSuccessor,
   storedSuccessorOf,
 } from './storedReplacements.ts';
+import { evictedPodOf, SuccessorPromises } from './successorPromises.ts';
 import { isOfReplica, isOfService, isSpent, promiseOf, quotaFrom } from './successorQuota.ts';
-
-/**
- * The same limit as `MAX_VACANT_MS`, for a successor that must preempt. It is longer because the
- * successor needs a preemption pass, and that pass may run late.
- */
-const MAX_PREEMPTING_VACANT_MS = 40_000;
-/**
- * Maximum time for which a successor has a whole hold while the old task is still stopping. A
- * larger successor holds extra room. After this time, other tasks may use the extra room until the
- * old task has ended. The old task's own room stays held, unless its Pod is stuck in Terminating.
- */
-const MAX_STOPPING_MS = 60_000;
-
-/** How long a rollout keeps a vacancy at most: a Deployment's default `progressDeadlineSeconds`. */
-const MAX_ROLLOUT_MS = 600_000;
+import {
+  demandsByInstance,
+  factsOf,
+  liveOldTask,
+  MAX_PREEMPTING_VACANT_MS,
+  MAX_ROLLOUT_MS,
+  MAX_STOPPING_MS,
+  noteDependencies,
+  servesNobody,
+} from './successorRows.ts';
 
 const holdsNothing = ({ resources, revocable = NO_RESOURCES }: HoldRequest): boolean =>
   isEmpty(resources) && isEmpty(revocable);
-
-/** An evicted Pod may have its successor's number, and has no annotation that tells them apart. */
-const evictedPodOf = ({ old, isEvicted }: Replacement): Pick<Hold, 'movedPod'> =>
-  isEvicted || old.stored ? { movedPod: old.pod.metadata.uid ?? '' } : {};
-
-const demandsByInstance = memoize(
-  (pending: readonly Demand[]) => new Map(pending.map((demand) => [demand.task.instance, demand])),
-);
-
-/** Returns what the hold of one successor reads of its workload. */
-function factsOf(workload: Workload | undefined, { instance }: Replacement['old']) {
-  if (workload === undefined) return [];
-  const { uid, role, tier, priority, isUpdating, pending } = workload;
-  const { task, notBeforeMs } = demandsByInstance(pending).get(instance) ?? {};
-  return [uid, role, tier, priority, isUpdating, workload.needs(instance), task, notBeforeMs];
-}
 
 /** The room that a guest has left to its successor. */
 export interface Vacancy
@@ -87,12 +63,27 @@ export interface Vacancy
   readonly instance: number;
 }
 
+const vacanciesAmong = (replacements: readonly Replacement[]): readonly Vacancy[] =>
+  replacements
+    .filter(({ old }) => old.pod.guest !== undefined)
+    .map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
+      heir,
+      jobKey,
+      old,
+      isRoomless,
+      isUnusable,
+      instance: old.instance,
+    }));
+
 interface Options extends StoredDrains {
   readonly world: Pick<World, 'pods' | 'podSets' | 'nodes' | 'agents' | 'quotas' | 'budgets'>;
   readonly workloads: Pick<Workloads, 'get' | 'preempting'>;
   readonly clock: Clock;
   readonly hasEvicted?: (uid: string) => boolean;
-  readonly allocation: () => Pick<AllocationState, 'lastFigures' | 'agent' | 'unspent'>;
+  readonly allocation: () => Pick<
+    AllocationState,
+    'lastFigures' | 'agent' | 'launches' | 'unspent'
+  >;
 }
 
 /**
@@ -106,34 +97,64 @@ interface Options extends StoredDrains {
 export class SuccessorHolds implements HoldSource {
   readonly #options: Options;
   readonly #replacements: Replacements;
+  readonly #promises: SuccessorPromises;
+  /**
+   * The workloads whose replacements each update of the holds visits. The others hold no room, and
+   * rest until an event concerns them: a lost zone leaves thousands of those.
+   */
+  readonly #awake = new Set<string>();
+  #version = 0;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#replacements = new Replacements(options);
+    this.#replacements = new Replacements(options, (jobKey) => {
+      this.#promises.outdate(jobKey);
+      this.#wake(jobKey);
+    });
+    this.#promises = new SuccessorPromises(options, this.#replacements.byInstance);
+    this.#replacements.watch();
   }
 
   inherit(): void {
     this.#replacements.inherit();
+    for (const { jobKey } of this.#replacements.byInstance.values()) this.#wake(jobKey);
+  }
+
+  /** Call this when a workload may have changed. */
+  noteWorkload(jobKey: string): void {
+    if (this.#replacements.byInstance.hasJob(jobKey) && !this.#awake.has(jobKey))
+      this.#wake(jobKey);
+  }
+
+  #wake(jobKey: string): void {
+    if (this.#replacements.byInstance.hasJob(jobKey)) this.#awake.add(jobKey);
+    else this.#awake.delete(jobKey);
+    this.#version += 1;
   }
 
   addTo(book: HoldBook): void {
     const { workloads, clock } = this.#options;
-    book.table.poll(() => [this.#replacements.version]);
-    const byJob = Map.groupBy(this.#replacements.byInstance.values(), ({ jobKey }) => jobKey);
+    const [{ table }, { byInstance }] = [book, this.#replacements];
+    table.poll(() => [this.#version]);
+    const byJob = table.isNew
+      ? Map.groupBy(byInstance.values(), ({ jobKey }) => jobKey)
+      : byInstance.ofJobs(this.#awake);
     if (byJob.size === 0) return;
-    const preempting = book.table.poll(() => workloads.preempting());
+    const preempting = table.poll(() => workloads.preempting());
     const [victims, moved] = [openVictimsOf(preempting), movedPodsOf(preempting)];
     for (const [jobKey, replacements] of byJob) {
-      const [workload] = book.table.poll(() => [workloads.get(jobKey)]);
+      const workload = workloads.get(jobKey);
+      let mayRest = !table.isNew;
       for (const replacement of replacements) {
         const { old, hasLapsed, isForRollout, isUnusable, hasLeftRoom } = replacement;
         const { uid } = old.pod.metadata;
         const isVictim = victims.has(uid) || (replacement.isEvicted === true && moved.has(uid));
         const flags = [isVictim, hasLapsed, isForRollout, isUnusable, hasLeftRoom];
-        const request = book.table.row(replacement, [flags, factsOf(workload, old)], (on) => {
+        const request = table.row(replacement, [flags, factsOf(workload, old)], (on) => {
           const startMs = { monotonic: clock.monotonicMs(), wall: clock.nowMs() };
           const next = this.#advance(replacement, workload, isVictim);
-          this.#noteDependencies(replacement, on, startMs);
+          this.#promises.outdate(jobKey);
+          noteDependencies(replacement, liveOldTask(this.#options.world, replacement), on, startMs);
           if (replacement.isEvicted && workload?.gang) on.topics.push(jobKey);
           // A lapse that has just begun changes the next decision.
           if (hasLapsed !== replacement.hasLapsed) on.untilMs = -Infinity;
@@ -141,30 +162,13 @@ export class SuccessorHolds implements HoldSource {
         });
         if (request === 'over') this.release({ jobKey, instance: old.instance });
         else book.add(request);
+        mayRest &&= request === undefined && replacement.endedMs !== undefined && !isVictim;
       }
+      if (mayRest) {
+        this.#awake.delete(jobKey);
+        for (const each of replacements) table.rest(each, () => this.noteWorkload(jobKey));
+      } else table.poll(() => [workloads.get(jobKey)]);
     }
-  }
-
-  #noteDependencies(
-    replacement: Replacement,
-    on: Dependencies,
-    nowMs: Record<'monotonic' | 'wall', number>,
-  ): void {
-    const { old, successor, stoppedMs, endedMs, claimedMs = Infinity, dueMs = 0 } = replacement;
-    on.topics.push(QUOTAS, old.agent, successor.agent, cacheKey(old.pod.metadata));
-    const { holdMs } = ownerKindOf(old.pod.guest?.owner).succession;
-    const waits = [
-      MAX_VACANT_MS,
-      MAX_PREEMPTING_VACANT_MS,
-      MAX_STOPPING_MS,
-      MAX_ROLLOUT_MS,
-      holdMs,
-    ];
-    const times = [claimedMs + MAX_VACANT_MS, ...waits.map((ms) => (endedMs ?? stoppedMs) + ms)];
-    on.untilMs = Math.min(...times.filter((atMs) => atMs > nowMs.monotonic));
-    const live = this.#liveTask(replacement);
-    const wallMs = live ? stuckAfterMs(live.pod) + 1 : dueMs + MAX_VACANT_MS;
-    if (wallMs > nowMs.wall) on.untilWallMs = wallMs;
   }
 
   /** Records the progress of a replacement in it, and returns the hold that it needs now. */
@@ -176,7 +180,7 @@ export class SuccessorHolds implements HoldSource {
     const { jobKey, old, successor } = replacement;
     const { instance } = old;
     const pending = workload && demandsByInstance(workload.pending).get(instance);
-    const live = this.#liveTask(replacement);
+    const live = liveOldTask(this.#options.world, replacement);
     if (live === undefined) replacement.endedMs ??= this.#options.clock.monotonicMs();
     replacement.dueMs = pending?.notBeforeMs ?? replacement.dueMs;
     this.#noteClaim(replacement, pending);
@@ -240,16 +244,19 @@ export class SuccessorHolds implements HoldSource {
 
   /** Returns the quota of the successors that have no whole hold, and have not been launched. */
   promises(): readonly PromisedStart[] {
-    const promises = [...this.#replacements.byInstance.values()].flatMap((each) =>
-      each.promise ? { ...each.promise, ...evictedPodOf(each), purpose: PURPOSES.successor } : [],
-    );
-    return this.#options.allocation().unspent(promises);
+    return this.#promises.list();
+  }
+
+  /** Derives `promises` from nothing, for comparison. */
+  recountPromises(): readonly PromisedStart[] {
+    return this.#promises.derive([...this.#replacements.byInstance.values()]);
   }
 
   /** Returns a PodSet's holds in the format of its status, or undefined if there are no holds. */
   storedFor(podSetKey: string): StoredSuccessor[] | undefined {
-    const stored = [...this.#replacements.byInstance.values()]
-      .filter(({ jobKey, isLost }) => jobKey === podSetKey && !isLost)
+    const stored = this.#replacements.byInstance
+      .ofJob(podSetKey)
+      .filter(({ isLost }) => !isLost)
       .toSorted((left, right) => left.old.instance - right.old.instance)
       .slice(0, MAX_STORED_SUCCESSORS)
       .map(({ old }) => storedSuccessorOf(old, this.#options.world.budgets.list()));
@@ -258,16 +265,21 @@ export class SuccessorHolds implements HoldSource {
 
   /** Returns the room that guests have left to their successors, oldest first. */
   vacancies(): readonly Vacancy[] {
-    return [...this.#replacements.byInstance.values()]
-      .filter(({ old }) => old.pod.guest !== undefined)
-      .map(({ jobKey, old, isRoomless = false, isUnusable = false, heir }) => ({
-        heir,
-        jobKey,
-        old,
-        isRoomless,
-        isUnusable,
-        instance: old.instance,
-      }));
+    return vacanciesAmong([...this.#replacements.byInstance.values()]);
+  }
+
+  vacanciesOfOwner(ownerKey: string): readonly Vacancy[] {
+    return vacanciesAmong(this.#replacements.byInstance.ofOwner(ownerKey));
+  }
+
+  vacanciesOfPodSet(podSetKey: string): readonly Vacancy[] {
+    return vacanciesAmong(this.#replacements.byInstance.ofJob(podSetKey));
+  }
+
+  /** True if the successor of a guest has been unable to start in the room that is held for it. */
+  isUnusable(hold: Pick<Hold, 'jobKey' | 'instance'>): boolean {
+    const { old, isUnusable = false } = this.#replacements.byInstance.get(holdKey(hold)) ?? {};
+    return isUnusable && old?.pod.guest !== undefined;
   }
 
   /** Holds the checked room of a guest's successor. Call it just before evicting the guest. */
@@ -328,8 +340,9 @@ export class SuccessorHolds implements HoldSource {
    */
   noteRollout(vacancy: Vacancy): void {
     const replacement = this.#replacements.byInstance.get(holdKey(vacancy));
-    if (replacement !== undefined) replacement.isForRollout = true;
-    this.#replacements.version += 1;
+    if (replacement === undefined || replacement.isForRollout) return;
+    replacement.isForRollout = true;
+    this.#wake(vacancy.jobKey);
   }
 
   /**
@@ -343,7 +356,7 @@ export class SuccessorHolds implements HoldSource {
     else if (!replacement || (replacement.old.pod.guest && !isOfService(replacement)))
       this.release(hold);
     else replacement.hasLeftRoom = true;
-    this.#replacements.version += 1;
+    this.#wake(hold.jobKey);
   }
 
   /** True if the instance replaces a task that no preemption could evict. */
@@ -355,7 +368,6 @@ export class SuccessorHolds implements HoldSource {
   /** Ends the hold of an instance. */
   release({ jobKey, instance }: Pick<Hold, 'jobKey' | 'instance'>): void {
     this.#replacements.byInstance.delete(holdKey({ jobKey, instance }));
-    this.#replacements.version += 1;
   }
 
   /** An autoscaler taints the node that it drains. A hold there would keep the successor from preempting. */
@@ -429,15 +441,6 @@ export class SuccessorHolds implements HoldSource {
     return revisionOf(next) !== revisionOf(old.pod) || !isOverCommitted(world, old.role);
   }
 
-  #liveTask({ old, isLost }: Replacement): TaskView | undefined {
-    const pod = this.#options.world.pods.get(old.pod.metadata);
-    if (pod === undefined || pod.metadata.uid !== old.pod.metadata.uid) return undefined;
-    const task = taskViewOf(pod);
-    // The node of a guest may be reported as down only after the guest's deletion.
-    const mayBeLost = isLost || (pod.guest && !ownerKindOf(pod.guest.owner).succession.isNumbered);
-    return task.terminal || (mayBeLost && isLostWithNode(pod)) ? undefined : task;
-  }
-
   #isOver(
     replacement: Replacement,
     workload: Workload | undefined,
@@ -447,7 +450,8 @@ export class SuccessorHolds implements HoldSource {
     const vacantMs = endedMs === undefined ? 0 : this.#options.clock.monotonicMs() - endedMs;
     if (old.pod.guest !== undefined)
       return (
-        this.#isOverForGuest(replacement, vacantMs) || this.#servesNobody(replacement, pending)
+        this.#isOverForGuest(replacement, vacantMs) ||
+        servesNobody(this.#options.world, replacement, pending)
       );
     if (workload === undefined || workload.uid !== old.jobUid) return true;
     if (endedMs === undefined) return false;
@@ -464,7 +468,7 @@ export class SuccessorHolds implements HoldSource {
     const { isService, succession } = ownerKindOf(old.pod.guest?.owner);
     const { holdMs, isNumbered } = succession;
     const isLongAgo = (ms: number) => this.#options.clock.monotonicMs() - ms >= MAX_VACANT_MS;
-    const live = this.#liveTask(replacement);
+    const live = liveOldTask(this.#options.world, replacement);
     // The guest is still not terminating, so the eviction that `expect` announced has failed.
     if (live?.deleting === false && isLongAgo(stoppedMs)) return true;
     // End the hold if the old Pod is stuck terminating and the successor gets a new name. Such a
@@ -475,17 +479,6 @@ export class SuccessorHolds implements HoldSource {
     // and the guest's gang must learn soon whether it will stay incomplete.
     if (isUnusable && !isService) return true;
     return vacantMs >= (isForRollout === true ? MAX_ROLLOUT_MS : holdMs);
-  }
-
-  /** True if the node suits neither the successor nor the Pod that a rollback would bring back. */
-  #servesNobody({ old, isUnusable }: Replacement, pending: Demand | undefined): boolean {
-    const { world } = this.#options;
-    const node = world.nodes.get({ name: old.agent });
-    // A stored record lacks the rules of the old Pod.
-    if (!isUnusable || !pending || !node || !('spec' in old.pod)) return false;
-    const { group } = pending.task;
-    const former = { ...group, ...guestRulesOf(old.pod as Pod) };
-    return !allowsNode(world, group, node) && !allowsNode(world, former, node);
   }
 
   /** True if the successor has room on the agent. A hold without room would only waste quota. */

@@ -50,9 +50,6 @@ function findYielding(
   const essential = insteadOf
     ?.filter((victim) => isEssential(state.forecast.essentials.judge(victim).grade))
     .map((victim) => state.order.standingOf(victim));
-  const unusable = new Set(
-    holds.successors.vacancies().flatMap((each) => (each.isUnusable ? holdKey(each) : [])),
-  );
   let changesAtMs = Number.POSITIVE_INFINITY;
   const byPool = new Map<string, Rights>();
   const yielding = all.filter((hold) => {
@@ -60,7 +57,7 @@ function findYielding(
     if (held === undefined || held.group.tier === 'revocable') return false;
     // A hold also goes before a victim of its own rank if that is essential, if no task was stopped
     // for the room, or if the room is kept only for an undo.
-    const isCheap = hold.purpose === PURPOSES.comingRoom || unusable.has(holdKey(hold));
+    const isCheap = hold.purpose === PURPOSES.comingRoom || holds.successors.isUnusable(hold);
     const spared = isCheap ? ranks : essential;
     const goesFirst = spared?.some((rank) => !ruleFor(held.group, rank));
     if (!goesFirst && ranks?.every((rank) => ruleFor(rank, held.group) === undefined)) return false;

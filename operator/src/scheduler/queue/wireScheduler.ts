@@ -23,6 +23,7 @@ interface Options
     | 'kube'
     | 'priorityClasses'
     | 'onUnusable'
+    | 'onSync'
     | 'shares'
     | 'isDrained'
   > {
@@ -46,6 +47,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     starts,
     onUnusable,
     shareTree: (pool) => allocation.shareTree(pool),
+    onSync: options.onSync,
     shares: options.shares,
     isDrained: options.isDrained,
     jobUse: allocation.jobUse(),

@@ -114,6 +114,8 @@ export interface WorkloadSchedulerOptions
   readonly log: Logger;
   /** Called when a task has all its held room but cannot run on that agent. */
   readonly onUnusable?: ((hold: Hold) => void) | undefined;
+  /** Called with the key of each workload that may have changed. */
+  readonly onSync?: ((key: string) => void) | undefined;
   /** Returns the quota that is used and promised, or undefined if no job keeps rollback quota. */
   readonly kept?: () => QuotaUse | undefined;
   readonly guarantees?: () => GuaranteeInput | undefined;
@@ -170,6 +172,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   sync(key: string): void {
     const { workloads, starts, loop } = this.#options;
     const workload = workloads.get(key);
+    this.#options.onSync?.(key);
     if (workload?.successors?.length) this.preemptingUpdates.add(key);
     else this.preemptingUpdates.delete(key);
     if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
