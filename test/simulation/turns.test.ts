@@ -44,7 +44,8 @@ test('a task that no agent matches reads only the agents that change', async () 
     world.labelNode('node-2', { rack });
     await world.clock.advance(1_000);
   }
-  expect(scanned()).toBe(3);
+  // Each change is read once for the size, and once for the rules.
+  expect(scanned()).toBe(6);
 });
 
 test.each([

@@ -85,6 +85,24 @@ test('an idle run reads neither the clients nor the quotas of roles at their lim
   expect(offered).toHaveLength(42);
 });
 
+test('a search for room reads no agent that is on offer', () => {
+  const allocator = new IncrementalAllocator(OPTIONS);
+  const empty = (name: string): void =>
+    allocator.setAgent(agentId(name), { agent: agentNamed(name), allocations: [] });
+  const size = { resources: { cpus: 500 }, revocable: {} };
+  const terms = { role: WEB, tier: 'preemptible', borrows: true, tolerations: [] } as const;
+  const read = () => {
+    const search = allocator.rooms(new Set()).search({ ...size, ...terms, maySuit: () => true });
+    return { rooms: [...search.rooms()].length, scanned: search.scanned };
+  };
+  allocator.setFramework(SPARK);
+  for (const name of ['a', 'b', 'c']) empty(name);
+  expect(read()).toEqual({ rooms: 3, scanned: 3 });
+  allocator.begin({ nowMs: 0, seed: 1 }).step(1000);
+  empty('b');
+  expect(read()).toEqual({ rooms: 1, scanned: 1 });
+});
+
 test('a decline frees the offer without reading the allocations of the agent', () => {
   const allocator = new IncrementalAllocator(OPTIONS);
   allocator.setFramework(SPARK);

@@ -60,6 +60,12 @@ export class Rooms {
     return this.#core.ledger.pools.specs;
   }
 
+  /** Returns the names of the pools of these agents. */
+  poolsOf(ids: Iterable<AgentId>): ReadonlySet<string> {
+    const { facts } = this.#core.ledger.agents;
+    return new Set(rowsOf(this.#core, ids).map((row) => poolOf(facts[row]).name));
+  }
+
   /** Returns the most of each resource that one of the agents has free. */
   largestOn(ids: Iterable<AgentId>): Size {
     const { ledger, freeAgents } = this.#core;
@@ -80,7 +86,14 @@ export class Rooms {
 }
 
 const rowsOf = ({ ledger }: Core, ids: Iterable<AgentId>): readonly number[] =>
-  [...ids].flatMap((id) => ledger.agents.find(id) ?? []);
+  [...ids].map((id) => ledger.agents.find(id)).filter((row) => row !== undefined);
+
+/** A resource that no agent has must not widen the vector. The fit checks find it missing. */
+function vectorOf({ ledger: { space } }: Core, amounts: Resources): readonly number[] {
+  const vector: number[] = [];
+  for (let k = 0; k < space.stride; k++) vector.push(amountOf(amounts, space.names[k] ?? ''));
+  return vector;
+}
 
 export class RoomSearch {
   /** The number of agents that the search has read. */
@@ -96,15 +109,11 @@ export class RoomSearch {
   readonly #allowances = new Map<PoolSums | undefined, readonly number[]>();
 
   constructor(core: Core, need: Need) {
-    const { names, stride } = core.ledger.space;
-    // A resource that no agent has must not widen the vectors. The fit checks find it missing.
-    const vectorOf = (amounts: Resources) =>
-      Array.from({ length: stride }, (_none, k) => amountOf(amounts, names[k] ?? ''));
     this.#core = core;
     this.#need = need;
     this.#client = ownClient(core, need.role);
-    this.#size = vectorOf(need.resources);
-    this.#revocable = vectorOf(need.revocable);
+    this.#size = vectorOf(core, need.resources);
+    this.#revocable = vectorOf(core, need.revocable);
   }
 
   /**
@@ -140,6 +149,13 @@ export class RoomSearch {
     return !this.#isAllowed(TIER_ROW, (k) => this.#totalOf(k));
   }
 
+  /** Returns the agents that have enough free. The answer is the same for all tasks of this size. */
+  largeEnough(among: Iterable<AgentId>): readonly AgentId[] {
+    return rowsOf(this.#core, among)
+      .filter((row) => this.#mayFitOn(row))
+      .map((row) => this.#core.ledger.agents.ids[row] as AgentId);
+  }
+
   /** Yields the rooms that may be enough: on the agents `among`, or on all in random order. */
   *rooms(among?: Iterable<AgentId>, except?: AgentId): Generator<Room, void> {
     const core = this.#core;
@@ -147,7 +163,7 @@ export class RoomSearch {
     const rows = among ? rowsOf(core, among) : core.freeAgents.drawFor(this.#size, this.#reach());
     for (const row of rows) {
       if (this.#need.pools?.has(poolOf(facts[row]).name) === false) continue;
-      if (ids[row] === except || !this.#mayFitOn(row)) continue;
+      if (ids[row] === except || !this.#mayStartOn(row)) continue;
       if (this.#need.maySuit(facts[row] as AllocatorAgent)) yield this.#roomOn(row);
     }
   }
@@ -172,7 +188,7 @@ export class RoomSearch {
   /** Returns the agent's room if it may be enough, even if the agent does not suit the task. */
   on(agent: AgentId): Room | undefined {
     const row = this.#core.ledger.agents.find(agent);
-    return row !== undefined && this.#mayFitOn(row) ? this.#roomOn(row) : undefined;
+    return row !== undefined && this.#mayStartOn(row) ? this.#roomOn(row) : undefined;
   }
 
   /** True if the quotas let the task start in the room. It uses reserved and held room first. */
@@ -200,12 +216,17 @@ export class RoomSearch {
 
   #mayFitOn(row: number): boolean {
     const { ledger, freeAgents } = this.#core;
-    const { open, facts, holds } = ledger.agents;
     this.scanned += 1;
-    if (open[row] === Openness.closed) return false;
+    if (ledger.agents.open[row] === Openness.closed) return false;
     const isFree = (size: readonly number[], isRevocable: boolean): boolean =>
       size.every((amount, k) => amount === 0 || amount <= freeAgents.amountOn(row, k, isRevocable));
-    if (!isFree(this.#size, false) || !isFree(this.#revocable, true)) return false;
+    return isFree(this.#size, false) && isFree(this.#revocable, true);
+  }
+
+  #mayStartOn(row: number): boolean {
+    if (!this.#mayFitOn(row)) return false;
+    const { ledger } = this.#core;
+    const { open, facts, holds } = ledger.agents;
     const { taints = [], reservations } = facts[row] as AllocatorAgent;
     if (open[row] === Openness.toTolerant && !tolerates(this.#need.tolerations, taints))
       return false;

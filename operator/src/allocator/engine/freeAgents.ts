@@ -32,7 +32,7 @@ export class FreeAgents {
     this.#ledger = ledger;
   }
 
-  /** Call it when an agent may have gained room. */
+  /** Call it when the free room of an agent may have changed. */
   touch(agent: number): void {
     if (this.#isChanged[agent] !== true) this.#changed.push(agent);
     this.#isChanged[agent] = true;

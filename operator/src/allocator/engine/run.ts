@@ -72,7 +72,9 @@ export class Run {
     if (at >= this.#order.length || this.#phase === 'done') return this.#endPhase();
     if (at % PREFETCH_BATCH === 0) prefetch(ledger, this.#order, at);
     const agent = this.#order[at] as number;
+    const grants = cycle.book.count;
     const hasRoomLeft = cycle.visit(agent, this.#phase);
+    if (cycle.book.count > grants) this.#core.freeAgents.touch(agent);
     if (this.#phase !== 'rest') return;
     if (hasRoomLeft && ledger.isBoundByQuotas) this.#core.quotaWaits.note(agent);
     if (!this.#seesAll) ledger.filters.sawAgent(agent, ledger.run);

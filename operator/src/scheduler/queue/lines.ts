@@ -24,13 +24,13 @@ export interface Line {
   readonly peers: Peers;
   /** True if a task found no place. False if the line was not tried yet, or has no ready task. */
   hasMissed?: boolean;
-  /** The agents that have changed since the miss. If unset, any agent may take a task. */
+  /** The agents that have changed since the miss, and had room. If unset, any agent may take a task. */
   among?: Set<AgentId> | undefined;
   /** The cycle in which the line last searched all agents in vain. */
   searchedIn?: number | undefined;
   /** True if an event has asked for a search of all agents since the line was last tried. */
   isWoken?: boolean;
-  /** The pool in which the line has found room, and waits for its turn. Default: its first. */
+  /** The pool in which the line has found or expects room, and waits for its turn. Default: its first. */
   pool?: string | undefined;
 }
 
@@ -38,6 +38,8 @@ export interface Line {
 interface Peers {
   readonly key: string;
   readonly need: Need;
+  /** Equal for the needs of one size. */
+  readonly size: string;
   readonly lines: Set<Line>;
   /** Set while a quota is an obstacle. It is the lowest allowance that the lines have met. */
   allowance?: Miss['allowance'];
@@ -145,6 +147,7 @@ export class Lines {
   wakeOn({ rooms, changed, holds }: LedgerNews, nowMs: number): void {
     this.#wakeHolders(holds);
     const largest = lazy(() => rooms.largestOn(changed));
+    const bySize = new Map<string, readonly AgentId[]>();
     const isMass =
       changed.size > Math.max(MASS_CHANGE.minAgents, rooms.agentCount * MASS_CHANGE.ofAll);
     for (const peers of this.#byNeed.values()) {
@@ -162,11 +165,14 @@ export class Lines {
         [peers.allowance, peers.wakeAtMs] = [undefined, nowMs + SAFETY_MS];
         this.wake(lines);
       } else if (mayFit && isMass) this.wake([...lines].filter(({ among }) => among));
-      else if (mayFit) this.#wakeOnRoom(peers, search(), changed);
+      else if (mayFit) {
+        const agents = entryOf(bySize, peers.size, () => search().largeEnough(changed));
+        this.#wakeOnRoom(peers, search(), agents);
+      }
     }
   }
 
-  #wakeOnRoom(peers: Peers, search: RoomSearch, changed: LedgerNews['changed']): void {
+  #wakeOnRoom(peers: Peers, search: RoomSearch, changed: readonly AgentId[]): void {
     const hasRoom = search.rooms(changed).next().done !== true;
     // The quota may come later, when the agent does not change again.
     if (search.isOverQuota) noteAllowance(peers, search.allowance);
@@ -196,7 +202,12 @@ export class Lines {
     const need = needOf(group);
     // The constraints stand for the function `Need.maySuit`.
     const key = JSON.stringify([need, group.constraints]);
-    const peers = entryOf(this.#byNeed, key, () => ({ key, need, lines: new Set<Line>() }));
+    const peers = entryOf(this.#byNeed, key, () => ({
+      key,
+      need,
+      size: JSON.stringify([need.resources, need.revocable]),
+      lines: new Set<Line>(),
+    }));
     const line = { group, demands, peers };
     if (peers.lines.add(line).size === 1) this.#roles = undefined;
     this.awake.add(line);

@@ -116,7 +116,8 @@ class Placing {
   }
 
   #takeTurns(): boolean {
-    const { lines, toTry } = this.#input;
+    const { lines, toTry, rooms } = this.#input;
+    this.#queues.skipUnchanged(toTry, rooms);
     const cursors = toTry.flatMap((line) => this.#cursorOf(line, 0));
     for (const cursor of cursors) this.#queues.add(cursor);
     for (const { line } of cursors)

@@ -2,6 +2,7 @@ import type { RolePath } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf, memoize } from '../../../../common/model/memo.ts';
 import { DEFAULT_POOL, type Pool } from '../../../../common/model/pools.ts';
+import type { Rooms } from '../../allocator/rooms.ts';
 import { byTurn, type Turn } from '../../placement/jobOrder.ts';
 import { maySelect, poolSteps } from '../../placement/poolSteps.ts';
 import type { Line } from './lines.ts';
@@ -43,6 +44,18 @@ export class PoolQueues {
 
   constructor(pools: readonly Pool[]) {
     this.#pools = pools;
+  }
+
+  /**
+   * Lets the lines skip the pools in which none of them has an agent to try. A line that skipped a
+   * pool alone could overtake a more urgent one.
+   */
+  skipUnchanged(lines: readonly Line[], rooms: Pick<Rooms, 'poolsOf'>): void {
+    if (this.#pools.length === 1 || lines.some(({ among }) => among === undefined)) return;
+    const changed = rooms.poolsOf(new Set(lines.flatMap(({ among = [] }) => [...among])));
+    for (const line of lines)
+      for (const step of likelySteps(this.#pools)(line.group))
+        line.pool ??= step.find((name) => changed.has(name));
   }
 
   /** Queues a line where it last found room, or else in its first pool. */

@@ -5,12 +5,13 @@ import { parseJobKey } from '../../../../common/model/keys.ts';
 import type { PodPlacement } from '../../../../common/model/podPlacement.ts';
 import { NODES, PODS } from '../../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../../common/schema/kubeObjects.ts';
-import { QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
+import { POOLS, QUOTAS, ROLES } from '../../../../common/schema/mezzoKinds.ts';
 import { FakeClock } from '../../../../test/support/fakeClock.ts';
 import { silentLog } from '../../../../test/support/frameworkHarness.ts';
 import { Member } from '../../../../test/support/loopFakes.ts';
 import { NO_METRICS, OperatorWorld, taskPod } from '../../../../test/support/operatorWorld.ts';
 import { USABLE_HOLD } from '../../../../test/support/usableHold.ts';
+import { type RoomSearch, Rooms } from '../../allocator/rooms.ts';
 import type { Hold } from '../../capacity/hold.ts';
 import { AllocationLoop } from '../../offers/allocationLoop.ts';
 import { Matcher } from '../../placement/matcher.ts';
@@ -340,6 +341,33 @@ describe('a task without room', () => {
     setPending(SHOP, equals(49, { cpus: 3000 }));
     await cycle();
     expect(pods()).toEqual(['shop-0-0']);
+  });
+  test('reads the changed agents without room once for all tasks of its size', async () => {
+    for (let at = 0; at < 20; at++)
+      setPending(`Batch/apps/j${at}`, [demand(0, { job: `j${at}`, role: `r${at}`, cpus: 8000 })]);
+    await cycle();
+    const search = jest.spyOn(Rooms.prototype, 'search');
+    for (let at = 0; at < 50; at++) all.node(`small-${at}`, { cpu: '1', memory: '4Gi' });
+    all.node('wide', { cpu: '8', memory: '4Gi' });
+    await cycle();
+    const scans = search.mock.results.map(({ value }) => (value as RoomSearch).scanned);
+    expect(pods()).toEqual(['j0-0-0']);
+    expect(scans.reduce((sum, scanned) => sum + scanned)).toBeLessThan(200);
+  });
+  test('takes its turn only in the pool in which an agent has changed', async () => {
+    const addNode = (name: string, model: string, cpu: string) => {
+      all.node(name, { cpu, memory: '4Gi' });
+      all.api.patch(NODES, { name }, 'merge', { metadata: { labels: { model } } });
+    };
+    all.make(POOLS, 'gpu', { byLabel: 'model' });
+    for (const model of ['a', 'b']) addNode(model, model, '1');
+    for (let at = 0; at < 20; at++)
+      setPending(`Batch/apps/j${at}`, [demand(0, { job: `j${at}`, role: `r${at}`, cpus: 8000 })]);
+    await cycle();
+    const place = jest.spyOn(Matcher.prototype, 'place');
+    addNode('wide', 'b', '8');
+    await cycle();
+    expect([pods(), place.mock.calls.length]).toEqual([['j0-0-0'], 20]);
   });
   test('does not keep a round from pausing when all agents change together', async () => {
     const constraints = [{ attribute: 'rack', operator: 'Exists' as const }];
