@@ -36,6 +36,8 @@ export interface AgentObstacle {
   readonly isFutile?: (task: TaskView) => boolean;
   /** The missing resources. The search prefers victims that free more of them. */
   readonly lacks: Resources;
+  /** What further victims must free at least, if that is known. */
+  readonly shortage?: { readonly name: string; readonly amount: number } | undefined;
   /**
    * Where to look for victims that can remove the obstacle: on this agent, in the whole cluster, or
    * on the agents that have the same value of `label` as this agent.
@@ -89,6 +91,7 @@ export function obstacleOn(
       isEasedBy: (task) => freesReserved(task) || veto.isEasedBy(forecast.charged(task)),
       isFutile: (task) => !freesReserved(task) && veto.isFutile?.(task) === true,
       lacks: { [veto.resource]: amountOf(group.resources, veto.resource) },
+      shortage: agent.reservations.length === 0 ? shortageOf(veto) : undefined,
       reach: 'cluster',
     };
   }
@@ -109,8 +112,15 @@ export function obstacleOn(
     sentence: sentenceOf(failed),
     isEasedBy: easing,
     lacks,
+    shortage:
+      code === 'Insufficient' ? { name: detail, amount: amountOf(lacks, detail) } : undefined,
     reach,
   };
+}
+
+function shortageOf({ code, excesses: [first] = [] }: QuotaVeto): AgentObstacle['shortage'] {
+  if (code !== 'RoleLimit' || first === undefined) return undefined;
+  return { name: first.resource, amount: first.consumed + first.requested - first.limit };
 }
 
 function atLimit({ code, limitOf, resource, pool }: QuotaVeto, { tier }: TaskGroup): Sentence {

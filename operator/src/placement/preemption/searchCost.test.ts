@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import {
   agentWith,
   preemptionState,
+  roleWith,
   runningTask,
   waitingGroup,
 } from '../../../../test/support/preemptionState.ts';
@@ -42,6 +43,25 @@ test('the search skips the sets of victims that cannot be better', () => {
   const { plans } = decidePreemption(state, waitingGroup({ cpus: 4 }), { tasks: 1 });
   expect(plans[0]?.victims).toHaveLength(4);
   expect(state.forecast.visits).toBeLessThan(1_000);
+});
+
+test('the search tries no sets of victims if all of them free too little of a limit', () => {
+  const tasks = Array.from({ length: 12 }, (_, at) =>
+    runningTask(
+      `task-${at}`,
+      { cpus: 1, mem: 1 + at },
+      { role: 'team', tier: at < 8 ? 'preemptible' : 'production' },
+    ),
+  );
+  const agents = [agentWith('A', { cpus: 40, mem: 100 })];
+  const state = preemptionState({
+    agents,
+    tasks,
+    roles: [roleWith('team', { limits: { cpus: 12 } })],
+  });
+  const group = waitingGroup({ cpus: 9 }, { role: 'team' });
+  expect(decidePreemption(state, group, { tasks: 1 }).plans).toEqual([]);
+  expect(state.forecast.visits).toBeLessThan(500);
 });
 
 test('tasks that have free room share one screening, and no running task is read for them', () => {

@@ -80,8 +80,9 @@ export function searchVictims(search: VictimSearch): SearchResult {
     const easing = search.candidates(obstacle).filter((task) => !excluded.has(task));
     const allowed = easing.filter((task) => isAllowed(search, chosen, task));
     forecast.visits += STEP_VISITS + easing.length;
-    if (allowed.length === 0 || chosen.length === MAX_VICTIMS) {
-      deadEnd ??= allowed.length === 0 ? obstacle : withTooMany(obstacle);
+    const isDeadEnd = !maySuffice(allowed, obstacle);
+    if (isDeadEnd || chosen.length === MAX_VICTIMS) {
+      deadEnd ??= isDeadEnd ? obstacle : withTooMany(obstacle);
       // No task helps to remove this obstacle, so other sets of victims would fail too. Stop the
       // search, unless a chosen victim may have caused the obstacle. In that case another set may
       // succeed, so allow a few more steps.
@@ -109,6 +110,13 @@ export function searchVictims(search: VictimSearch): SearchResult {
   descend([]);
   return { best, deadEnd };
 }
+
+/** A list of more than `MAX_VICTIMS` tasks may have been shortened, so its sum proves nothing. */
+const maySuffice = (tasks: readonly TaskView[], { shortage }: AgentObstacle): boolean =>
+  shortage === undefined || tasks.length > MAX_VICTIMS
+    ? tasks.length > 0
+    : tasks.reduce((sum, task) => sum + amountOf(task.resources, shortage.name), 0) >=
+      shortage.amount;
 
 /** The cost of one step of the search. `Forecast.visits` explains the unit. */
 const STEP_VISITS = 50;
@@ -165,18 +173,19 @@ const ROLES = 9;
  * could free the rest. This lets the search skip most sets of victims.
  */
 function lowerBounds(
-  { veto: { code, detail: name = '' }, lacks }: AgentObstacle,
+  { shortage }: AgentObstacle,
   options: readonly Option[],
   chosen: { readonly count: number; readonly roles: number },
 ): (task: TaskView, damage: Damage) => Damage {
   // The estimate below assumes that each victim adds 1 to `damage[COUNT]`. That is false if a
   // victim takes its gang below the minimum size, because all members then count as victims.
   const isAdditive = options.every(({ damage }) => damage[COUNT] === chosen.count + 1);
-  if (code !== 'Insufficient' || !isAdditive) return (_task, damage) => damage;
+  if (shortage === undefined || !isAdditive) return (_task, damage) => damage;
+  const { name, amount } = shortage;
   const largest = Math.max(...options.map(({ task }) => amountOf(task.resources, name)));
   const place = Math.min(...options.map(({ damage }) => damage[ROLES] ?? 0)) - chosen.roles;
   return (task, damage) => {
-    const further = Math.ceil((amountOf(lacks, name) - amountOf(task.resources, name)) / largest);
+    const further = Math.ceil((amount - amountOf(task.resources, name)) / largest);
     if (further <= 0) return damage;
     const roles = (damage[ROLES] ?? 0) + further * place;
     return [...damage.slice(0, COUNT), chosen.count + 1 + further, roles, Number.NEGATIVE_INFINITY];
