@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { sleep } from '../../common/ports/clock.ts';
 import { KubeApiError } from '../../common/ports/kubeApi.ts';
 import { PODS, RESOURCE_QUOTAS } from '../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../common/schema/kubeObjects.ts';
@@ -130,6 +131,57 @@ describe('preemption', () => {
     await world.clock.advance(45_000);
     expect(statusOf('web').counts?.running).toBe(2);
     expect(statusOf('batch').preempted).toHaveLength(2);
+  });
+
+  const NAMES = ['web/one', 'web/two', 'web/three'];
+  const template = { image: 'shop:1', resources: { cpus: '1', mem: '64Mi' } };
+  const addThree = () => {
+    for (const name of NAMES)
+      world.make(SERVICE_JOBS, name, { role: 'web', tier: 'production', template });
+  };
+  const phasesOf = (name: string) =>
+    world.serviceStatus(name).preemptions?.map(({ phase }) => phase) ?? [];
+
+  test('the dry runs of several jobs overlap, and each job gets its own victim', async () => {
+    addThree();
+    await world.clock.advance(500);
+    let [open, most] = [0, 0];
+    onDryRun = async () => {
+      most = Math.max(most, ++open);
+      await sleep(world.clock, 300);
+      open -= 1;
+    };
+    await world.clock.advance(45_000);
+    expect([most, NAMES.flatMap(phasesOf)]).toEqual([3, Array(3).fill('Completed')]);
+  });
+
+  test('several jobs together stop tasks only for what the ResourceQuota admits', async () => {
+    limitPods(2);
+    addThree();
+    await world.clock.advance(45_000);
+    expect(NAMES.flatMap(phasesOf)).toEqual(['Completed', 'Completed']);
+  });
+
+  test('a victim that ends during the dry runs leaves its quota to the plan', async () => {
+    addNode('node-2', {});
+    world.quota('batch', { limits: { cpus: '3' } });
+    world.make(SERVICE_JOBS, 'batch/low', { role: 'batch', template });
+    const large = { ...template, resources: { cpus: '3' } };
+    world.make(SERVICE_JOBS, 'batch/high', { role: 'batch', priority: 5, template: large });
+    await world.clock.advance(500);
+    onDryRun = async () => {
+      onDryRun = () => Promise.resolve();
+      world.api.patch(
+        PODS,
+        (world.pods[0] as Pod).metadata,
+        'merge',
+        { status: { phase: 'Failed' } },
+        { subresource: 'status' },
+      );
+      await sleep(world.clock, 1_500);
+    };
+    await world.clock.advance(45_000);
+    expect(phasesOf('batch/high')).toEqual(['Completed']);
   });
 });
 

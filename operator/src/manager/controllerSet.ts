@@ -275,6 +275,7 @@ function createAllocation(options: WiringOptions, ownSources: readonly WorkloadS
     onSync: (key) => holds.successors.noteWorkload(key),
     priorityClasses: config.priorityClasses,
     shares: () => preemption.shares(),
+    decided: () => holds.decided.list,
     onUnusable: (hold) => holds.successors.noteUnusable(hold),
     isDrained: (task) => holds.successors.isDrained(task),
   });

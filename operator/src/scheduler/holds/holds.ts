@@ -37,7 +37,7 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { World } from '../../runtime/world.ts';
 import { jobOfPod } from '../../tasks/jobOfPod.ts';
 import { timeOf } from '../../tasks/podTimes.ts';
-import { taskViewOf } from '../../tasks/taskView.ts';
+import { type TaskView, taskViewOf } from '../../tasks/taskView.ts';
 import type { Workloads } from '../workload.ts';
 import { ComingRoomHolds } from './comingRoomHolds.ts';
 import { gatherEndedHolds } from './endedHolds.ts';
@@ -93,6 +93,7 @@ export class Holds {
   readonly gathered: GatheredHolds;
   readonly decided = new DecidedStarts({
     tasksOn: (agent) => this.#figuresOf({ agent })?.ledger.tasks ?? [],
+    hasEnded: (task) => hasEnded(this.#options.world, task),
     onOutdated: (key) => this.#doubted.add(key),
   });
   /**
@@ -296,15 +297,15 @@ export class Holds {
   }
 }
 
-function withFreedRoom({ pods }: World, table: HoldTable, verdict: Decided): Decided {
+function hasEnded({ pods }: World, { pod: { metadata } }: TaskView): boolean {
+  const pod = pods.get(metadata);
+  return pod === undefined || pod.metadata.uid !== metadata.uid || taskViewOf(pod).terminal;
+}
+
+function withFreedRoom(world: World, table: HoldTable, verdict: Decided): Decided {
   const { state, deferred, deferredFor = [] } = verdict;
   if (deferred === undefined) return verdict;
-  const ended = table.poll(() =>
-    deferredFor.filter(({ pod: { metadata } }) => {
-      const pod = pods.get(metadata);
-      return pod === undefined || pod.metadata.uid !== metadata.uid || taskViewOf(pod).terminal;
-    }),
-  );
+  const ended = table.poll(() => deferredFor.filter((task) => hasEnded(world, task)));
   return { state, deferred: subtract(deferred, sumOf(ended.map(({ resources }) => resources))) };
 }
 

@@ -26,6 +26,7 @@ export const promisedStart = (
 interface Options {
   /** Returns the tasks of an agent, including those that are being launched. */
   readonly tasksOn: (agent: AgentId) => readonly TaskView[];
+  readonly hasEnded: (task: TaskView) => boolean;
   /** Called with the `holdKey` of each plan that is outdated by the time it is stored. */
   readonly onOutdated: (key: string) => void;
 }
@@ -35,12 +36,22 @@ interface Options {
  * Their room is not kept meanwhile, so a plan is *outdated* if another task starts on its agent.
  */
 export class DecidedStarts {
-  list: readonly PromisedStart[] = [];
+  readonly #starts = new Set<{ start: PromisedStart; readonly victims: readonly TaskView[] }>();
   readonly #options: Options;
   readonly #seen = new Map<string, { agent: AgentId; tasks: ReadonlySet<string> }>();
 
   constructor(options: Options) {
     this.#options = options;
+  }
+
+  /** A promise takes over the quota of each victim that ends by itself. */
+  get list(): readonly PromisedStart[] {
+    return Array.from(this.#starts, (entry) => {
+      const live = entry.victims.filter((task) => !this.#options.hasEnded(task));
+      if (live.length < entry.start.replaces.length)
+        entry.start = promisedStart(entry.start, entry.start, live);
+      return entry.start;
+    });
   }
 
   isOutdated(key: string): boolean {
@@ -52,13 +63,12 @@ export class DecidedStarts {
     planned: readonly { readonly task: PendingTask; readonly plan: PreemptionPlan }[],
     store: () => Promise<T>,
   ): Promise<T> {
-    const own = new Set(
-      planned.map(({ task: { group, instance }, plan }) =>
-        promisedStart(group, { instance, agent: plan.agent.id }, plan.victims),
-      ),
-    );
-    this.list = [...this.list, ...own];
-    const stopping = [...own].filter(({ replaces }) => replaces.length > 0);
+    const own = planned.map(({ task: { group, instance }, plan: { agent, victims } }) => ({
+      start: promisedStart(group, { instance, agent: agent.id }, victims),
+      victims,
+    }));
+    for (const entry of own) this.#starts.add(entry);
+    const stopping = own.map(({ start }) => start).filter(({ replaces }) => replaces.length > 0);
     for (const [agent, starts] of Map.groupBy(stopping, (start) => start.agent)) {
       const tasks = new Set(this.#options.tasksOn(agent).map(({ key }) => key));
       for (const start of starts) this.#seen.set(holdKey(start), { agent, tasks });
@@ -68,7 +78,7 @@ export class DecidedStarts {
         if (this.isOutdated(key)) this.#options.onOutdated(key);
         this.#seen.delete(key);
       }
-      this.list = this.list.filter((start) => !own.has(start));
+      for (const entry of own) this.#starts.delete(entry);
     });
   }
 }

@@ -79,16 +79,19 @@ export interface PlannedTask {
  * Carries out the preemption plans of one workload, as far as the API server accepts them in a dry
  * run. The function records the preemptions in one write and changes no Pod. The preemption
  * controller evicts the victims later.
+ * Input: `mayStore` gets the number of accepted plans, and may delay or cancel the write.
  * Output: the reason, if the API server has refused an eviction.
  */
 export async function applyPlans(
   tools: PlanTools,
   planned: readonly PlannedTask[],
   { forecast }: PreemptionState,
+  mayStore?: (agreed: number) => Promise<boolean>,
 ): Promise<string | undefined> {
   const key = planned[0]?.task.group.jobKey ?? '';
   const evicts = planned.some(({ plan }) => plan.victims.length > 0);
   const { agreed, refusal } = evicts ? await askServer(tools, key, planned) : { agreed: planned };
+  if (mayStore && !(await mayStore(agreed.length))) return refusal;
   const workload = tools.workloads.get(key);
   if (workload === undefined || agreed.length === 0) return refusal;
   const { holds } = tools;
@@ -217,7 +220,7 @@ async function refusalsAmong(
   return refusals;
 }
 
-function requestFor(
+export function requestFor(
   { world }: PlanTools,
   { task: { group, instance }, plan }: PlannedTask,
 ): HoldRequest {

@@ -3,6 +3,7 @@ import { isEmpty, min, subtract, sumOf } from '../../../../common/model/resource
 import { hasQuota } from '../../allocator/quotaCheck.ts';
 import { hasReclaim } from '../../allocator/sharingAt.ts';
 import type { RoleSpec } from '../../allocator/types.ts';
+import { holdKey, PURPOSES } from '../../capacity/hold.ts';
 import { slotsLeft } from '../../capacity/podSlots.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import type { Offer } from '../../offers/types.ts';
@@ -113,7 +114,7 @@ function forecastOf(
     index,
     possibleAgents,
     shares,
-    quota: quotaOfTasks(index, gathered, roles),
+    quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),
     podSlots: { left: (agent) => slotsLeft(world, agent, allocation.lastFigures(agent)?.ledger) },
@@ -144,6 +145,7 @@ function quotaOfTasks(
   index: PreemptionSources['index'],
   gathered: GatheredSnapshot,
   roles: readonly RoleSpec[],
+  requests: readonly HoldRequest[],
 ): QuotaUse | undefined {
   if (!roles.some(hasQuota)) return undefined;
   const { agents, sums, roles: actual } = gathered.snapshot;
@@ -153,5 +155,16 @@ function quotaOfTasks(
     sums && hasReclaim(roles) === hasReclaim(actual)
       ? sums.withoutHolds()
       : { agents, roles, frameworks: [], filters: [], allocations: index.condensed(agents) };
-  return { ...quotaUseOf(ofTasks, ledgerWithoutHolds(gathered)), roles };
+  // A plan that is being stored has a promise. If the forecast starts its task, that would count twice.
+  const planned = new Set(
+    requests
+      .filter(
+        ({ purpose }) => purpose === PURPOSES.plannedPreemption || purpose === PURPOSES.comingRoom,
+      )
+      .map(holdKey),
+  );
+  const ledger = ledgerWithoutHolds(gathered).filter(
+    ({ jobKey, instance }) => instance === undefined || !planned.has(holdKey({ jobKey, instance })),
+  );
+  return { ...quotaUseOf(ofTasks, ledger), roles };
 }

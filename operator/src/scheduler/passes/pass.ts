@@ -2,6 +2,7 @@ import { sleep } from '../../../../common/ports/clock.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
 import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
+import { PlanBatch } from './planBatch.ts';
 
 /**
  * Caches the cluster state and the waiting groups (*contenders*) for one preemption pass.
@@ -11,6 +12,7 @@ import { type GatheredState, gatherPreemption } from './gatherPreemption.ts';
  * decide again first.
  */
 export class Pass {
+  readonly batch: PlanBatch;
   readonly #tools: PlanTools;
   readonly #readContenders: () => readonly Contender[];
   #state:
@@ -22,6 +24,7 @@ export class Pass {
   #formerVisits = 0;
 
   constructor(tools: PlanTools, readContenders: () => readonly Contender[]) {
+    this.batch = new PlanBatch(tools);
     this.#tools = tools;
     this.#readContenders = readContenders;
     this.#sliceStartMs = tools.clock.monotonicMs();
@@ -31,7 +34,8 @@ export class Pass {
     const { index, refusedEvictions } = this.#tools;
     if (this.#state?.changes === index.changes) return this.#state.of;
     this.dropState();
-    const of = gatherPreemption(this.#tools, refusedEvictions.current());
+    const holds = { gathered: this.#tools.holds.gathered, requests: () => this.batch.requests() };
+    const of = gatherPreemption({ ...this.#tools, holds }, refusedEvictions.current());
     this.#state = { of, slice: this.#slice, changes: index.changes };
     return of;
   }

@@ -27,13 +27,15 @@ import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
 import { releaseTakenRoom } from './ownRoom.ts';
 import { Pass } from './pass.ts';
-import { planRoom, type RoomPlan } from './planRoom.ts';
+import type { PlanBatch } from './planBatch.ts';
+import { MAX_GROUP_VISITS, planRoom, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
 import { gatherYielding, sparesVictims } from './yieldingHolds.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
- * This limit keeps the pass short, and keeps one tier from starving the next.
+ * This limit keeps the pass short, and keeps one tier from starving the next. Searches whose plans
+ * join the batch have `MAX_GROUP_VISITS` more, so many jobs are served as fast as one with many instances.
  */
 const BUDGETS = [
   { tier: 'production', maxVisits: 150_000 },
@@ -73,7 +75,7 @@ interface Outcome {
  *    Before its turns, each tier serves updates (`preemptForUpdate`) and tries moves (`MovePasses`).
  * 4. If a turn has a plan, ask the API server whether it would allow the evictions and the new
  *    Pods. Then store the plan in the workload's `status.preemptions`, which also creates a hold
- *    (`applyPlans`).
+ *    (`applyPlans`). The next turns need not wait for the answers (`PlanBatch`).
  * 5. Begin to gather room for a group that still has none (`GatheringPasses`).
  * 6. Tell the workloads whose reason for waiting has changed.
  *
@@ -269,8 +271,9 @@ export class PreemptionPasses {
       await this.#serveUpdates(pass, tier);
       if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
       const before = pass.visits;
+      let fruitful = 0;
       for (const next of this.#inOrder(inTier.get(tier) ?? [])) {
-        if (pass.visits - before >= maxVisits) break;
+        if (pass.visits - before >= maxVisits + Math.min(fruitful, MAX_GROUP_VISITS)) break;
         // A sleeping group uses up its turn, so that it overtakes no other group when it wakes.
         if (this.#sleeps(next)) {
           this.#noteTurn(next);
@@ -281,7 +284,22 @@ export class PreemptionPasses {
         // to get a plan, and a plan based on an outdated forecast would have to be made again.
         if (this.#isPromising(next) && pass.visits === before) pass.refresh();
         if (tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
+        const [visits, plans] = [pass.visits, pass.batch.size];
         await this.#takeTurn(pass, next, version);
+        if (pass.batch.size > plans) fruitful += pass.visits - visits;
+      }
+      await this.#finishBatch(pass, version);
+    }
+  }
+
+  async #finishBatch(pass: Pass, version: number): Promise<void> {
+    while (!pass.batch.isEmpty) {
+      const again = await pass.batch.finish();
+      pass.dropState();
+      pass.dropContenders();
+      for (const contender of again) {
+        if (pass.isSliceOver) await pass.yield();
+        await this.#takeTurn(pass, contender, version);
       }
     }
   }
@@ -343,15 +361,17 @@ export class PreemptionPasses {
       if (roomPlan.hasChangedState) pass.dropState();
       return;
     }
-    if (
-      pass.isAged &&
-      (roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0)
-    ) {
+    const writes = roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0;
+    const batch = !displace && pass.batch.takes(roomPlan) ? pass.batch : undefined;
+    if (writes && (pass.isAged || !(batch || pass.batch.isEmpty))) {
       pass.dropState();
+      if (!batch) await this.#finishBatch(pass, version);
       if (pass.isSliceOver) await pass.yield();
       pass.refresh();
-      await this.#takeTurn(pass, contender, version);
-    } else if (!(await this.#serve(contender, roomPlan, { state, version }))) {
+      return await this.#takeTurn(pass, contender, version);
+    }
+    pass.batch.noteTurn(contender);
+    if (!(await this.#serve(contender, roomPlan, { state, version, batch }))) {
       pass.dropState();
       if (displace) await this.#tolerate(displace(roomPlan.agents));
     }
@@ -429,7 +449,11 @@ export class PreemptionPasses {
   async #serve(
     contender: Contender,
     roomPlan: RoomPlan,
-    { state, version }: { readonly state: GatheredState; readonly version: number },
+    {
+      state,
+      version,
+      batch,
+    }: { state: GatheredState; version: number; batch: PlanBatch | undefined },
   ): Promise<boolean> {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
@@ -459,14 +483,23 @@ export class PreemptionPasses {
       );
     }
     if (due.length === 0) return !roomPlan.hasChangedState && useless.length === 0;
+    const noteRefusal = (why: string | undefined): void => {
+      if (why !== undefined)
+        this.#outcomes.set(queue, blocked(group, `preemption is blocked ${why}`));
+    };
+    if (batch) {
+      batch
+        .apply(contender, roomPlan, state)
+        .then(noteRefusal, (error) => this.#errors.push(error));
+      return false;
+    }
     const apply = roomPlan.isWhole ? applyWhole : applyPlans;
     const refusal = await this.#tolerate(
       this.#tools.holds.decided.during(due, () => apply(this.#tools, due, state)),
     );
     releaseTakenRoom(this.#tools, jobKey, roomPlan);
     if (roomPlan.isWhole) this.#noteHolds();
-    if (refusal !== undefined)
-      this.#outcomes.set(queue, blocked(group, `preemption is blocked ${refusal}`));
+    noteRefusal(refusal);
     return false;
   }
 

@@ -27,6 +27,8 @@ export interface AdmissionOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly workloads: Workloads;
+  /** Returns the instances whose plans are being stored, in the order of their decisions. */
+  readonly decided?: (() => readonly { jobKey: string; instance: number }[]) | undefined;
   readonly priorityClasses?: PriorityClasses | undefined;
   /**
    * Called during each check that reads the ResourceQuotas. `key` names the workload. `charges`
@@ -224,13 +226,21 @@ export class AdmissionCheck {
    */
   #promisedToOthers({ key, object }: Workload): readonly Pod[] {
     const { workloads } = this.#options;
-    const all = [...workloads.preempting(), ...workloads.gathering()];
+    const decided = this.#options.decided?.() ?? [];
+    const own = decided.findIndex(({ jobKey }) => jobKey === key);
+    const earlier = Map.groupBy(decided.slice(0, Math.max(own, 0)), ({ jobKey }) => jobKey);
+    const planning = [...earlier.keys()].flatMap((other) => workloads.get(other) ?? []);
+    const all = [...workloads.preempting(), ...workloads.gathering(), ...planning];
     return [...new Map(all.map((other) => [other.key, other])).values()].flatMap((other) => {
       if (other.key === key || other.object.metadata.namespace !== object.metadata.namespace)
         return [];
       const { preemptions, gathering } = other.records;
       const places = gathering?.phase === 'Starting' ? placesOf(gathering) : [];
-      const promised = [...preemptions.filter(isOpen), ...places];
+      const promised = [
+        ...preemptions.filter(isOpen),
+        ...places,
+        ...(earlier.get(other.key) ?? []),
+      ];
       return this.#podsToCome(other, new Set(promised.map(({ instance }) => instance)));
     });
   }

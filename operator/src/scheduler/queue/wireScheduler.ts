@@ -26,6 +26,7 @@ interface Options
     | 'onSync'
     | 'shares'
     | 'isDrained'
+    | 'decided'
   > {
   /** All workloads that preempt, including frameworks. */
   readonly takers: WorkloadSchedulerOptions['workloads'];
@@ -50,6 +51,7 @@ export function wireScheduler(options: Options): WorkloadScheduler {
     onSync: options.onSync,
     shares: options.shares,
     isDrained: options.isDrained,
+    decided: options.decided,
     jobUse: allocation.jobUse(),
     guarantees: () => guaranteesAtRisk(options),
     kept: () => {

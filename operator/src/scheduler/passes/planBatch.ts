@@ -1,0 +1,124 @@
+import { isKubeError } from '../../../../common/ports/kubeApi.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import type { HoldRequest } from '../holds/holdBook.ts';
+import { liveVictims } from '../records/preemptionRecords.ts';
+import { applyPlans, type PlanTools, requestFor } from './applyPlans.ts';
+import type { Contender } from './decideTurns.ts';
+import type { GatheredState } from './gatherPreemption.ts';
+import type { RoomPlan } from './planRoom.ts';
+
+const MAX_WORKLOADS = 32;
+
+interface Entry {
+  readonly requests: readonly HoldRequest[];
+  /** True if all these plans are stored, and all earlier ones. */
+  readonly isStored: Promise<boolean>;
+}
+
+/**
+ * The plans that a pass has decided and is still storing. The pass goes on meanwhile, so a workload
+ * does not wait for the dry runs of all workloads before it. Later searches count these plans as
+ * holds. If a plan is not stored, the searches that counted on it are repeated.
+ */
+export class PlanBatch {
+  readonly #tools: PlanTools;
+  #entries: Entry[] = [];
+  /** The groups that search again if a plan is not stored. */
+  #turns = new Set<Contender>();
+  readonly #conflicted = new Set<string>();
+
+  constructor(tools: PlanTools) {
+    this.#tools = tools;
+  }
+
+  get size(): number {
+    return this.#entries.length;
+  }
+
+  get isEmpty(): boolean {
+    return this.#entries.length === 0;
+  }
+
+  /** Whether the plans can join. They cannot if they change more than a hold shows to later searches. */
+  takes({ due, isWhole, hasChangedState }: RoomPlan): boolean {
+    if (isWhole || hasChangedState || this.#entries.length >= MAX_WORKLOADS) return false;
+    if (this.isEmpty && due.every(({ plan }) => plan.victims.length === 0)) return false;
+    return due.every(
+      ({ task: { group }, plan }) =>
+        plan.rescind.length === 0 &&
+        plan.rule !== 'ReclaimFairShare' &&
+        group.offer === undefined &&
+        this.#entries.every(({ requests }) => requests[0]?.jobKey !== group.jobKey),
+    );
+  }
+
+  /** Returns all hold requests, with those of the plans that have none yet. */
+  requests(): readonly HoldRequest[] {
+    const { holds, world } = this.#tools;
+    if (this.isEmpty) return holds.requests();
+    const held = new Set(holds.requests().map(holdKey));
+    const planned = this.#entries
+      .flatMap(({ requests }) => requests)
+      .filter((request) => !held.has(holdKey(request)))
+      .map((request) => {
+        const victims = request.victims.map(({ key, pod, role, jobKey = '' }) => ({
+          pod: key,
+          role,
+          job: jobKey,
+          uid: pod.metadata.uid ?? '',
+        }));
+        return { ...request, victims: liveVictims(world, { victims }) };
+      });
+    return [...holds.requests(), ...planned];
+  }
+
+  /** Notes a search that has counted on the plans so far. */
+  noteTurn(contender: Contender): void {
+    if (!this.isEmpty) this.#turns.add(contender);
+  }
+
+  /** Like `applyPlans`. The dry runs begin now, and the write waits for the earlier plans. */
+  apply(
+    contender: Contender,
+    { due }: RoomPlan,
+    state: GatheredState,
+  ): Promise<string | undefined> {
+    const tools = this.#tools;
+    const requests = due.map((each) => requestFor(tools, each));
+    const previous = this.#entries.at(-1)?.isStored ?? Promise.resolve(true);
+    let isComplete = false;
+    const mayStore = async (agreed: number): Promise<boolean> => {
+      const isValid = await previous;
+      if (isValid || agreed === 0) this.#turns.delete(contender);
+      isComplete = isValid && agreed === due.length;
+      return isValid;
+    };
+    const applied = tools.holds.decided.during(due, () => applyPlans(tools, due, state, mayStore));
+    const isStored = applied.then(
+      () => isComplete,
+      (error: unknown) => {
+        this.#noteFailure(contender, error);
+        return false;
+      },
+    );
+    this.#entries.push({ requests, isStored });
+    return applied;
+  }
+
+  /** A workload's own status write must not cost it its turn, so it has a second one in a pass. */
+  #noteFailure(contender: Contender, error: unknown): void {
+    const { jobKey } = contender.tasks[0].group;
+    this.#turns.delete(contender);
+    if (!isKubeError(error, 'conflict') || this.#conflicted.has(jobKey)) return;
+    this.#conflicted.add(jobKey);
+    this.#turns = new Set([contender, ...this.#turns]);
+  }
+
+  /** Waits for all plans, and empties the batch. Returns the groups that must search again. */
+  async finish(): Promise<readonly Contender[]> {
+    const stored = await Promise.all(this.#entries.map(({ isStored }) => isStored));
+    const again = stored.every(Boolean) ? [] : [...this.#turns];
+    [this.#entries, this.#turns] = [[], new Set()];
+    return again;
+  }
+}
