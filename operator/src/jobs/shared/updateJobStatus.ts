@@ -51,8 +51,7 @@ export async function updateJobStatus<T extends JobObject>(
       : decideStatusDelay({ status: stored, isQueued: memory.isQueued === true }, plan);
   const waitMs = equalJson(stored, status) ? 0 : pace.waitMs(facts.key, MAX_DELAY_MS[change]);
   if (waitMs === 0) await writeStatus<JobObject>(kube, ref, object, status);
-  // Instances that wait only for their turn need no event.
-  const isNews = isNew && waitMs === 0 && !(isQueued && condition.reason === 'InstancesPending');
+  const isNews = isNew && waitMs === 0 && !isOnItsWay(plan, before?.reason);
   if ((warns || isNews) && memory.warned !== condition.reason)
     recorder.event(object, type, condition.reason, condition.message);
   memory.warned = warns && waitMs > 0 ? condition.reason : undefined;
@@ -64,6 +63,15 @@ export async function updateJobStatus<T extends JobObject>(
   recordDropped(recorder, object, status);
   return undefined;
 }
+
+/** Instances that wait only for their turn, or have just got their Pods, need no event. */
+const isOnItsWay = (
+  { condition: { reason }, isQueued }: JobPlan<JobStatus>,
+  before = 'InstancesPending',
+): boolean =>
+  reason === 'InstancesPending'
+    ? isQueued
+    : reason === 'InstancesStarting' && before === 'InstancesPending';
 
 function recordScaling(recorder: Recorder, object: JobObject, status: JobStatus): void {
   const [from, to] = [object.status?.counts?.desired, status.counts?.desired];
