@@ -9,7 +9,7 @@ import {
   Trial,
 } from '../../bench/fairness/trial.ts';
 import { parseTime } from '../../common/model/timestamps.ts';
-import { PODS } from '../../common/schema/kubeKinds.ts';
+import { EVENTS, PODS } from '../../common/schema/kubeKinds.ts';
 import { ADHOC_JOBS, type JobObject, SERVICE_JOBS } from '../../common/schema/mezzoKinds.ts';
 import { onNode } from './jobs.ts';
 import { type Change, editService, TOPOLOGY } from './untidy/changes.ts';
@@ -27,6 +27,16 @@ function statusOf({ api }: Trial, name: string) {
   return jobs.find(({ metadata }) => metadata.name === name)?.status ?? {};
 }
 
+test('a job that need not wait has events only for its start and its end', async () => {
+  const trial = new Trial();
+  await trial.play([...nodes(1), ...ROLES]);
+  await trial.play([job('a', 1, { runSeconds: 5 })], 20);
+  expect([...trial.api.all(EVENTS)]).toMatchObject([
+    { reason: 'Running' },
+    { reason: 'AllInstancesFinished' },
+  ]);
+});
+
 describe('reclaim', () => {
   test('a lent guarantee comes back within the grace period, also for a task of a whole node', async () => {
     const trial = new Trial(AT_ONCE);
@@ -40,6 +50,30 @@ describe('reclaim', () => {
     expect(await trial.timeToRun(job('b', 1, { cpus: 2 }))).toBeLessThan(10);
     expect(statusOf(trial, 'b').preemptions).toMatchObject([{ rule: 'ReclaimGuarantee' }]);
     expect(trial.victims.size).toBe(2);
+  });
+
+  test.each([
+    ['takes their room and reclaims the rest', 4, '4:0:1'],
+    ['reclaims nothing if it exceeds the guarantee', 5, '7:1:0'],
+  ])('beside lower priorities within the guarantee, a task %s', async (_name, cpus, split) => {
+    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, reclaim: 'Guarantee' } });
+    await trial.play([
+      ...nodes(1),
+      ...ROLES,
+      quota('b', { guarantees: { cpus: 4 } }),
+      job('b', 1),
+      job('a', 7),
+    ]);
+    await trial.play([job('high', 1, { role: 'b', cpus, priority: 5 })], 20);
+    expect(trial.split('a', 'b', 'high')).toBe(split);
+  });
+
+  test('a lower priority stays if its room is of no use to the task that reclaims', async () => {
+    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, reclaim: 'Guarantee' } });
+    await trial.play([...nodes(1, { name: 'small', cpus: 1 }), ...ROLES, job('b', 1)]);
+    await trial.play([...nodes(1), quota('b', { guarantees: { cpus: 4 } }), job('a', 8)]);
+    await trial.play([job('high', 1, { role: 'b', cpus: 4, priority: 5 })], 20);
+    expect([trial.split('a', 'b', 'high'), trial.victims.size]).toEqual(['4:1:1', 4]);
   });
 
   test('production replaces borrowers one for one, and stops at the guarantee', async () => {

@@ -6,6 +6,7 @@ import {
   reclaim as reclaimInCluster,
   returnsFromDrain,
   withoutLaterTasks,
+  withoutLowerPriorities,
 } from '../sharing/judgeReclaim.ts';
 import type { Decision, SharingOracle } from '../sharing/oracle.ts';
 import { hasRoom, placing } from '../sharing/room.ts';
@@ -127,7 +128,11 @@ function hasClaim({ scene, job, records }: Decision, node: string): boolean {
     (pod) => victims.includes(pod) || moving.includes(pod.task?.job ?? ''),
   );
   const size = job.amounts.gpus ? { gpus: job.amounts.gpus } : job.amounts;
-  return [after, onlyPool(after, poolAt(scene, node).name)].some((part) =>
+  const { name } = poolAt(scene, node);
+  return [
+    withoutLowerPriorities({ scene, job, records }, after),
+    withoutLowerPriorities({ scene: onlyPool(scene, name), job, records }, onlyPool(after, name)),
+  ].some((part) =>
     lineage(job.role).some((path) => roomFor(size, guarantee(part, path), used(part, path)) > 0),
   );
 }

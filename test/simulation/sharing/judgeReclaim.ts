@@ -10,12 +10,14 @@ import {
   SPARE,
 } from '../untidy/essential.ts';
 import { faultsOn, mayDisplace } from '../untidy/reference.ts';
+import { guarantee, used } from './entitlements.ts';
 import { type Decision, NOTICE_MS, type SharingOracle, START_MS } from './oracle.ts';
 import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
   activeTasks,
   ageSeconds,
   dropping,
+  lineage,
   nextCount,
   openRecords,
   ownerOf,
@@ -56,7 +58,12 @@ export const reclaim: SharingOracle = {
         isLastResort ||= standing === 'entitled' || standing === 'base';
         const isGuaranteed = staysWithin(after, 'guaranteed', need, owner.role);
         if (rule === 'ReclaimGuarantee') {
-          if (!isGuaranteed) yield 'the taker ends above its guarantee';
+          const higher = { ...after, scene: withoutLowerPriorities(decision, after.scene) };
+          if (
+            !isGuaranteed &&
+            !(standing === 'borrowed' && staysWithin(higher, 'guaranteed', need, owner.role))
+          )
+            yield 'the taker ends above its guarantee';
           continue;
         }
         if (returnsFromDrain(decision, pod)) continue;
@@ -128,6 +135,27 @@ export function withoutLaterTasks(plans: Plans, victim: LivePod, scene = plans.s
     .flatMap((other) => activeTasks(scene, other));
   const grades = gradesOf(scene, peers);
   return dropping(scene, (pod) => grades[peers.indexOf(pod)] === SPARE);
+}
+
+/** While a role is below a guarantee, its lower priorities use none of it. Source: docs/reference/scheduling-rules.md. */
+export function withoutLowerPriorities({ scene, job, records }: Plans, after: Scene): Scene {
+  const isBelow = lineage(job.role).some((path) => {
+    const bound = guarantee(scene, path);
+    const named = (Object.keys(bound) as (keyof typeof bound)[]).filter(
+      (name) => job.amounts[name],
+    );
+    return named.length > 0 && named.every((name) => used(scene, path)[name] < (bound[name] ?? 0));
+  });
+  if (!isBelow || job.gang !== undefined || records.length > 1) return after;
+  return dropping(after, (pod) => {
+    const owner = ownerOf(scene, pod);
+    return (
+      owner?.role === job.role &&
+      owner.tier === job.tier &&
+      owner.priority < job.priority &&
+      !owner.gang
+    );
+  });
 }
 
 /** Returns the grade of the task for which a victim falls. The records of a decision serve one task each. */

@@ -183,6 +183,16 @@ test('an entitled victim is allowed only if the borrowed tasks do not suffice', 
   expect(judge(budget('b-1', 1))).toEqual([expect.stringContaining('would have sufficed')]);
 });
 
+test.each([
+  ['below its guarantee, for a higher priority', '1', 5, false],
+  ['below its guarantee, for an equal priority', '1', 0, true],
+  ['at its guarantee, for a higher priority', '11', 5, true],
+])('a role reclaims beyond its guarantee while it is %s', (_name, on, priority, isFault) => {
+  const jobs = [job('a', 2, '221'), job('c', 1, on), job('c', 2, '', { priority })];
+  const faults = faultsOfReclaim(moment(jobs, guaranteeing('c', 2)), 'a-2', 'ReclaimGuarantee');
+  expect(faults.includes('the taker ends above its guarantee')).toBe(isFault);
+});
+
 test("a task within its part of a parent's guarantee is no victim", () => {
   const jobs = [job('a/x', 2, '1'), job('a/y', 1, '112222'), job('b', 1, '')];
   const now = moment(jobs, guaranteeing('a', 4));

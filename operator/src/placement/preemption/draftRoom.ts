@@ -4,10 +4,12 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Candidates } from './candidates.ts';
+import { keepNeeded, removeLowerPriorities } from './lowerPriorities.ts';
 import { Rights } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { explain, type FailedSearch, type NoPlan, searchAgents } from './searchAgents.ts';
 import { type SearchStep, searchSteps } from './searchSteps.ts';
+import { MAX_VICTIMS } from './searchVictims.ts';
 import type { Draft, VictimRules } from './spareVictims.ts';
 import { expectEnd, type PreemptionState } from './state.ts';
 import type { Terms } from './terms.ts';
@@ -74,6 +76,8 @@ export function draftRoom(
 ): Drafted {
   const { lastResortFrom, ...drafted } = draftOneByOne(state, group, wanted, agents);
   const { drafts } = drafted;
+  if (drafts.length === 0 && !group.gang && !wanted.stopsNothing)
+    return draftOverLowerPriorities(state, group, { wanted, agents }, drafted);
   const first = drafts.findIndex(({ victims }) => victims.length > 0);
   if (first < 0 || first >= lastResortFrom || lastResortFrom >= drafts.length) return drafted;
   const [free, rest] = [drafts.slice(0, first), drafts.slice(first)];
@@ -94,6 +98,29 @@ export function draftRoom(
     draft.placed = state.forecast.place(group, draft.placed.agent);
   }
   return drafted;
+}
+
+/** Finds room for one task that needs both lower priorities of its role and borrowed tasks. */
+function draftOverLowerPriorities(
+  state: PreemptionState,
+  group: TaskGroup,
+  { wanted, agents }: { readonly wanted: Wanted; readonly agents: readonly AllocatorAgent[] },
+  failed: Drafted,
+): Drafted {
+  const lower = removeLowerPriorities(state, group, wanted);
+  if (lower.length === 0) return failed;
+  const found = draftOneByOne(state, group, { ...wanted, tasks: 1, isLastResort: false }, agents);
+  const changesAtMs = Math.min(failed.changesAtMs, found.changesAtMs);
+  const [draft] = found.drafts;
+  const rules = new Map(found.rules);
+  if (draft !== undefined && !rules.values().some((rule) => rule === 'ReclaimFairShare')) {
+    for (const task of keepNeeded(state, draft, lower)) rules.set(task, 'PriorityWithinRole');
+    draft.victims = [...rules.keys()];
+    if (rules.size <= MAX_VICTIMS) return { ...found, rules, changesAtMs };
+  }
+  undraft(state, found.drafts);
+  for (const task of lower) expectEnd(state, task, -1);
+  return { ...failed, changesAtMs };
 }
 
 /**
