@@ -113,7 +113,7 @@ function draftOverLowerPriorities(
   const changesAtMs = Math.min(failed.changesAtMs, found.changesAtMs);
   const [draft] = found.drafts;
   const rules = new Map(found.rules);
-  if (draft !== undefined && !rules.values().some((rule) => rule === 'ReclaimFairShare')) {
+  if (draft !== undefined && ![...rules.values()].includes('ReclaimFairShare')) {
     for (const task of keepNeeded(state, draft, lower)) rules.set(task, 'PriorityWithinRole');
     draft.victims = [...rules.keys()];
     if (rules.size <= MAX_VICTIMS) return { ...found, rules, changesAtMs };

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { rolePath } from '../../../../common/model/ids.ts';
 import {
   agentWith,
   preemptionState,
@@ -59,7 +60,7 @@ test('the search tries no sets of victims if all of them free too little of a li
     tasks,
     roles: [roleWith('team', { limits: { cpus: 12 } })],
   });
-  const group = waitingGroup({ cpus: 9 }, { role: 'team' });
+  const group = waitingGroup({ cpus: 9 }, { role: rolePath('team') });
   expect(decidePreemption(state, group, { tasks: 1 }).plans).toEqual([]);
   expect(state.forecast.visits).toBeLessThan(500);
 });

@@ -114,3 +114,11 @@ function alternate<T>(lists: readonly (readonly T[])[]): readonly T[] {
     for (const [round, item] of list.entries()) (rounds[round] ??= []).push(item);
   return rounds.flat();
 }
+
+/** Sums up the waiting members of a gang. Its key describes only one part, and any part may change. */
+export const membersOf = ({ tasks }: Contender): string | undefined =>
+  tasks[0].group.gang &&
+  Array.from(
+    Map.groupBy(tasks, ({ group }) => group),
+    ([group, { length }]) => `${length} ${queuesOf(group).at(-1)}`,
+  ).join();

@@ -16,6 +16,7 @@ import {
   type Contender,
   decideTurns,
   essentialsFirst,
+  membersOf,
   queuesOf,
   withEssentials,
 } from './decideTurns.ts';
@@ -28,9 +29,9 @@ import type { MovePasses } from './moves/movePasses.ts';
 import { releaseTakenRoom } from './ownRoom.ts';
 import { Pass } from './pass.ts';
 import type { PlanBatch } from './planBatch.ts';
-import { MAX_GROUP_VISITS, planRoom, type RoomPlan } from './planRoom.ts';
+import { MAX_GROUP_VISITS, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
-import { gatherYielding, sparesVictims } from './yieldingHolds.ts';
+import { searchRoom } from './searchRoom.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -356,13 +357,15 @@ export class PreemptionPasses {
     // would stay first in its queues in every pass.
     this.#noteTurn(contender);
     const stopsNothing = contender.stopsNothing === true || pause !== undefined;
-    const { state, roomPlan, displace } = this.#search(pass, { ...contender, stopsNothing });
+    const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
+    const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);
+    const { state, roomPlan, displace } = found;
     if (pause !== undefined && !roomPlan.hasPlans) {
       if (roomPlan.hasChangedState) pass.dropState();
       return;
     }
     const writes = roomPlan.due.length > 0 || this.#uselessOf(contender, roomPlan).length > 0;
-    const batch = !displace && pass.batch.takes(roomPlan) ? pass.batch : undefined;
+    const batch = !displace && pass.batch.takes(roomPlan) && pass.batch;
     if (writes && (pass.isAged || !(batch || pass.batch.isEmpty))) {
       pass.dropState();
       if (!batch) await this.#finishBatch(pass, version);
@@ -375,23 +378,6 @@ export class PreemptionPasses {
       pass.dropState();
       if (displace) await this.#tolerate(displace(roomPlan.agents));
     }
-  }
-
-  /** Searches beside all holds, and then in the room of the holds that yield to the group. */
-  #search(pass: Pass, contender: Contender) {
-    const [tools, state] = [this.#tools, pass.state()];
-    const first = planRoom(tools, state, contender);
-    const insteadOf = first.hasPlans ? victimsOf(first) : undefined;
-    if (insteadOf?.length === 0 || contender.stopsNothing || this.#hopeless.get(keyOf(contender)))
-      return { state, roomPlan: first };
-    const [{ group, sinceMs }] = contender.tasks;
-    const terms = { times: { sinceMs, nowMs: tools.clock.nowMs() }, insteadOf };
-    const { without, displace, changesAtMs } = gatherYielding(tools, state, group, terms);
-    const second = without && planRoom(tools, without, { ...contender, displaces: true });
-    state.forecast.visits += without?.forecast.visits ?? 0;
-    if (without && second && isBetter(second, first))
-      return { state: without, roomPlan: second, displace };
-    return { state, roomPlan: { ...first, changesAtMs: Math.min(first.changesAtMs, changesAtMs) } };
   }
 
   /**
@@ -449,11 +435,7 @@ export class PreemptionPasses {
   async #serve(
     contender: Contender,
     roomPlan: RoomPlan,
-    {
-      state,
-      version,
-      batch,
-    }: { state: GatheredState; version: number; batch: PlanBatch | undefined },
+    { state, version, batch }: { state: GatheredState; version: number; batch: PlanBatch | false },
   ): Promise<boolean> {
     const { tasks, stopsNothing } = contender;
     const { group } = tasks[0];
@@ -526,23 +508,7 @@ export class PreemptionPasses {
 const warningOf = ({ noPlan, changesAtMs }: Partial<Outcome> = {}): string | undefined =>
   noPlan?.kind === 'blocked' && !Number.isFinite(changesAtMs) ? noPlan.why : undefined;
 
-const victimsOf = ({ due }: RoomPlan) => due.flatMap(({ plan }) => plan.victims);
-
-const isBetter = (second: RoomPlan, first: RoomPlan): boolean =>
-  first.hasPlans
-    ? second.agents.length >= first.agents.length &&
-      sparesVictims(victimsOf(second), victimsOf(first))
-    : second.hasPlans;
-
 const keyOf = ({ queues }: Contender): string => queues.at(-1) ?? '';
-
-/** Sums up the waiting members of a gang. Its key describes only one part, and any part may change. */
-const membersOf = ({ tasks }: Contender): string | undefined =>
-  tasks[0].group.gang &&
-  Array.from(
-    Map.groupBy(tasks, ({ group }) => group),
-    ([group, { length }]) => `${length} ${queuesOf(group).at(-1)}`,
-  ).join();
 
 const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
   jobKey,
