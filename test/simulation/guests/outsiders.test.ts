@@ -6,6 +6,7 @@ import {
   PODS,
 } from '../../../common/schema/kubeKinds.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
+import { leaseOf } from '../../../operator/src/manager/operatorConfig.ts';
 import { kubeError } from '../../support/fakeApi/errors.ts';
 import { makeVolume } from '../../support/pretendScheduler.ts';
 import { placeOf } from '../podFacts.ts';
@@ -17,8 +18,13 @@ import { GuestWorld } from './guestWorld.ts';
 const AT_ONCE = { reclaim: 'FairShare', afterSeconds: 0, minRunSeconds: 0 };
 
 /** The roles `team/a` and `team/b` take their shares back at once. `plain` is outside Mezzo. */
+/** The lease has its default length, because renewals queue behind all other calls on a slow network. */
 const sharing = (...nodes: number[]): Promise<GuestWorld> =>
-  GuestWorld.start({ nodes, roles: { team: { sharing: AT_ONCE }, 'team/a': {}, 'team/b': {} } });
+  GuestWorld.start({
+    nodes,
+    config: leaseOf(15_000),
+    roles: { team: { sharing: AT_ONCE }, 'team/a': {}, 'team/b': {} },
+  });
 
 const standIns = (world: GuestWorld) => world.pods.filter(isStandIn);
 const counts = (...owners: readonly { running: readonly unknown[] }[]) =>
