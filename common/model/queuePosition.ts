@@ -1,5 +1,5 @@
 /** Positions up to this one are exact. */
-const MAX_EXACT = 10;
+export const MAX_EXACT = 10;
 
 /**
  * Rounds a position behind the tenth up to a power of ten, so that a long queue can advance without

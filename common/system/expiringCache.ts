@@ -24,6 +24,11 @@ export class ExpiringCache<Value> {
     return undefined;
   }
 
+  /** Returns the time until a value expires, or 0 if there is none. */
+  leftMs(key: string): number {
+    return Math.max(0, (this.#entries.get(key)?.untilMs ?? 0) - this.#clock.monotonicMs());
+  }
+
   /** Returns the values that have not expired. */
   values(): Value[] {
     return [...this.#entries.keys()]

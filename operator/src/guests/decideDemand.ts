@@ -1,6 +1,7 @@
 import type { JobFault, PlacementConstraint, TaskGroup } from '../../../common/model/job.ts';
 import { entryOf } from '../../../common/model/memo.ts';
 import { fits } from '../../../common/model/resources.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import { type ClaimsVerdict, startsOf, withClaims } from '../jobs/claims/decideClaims.ts';
 import type { JobPolicy } from '../jobs/shared/decideJobFault.ts';
@@ -300,7 +301,9 @@ function demandOf(
 ): GuestDemand {
   const { name: podName, uid: gatedUid = '' } = pod.metadata;
   const task = { group, instance, generation: 0, podName, sinceMs, gatedUid };
-  return { pod, task, templateHash: shape, notBeforeMs: undefined };
+  // These decide whether the Pod is released without a node.
+  const traits = [pod.spec.priority, pod.spec.preemptionPolicy, !controllerOf(pod)].join();
+  return { pod, task, traits, templateHash: shape, notBeforeMs: undefined };
 }
 
 /** Returns tasks for the members that do not exist yet. Room is held for them, and none is placed. */

@@ -34,7 +34,9 @@ export interface ExplainSources extends ClusterSources {
 }
 
 /** Why some gated Pods wait. */
-export interface Explanation extends JobFault, Partial<Pick<PendingReport, 'fits' | 'heldBack'>> {
+export interface Explanation
+  extends JobFault,
+    Partial<Pick<PendingReport, 'fits' | 'heldBack' | 'isLasting'>> {
   readonly pods: readonly GuestPod[];
 }
 
@@ -113,7 +115,7 @@ function explainShape(
     : undefined;
   const { group } = main?.isExpected ? main : task;
   const { preemptions = [], gathering } = status;
-  const { summary, fits, heldBack } = explainWaiting(sources, {
+  const { summary, fits, heldBack, isLasting } = explainWaiting(sources, {
     group,
     sinceMs: task.sinceMs,
     preemptions,
@@ -131,7 +133,7 @@ function explainShape(
     .concat(fits ? [] : [ofRollout(), pinNote(pod)].flat())
     .join('; ')
     .slice(0, MAX_SUMMARY);
-  return { reason: PENDING, message, fits, heldBack };
+  return { reason: PENDING, message, fits, heldBack, isLasting };
 }
 
 /** Kubernetes lets nobody change the affinity of a Pod without a gate. */

@@ -24,20 +24,24 @@ export class PodEvents {
   );
   #tokens = BURST;
   #filledMs = 0;
+  #retryMs = 0;
 
   constructor({ clock, recorder }: { readonly clock: Clock; readonly recorder: Recorder }) {
     this.#clock = clock;
     this.#recorder = recorder;
   }
 
-  /** Records the event if it is due, so call it again while it holds. Each topic has its own latest event. */
-  report(pod: Pod, { reason, message }: JobFault, topic: (typeof TOPICS)[number] = 'wait'): void {
+  /**
+   * Records the event if it is due. Each topic has its own latest event.
+   * Output: the time after which to call again, if the event still holds.
+   */
+  report(pod: Pod, { reason, message }: JobFault, topic: (typeof TOPICS)[number] = 'wait'): number {
     const key = `${pod.metadata.uid} ${topic}`;
     const [last, atMs] = [this.#last.get(key), this.#clock.monotonicMs()];
     const isRepeat = last?.reason === reason;
     if (isRepeat) {
       const pauseMs = last.message === message ? REPEAT_MS : backOffMs(CHANGE_PAUSE, last.count);
-      if (atMs - last.atMs < pauseMs) return;
+      if (atMs - last.atMs < pauseMs) return last.atMs + pauseMs - atMs;
     }
     this.#tokens = Math.min(
       BURST,
@@ -45,10 +49,18 @@ export class PodEvents {
     );
     this.#filledMs = atMs;
     // Half of the burst is kept for Pods that have no reason yet.
-    if (this.#tokens < (isRepeat ? BURST / 2 : 1)) return;
+    if (this.#tokens < (isRepeat ? BURST / 2 : 1)) {
+      // The Pods try again at the rate at which events are allowed.
+      this.#retryMs = Math.min(
+        Math.max(this.#retryMs, atMs) + 1000 / EVENTS_PER_SECOND,
+        atMs + CHANGE_PAUSE.longestMs,
+      );
+      return this.#retryMs - atMs;
+    }
     this.#tokens -= 1;
     this.#last.set(key, { reason, message, atMs, count: isRepeat ? last.count + 1 : 1 });
     this.#recorder.event(pod, reason === PENDING ? 'Normal' : 'Warning', reason, message);
+    return REPEAT_MS;
   }
 
   forget({ metadata }: Pod): void {

@@ -16,6 +16,7 @@ import type { WorkResult } from '../runtime/workQueue.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
+import { hasClaims } from '../tasks/hasClaims.ts';
 import { trackAgain, trackedAgainAtMs } from '../tasks/jobTracking.ts';
 import { leavesRoom } from '../tasks/ownerKinds.ts';
 import { ownerKeyOfPod } from '../tasks/shownJob.ts';
@@ -61,8 +62,8 @@ type Options = QueueOptions &
 
 /** A PodSet that waits is reconciled at a quarter of its wait so far, within these bounds. */
 const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
-/** With many stored PodSets the interval grows, so that at most 50 are refreshed each second. */
-const REFRESH_MS_PER_SET = 20;
+/** No event announces a change of figures or claims. At most this many PodSets a second poll for them. */
+const POLLS_PER_SECOND = 50;
 /** A reconcile reads every Pod of the set, so a large set rests 1 ms per Pod in between. */
 const REST = { fromPods: 20, longestMs: 750 };
 const MAX_SETS = 10_000;
@@ -78,6 +79,8 @@ export class PodSetController implements Controller {
   readonly #deadlines: JobDeadlines;
   readonly #unbound: UnboundGuests;
   readonly #justReported: ExpiringCache<true>;
+  /** The PodSets that need no refresh, and the time from their last report to their next event. */
+  readonly #lasting = new Map<string, number>();
 
   constructor(options: Options) {
     const { world, workloads, clock } = options;
@@ -102,6 +105,7 @@ export class PodSetController implements Controller {
   }
 
   async reconcile(key: string): Promise<WorkResult> {
+    this.#lasting.delete(key);
     const queue = await this.#queues.update(key);
     const steps = [
       this.#clearNominations,
@@ -202,6 +206,8 @@ export class PodSetController implements Controller {
     const waiting = this.#reports.reportGated(queue, status);
     const object = workloads.objectOf(key);
     if (object === undefined) return;
+    if (waiting?.lastsMs !== undefined && !queue.members.gated.some(hasClaims))
+      this.#lasting.set(key, waiting.lastsMs);
     // Gated Pods keep their stored reason until they have another.
     const keeps = waiting === undefined && tickets.size > 0;
     const drained = queue.pending
@@ -264,9 +270,15 @@ export class PodSetController implements Controller {
     const nowMs = clock.nowMs();
     const stored = world.podSets.get(parseJobKey(key));
     const newestMs = [...tickets.values()].reduce((last, { seenMs }) => Math.max(last, seenMs), 0);
-    const longestMs = Math.max(REFRESH_MS.max, world.podSets.size * REFRESH_MS_PER_SET);
+    const polling = world.podSets.size - this.#lasting.size;
+    const longestMs = Math.max(REFRESH_MS.max, (1000 * polling) / POLLS_PER_SECOND);
+    const lastsMs = this.#lasting.get(key);
+    const refreshMs =
+      lastsMs === undefined
+        ? Math.min((nowMs - newestMs) / 4, longestMs)
+        : members.gated.reduce((ms, pod) => Math.min(ms, this.#deadlines.dueInMs(pod)), lastsMs);
     const times = [
-      tickets.size > 0 && nowMs + Math.min((nowMs - newestMs) / 4, longestMs),
+      tickets.size > 0 && nowMs + refreshMs,
       pending.length > 0 && gang !== undefined && gang.holdUntilMs > nowMs && gang.holdUntilMs,
       gang?.incomplete !== undefined && gang.incomplete.untilMs > nowMs && gang.incomplete.untilMs,
       // The end of a preemption changes only the preemptor.

@@ -50,7 +50,10 @@ export class PodSetReports {
     this.events = new PodEvents(options);
   }
 
-  /** Returns the first reason in the form of the status; undefined if no Pod is held back. */
+  /**
+   * Returns the first reason in the form of the status; undefined if no Pod is held back.
+   * Output: `lastsMs` is set if the reason needs no refresh. The next event is due after that time.
+   */
   reportGated(queue: PodSetQueue, status: PodSetStatus) {
     const { scheduler, clock, coming } = this.#options;
     const [oldest] = queue.tickets.values();
@@ -61,8 +64,9 @@ export class PodSetReports {
     const rejection = scheduler.rejectionOf(queue.key);
     const all = explainGated({ ...this.#options, rejection, status, nowMs }, queue);
     const reported = all.filter(({ fits }) => fits !== true || isOverdue);
-    for (const explanation of reported)
-      for (const pod of explanation.pods) this.events.report(pod, explanation);
+    const dueMs = reported.flatMap((explanation) =>
+      explanation.pods.map((pod) => this.events.report(pod, explanation)),
+    );
     if (reported[0] === undefined) return undefined;
     const { reason, message, heldBack, pods } = reported[0];
     // The status has one reason, so it names a Pod unless the reason holds for the whole owner.
@@ -78,7 +82,10 @@ export class PodSetReports {
       ...(heldBack && { heldBack: heldBack.map((row) => ({ ...row })) }),
       ...(position !== undefined && { position: roundedPosition(position) }),
     };
-    return { reason, pending };
+    const isLasting =
+      dueMs.length === queue.tickets.size && reported.every((each) => each.isLasting);
+    const lastsMs = isLasting ? dueMs.reduce((first, ms) => Math.min(first, ms)) : undefined;
+    return { reason, pending, lastsMs };
   }
 
   /** Warns the Pods of a gang whose size is unclear. They start all the same. */

@@ -47,6 +47,8 @@ export interface PendingReport {
   /** True if a task passes all checks on some agent, so that it only waits for its turn. */
   readonly fits: boolean;
   readonly summary: string;
+  /** True if the report needs no refresh, because the workload is asked for another when it changes. */
+  readonly isLasting?: boolean | undefined;
   /**
    * Has one entry for each reason for which agents reject the task. Each agent is counted once,
    * as not selected or under the first check that it fails. If resources are missing, the entry

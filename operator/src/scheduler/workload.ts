@@ -191,6 +191,8 @@ export interface Demand {
    * immediate retry.
    */
   readonly templateHash: string;
+  /** Sums up what decides about the start of the Pod, apart from its task group. */
+  readonly traits?: string;
   /** The live task that this one will replace. Set only in `Workload.successors`. */
   readonly old?: TaskView | undefined;
   /** Set if the task `isExpected`: the Pod that its owner will create, as far as that is known. */

@@ -2,6 +2,7 @@ import type { Clock } from '../../../common/ports/clock.ts';
 import type { Operator } from '../../../operator/src/manager/operator.ts';
 import { SIMULATION_START_MS } from '../fakeClock.ts';
 import { type Recount, RecountError } from './recount.ts';
+import { recountBacklogs } from './recountBacklogs.ts';
 import { recountHolds } from './recountHolds.ts';
 import { recountLimitSums } from './recountLimitSums.ts';
 import { recountObstacles } from './recountObstacles.ts';
@@ -20,6 +21,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTotals,
   recountTopologies,
   recountUpdates,
+  recountBacklogs,
   recountHolds,
   recountObstacles,
   recountOpenSlots,

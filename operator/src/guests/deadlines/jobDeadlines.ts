@@ -63,6 +63,13 @@ export class JobDeadlines {
     );
   };
 
+  /** Returns the time after which `extend` has work for the Job of a waiting Pod. */
+  dueInMs(pod: GuestPod): number {
+    const { kind, uid = '' } = controllerOf(pod) ?? {};
+    if (kind !== BATCH_JOBS.kind) return Number.POSITIVE_INFINITY;
+    return this.#settled.get(uid)?.warning ? CHECK_MS : this.#settled.leftMs(uid);
+  }
+
   async #extend(uid: string, oldest: GuestPod): Promise<void> {
     const { kube, clock, deadlines } = this.#options;
     const job = await readJobOf(kube, oldest);

@@ -11,7 +11,7 @@ const PATIENCE_MS = { lowerPods: 0, uncounted: 10_000, notReady: 10_000, noNode:
 const PATIENCE_WITH_PLACEHOLDERS_MS = { ...PATIENCE_MS, noNode: 300_000 };
 /** Unplaced Pods get a new node before all gated ones, so a role may have only so many. */
 const MAX_UNPLACED = 10;
-const RELEASES_PER_ROUND = 50;
+export const RELEASES_PER_ROUND = 50;
 
 /** Equal for the Pods that wait for the same nodes. Each service has a key of its own. */
 function needKeyOf(pod: GuestPod): string {

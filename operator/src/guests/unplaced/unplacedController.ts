@@ -16,6 +16,7 @@ import { cacheKey } from '../../runtime/objectIndex.ts';
 import type { Recorder } from '../../runtime/recorder.ts';
 import type { WorkResult } from '../../runtime/workQueue.ts';
 import { Holds } from '../../scheduler/holds/holds.ts';
+import { tasksBehind } from '../../scheduler/queue/backlogs.ts';
 import type { WorkloadScheduler } from '../../scheduler/queue/workloadScheduler.ts';
 import { hasAdmissionGate } from '../../tasks/admittedAs.ts';
 import { releasePatch } from '../../tasks/releaseGuest.ts';
@@ -24,7 +25,7 @@ import { type Consumption, fitsLimits } from '../decideOverruns.ts';
 import { type GuestPod, isGuestPod } from '../rules/members.ts';
 import { releasedPod } from '../rules/needs.ts';
 import { type Candidate, GROUNDS, Grounds } from './decideGround.ts';
-import { decideReleases, type Release } from './decideReleases.ts';
+import { decideReleases, RELEASES_PER_ROUND, type Release } from './decideReleases.ts';
 import { gatherSites, type SiteSources } from './gatherSites.ts';
 import { UnplacedGuests } from './unplacedGuests.ts';
 
@@ -35,7 +36,7 @@ interface Options extends SiteSources {
   readonly recorder: Recorder;
   readonly config: { readonly placeholders?: object | undefined };
   readonly allocation: AllocationState;
-  readonly scheduler: Pick<WorkloadScheduler, 'waiting'>;
+  readonly scheduler: Pick<WorkloadScheduler, 'front' | 'backlogs'>;
   readonly holds: Pick<Holds, 'list'>;
   readonly unplaced: UnplacedGuests;
   readonly consumption: () => Consumption;
@@ -68,17 +69,29 @@ export class UnplacedController implements Controller {
 
   #decide(): Iterable<Release> {
     const { allocation, unplaced, scheduler, clock, config } = this.#options;
-    const due = scheduler.waiting().filter(({ sinceMs }) => clock.nowMs() - sinceMs >= ROUND_MS);
+    const isDue = ({ sinceMs }: PendingTask): boolean => clock.nowMs() - sinceMs >= ROUND_MS;
+    const due = scheduler.front().filter(isDue);
     unplaced.considered = new Set(due.map(({ gatedUid }) => gatedUid));
     const lines = this.#lines(due);
     if (lines.length === 0) return [];
     const { preemptibleBy } = unplaced.priorities;
     const sites = gatherSites(this.#options);
-    const waiting = lazy(() => [...new Set(scheduler.waiting().map(({ group }) => group))]);
+    const waiting = lazy(() => [...new Set(scheduler.front().map(({ group }) => group))]);
+    const grounds = new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting });
+    // The Pods behind the front of a backlog have a ground only if the front has.
+    const behind = scheduler.backlogs
+      .among(
+        lines.flatMap(([head]) =>
+          head && scheduler.backlogs.of(head.task.group.jobKey) && grounds.of(head)
+            ? head.task
+            : [],
+        ),
+      )
+      .flatMap((backlog) => tasksBehind(backlog, RELEASES_PER_ROUND).filter(isDue));
     return decideReleases({
-      lines,
+      lines: [...lines, ...this.#lines(behind)],
       unplaced: unplaced.list(),
-      grounds: new Grounds({ sites, cluster: allocation.cluster(), preemptibleBy, waiting }),
+      grounds,
       order: lazy(() => new RoleOrder(allocation.shareTree(), allocation.shareTree().total)),
       withinLimits: (candidate) => this.#withinLimits(candidate),
       hasPlaceholders: config.placeholders !== undefined,

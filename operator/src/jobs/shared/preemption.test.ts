@@ -116,6 +116,7 @@ describe("(describe) the role setting that prevents preemption, in a pending job
     const role = all.api.get(ROLES, { name: 'web' });
     all.api.update(ROLES, { ...role, spec: { path: 'web', preemption } } as KubeObject);
     await fullNode();
+    await operator.set.preemption.consider();
     await operator.reconcile('serviceJob', 'apps/vip');
     return job('vip').status?.pending?.summary ?? '';
   };
@@ -124,7 +125,7 @@ describe("(describe) the role setting that prevents preemption, in a pending job
     [{ delaySeconds: 600 }, 'may not preempt until 2026-01-01T00:10:00Z (spec.preemption.delay'],
   ])('%j', async (preemption, words) => {
     const summary = await summaryOf(preemption);
-    expect(summary).toContain(`other tasks could make room, but role web ${words}`);
+    expect(summary).toContain(`other tasks might make room, but role web ${words}`);
     await operator.set.preemption.consider();
     expect(records()).toEqual([]);
   });

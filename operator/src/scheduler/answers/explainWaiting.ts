@@ -55,6 +55,8 @@ function explainInOpenPools(sources: ClusterSources, waiting: WaitingGroup): Pen
   const notes = { roomBeingMade: roomBeingMade(preemptions) };
   if (preemption === undefined)
     return decidePendingReport(simulateAll(sources, group), group, notes);
+  const lasting = preemption.backlogReasons.of(group);
+  if (lasting !== undefined) return lasting;
   const found = preemption.obstacles.read(group);
   if ((found.obstacle ?? group.gang ?? gathering) === undefined)
     return wordReport(UNCOUNTED, undefined, notes);
@@ -85,8 +87,7 @@ function explainFrom(
       roomBeingMade: beingMade,
       whyNotPreempting: () => {
         if (why === undefined) return sentenceOf(noPlan, { fits: false });
-        figures.hasVictims ??= Boolean(preemption.propose(group, []).plans[0]?.victims.length);
-        return figures.hasVictims ? why : undefined;
+        return preemption.forgoesVictims(group.jobKey) ? why : undefined;
       },
     },
   );
@@ -131,7 +132,7 @@ function whyForbidden({ world, nowMs }: ClusterSources, { group, sinceMs }: Wait
   const role = roleTableOf(world.roles.list(), world.quotas.list()).roleOf.get(group.role);
   return group.neverPreempts === undefined
     ? whyNotPreempting(role, { sinceMs, nowMs })
-    : `other tasks could make room, but ${group.neverPreempts}`;
+    : `other tasks might make room, but ${group.neverPreempts}`;
 }
 
 /**

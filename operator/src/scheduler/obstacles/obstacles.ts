@@ -10,12 +10,13 @@ import {
   reportIntervalMs,
 } from '../../placement/decidePendingReport.ts';
 import type { TaskIndex } from '../../placement/preemption/taskIndex.ts';
+import { needsOf } from '../queue/groupNeeds.ts';
 import type { Workloads } from '../workload.ts';
 import { AgentChanges } from './agentChanges.ts';
 import { AgentSearch } from './changeLog.ts';
 import type { FixedTasks } from './fixedTasks.ts';
 import { OBSTACLES, type Obstacle, PASSES, type Subject } from './obstacleTable.ts';
-import { needsOf, shapeOf } from './shape.ts';
+import { shapeOf } from './shape.ts';
 import { type ClusterSources, simulateAll, simulateQuota } from './simulate.ts';
 
 /** The findings of a shape start afresh after this time, in case a change was missed. */
@@ -42,7 +43,6 @@ export interface Figures extends AgentCount {
   readonly versions: { readonly agents: number; readonly rooms: number };
   readonly roles: readonly RoleSpec[];
   /** `explainWaiting` sets these fields when it first needs them. */
-  hasVictims?: boolean;
   canHelp?: (role: string, pool: string) => boolean;
   /** Empty if no Pool would help. */
   helpfulLabel?: string;
@@ -121,13 +121,19 @@ export class Obstacles {
     const obstacle = this.obstacleOf(group);
     const reader: Reader = { group, shown: obstacle, found: obstacle };
     const readers = entryOf(this.#readers, group.jobKey, () => new BoundedMap(MAX_GROUPS));
-    readers.set(needsOf(group).needs, reader);
+    const { needs, labels } = needsOf(group);
+    readers.set(`${labels} ${needs}`, reader);
     const figures = (): Figures => {
       const counted = this.#figuresOf(group, obstacle);
       reader.countedAtMs = counted.atMs;
       return counted;
     };
     return { obstacle, figures };
+  }
+
+  /** Stops following the obstacles of a workload, until its next `read`. */
+  forget(key: string): void {
+    this.#readers.delete(key);
   }
 
   /** True if no agent, Pod or quota has changed since the figures were counted. */

@@ -1,13 +1,11 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
-import { parseJobKey } from '../../../../common/model/keys.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import type { GatheredSnapshot } from '../../capacity/snapshot.ts';
 import { holdsIn, quotaLedgerAt } from '../../placement/clusterFigures.ts';
 import { CachedCluster } from '../../placement/gather/seenCluster.ts';
-import { groupPlacement } from '../../placement/groupPlacement.ts';
-import { avoiding } from '../../placement/podRules/podCounter.ts';
 import { refusalsOf } from '../../placement/refusals.ts';
 import { taskViewOf } from '../../tasks/taskView.ts';
+import { isAvoided, needsOf } from '../queue/groupNeeds.ts';
 import type { ClusterSources } from './simulate.ts';
 
 /**
@@ -17,7 +15,7 @@ import type { ClusterSources } from './simulate.ts';
 export function shapeOf(sources: ClusterSources, group: TaskGroup): string {
   const { world, coming, nowMs } = sources;
   const { jobKey, jobUid } = group;
-  const { needs, countsPods } = needsOf(group);
+  const { needs, labels, countsPods } = needsOf(group);
   const gathered = sources.snapshot();
   const cluster = new CachedCluster(world, coming);
   const refusals = refusalsOf(world.pods.byIndex('jobUid', jobUid).map(taskViewOf), nowMs);
@@ -26,21 +24,9 @@ export function shapeOf(sources: ClusterSources, group: TaskGroup): string {
     countsPods ||
     refusedBy.length > 0 ||
     holdersIn(gathered).has(jobKey) ||
-    (cluster.hasPodThatAvoids() && cluster.countPods(avoiding(groupPlacement(group))).size > 0);
-  return isOwn ? `${jobUid} ${refusedBy.join()} ${needs}` : needs;
+    isAvoided(group, cluster);
+  return isOwn ? `${jobUid} ${refusedBy.join()} ${labels} ${needs}` : needs;
 }
-
-/** The part of the shape that the group alone determines. */
-export const needsOf = memoize(({ jobKey, jobUid: _uid, ...rest }: TaskGroup) => {
-  const { spread = [], podAffinity = [], podAntiAffinity = [] } = rest.placement ?? {};
-  return {
-    // A report names only Pods of the workload's own namespace.
-    needs: JSON.stringify([parseJobKey(jobKey).namespace, rest]),
-    countsPods:
-      spread.length + podAffinity.length + podAntiAffinity.length > 0 ||
-      rest.constraints.some(({ operator }) => operator === 'MaxPerValue'),
-  };
-});
 
 const holdersIn = memoize(
   (gathered: GatheredSnapshot) =>

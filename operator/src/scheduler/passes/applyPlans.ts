@@ -16,6 +16,7 @@ import type { TaskView } from '../../tasks/taskView.ts';
 import { FrameworkWorkloads } from '../frameworks/frameworkWorkloads.ts';
 import { guardOf } from '../holds/guardOf.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
+import type { BacklogReasons } from '../obstacles/backlogReasons.ts';
 import type { Obstacles } from '../obstacles/obstacles.ts';
 import { MAX_WAIT_MS } from '../queue/admittedCount.ts';
 import type { WorkloadScheduler } from '../queue/workloadScheduler.ts';
@@ -41,6 +42,9 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly scheduler: Pick<
     WorkloadScheduler,
     | 'waiting'
+    | 'front'
+    | 'backlogs'
+    | 'reviewBacklogs'
     | 'nudge'
     | 'nextInLine'
     | 'poolWaits'
@@ -52,6 +56,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly demands: FrameworkWorkloads['demands'];
   readonly refusedEvictions: RefusedEvictions;
   readonly obstacles: Obstacles;
+  readonly backlogReasons: BacklogReasons;
   readonly pace: ReclaimPace;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;

@@ -105,6 +105,18 @@ export function essentialsFirst(turns: readonly Contender[]): readonly Contender
   return turns.map((turn) => byRank.get(rankOf(turn))?.pop() as Contender);
 }
 
+/** Gives the turns of each backlog to its members by urgency, so that none overtakes when it moves up. */
+export function headsFirst(
+  turns: readonly Contender[],
+  backlogOf: (key: string) => object | undefined,
+): readonly Contender[] {
+  const queueOf = (turn: Contender) => backlogOf(turn.tasks[0].group.jobKey) ?? turn;
+  const queues = Map.groupBy(turns, queueOf);
+  for (const queue of queues.values())
+    queue.sort((left, right) => byUrgency(right.tasks[0], left.tasks[0]));
+  return turns.map((turn) => queues.get(queueOf(turn))?.pop() as Contender);
+}
+
 /**
  * Interleaves lists: the first item of every list, then the second item of every list, and so on.
  */

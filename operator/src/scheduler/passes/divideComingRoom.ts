@@ -47,7 +47,7 @@ export function productionRivals(
  */
 export function divideComingRoom(
   state: GatheredState,
-  rivals: readonly Contender[],
+  rivals: readonly (readonly PendingTask[])[],
   sharesIn: (pool: string) => ShareTree,
 ): readonly PlannedTask[] {
   const { forecast } = state;
@@ -55,7 +55,7 @@ export function divideComingRoom(
     forecast.leaving(),
     ({ agent }) => poolOf(forecast.agents.get(agent)).name,
   );
-  const waiting = rivals.map(({ tasks }) => tasks.toReversed());
+  const waiting = rivals.map((tasks) => tasks.toReversed());
   const maxVisits = forecast.visits + MAX_VISITS;
   return forecast.pools.flatMap(({ name: pool }) => {
     const leaving = byPool.get(pool);

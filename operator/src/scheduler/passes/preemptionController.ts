@@ -17,6 +17,7 @@ import type { WorkResult } from '../../runtime/workQueue.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import { isLeaving, taskViewOf } from '../../tasks/taskView.ts';
 import { saveEndedHolds } from '../holds/endedHolds.ts';
+import { BacklogReasons } from '../obstacles/backlogReasons.ts';
 import { Obstacles } from '../obstacles/obstacles.ts';
 import type { ClusterSources } from '../obstacles/simulate.ts';
 import { decideStep } from '../records/decideStep.ts';
@@ -59,7 +60,14 @@ import { taskShareOf } from './taskShare.ts';
 export interface PreemptionOptions
   extends Omit<
     PlanTools,
-    'refusedEvictions' | 'index' | 'shares' | 'pace' | 'possibleAgents' | 'obstacles' | 'demands'
+    | 'refusedEvictions'
+    | 'index'
+    | 'shares'
+    | 'pace'
+    | 'possibleAgents'
+    | 'obstacles'
+    | 'backlogReasons'
+    | 'demands'
   > {
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
@@ -85,6 +93,9 @@ export interface PreemptionOptions
 /** A controller whose `reconcile` continues the unfinished preemptions of one workload. */
 export interface PreemptionController extends Controller {
   readonly obstacles: Obstacles;
+  readonly backlogReasons: BacklogReasons;
+  /** True if the last pass saw possible victims for a workload that may not preempt. */
+  forgoesVictims(key: string): boolean;
   readonly poolWaits: PlanTools['scheduler']['poolWaits'];
   /** Unset if moves are off. */
   readonly moves?: Pick<MovePasses, 'whyNot' | 'of' | 'proposer'> | undefined;
@@ -112,6 +123,8 @@ export interface PreemptionController extends Controller {
 export type PreemptionAnswers = Pick<
   PreemptionController,
   | 'whyNot'
+  | 'forgoesVictims'
+  | 'backlogReasons'
   | 'propose'
   | 'proposeVictims'
   | 'hasRoomForGang'
@@ -128,6 +141,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const scheduler = frameworks ? withFrameworks(options.scheduler, frameworks) : options.scheduler;
   const index = new TaskIndex(ownerTermsIn(options.workloads));
   const possibleAgents = possibleAgentsIn(options.world);
+  const [{ backlogs }, obstacles] = [scheduler, new Obstacles(options)];
   const tools = {
     ...options,
     scheduler,
@@ -139,9 +153,11 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       index,
       possibleAgents,
       fairnessExclude,
-      waiting: () => scheduler.waiting(),
+      waiting: () => scheduler.front(),
+      backlogs,
     }),
-    obstacles: new Obstacles(options),
+    obstacles,
+    backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
     pace: new ReclaimPace(options.clock),
     refusedEvictions: new RefusedEvictions(options.clock),
   };
@@ -154,7 +170,8 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   return {
     name: 'preemption',
     watches: options.watches,
-    obstacles: tools.obstacles,
+    obstacles,
+    backlogReasons: tools.backlogReasons,
     poolWaits: scheduler.poolWaits,
     moves,
     async consider() {
@@ -172,6 +189,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
       }
     },
     whyNot: (group) => passes.whyNot(group),
+    forgoesVictims: (key) => passes.forgoesVictims(key),
     shares: () => tools.shares.now(),
     previewReclaim: (policy) => inSlices(previewReclaim(tools, policy), { clock, sliceMs }),
     previewSupposed: (tasks) => inSlices(previewSupposed(tools, tasks), { clock, sliceMs }),

@@ -1,11 +1,9 @@
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
-import { holdKey, isWhole } from '../../capacity/hold.ts';
-import { roleTableOf } from '../../capacity/roleTable.ts';
-import { Essentials } from '../../placement/preemption/essentials.ts';
+import { isWhole } from '../../capacity/hold.ts';
+import { hasVictims } from '../../placement/preemption/hasVictims.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { worstOf } from '../../runtime/tryEach.ts';
-import { preemptsFromMs } from '../mayPreempt.ts';
 import { FixedTasks } from '../obstacles/fixedTasks.ts';
 import type { Obstacle } from '../obstacles/obstacleTable.ts';
 import { decidePause } from '../records/decidePause.ts';
@@ -16,12 +14,13 @@ import {
   type Contender,
   decideTurns,
   essentialsFirst,
+  headsFirst,
   membersOf,
   queuesOf,
-  withEssentials,
 } from './decideTurns.ts';
+
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
-import { inPlanOrder } from './gangs.ts';
+import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
@@ -43,6 +42,9 @@ const BUDGETS = [
   { tier: 'preemptible', maxVisits: 25_000 },
 ] as const;
 
+/** The visits of one tier in a pass. The `fruitful` ones led to plans that joined the batch. */
+type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
+
 /** The result of a task group's last search for room. It determines when to search again. */
 interface Outcome {
   readonly jobKey: string;
@@ -57,6 +59,8 @@ interface Outcome {
   /** The time at which the result may change even if the cluster stays the same. */
   readonly changesAtMs?: number;
   readonly stopsNothing?: boolean | undefined;
+  /** True if the group may not preempt now, and would otherwise have possible victims. */
+  readonly forgoesVictims?: boolean | undefined;
   /** The result of `membersOf` at the time of the search. */
   readonly members?: string | undefined;
   /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
@@ -100,6 +104,10 @@ export class PreemptionPasses {
   /** The result of `Obstacles.whyHopeless` in this pass, with the keys of `#outcomes`. */
   readonly #hopeless = new Map<string, Obstacle | undefined>();
   readonly #whyByJob = new Map<string, Outcome>();
+  /** The workloads that have reached the front of a backlog, because others got plans. */
+  readonly #movedUp: string[] = [];
+  /** The workloads that have an outcome with `forgoesVictims`. */
+  #forgoing: ReadonlySet<string> = new Set();
   readonly #errors: unknown[] = [];
   readonly #gathering: GatheringPasses;
   readonly #holdChecks: HoldChecks;
@@ -122,19 +130,25 @@ export class PreemptionPasses {
       : this.#whyByJob.get(group.jobKey)?.noPlan;
   }
 
+  forgoesVictims(key: string): boolean {
+    return this.#forgoing.has(key);
+  }
+
   /**
    * Runs one pass.
    * Errors: a failed write does not stop the pass. The worst such error is thrown at the end.
    */
   async run(): Promise<void> {
     const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
-    const pass = new Pass(this.#tools, () => this.#contenders(scheduler.waiting()));
+    const pass = new Pass(this.#tools, () => this.#contenders(scheduler.front()));
     await pass.run(shares.catchUp());
     obstacles.prune();
+    scheduler.reviewBacklogs();
     const hasHolds = !holds.gathered.isEmpty || holds.requests().length > 0;
-    if (hasHolds || scheduler.preemptingUpdates.size > 0 || scheduler.waiting().length > 0) {
+    if (hasHolds || scheduler.preemptingUpdates.size > 0 || scheduler.front().length > 0) {
       const version = this.#versions.read(refusedEvictions.current());
       obstacles.refresh(index);
+      this.#tools.backlogReasons.review();
       if (pass.isSliceOver) await pass.yield();
       this.#errors.push(...(await this.#holdChecks.run(pass, version)));
       if (this.#moves) await this.#tolerate(this.#moves.review(pass));
@@ -169,51 +183,11 @@ export class PreemptionPasses {
    * `#turns` and `#outcomes`.
    */
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
-    const { world, clock, holds, delayMs } = this.#tools;
-    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
-    const purposes = new Map(
-      holds.requests().map((request) => [holdKey(request), request.purpose]),
-    );
-    const nowMs = clock.nowMs();
-    const purposeOf = ({ group, instance }: PendingTask) =>
-      purposes.size === 0 ? undefined : purposes.get(holdKey({ jobKey: group.jobKey, instance }));
-    const mayPreempt = (task: PendingTask): boolean => {
-      const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
-      if (fromMs === undefined || task.group.neverPreempts !== undefined) return false;
-      return nowMs >= fromMs || purposeOf(task)?.hasWaited === true;
-    };
-    const awaitsScheduler = this.#tools.awaitingScheduler?.(nowMs);
-    const needy = waiting.filter(
-      (task) =>
-        task.group.tier !== 'revocable' &&
-        purposeOf(task)?.covers !== 'whole' &&
-        !awaitsScheduler?.(task),
-    );
-    const groups = Map.groupBy(needy, ({ group }) => (group.gang ? group.jobKey : group));
-    const contenders = [...groups.values()].flatMap((all): Contender[] => {
-      const { group, sinceMs } = all[0] as PendingTask;
-      const preempting = all.filter(mayPreempt);
-      const stopsNothing = preempting.length === 0;
-      // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
-      // Never skip a gang: it can start only in room that a pass has held for it.
-      if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
-      const { drained = [], others = [] } = Object.groupBy(
-        inPlanOrder(stopsNothing || group.gang ? all : preempting),
-        (task) => (!group.gang && holds.successors.isDrained(task) ? 'drained' : 'others'),
-      );
-      const tasks = [...drained, ...others];
-      const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
-      return [
-        { queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing, isSuccessor },
-      ];
-    });
+    const contenders = gatherContenders(this.#tools, waiting);
     const inUse = new Set(contenders.flatMap(({ queues }) => queues));
     for (const known of [this.#roomPlans, this.#outcomes])
       for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
-    const essentials = new Essentials(this.#tools.index.quorums);
-    for (const task of waiting)
-      if (purposeOf(task)?.covers === 'whole') essentials.place(task.group, 1);
-    return withEssentials(contenders, (group) => essentials.lackedBy(group));
+    return contenders;
   }
 
   *#findHopeless(pass: Pass, version: number): Generator<void, void> {
@@ -249,7 +223,8 @@ export class PreemptionPasses {
     if (rivals.length === 0) return;
     pass.refresh();
     const state = pass.state();
-    const promises = divideComingRoom(state, rivals, (pool) => allocation.shareTree(pool));
+    const queues = [...rivals.map(({ tasks }) => tasks), ...preemptingBehind(this.#tools, rivals)];
+    const promises = divideComingRoom(state, queues, (pool) => allocation.shareTree(pool));
     if (promises.length > 0) pass.dropState();
     const planned = promises.filter(({ plan }) => plan.awaitsTasks);
     for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
@@ -268,29 +243,45 @@ export class PreemptionPasses {
       .filter((contender) => this.#isDue(contender, version, hasOffers));
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
     this.#pass += 1;
-    for (const { tier, maxVisits } of BUDGETS) {
+    for (const limits of BUDGETS) {
+      const { tier } = limits;
       await this.#serveUpdates(pass, tier);
-      if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
-      const before = pass.visits;
-      let fruitful = 0;
-      for (const next of this.#inOrder(inTier.get(tier) ?? [])) {
-        if (pass.visits - before >= maxVisits + Math.min(fruitful, MAX_GROUP_VISITS)) break;
-        // A sleeping group uses up its turn, so that it overtakes no other group when it wakes.
-        if (this.#sleeps(next)) {
-          this.#noteTurn(next);
-          continue;
-        }
-        if (pass.isSliceOver) await pass.yield();
-        // Read the cluster again before the first promising group searches. That group is likely
-        // to get a plan, and a plan based on an outdated forecast would have to be made again.
-        if (this.#isPromising(next) && pass.visits === before) pass.refresh();
-        if (tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
-        const [visits, plans] = [pass.visits, pass.batch.size];
-        await this.#takeTurn(pass, next, version);
-        if (pass.batch.size > plans) fruitful += pass.visits - visits;
-      }
-      await this.#finishBatch(pass, version);
+      const budget = { ...limits, used: 0, fruitful: 0 };
+      let due = inTier.get(tier) ?? [];
+      // The workloads that move up in a backlog follow in the same pass. They too try moves first.
+      do {
+        if (this.#moves) await this.#tolerate(this.#moves.begin(pass, tier, version));
+        await this.#giveTurns(pass, due, { version, budget });
+        await this.#finishBatch(pass, version);
+        due = this.#takeMovedUp(pass);
+      } while (due.length > 0);
     }
+  }
+
+  async #giveTurns(
+    pass: Pass,
+    due: readonly Contender[],
+    { version, budget }: { readonly version: number; readonly budget: Budget },
+  ): Promise<void> {
+    const [before, { backlogs }] = [pass.visits, this.#tools.scheduler];
+    for (const next of headsFirst(this.#inOrder(due), (key) => backlogs.of(key))) {
+      const maxVisits = budget.maxVisits + Math.min(budget.fruitful, MAX_GROUP_VISITS);
+      if (budget.used + pass.visits - before >= maxVisits) break;
+      // A sleeping group uses up its turn, so that it overtakes no other group when it wakes.
+      if (this.#sleeps(next)) {
+        this.#noteTurn(next);
+        continue;
+      }
+      if (pass.isSliceOver) await pass.yield();
+      // Read the cluster again before the first promising group searches. That group is likely
+      // to get a plan, and a plan based on an outdated forecast would have to be made again.
+      if (this.#isPromising(next) && budget.used === 0 && pass.visits === before) pass.refresh();
+      if (budget.tier === 'preemptible' && pass.hasYielded) await this.#prepareReclaim(pass, next);
+      const [visits, plans] = [pass.visits, pass.batch.size];
+      await this.#takeTurn(pass, next, version);
+      if (pass.batch.size > plans) budget.fruitful += pass.visits - visits;
+    }
+    budget.used += pass.visits - before;
   }
 
   async #finishBatch(pass: Pass, version: number): Promise<void> {
@@ -303,6 +294,13 @@ export class PreemptionPasses {
         await this.#takeTurn(pass, contender, version);
       }
     }
+  }
+
+  #takeMovedUp(pass: Pass): Contender[] {
+    const keys = new Set(this.#movedUp.splice(0));
+    if (keys.size === 0) return [];
+    pass.dropContenders();
+    return pass.contenders().filter(({ tasks }) => keys.has(tasks[0].group.jobKey));
   }
 
   async #serveUpdates(pass: Pass, tier: TaskGroup['tier']): Promise<void> {
@@ -446,6 +444,9 @@ export class PreemptionPasses {
     // the cluster stays the same.
     const isSettled = !roomPlan.hasPlans && !state.forecast.isRefusedSomewhere(group);
     const queue = keyOf(contender);
+    const movedUp = roomPlan.hasPlans ? this.#tools.scheduler.backlogs.leave(jobKey) : undefined;
+    if (movedUp) this.#movedUp.push(movedUp.key);
+    const times = { sinceMs: 0, nowMs: this.#tools.clock.nowMs() };
     this.#outcomes.set(queue, {
       jobKey,
       version: isSettled ? version : undefined,
@@ -453,6 +454,8 @@ export class PreemptionPasses {
       awaitsOffers,
       changesAtMs,
       stopsNothing,
+      forgoesVictims:
+        stopsNothing && !this.#hopeless.get(queue) && hasVictims(state, group, { times }).now,
       members: membersOf(contender),
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
@@ -488,6 +491,12 @@ export class PreemptionPasses {
   /** Asks a workload to update its status if its reason for waiting has changed. */
   #publishOutcomes(): void {
     const { workloads, recorder } = this.#tools;
+    const former = this.#forgoing;
+    this.#forgoing = new Set(
+      [...this.#outcomes.values()].flatMap((each) => (each.forgoesVictims ? each.jobKey : [])),
+    );
+    for (const key of [...former, ...this.#forgoing])
+      if (former.has(key) !== this.#forgoing.has(key)) workloads.get(key)?.requestReport();
     const now = new Map<string, Outcome>();
     for (const each of this.#outcomes.values()) if (each.noPlan) now.set(each.jobKey, each);
     for (const key of new Set([...this.#whyByJob.keys(), ...now.keys()])) {

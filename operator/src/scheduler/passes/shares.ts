@@ -32,6 +32,7 @@ import {
 import { unlentRoom } from '../../sharing/unlentRoom.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { successorsOf } from '../holds/preemptionHolds.ts';
+import { type Backlogs, headOf } from '../queue/backlogs.ts';
 import { gatherPoolDemand, isIn, locate } from './gatherPoolDemand.ts';
 import { type ClassDemand, gatherSupply, idleClasses, type Tasks } from './gatherSupply.ts';
 import { agentsByPool, PoolRoutes } from './poolRoutes.ts';
@@ -51,6 +52,8 @@ interface Imagined {
 
 interface Options extends IndexSources {
   readonly waiting: () => readonly PendingTask[];
+  /** Set if `waiting` returns only the front of each backlog. */
+  readonly backlogs?: Pick<Backlogs, 'among' | 'behind'> | undefined;
   readonly possibleAgents: PossibleAgents;
   readonly fairnessExclude: readonly string[];
 }
@@ -91,7 +94,7 @@ export class Shares {
 
   /** Returns new shares with the same settings, for the cluster of a what-if question. */
   over(cluster: Pick<Options, 'allocation' | 'index' | 'waiting'>): Shares {
-    return new Shares({ ...this.#options, ...cluster });
+    return new Shares({ ...this.#options, backlogs: undefined, ...cluster });
   }
 
   /**
@@ -174,12 +177,23 @@ export class Shares {
     imagined: Imagined | undefined,
   ): readonly ClassDemand[] {
     const groups = Map.groupBy(pending, ({ group }) => group);
-    const wanted = Array.from(groups, ([group, { length }]) => ({ group, tasks: length }));
-    const isWaiting = wanted.some(({ group }) => group.jobKey === imagined?.group.jobKey);
-    if (imagined && (imagined.replaces !== undefined || !isWaiting)) wanted.push(imagined);
-    return wanted.map(({ group, tasks }) => ({
+    const { backlogs } = this.#options;
+    const wanted = Array.from(groups, ([group, { length }]) => ({
+      group,
+      tasks: length,
+      workloads: 1,
+    }));
+    for (const backlog of backlogs?.among(wanted) ?? [])
+      for (const [tasks, workloads] of backlog.sizes)
+        wanted.push({ group: headOf(backlog).group, tasks, workloads });
+    const isWaiting = ({ jobKey }: TaskGroup): boolean =>
+      backlogs?.behind(jobKey) !== undefined || wanted.some(({ group }) => group.jobKey === jobKey);
+    if (imagined && (imagined.replaces !== undefined || !isWaiting(imagined.group)))
+      wanted.push({ ...imagined, workloads: 1 });
+    return wanted.map(({ group, tasks, workloads }) => ({
       ...classOf(group, group),
-      count: group === imagined?.group ? tasks : this.runnable(unpinned(group), tasks),
+      count:
+        workloads * (group === imagined?.group ? tasks : this.runnable(unpinned(group), tasks)),
       tolerations: group.placement?.tolerations ?? [],
       twin: group,
     }));

@@ -35,6 +35,9 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
     shares: tools.shares.over({ allocation, index, waiting }),
     scheduler: {
       waiting,
+      front: waiting,
+      backlogs: scheduler.backlogs,
+      reviewBacklogs: () => undefined,
       preemptingUpdates: scheduler.preemptingUpdates,
       nextInLine: scheduler.nextInLine,
       poolWaits: scheduler.poolWaits,

@@ -100,6 +100,11 @@ export class Lines {
     return this.#byWorkload.get(key) ?? [];
   }
 
+  /** The lines of each workload, by its key. */
+  get byWorkload(): ReadonlyMap<string, readonly Line[]> {
+    return this.#byWorkload;
+  }
+
   all(): readonly Line[] {
     return [...this.#byWorkload.values()].flat();
   }

@@ -4,6 +4,7 @@ import type { LedgerNews } from '../../offers/ownScheduler.ts';
 import type { JobShares } from '../../placement/jobOrder.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import type { Demand, Workload } from '../workload.ts';
+import { Backlogs } from './backlogs.ts';
 import { type Line, Lines } from './lines.ts';
 import type { PoolWaits } from './poolWaits.ts';
 import { QueuePositions } from './queuePositions.ts';
@@ -16,8 +17,10 @@ interface Options {
   readonly isPlaced: (task: PendingTask) => boolean;
   /** Returns the share of each job. A role with `jobOrder: fair` sorts its jobs by share. */
   readonly jobShares: () => JobShares;
-  /** The queue calls this function when the back-off of a task ends. */
-  readonly onBackOffEnd: () => void;
+  /** See `gatherBacklogKey`. */
+  readonly backlogKeyOf: (demands: readonly Demand[]) => string | undefined;
+  /** The queue calls this function when a back-off ends, or a workload reaches the front of its backlog. */
+  readonly onDue: () => void;
 }
 
 /**
@@ -26,7 +29,19 @@ interface Options {
  * sets `Demand.notBeforeMs`, or the API server has refused the task's Pod.
  */
 export class PendingQueue {
+  /** A workload has no line while it waits behind the front of a backlog. */
   readonly lines = new Lines();
+  readonly backlogs = new Backlogs({
+    keyOf: (demands) => {
+      const key = this.#options.backlogKeyOf(demands);
+      return key !== undefined && demands.every(this.isReady()) ? key : undefined;
+    },
+    onMove: ({ key, demands, isBehind }) => {
+      this.lines.set(key, isBehind ? [] : demands);
+      this.get(key)?.requestReport();
+      if (!isBehind) this.#options.onDue();
+    },
+  });
   readonly #options: Options;
   /** The workloads that have pending tasks, by key. */
   readonly #workloads = new Map<string, Workload>();
@@ -40,7 +55,8 @@ export class PendingQueue {
     this.#options = options;
     this.#positions = new QueuePositions({
       clock: options.clock,
-      queued: this.#workloads,
+      queued: this.lines.byWorkload,
+      backlogs: this.backlogs,
       nextTask: (key) => this.get(key)?.pending.find(this.isReady())?.task,
       shares: options.jobShares,
     });
@@ -60,8 +76,8 @@ export class PendingQueue {
     if (pending === before || (before === undefined && pending.length === 0)) return false;
     if (workload === undefined || pending.length === 0) this.#workloads.delete(key);
     else this.#workloads.set(key, workload);
-    this.lines.set(key, this.#options.poolWaits.apply(key, pending));
     this.#rejections.retain(key, pending);
+    this.#enqueue(key, pending);
     this.#setTimerFor(pending);
     return true;
   }
@@ -71,9 +87,21 @@ export class PendingQueue {
     const { poolWaits } = this.#options;
     for (const key of poolWaits.review(holds)) {
       const workload = this.get(key);
-      this.lines.set(key, poolWaits.apply(key, workload?.pending ?? []));
+      this.#enqueue(key, workload?.pending ?? []);
       workload?.requestReport();
     }
+  }
+
+  /** Checks the front of each backlog, and asks the workloads with a new position for a report. */
+  reviewBacklogs(): void {
+    this.backlogs.review();
+    for (const key of this.#positions.outdated()) this.get(key)?.requestReport();
+  }
+
+  #enqueue(key: string, pending: readonly Demand[]): void {
+    const demands = this.#options.poolWaits.apply(key, pending);
+    this.backlogs.set(key, demands);
+    this.lines.set(key, this.backlogs.behind(key) ? [] : demands);
   }
 
   /** Returns the ready tasks of the lines that match, in no particular order. */
@@ -125,7 +153,7 @@ export class PendingQueue {
    * given tasks.
    */
   #setTimerFor(demands: readonly Demand[]): void {
-    const { clock, onBackOffEnd } = this.#options;
+    const { clock, onDue } = this.#options;
     const nowMs = clock.nowMs();
     let nextMs = this.#timerAtMs;
     for (const demand of demands) {
@@ -139,7 +167,7 @@ export class PendingQueue {
       this.#timerAtMs = Number.POSITIVE_INFINITY;
       const wasDelayed = (demand: Demand): boolean => this.#rejections.dueMs(demand) >= nextMs;
       this.lines.wake(this.lines.all().filter((line) => line.demands.some(wasDelayed)));
-      onBackOffEnd();
+      onDue();
       this.#setTimerFor(this.#all());
     });
   }

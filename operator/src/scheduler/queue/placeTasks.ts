@@ -10,6 +10,7 @@ import { Matcher, type MatchInput, type Miss, type Placement } from '../../place
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { serviceOf } from '../../tasks/essential.ts';
 import type { Demand } from '../workload.ts';
+import type { Backlogs } from './backlogs.ts';
 import type { Borrowing } from './gatherBorrowing.ts';
 import type { Line, Lines } from './lines.ts';
 import type { NextInLine } from './nextInLine.ts';
@@ -23,6 +24,7 @@ export interface PlaceInput
     Pick<Round, 'cycle' | 'takeTurns'>,
     Pick<GangInput, 'hasStayingTask'> {
   readonly lines: Lines;
+  readonly backlogs?: Backlogs;
   readonly toTry: readonly Line[];
   readonly isReady: (demand: Demand) => boolean;
   /** The number of launches that may begin. */
@@ -206,11 +208,21 @@ class Placing {
     const [isPlaced, hasMoved] = [result === 'placed', result === 'elsewhere'];
     if (isPlaced && (cursor.isEssential || this.#input.jobShares.isFair(line.group.role)))
       this.#queues.rerank(line.group, ({ task }) => this.#turnOf(task));
+    // A rule may have read the labels of the task, in which the members of a backlog differ.
+    if (isPlaced || this.#misses.get(line)?.at(-1)?.isRuled) this.#leaveBacklog(line);
     const [next] = hasMoved ? [{ ...cursor, hadTurnIn: turnIn }] : this.#cursorOf(line, at + 1);
     if (next === undefined) return isPlaced;
     this.#queues.add(next);
     if (hasMoved ? wasStarting : isPlaced && preemptsByTier(line.group)) this.#starting.add(line);
     return isPlaced;
+  }
+
+  /** Queues the line that moves up, so that it has its turn in this round. */
+  #leaveBacklog({ group }: Line): void {
+    const { backlogs, lines } = this.#input;
+    const next = backlogs?.leave(group.jobKey);
+    for (const line of next ? lines.of(next.key) : [])
+      for (const cursor of this.#cursorOf(line, 0)) this.#queues.add(cursor);
   }
 
   #try(line: Line, demand: Demand, turnIn?: readonly string[]): 'placed' | 'missed' | 'elsewhere' {

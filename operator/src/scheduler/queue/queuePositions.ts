@@ -1,7 +1,9 @@
 import type { RolePath } from '../../../../common/model/ids.ts';
 import type { PendingTask } from '../../../../common/model/job.ts';
+import { roundedPosition } from '../../../../common/model/queuePosition.ts';
 import type { Clock } from '../../../../common/ports/clock.ts';
 import { byTurn, type JobShares, nextTurnOf, type Turn } from '../../placement/jobOrder.ts';
+import { type Backlog, type Backlogs, countWhile, FRONT, type Member } from './backlogs.ts';
 
 /** With up to this many workloads, the queues are sorted again for every lookup. */
 const FEW_WORKLOADS = 20;
@@ -13,12 +15,22 @@ const MAX_AGE_MS = 1_000;
 
 interface QueueSources {
   readonly clock: Pick<Clock, 'monotonicMs'>;
-  /** The workloads with pending tasks, by key. */
+  readonly backlogs: Backlogs;
+  /** The workloads with pending tasks, by key, except for those behind the front of a backlog. */
   readonly queued: ReadonlyMap<string, unknown>;
   /** Returns one of the workload's pending tasks, or undefined if none may start now. */
   readonly nextTask: (key: string) => PendingTask | undefined;
   readonly shares: () => JobShares;
 }
+
+/** A member of a backlog is no service, and has used nothing. */
+const turnOf = ({ task }: Member): Turn => ({
+  task,
+  isEssential: false,
+  isDrained: false,
+  share: 0,
+  pastShare: 0,
+});
 
 /**
  * Computes the position of each waiting workload in its role's queue. The positions follow the
@@ -40,14 +52,44 @@ export class QueuePositions {
     if (task === undefined) return undefined;
     this.#maybeSort();
     const turn = this.#turns.get(key) ?? nextTurnOf(task, this.#sources.shares());
-    const queue = this.#queues.get(task.group.role) ?? [];
-    let [low, high] = [0, queue.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (byTurn(queue[middle] as Turn, turn) < 0) low = middle + 1;
-      else high = middle;
+    const { backlogs } = this.#sources;
+    const position = this.#positionOf(
+      turn,
+      [...backlogs.long].filter(({ role }) => role === task.group.role),
+    );
+    const member = backlogs.behind(key);
+    if (member === undefined) return position;
+    // The sorted queues may be older than the front.
+    return (member.position = roundedPosition(Math.max(position, FRONT + 1)));
+  }
+
+  /** Yields the workloads behind a front whose rounded position has changed since they asked for it. */
+  *outdated(): Generator<string> {
+    const { long } = this.#sources.backlogs;
+    if (long.size > 0) this.#maybeSort();
+    for (const inRole of Map.groupBy(long, ({ role }) => role).values())
+      for (const backlog of inRole) yield* this.#outdatedIn(backlog, inRole);
+  }
+
+  *#outdatedIn({ members }: Backlog, inRole: readonly Backlog[]): Generator<string> {
+    for (let [at, bound] = [FRONT, FRONT]; at < members.length; ) {
+      const most = (bound = roundedPosition(bound + 1));
+      const end = countWhile(members, (each) => this.#positionOf(turnOf(each), inRole) <= most);
+      for (; at < end; at++) {
+        const member = members[at] as Member;
+        if ((member.position ?? most) === most) continue;
+        member.position = most;
+        yield member.key;
+      }
     }
-    return low + 1;
+  }
+
+  #positionOf(turn: Turn, backlogs: readonly Backlog[]): number {
+    const isAhead = (other: Turn): boolean => byTurn(other, turn) < 0;
+    let ahead = countWhile(this.#queues.get(turn.task.group.role) ?? [], isAhead);
+    for (const { members } of backlogs)
+      ahead += Math.max(0, countWhile(members, (member) => isAhead(turnOf(member))) - FRONT);
+    return ahead + 1;
   }
 
   #maybeSort(): void {

@@ -370,9 +370,10 @@ describe('a task without room', () => {
     expect([pods(), place.mock.calls.length]).toEqual([['j0-0-0'], 20]);
   });
   test('does not keep a round from pausing when all agents change together', async () => {
-    const constraints = [{ attribute: 'rack', operator: 'Exists' as const }];
-    for (let at = 0; at < 100; at++)
+    for (let at = 0; at < 100; at++) {
+      const constraints = [{ attribute: `rack-${at}`, operator: 'Exists' as const }];
       setPending(`Batch/apps/job-${at}`, [demand(0, { job: `job-${at}`, constraints })]);
+    }
     await cycle();
     const place = jest.spyOn(Matcher.prototype, 'place');
     for (let at = 2; at <= 200; at++) all.node(`node-${at}`, { cpu: '4', memory: '4Gi' });

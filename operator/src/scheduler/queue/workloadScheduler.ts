@@ -34,6 +34,8 @@ import { PlannedSuccessors } from '../holds/plannedSuccessors.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
 import type { Demand, Workload } from '../workload.ts';
 import { AdmissionCheck, type AdmissionOptions } from './admittedCount.ts';
+import { type Backlogs, tasksBehind } from './backlogs.ts';
+import { gatherBacklogKey } from './gatherBacklogKey.ts';
 import { type BorrowingSources, gatherBorrowing } from './gatherBorrowing.ts';
 import { gatherJobAgents } from './gatherJobAgents.ts';
 import { gatherJobShares, type JobShareSources } from './gatherJobShares.ts';
@@ -63,6 +65,11 @@ export interface WorkloadScheduler {
    * Input: `others` are tasks that the scheduler does not place. They are listed by the same rules.
    */
   waiting(others?: readonly PendingTask[]): readonly PendingTask[];
+  /** Like `waiting`, but leaves out the tasks behind the front of each backlog. */
+  front(others?: readonly PendingTask[]): readonly PendingTask[];
+  readonly backlogs: Backlogs;
+  /** Brings the fronts and the positions of the backlogs up to date. Each pass calls it. */
+  reviewBacklogs(): void;
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
   readonly nextInLine: NextInLine;
@@ -130,6 +137,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly preemptingUpdates = new Set<string>();
   readonly plannedSuccessors: PlannedSuccessors;
   readonly poolWaits: PoolWaits;
+  readonly backlogs: Backlogs;
   readonly nextInLine: NextInLine;
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
@@ -150,8 +158,13 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       clock: options.clock,
       isPlaced: (task) => this.#checkPlaced(task),
       jobShares: () => gatherJobShares(options, this.#launches.inFlight),
-      onBackOffEnd: () => options.loop.trigger(),
+      backlogKeyOf: (demands) => {
+        const key = gatherBacklogKey(options, demands);
+        return key && !this.rejectionOf((demands[0] as Demand).task.group.jobKey) ? key : undefined;
+      },
+      onDue: () => options.loop.trigger(),
     });
+    this.backlogs = this.#queue.backlogs;
     this.#launches = new Launches(options);
     this.nextInLine = new NextInLine({
       ...options,
@@ -180,6 +193,15 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   }
 
   waiting(others: readonly PendingTask[] = []): readonly PendingTask[] {
+    const front = this.front(others);
+    return front.concat(this.backlogs.among(front).flatMap((backlog) => tasksBehind(backlog)));
+  }
+
+  reviewBacklogs(): void {
+    this.#queue.reviewBacklogs();
+  }
+
+  front(others: readonly PendingTask[] = []): readonly PendingTask[] {
     // A task that was not tried yet may fit in free room, so it must not preempt anything.
     const tasks = this.#queue
       .ready(({ group, hasMissed }) => hasMissed || !this.#launches.isCutOff(group))
@@ -233,6 +255,8 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
 
   wake(news: LedgerNews): void {
     this.#queue.reviewPoolWaits(news.holds);
+    for (const holds of news.holds.values())
+      for (const { jobKey } of holds) this.backlogs.leave(jobKey);
     this.nextInLine.noteHolds(() => [...news.holds.values()].flat());
     this.#queue.lines.wakeOn(news, this.#options.clock.monotonicMs());
   }
@@ -249,6 +273,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       ...round,
       ...gatherJobAgents(world, inFlight, clock.nowMs()),
       lines,
+      backlogs: this.backlogs,
       outgoingOf: memoize((group: TaskGroup) =>
         gatherOutgoing({ world, allocation: loop.state }, group),
       ),

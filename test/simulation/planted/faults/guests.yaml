@@ -44,8 +44,8 @@
 - name: saysNothing
   bug: a waiting guest gets no event
   file: guests/podSetReports.ts
-  text: this.events.report(pod, explanation);
-  replacement: void pod;
+  text: this.events.report(pod, explanation)
+  replacement: Infinity
   scenario: sharing-guests
   caughtBy: explained
 

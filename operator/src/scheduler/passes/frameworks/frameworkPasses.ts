@@ -30,6 +30,9 @@ export const withFrameworks = (
   preemptingUpdates: scheduler.preemptingUpdates,
   rejectionOf: (key) => scheduler.rejectionOf(key),
   waiting: () => scheduler.waiting(workloads.waiting()),
+  front: () => scheduler.front(workloads.waiting()),
+  backlogs: scheduler.backlogs,
+  reviewBacklogs: () => scheduler.reviewBacklogs(),
   nudge: (role) => (workloads.demands.size > 0 ? trigger() : scheduler.nudge(role)),
   // A framework's Pods are unknown until it launches them, so there is no dry run.
   admittedCount: async (workload, tasks, planned) =>

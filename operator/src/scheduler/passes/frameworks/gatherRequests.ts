@@ -16,7 +16,7 @@ const MAX_ROLES = 8;
 export function gatherRequests(tools: PlanTools): readonly InverseRequest[] {
   const { world, scheduler, shares, clock, holds, allocation } = tools;
   if (world.frameworks.list().length === 0) return [];
-  const waiting = scheduler.waiting().filter(({ group }) => !group.offer?.isAssumed);
+  const waiting = scheduler.front().filter(({ group }) => !group.offer?.isAssumed);
   if (waiting.length === 0) return [];
   const { roles } = allocation.snapshot().snapshot;
   if (!hasReclaim(roles) || !hasGuarantees(roles)) return [];

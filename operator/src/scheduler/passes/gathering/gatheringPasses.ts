@@ -11,6 +11,7 @@ import { needsReclaim } from '../../../placement/preemption/rules.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { boundAfter, countCovered } from '../../../sharing/taskClasses.ts';
 import { isOfFramework } from '../../../tasks/jobOfPod.ts';
+import { goneByMs, START_MARGIN_MS } from '../../goneByMs.ts';
 import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
@@ -31,7 +32,7 @@ import { PROGRESS_MS } from './decideReview.ts';
 import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
 import type { Outlook } from './runTimes.ts';
-import { endsIn, goneByMs, START_MARGIN_MS } from './runTimes.ts';
+import { endsIn } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;

@@ -3,6 +3,7 @@ import { fits } from '../../../../../common/model/resources.ts';
 import { gangDomainOf } from '../../../placement/gangStarts.ts';
 import { checkPlaces } from '../../../placement/gathering/decidePlaces.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
+import { START_MARGIN_MS } from '../../goneByMs.ts';
 import { placesOf } from '../../records/gatheringRecords.ts';
 import { isOpen } from '../../records/preemptionRecords.ts';
 import { membersOf } from '../gangs.ts';
@@ -10,7 +11,7 @@ import type { GatheredState } from '../gatherPreemption.ts';
 import { decideReview, type Review } from './decideReview.ts';
 import type { JudgedGatherer, JudgedPlace } from './gatheredPlaces.ts';
 import type { Outlook } from './runTimes.ts';
-import { placesInput, START_MARGIN_MS } from './runTimes.ts';
+import { placesInput } from './runTimes.ts';
 
 /**
  * Decides whether a workload goes on gathering room. An instance keeps its hold if the instance

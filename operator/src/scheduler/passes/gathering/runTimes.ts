@@ -12,17 +12,13 @@ import { isOfFramework } from '../../../tasks/jobOfPod.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
 import type { TaskView } from '../../../tasks/taskView.ts';
 import { isStuckTerminating } from '../../../tasks/terminating.ts';
-import type { Workload, Workloads } from '../../workload.ts';
-
-/** The estimated time that it takes to place and start a task. */
-export const START_MARGIN_MS = 10_000;
+import { graceMsOf } from '../../goneByMs.ts';
+import type { Workloads } from '../../workload.ts';
 
 /** What one pass expects of the running and the waiting tasks. */
 export interface Outlook extends Pick<PlacesInput, 'nowMs' | 'endOf'> {
   readonly reclaimers: Reclaimers;
 }
-
-const graceMsOf = ({ spec }: Pod): number => (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 
 /**
  * Returns `PlacesInput.endOf`: a function that gives the time by which a task will have ended. The
@@ -110,16 +106,4 @@ export function placesInput(
     nowMs,
     endOf: (task) => endOf(task) ?? (mayReclaim(task) ? Number.POSITIVE_INFINITY : undefined),
   };
-}
-
-/**
- * Returns the latest time at which a task of the workload would free its room, if the task were
- * placed now. Returns infinity if the workload has no time limit.
- */
-export function goneByMs(workload: Workload | undefined, nowMs: number): number {
-  const deadlineMs = workload?.deadlineMs?.(nowMs + START_MARGIN_MS);
-  const demand = workload?.pending[0];
-  if (!workload || !demand || deadlineMs === undefined || !Number.isFinite(deadlineMs))
-    return Number.POSITIVE_INFINITY;
-  return deadlineMs + graceMsOf(workload.buildPod(demand)) + START_MARGIN_MS;
 }

@@ -3,10 +3,10 @@ import { parseTime } from '../../../../../common/model/timestamps.ts';
 import { mayUseGathered } from '../../../placement/gathering/rules.ts';
 import { MAX_WAIT_MS } from '../../../placement/preemption/victimOrder.ts';
 import { timeOf } from '../../../tasks/podTimes.ts';
+import { goneByMs } from '../../goneByMs.ts';
 import type { Workload } from '../../workload.ts';
 import type { GatheredState, PreemptionSources } from '../gatherPreemption.ts';
 import type { JudgedGatherer } from './gatheredPlaces.ts';
-import { goneByMs } from './runTimes.ts';
 
 /**
  * Decides whose gathered room the task group may use. Each workload that is still gathering goes

@@ -7,10 +7,11 @@ import { hasVictims } from '../../../placement/preemption/hasVictims.ts';
 import { quotaVeto } from '../../../placement/quotaChecks.ts';
 import { tryEach } from '../../../runtime/tryEach.ts';
 import { isLeaving } from '../../../tasks/taskView.ts';
+import type { Backlog } from '../../queue/backlogs.ts';
 import { oldTaskOf, openMoves } from '../../records/moveRecords.ts';
 import type { TaskMove } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
-import type { Contender } from '../decideTurns.ts';
+import { type Contender, headsFirst } from '../decideTurns.ts';
 import { splitGatherers } from '../gathering/splitGatherers.ts';
 import { type GatheredState, gatherPreemption } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
@@ -107,7 +108,10 @@ export class MovePasses {
 
   /** Searches for moves for the waiting workloads of a tier, before these may preempt. */
   async begin(pass: Pass, tier: Tier, version: number): Promise<void> {
-    const due = this.#due(pass, tier, version);
+    const { backlogs } = this.#tools.scheduler;
+    const due = headsFirst(this.#due(pass, tier, version), (key) => backlogs.of(key));
+    // A member that finds moves leaves its backlog. One that finds none has searched for all.
+    const failed = new Map<Backlog | undefined, Search>();
     const claims = lazy(() => gatherMovedClaims(this.#tools, this.#options.readClaims));
     const maxVisits = pass.visits + MAX_MOVE_VISITS;
     await tryEach(due, async (next) => {
@@ -120,7 +124,9 @@ export class MovePasses {
       const search: Search = { version, atMs: nowMs, mayPreempt, why: before };
       this.#searches.set(group.jobKey, search);
       if (!mayPreempt && nowMs < sinceMs + this.#options.afterMs) return;
-      search.why = await this.#tryToMove(pass, next, search, await claims());
+      const equal = failed.get(backlogs.of(group.jobKey));
+      search.why = equal ? equal.why : await this.#tryToMove(pass, next, search, await claims());
+      if (backlogs.of(group.jobKey)) failed.set(backlogs.of(group.jobKey), search);
       if (search.why !== before) this.#tools.workloads.get(group.jobKey)?.requestReport();
     });
   }
@@ -222,6 +228,7 @@ export class MovePasses {
     if (found.plans.length === 0) return undefined;
     pass.dropState();
     pass.dropContenders();
+    tools.scheduler.backlogs.leave(group.jobKey);
     const readyByMs = nowMs + PATIENCE_MS[mayPreempt ? 'beforePreemption' : 'usual'];
     const refusal = await applyMoves(tools, found.state, { ...found, readyByMs });
     return refusal && `moving tasks is blocked ${refusal}`;

@@ -1,0 +1,71 @@
+import type { PendingTask } from '../../../../common/model/job.ts';
+import { holdKey } from '../../capacity/hold.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { Essentials } from '../../placement/preemption/essentials.ts';
+import { preemptsFromMs } from '../mayPreempt.ts';
+import { tasksBehind } from '../queue/backlogs.ts';
+import type { PlanTools } from './applyPlans.ts';
+import { type Contender, queuesOf, withEssentials } from './decideTurns.ts';
+import { inPlanOrder } from './gangs.ts';
+
+/** At most this many workloads behind a front get the room of terminating tasks in one pass. */
+const MAX_BEHIND = 500;
+
+/** Returns the groups whose tasks need room. */
+export function gatherContenders(
+  tools: PlanTools,
+  waiting: readonly PendingTask[],
+): readonly Contender[] {
+  const { world, clock, holds, delayMs } = tools;
+  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const purposes = new Map(holds.requests().map((request) => [holdKey(request), request.purpose]));
+  const nowMs = clock.nowMs();
+  const purposeOf = ({ group, instance }: PendingTask) =>
+    purposes.size === 0 ? undefined : purposes.get(holdKey({ jobKey: group.jobKey, instance }));
+  const mayPreempt = (task: PendingTask): boolean => {
+    const fromMs = preemptsFromMs(roleOf.get(task.group.role), task.sinceMs, delayMs);
+    if (fromMs === undefined || task.group.neverPreempts !== undefined) return false;
+    return nowMs >= fromMs || purposeOf(task)?.hasWaited === true;
+  };
+  const awaitsScheduler = tools.awaitingScheduler?.(nowMs);
+  const needy = waiting.filter(
+    (task) =>
+      task.group.tier !== 'revocable' &&
+      purposeOf(task)?.covers !== 'whole' &&
+      !awaitsScheduler?.(task),
+  );
+  const groups = Map.groupBy(needy, ({ group }) => (group.gang ? group.jobKey : group));
+  const contenders = [...groups.values()].flatMap((all): Contender[] => {
+    const { group, sinceMs } = all[0] as PendingTask;
+    const preempting = all.filter(mayPreempt);
+    const stopsNothing = preempting.length === 0;
+    // Skip a group that has waited less than `delayMs`, because most tasks have started by then.
+    // Never skip a gang: it can start only in room that a pass has held for it.
+    if (stopsNothing && group.gang === undefined && nowMs - sinceMs < delayMs) return [];
+    const { drained = [], others = [] } = Object.groupBy(
+      inPlanOrder(stopsNothing || group.gang ? all : preempting),
+      (task) => (!group.gang && holds.successors.isDrained(task) ? 'drained' : 'others'),
+    );
+    const tasks = [...drained, ...others];
+    const isSuccessor = all.some((task) => purposeOf(task)?.hasWaited);
+    return [{ queues: queuesOf(group), tasks: tasks as [PendingTask], stopsNothing, isSuccessor }];
+  });
+  const essentials = new Essentials(tools.index.quorums);
+  for (const task of waiting)
+    if (purposeOf(task)?.covers === 'whole') essentials.place(task.group, 1);
+  return withEssentials(contenders, (group) => essentials.lackedBy(group));
+}
+
+/** Returns for each backlog of these groups the tasks behind its front that may preempt. */
+export function preemptingBehind(
+  tools: PlanTools,
+  fronts: readonly Contender[],
+): readonly (readonly PendingTask[])[] {
+  const { world, clock, scheduler, delayMs } = tools;
+  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  const mayPreempt = ({ group, sinceMs }: PendingTask): boolean =>
+    (preemptsFromMs(roleOf.get(group.role), sinceMs, delayMs) ?? Infinity) <= clock.nowMs();
+  return scheduler.backlogs
+    .among(fronts.map(({ tasks }) => tasks[0]))
+    .map((backlog) => tasksBehind(backlog, MAX_BEHIND).filter(mayPreempt));
+}

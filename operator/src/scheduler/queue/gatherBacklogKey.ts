@@ -1,0 +1,42 @@
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { isEmpty } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { CachedCluster } from '../../placement/gather/seenCluster.ts';
+import { refusalsOf } from '../../placement/refusals.ts';
+import { serviceOf } from '../../tasks/essential.ts';
+import { taskViewOf } from '../../tasks/taskView.ts';
+import { goneByMs } from '../goneByMs.ts';
+import type { Demand } from '../workload.ts';
+import type { JobShareSources } from './gatherJobShares.ts';
+import { isAvoided, needsOf } from './groupNeeds.ts';
+
+type Sources = JobShareSources & { readonly clock: Clock };
+
+/**
+ * Returns a key that is equal for workloads that every decision treats alike. Returns undefined if
+ * a decision may read something that only this workload has.
+ */
+export function gatherBacklogKey(sources: Sources, demands: readonly Demand[]): string | undefined {
+  const { task, traits } = demands[0] as Demand;
+  const { group } = task;
+  if (group.gang || serviceOf(group) !== undefined || hasHistory(sources, group)) return undefined;
+  const { needs, countsPods } = needsOf(group);
+  if (countsPods || demands.some((other) => other.task.group !== group)) return undefined;
+  if (isAvoided(group, new CachedCluster(sources.world, () => []))) return undefined;
+  // The run time decides whether a task may use gathered room.
+  const nowMs = sources.clock.nowMs();
+  return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${traits} ${needs}`;
+}
+
+/** True if tasks, records or past use affect the workload's turn or its agents. */
+function hasHistory({ world, workloads, jobUse, clock }: Sources, group: TaskGroup): boolean {
+  const { jobKey, jobUid, role } = group;
+  if (!isEmpty(jobUse.held(jobUid))) return true;
+  const { preemptions = [], preempted = [], gathering } = workloads.get(jobKey)?.records ?? {};
+  if (gathering || preemptions.length + preempted.length > 0) return true;
+  const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+  if (roleOf.get(role)?.spec.jobOrder === 'fair' && !isEmpty(jobUse.average(jobUid))) return true;
+  const tasks = world.pods.byIndex('jobUid', jobUid).map(taskViewOf);
+  return tasks.some(({ terminal }) => !terminal) || refusalsOf(tasks, clock.nowMs()).size > 0;
+}
