@@ -21,6 +21,7 @@ interface Launch {
   readonly node?: string;
   /** Default: the size of the job's tasks. */
   readonly cpus?: number;
+  readonly templateHash?: string;
   readonly annotations?: { readonly [name: string]: string };
 }
 
@@ -78,7 +79,10 @@ export class MadeUpCluster {
   }
 
   /** Creates the running task `JOB-INSTANCE`, or `JOB-INSTANCE-SUFFIX`. */
-  launch(name: string, { node = 'node-1', annotations = {}, ...size }: Launch = {}): void {
+  launch(
+    name: string,
+    { node = 'node-1', annotations = {}, templateHash, ...size }: Launch = {},
+  ): void {
     const [job = '', instance = ''] = name.split('-');
     const { role = '', tier = '', cpus } = { ...this.#jobs.get(job), ...size };
     const labels = {
@@ -87,6 +91,7 @@ export class MadeUpCluster {
       [LABEL.instance]: instance,
       [LABEL.role]: role.replace('/', '.'),
       [LABEL.tier]: tier,
+      ...(templateHash && { [LABEL.templateHash]: templateHash }),
     };
     const resources =
       tier === 'revocable'

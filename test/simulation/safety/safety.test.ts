@@ -321,6 +321,31 @@ describe('victims', () => {
     },
   );
 
+  test.each([
+    { has: 'restarted with the former template', edits: [4], starts: [2], expected: [] },
+    { has: 'restarted twice with the former template', edits: [4], starts: [2, 2], expected: [] },
+    { has: 'been updated', edits: [1], starts: [1], expected: NOBODY },
+    { has: 'been rolled back', edits: [1], starts: [1, 2], expected: NOBODY },
+    { has: 'restarted after an edit was undone', edits: [4, 2], starts: [2], expected: NOBODY },
+  ])('judges an eviction for an only instance that has $has', async (row) => {
+    cluster.job('batch', { instances: 2 });
+    cluster.launch('batch-0');
+    cluster.launch('batch-1', ON_NODE_2);
+    cluster.job('web', URGENT);
+    cluster.launch('web-0-0', { templateHash: 'cpus-2' });
+    await cluster.lead(10);
+    for (const cpus of row.edits)
+      cluster.edit(SERVICE_JOBS, 'web', { template: { resources: { cpus } } });
+    for (const [at, cpus] of row.starts.entries()) {
+      await cluster.lead(10);
+      cluster.end(`web-0-${at}`);
+      cluster.launch(`web-0-${at + 1}`, { cpus, templateHash: `cpus-${cpus}` });
+    }
+    await cluster.lead(30);
+    cluster.stop('batch-0', 'preempt');
+    expect(cluster.found).toEqual(row.expected);
+  });
+
   test('finds an eviction for a spare instance of the same rank', async () => {
     for (const name of ['batch', 'web']) cluster.job(name, { instances: 3 });
     for (const name of ['batch-0', 'batch-1']) cluster.launch(name);

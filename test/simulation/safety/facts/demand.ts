@@ -84,6 +84,16 @@ const maxInstances = (facts: Facts, { spec }: JobObject, sinceMs: number): numbe
 
 const templateOf = ({ pod }: PodRecord) => pod.metadata.labels?.[LABEL.templateHash];
 
+/** Returns since when a task's instance has had the task's template without a break. */
+function templateSinceMs(pods: readonly PodRecord[], task: PodRecord): number {
+  if (templateOf(task) === undefined) return task.createdMs;
+  const earlier = pods
+    .slice(0, pods.indexOf(task))
+    .filter((other) => instanceOf(other) === instanceOf(task));
+  const lastOther = earlier.findLastIndex((other) => templateOf(other) !== templateOf(task));
+  return (earlier[lastOther + 1] ?? task).createdMs;
+}
+
 /** A story's framework asks for another task when it gets TASK_UNREACHABLE. */
 const wasUnreachable = (facts: Facts, { node }: PodRecord, sinceMs: number): boolean =>
   facts
@@ -103,9 +113,13 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
   const former = new Set(
     isMixed ? pods.filter((record) => isOutdated(record, 0)).map(templateOf) : [],
   );
+  const isEdited = new Set(all.map(revisionOf)).size > 1;
+  const isBehind = (record: PodRecord): boolean => {
+    const revisions = isEdited ? versions.since(templateSinceMs(pods, record)).map(revisionOf) : [];
+    return former.has(templateOf(record)) || revisions[0] !== revisions.at(-1);
+  };
   const replaced = recentPods.filter(
-    (record) =>
-      stopIntent(record) === 'restart' || isOutdated(record) || former.has(templateOf(record)),
+    (record) => stopIntent(record) === 'restart' || isOutdated(record) || isBehind(record),
   );
   const staying = recentPods.filter(
     (record) =>
