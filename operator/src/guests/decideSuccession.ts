@@ -118,8 +118,7 @@ export function blockedVacancy({
   return vacancy && { vacancy, instance };
 }
 
-/** Returns the vacancies for which the owner will create a successor. */
-export function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
+function dueVacancies({ owner, vacancies, ofOwner }: SuccessionFacts): readonly Vacancy[] {
   const { succession, gangs } = ownerKindOf(vacancies[0]?.old.pod.guest?.owner);
   if (owner === undefined) return vacancies;
   if (owner === 'gone' || owner.metadata.deletionTimestamp !== undefined) return [];

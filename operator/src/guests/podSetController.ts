@@ -46,7 +46,6 @@ import { type GuestPod, isGuestPod, stateOf } from './rules/members.ts';
 import { hasStaleNomination } from './rules/nominations.ts';
 import { needsPodGroup } from './rules/podGroups.ts';
 import { type RolloutOptions, StuckRollouts } from './stuckRollouts.ts';
-import { OWNER_CHECK_MS } from './successions.ts';
 import { UnboundGuests, type UnboundOptions } from './unboundGuests.ts';
 
 type Options = QueueOptions &
@@ -66,6 +65,8 @@ const REFRESH_MS = { min: FIRST_REPORT_MS, max: 5_000 };
 const POLLS_PER_SECOND = 50;
 /** A reconcile reads every Pod of the set, so a large set rests 1 ms per Pod in between. */
 const REST = { fromPods: 20, longestMs: 750 };
+/** The interval at which an owner is read while room is held for its next Pod. */
+const OWNER_CHECK_MS = 2_000;
 const MAX_SETS = 10_000;
 
 /** Queues the gated Pods of each PodSet, reports why they wait, and keeps the PodSet's object. */

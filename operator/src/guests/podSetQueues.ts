@@ -29,8 +29,8 @@ import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
 import { isService, needsOf } from './rules/needs.ts';
 import {
   applySuccession,
+  gatherOwner,
   gatherRolloutSize,
-  OwnerReader,
   type SuccessionOptions,
 } from './successions.ts';
 
@@ -68,7 +68,6 @@ const MAX_REMEMBERED = 10_000;
 /** Turns the Pods of each PodSet into the pending tasks of its workload. */
 export class PodSetQueues {
   readonly #options: QueueOptions;
-  readonly #owners: OwnerReader;
   readonly #tickets = new Map<string, Tickets['tickets']>();
   readonly #vacated: ExpiringCache<number[]>;
   readonly #claims: ExpiringCache<{
@@ -79,7 +78,6 @@ export class PodSetQueues {
 
   constructor(options: QueueOptions) {
     this.#options = options;
-    this.#owners = new OwnerReader(options);
     this.#vacated = new ExpiringCache(options.clock, MAX_REMEMBERED);
     this.#claims = new ExpiringCache(options.clock, MAX_REMEMBERED);
   }
@@ -94,7 +92,7 @@ export class PodSetQueues {
 
   async update(key: string): Promise<PodSetQueue> {
     const { world, clock, workloads, scheduler, coming } = this.#options;
-    const owner = await this.#owners.read(key);
+    const owner = await gatherOwner(this.#options, key);
     const members = membersAmong(world.pods.byIndex('podSet', key));
     const claims = await this.#claimsOf(key, members);
     const nowMs = clock.nowMs();

@@ -218,7 +218,7 @@ export class StuckRollouts {
   async #confirm(rollout: Rollout, pod: GuestPod, victim: TaskView): Promise<RolloutFacts> {
     const before = rollout.deployment;
     const now = await this.#options.kube.get<KubeObject>(DEPLOYMENTS, keyOf(before));
-    const facts = this.#gather({ ...rollout, deployment: now ?? before }, pod);
+    const facts = this.#gather(rollout, pod);
     const step = decideRolloutStep(facts);
     const isUnchanged =
       now?.metadata.generation === before.metadata.generation &&

@@ -1,11 +1,9 @@
 import type { GuestOwner } from '../../../common/model/guest.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
-import type { Clock } from '../../../common/ports/clock.ts';
 import { isKubeError, type KubeApi } from '../../../common/ports/kubeApi.ts';
 import { controllerOf } from '../../../common/schema/guestOwner.ts';
 import { REPLICA_SETS } from '../../../common/schema/kubeKinds.ts';
-import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import type { World } from '../runtime/world.ts';
 import type { SuccessorHolds } from '../scheduler/holds/successorHolds.ts';
 import { isReplica, type OwnerObject, ownerKindOf } from '../tasks/ownerKinds.ts';
@@ -13,7 +11,6 @@ import {
   blockedVacancy,
   decideRolloutSize,
   decideSuccession,
-  dueVacancies,
   hasGap,
   hasRevisions,
   isRollingOut,
@@ -33,88 +30,16 @@ export interface SuccessionOptions {
   >;
 }
 
-/** An owner that has not changed its Pods is read again after this time. */
-export const OWNER_CHECK_MS = 2_000;
-const MAX_OWNERS = 10_000;
-
-type OwnerPods = ReturnType<typeof readOwnerPods>;
-
-interface Reading {
-  readonly object: Extract<SuccessionFacts['owner'], object>;
-  /** The uids of the Pods that waited or ran before the read, and of those that had left a vacancy. */
-  readonly live: ReadonlySet<string | undefined>;
-  readonly vacated: ReadonlySet<string | undefined>;
-  /** `live` without the waiting Pods of old templates, which a rollout deletes anyway. */
-  readonly wanted: readonly (string | undefined)[];
-}
-
-const uidsOf = ({ ofOwner, vacancies }: Pick<OwnerPods, 'ofOwner' | 'vacancies'>) => ({
-  live: new Set([...ofOwner.gated, ...ofOwner.staying].map(({ metadata }) => metadata.uid)),
-  vacated: new Set(vacancies.map(({ old }) => old.pod.metadata.uid)),
-});
-
-/**
- * False if the owner has since deleted a Pod, or created one that does not continue its rollout.
- * It is also false if room would be freed, because that cannot be undone.
- */
-function stillApplies(last: Reading, facts: Omit<SuccessionFacts, 'owner'>): boolean {
-  const { ofOwner, vacancies } = facts;
-  const { live, vacated } = uidsOf(facts);
-  return (
-    last.wanted.every((uid) => live.has(uid) || vacated.has(uid)) &&
-    // A vacancy with an heir is Mezzo's own work.
-    vacancies.every(
-      ({ old, heir }) => heir !== undefined || last.vacated.has(old.pod.metadata.uid),
-    ) &&
-    [...ofOwner.gated, ...ofOwner.staying].every(
-      (pod) => last.live.has(pod.metadata.uid) || replicaSetOf(pod) === last.object.current,
-    ) &&
-    dueVacancies({ ...facts, owner: last.object }).length === vacancies.length
-  );
-}
-
-/** Reads a PodSet's owner only while it has left room or rolls out, so no owner is watched. */
-export class OwnerReader {
-  readonly #options: SuccessionOptions;
-  readonly #readings: ExpiringCache<Reading>;
-
-  constructor(options: SuccessionOptions & { readonly clock: Clock }) {
-    this.#options = options;
-    this.#readings = new ExpiringCache(options.clock, MAX_OWNERS);
-  }
-
-  async read(key: string): Promise<SuccessionFacts['owner']> {
-    const pods = readOwnerPods(this.#options, key);
-    const { ofOwner, vacancies } = pods;
-    const isChanging =
-      vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner);
-    if (!isChanging) {
-      this.#readings.delete(key);
-      return undefined;
-    }
-    const last = this.#readings.get(key);
-    if (last && stillApplies(last, { ofOwner, vacancies, key }))
-      return isRollingOut(ofOwner) ? last.object : { ...last.object, current: undefined };
-    this.#readings.delete(key);
-    const object = await gatherOwner(this.#options, key, pods);
-    // A read may have failed, or the controller may not have numbered its new ReplicaSet yet.
-    if (typeof object !== 'object' || (isRollingOut(ofOwner) && !object.current)) return object;
-    const wanted = ofOwner.gated
-      .filter((pod) => !object.current || replicaSetOf(pod) === object.current)
-      .concat(ofOwner.staying)
-      .map(({ metadata }) => metadata.uid);
-    this.#readings.set(key, { object, wanted, ...uidsOf(pods) }, OWNER_CHECK_MS);
-    return object;
-  }
-}
-
-async function gatherOwner(
+/** A PodSet's owner is read only while it has left room or rolls out, so no owner is watched. */
+export async function gatherOwner(
   options: SuccessionOptions,
   key: string,
-  { owner, ofOwner, vacancies }: OwnerPods,
 ): Promise<SuccessionFacts['owner']> {
+  const { owner, ofOwner, vacancies } = readOwnerPods(options, key);
   const { ref } = ownerKindOf(owner).succession;
-  if (!owner || !ref) return undefined;
+  const isChanging =
+    vacancies.length > 0 || isRollingOut(ofOwner) || hasRevisions(ofOwner) || hasGap(ofOwner);
+  if (!owner || !ref || !isChanging) return undefined;
   // Other API groups have kinds of the same name. A stored vacancy does not record the group.
   const pod = Object.values(ofOwner).flat()[0] ?? vacancies[0]?.old.pod;
   const group =
