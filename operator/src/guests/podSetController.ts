@@ -1,4 +1,5 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
+import { equalJson } from '../../../common/model/hash.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
@@ -30,6 +31,7 @@ import {
   deletePodSet,
   isBeingCreated,
   neededUntilMs,
+  type PodSetStatus,
   savePodSet,
   waitingStatus,
 } from './podSetObjects.ts';
@@ -82,6 +84,8 @@ export class PodSetController implements Controller {
   readonly #justReported: ExpiringCache<true>;
   /** The PodSets that need no refresh, and the time from their last report to their next event. */
   readonly #lasting = new Map<string, number>();
+  /** The status that each report is writing. Its event is no news, so it causes no reconcile. */
+  readonly #writing = new Map<string, PodSetStatus>();
 
   constructor(options: Options) {
     const { world, workloads, clock } = options;
@@ -94,7 +98,12 @@ export class PodSetController implements Controller {
     this.#justReported = new ExpiringCache(clock, MAX_SETS);
     this.watches = [
       watch(world.pods, (event) => this.#see(event)),
-      watch(world.podSets, ({ object }) => (isRefusal(object) ? [] : [keyOfPodSet(object)])),
+      watch(world.podSets, ({ kind, object }) => {
+        const key = keyOfPodSet(object);
+        const isEcho =
+          kind === 'modified' && equalJson(object.status ?? {}, this.#writing.get(key));
+        return isEcho || isRefusal(object) ? [] : [key];
+      }),
       watch(world.nodes, (event) => this.#gangsMovedBy(event)),
       watch(world.pools, (event) =>
         isSpecChange(event)
@@ -222,13 +231,17 @@ export class PodSetController implements Controller {
       successors: successors.storedFor(key),
       drained: drained.length > 0 ? drained : undefined,
     };
-    if (neededUntilMs({ ...object.status, ...parts }) > clock.nowMs())
-      await savePodSet(kube, object, parts).catch((error: unknown) => {
-        if (isKubeError(error, 'forbidden', 'notFound'))
-          this.#reports.reportUnstored(queue, error.message);
-        throw error;
-      });
-    else if (tickets.size === 0 && !isBeingCreated(object, clock.nowMs()))
+    const next = { ...object.status, ...parts };
+    if (neededUntilMs(next) > clock.nowMs()) {
+      this.#writing.set(key, next);
+      await savePodSet(kube, object, parts)
+        .catch((error: unknown) => {
+          if (isKubeError(error, 'forbidden', 'notFound'))
+            this.#reports.reportUnstored(queue, error.message);
+          throw error;
+        })
+        .finally(() => this.#writing.delete(key));
+    } else if (tickets.size === 0 && !isBeingCreated(object, clock.nowMs()))
       await deletePodSet(kube, object);
   };
 

@@ -55,6 +55,16 @@ describe('the rollout of a Deployment on a full cluster', () => {
     expect(await rollOut(world, web, { tier: 'production', podSpec })).toBe(2);
   });
 
+  test('does not read the Deployment again after its own report', async () => {
+    const { world, web } = await onFullNode(7, { stopSeconds: 2 });
+    const calls: string[] = [];
+    world.network.faultOf = (what) => void calls.push(what);
+    await rollOut(world, web);
+    const reads = calls.filter((what) => /^get deployment/i.test(what)).length;
+    expect(reads).toBeGreaterThan(0);
+    expect(reads).toBeLessThanOrEqual(9 * 7);
+  });
+
   test('goes on after the request for an eviction was lost', async () => {
     const { world, web, rival } = await onFullNode(3);
     let evictions = 0;
