@@ -35,7 +35,7 @@ export class Replica implements Transport {
   /** For each watched kind, the times of the writes that may not have been delivered. */
   readonly #unseen = new Map<string, number[]>();
   /** When each call was sent whose outcome the process does not know. */
-  readonly #sentMs = new Map<object, number>();
+  readonly #sentMs = new Map<Exchange<unknown>, number>();
   readonly #faultOn = (write: string): WriteFault | undefined => {
     const fault = this.isDead ? undefined : this.#options.faultOf(write);
     if (fault) this.#options.onFailedWrite(write);
@@ -59,6 +59,12 @@ export class Replica implements Transport {
 
   get isDead(): boolean {
     return this.clock.state === 'killed';
+  }
+
+  /** The calls that may still arrive, such as `create pods web-0`, in the order in which they were sent. */
+  get callsInFlight(): readonly string[] {
+    const sinceMs = this.#options.world.monotonicMs() - SLOWEST_REQUEST_MS;
+    return [...this.#sentMs].flatMap(([{ what }, atMs]) => (atMs >= sinceMs ? what : []));
   }
 
   /**

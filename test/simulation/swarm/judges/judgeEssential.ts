@@ -202,6 +202,18 @@ function judgeVacancy(rest: Rest, { pod }: PodRecord, lost: PodRecord): void {
   });
 }
 
+/** Whether the operator had sent the Pod of an essential peer first, and that Pod has not arrived. */
+function hasOvertaken({ run, scene }: Rest, taker: Job, podName: string): boolean {
+  const sent = (run.stage.replicas[0]?.callsInFlight ?? []).flatMap(
+    (call) => /^create pods (.+)/.exec(call)?.[1] ?? [],
+  );
+  const peers = scene.jobs.filter((job) => arePeers(job, taker) && gradeOfNext(scene, job) > SPARE);
+  return sent
+    .slice(0, Math.max(0, sent.lastIndexOf(podName)))
+    .filter((name) => scene.pods.every((pod) => pod.name !== name))
+    .some((name) => peers.some((job) => name.startsWith(`${job.name}-`)));
+}
+
 /** A spare task without held room does not start in the last place for an essential peer that has been waiting. */
 function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
   const { run, facts, scene } = rest;
@@ -221,6 +233,7 @@ function judgeStart(rest: Rest, { pod, node }: PodRecord): void {
       .map(({ createdMs, endedMs = createdMs }) => endedMs);
     const excuses = {
       'it has just begun to wait': !facts.hasHad(DECISION_MS, Math.max(0, ...times)),
+      'an essential Pod was sent first': hasOvertaken(rest, taker, pod.metadata.name),
       'a framework has turns of its own': taker.framework,
       'room is held': [job, taker].some(
         (each) => each.status.gathering ?? heldPlaces(each).length > 0,
