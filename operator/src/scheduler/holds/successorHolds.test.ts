@@ -55,10 +55,11 @@ test('after a lost zone, a start or a scale-down reads no other workload', () =>
   const { all, holds, visited, scaledDown, promised } = afterLostZone();
   promised();
   const before = promised();
+  const key = [...visited].find((each) => each.endsWith('/s2')) ?? '';
   visited.clear();
   all.pod(taskPod({ job: 's1', generation: 1, agent: 'node-2' }));
   expect([before - promised(), visited.size]).toEqual([1, 0]);
-  scaledDown.add('ServiceJob/apps/s2');
-  holds.successors.noteWorkload('ServiceJob/apps/s2');
+  scaledDown.add(key);
+  holds.successors.noteWorkload(key);
   expect([before - promised(), visited.size]).toEqual([2, 1]);
 });
