@@ -14,7 +14,7 @@ import {
   wasEndRequested,
 } from './containerFacts.ts';
 import { hasEndedFirst, hasPodEndedFirst } from './endedFirst.ts';
-import { timeOf } from './podTimes.ts';
+import { clockOffsetMs, timeOf } from './podTimes.ts';
 import { decisiveStatusOf } from './program.ts';
 import { CONTAINER_UNKNOWN, type PodFailure, podFailureOf } from './rules/podFailure.ts';
 import { diedUnhealthy } from './taskHealth.ts';
@@ -169,15 +169,18 @@ const FINAL_STEP_MS = 3_000;
 
 /**
  * True if the container finished after the delete request. The request was made one grace period
- * before the deletion timestamp.
+ * before the deletion timestamp. The end is corrected if the node's clock is behind.
  */
-function isAfterDeletion({ metadata, spec }: Pod, finishedMs: number): boolean {
+function isAfterDeletion(pod: Pod, finishedMs: number): boolean {
+  const { metadata, spec } = pod;
+  const createdAtMs = timeOf(metadata.creationTimestamp) ?? 0;
+  const endMs = finishedMs - Math.min(0, clockOffsetMs({ pod, createdAtMs }));
   const graceSeconds = Math.max(
     metadata.deletionGracePeriodSeconds ?? 0,
     spec.terminationGracePeriodSeconds ?? 0,
   );
   const deletionMs = timeOf(metadata.deletionTimestamp) ?? Number.POSITIVE_INFINITY;
-  return finishedMs >= deletionMs - graceSeconds * 1000 - FINAL_STEP_MS;
+  return endMs >= deletionMs - graceSeconds * 1000 - FINAL_STEP_MS;
 }
 
 /**

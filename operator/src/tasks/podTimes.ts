@@ -59,6 +59,18 @@ export function wasReady(pod: Pod): boolean {
   return changedMs !== undefined && changedMs > (startOf(pod) ?? Number.POSITIVE_INFINITY);
 }
 
+/** A kubelet normally accepts a Pod within this time, the rounding of both times included. */
+const ACCEPT_MS = 3_000;
+
+/**
+ * Estimates by how much the clock of the task's node is ahead. The API server records when the Pod
+ * was created, and the kubelet when it accepted the Pod. A late kubelet looks like a fast clock.
+ */
+export function clockOffsetMs({ pod, createdAtMs }: { pod: Pod; createdAtMs: number }): number {
+  const offsetMs = (timeOf(pod.status?.startTime) ?? createdAtMs) - createdAtMs;
+  return Math.abs(offsetMs) > ACCEPT_MS ? offsetMs : 0;
+}
+
 /** When the Pod became Ready; undefined while it is not Ready. */
 export function readySince(pod: Pod): number | undefined {
   const ready = pod.status?.conditions?.find(

@@ -1,7 +1,7 @@
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { isoTime, parseTime } from '../../../../common/model/timestamps.ts';
 import type { AdhocJobObject } from '../../../../common/schema/mezzoKinds.ts';
-import { timeOf } from '../../tasks/podTimes.ts';
+import { clockOffsetMs, timeOf } from '../../tasks/podTimes.ts';
 import { exitOf } from '../../tasks/program.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 
@@ -86,18 +86,6 @@ export function overrunRemark(facts: RunTimeFacts): string {
   return seconds > 0
     ? `, ${seconds} s beyond spec.maxRunSeconds (${facts.spec.maxRunSeconds}), before Mezzo could stop the job`
     : '';
-}
-
-/** A kubelet normally accepts a Pod within this time, the rounding of both times included. */
-const ACCEPT_MS = 3_000;
-
-/**
- * Estimates by how much the clock of the task's node is ahead. The API server records when the Pod
- * was created, and the kubelet when it accepted the Pod. A late kubelet looks like a fast clock.
- */
-export function clockOffsetMs({ pod, createdAtMs }: TaskView): number {
-  const offsetMs = (timeOf(pod.status?.startTime) ?? createdAtMs) - createdAtMs;
-  return Math.abs(offsetMs) > ACCEPT_MS ? offsetMs : 0;
 }
 
 /** Returns when the task ended, by the API server's clock. */

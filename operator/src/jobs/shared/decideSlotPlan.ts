@@ -1,11 +1,11 @@
 import type { PendingSlot, TaskGroup } from '../../../../common/model/job.ts';
 import { wasNotBound } from '../../tasks/agentOfPod.ts';
 import { graceSecondsOf } from '../../tasks/buildTaskPod.ts';
+import { clockOffsetMs } from '../../tasks/podTimes.ts';
 import { isLingering } from '../../tasks/program.ts';
 import { isReplaced } from '../../tasks/successor.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { otherFinalizersOf } from '../../tasks/terminating.ts';
-import { clockOffsetMs } from './decideRunTime.ts';
 import type { SlotPod } from './rules/slots.ts';
 import type { DemandSlot, JobTemplate } from './types.ts';
 
