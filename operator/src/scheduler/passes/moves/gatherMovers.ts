@@ -143,8 +143,11 @@ export function gatherMovers(
  */
 function restOf(recent: readonly RecentMove[], task: TaskView, tried: MovePause['tried']) {
   const made = tried.includes(task.pod.metadata.uid ?? '') ? [] : recent;
+  // A job may give the name to an unrelated task. A guest of the same name is the moved one.
+  const isNamed = ({ pod, at }: RecentMove) =>
+    pod === task.key && (task.pod.guest !== undefined || task.createdAtMs <= parseTime(at));
   return (
-    made.findLast(({ pod, instance }) => pod === task.key || instance === task.instance) ??
+    made.findLast((move) => isNamed(move) || move.instance === task.instance) ??
     recent.at(MAX_MOVED - MAX_RECENT_MOVES - 1)
   );
 }
