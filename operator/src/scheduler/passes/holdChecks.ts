@@ -1,9 +1,11 @@
+import { holdKey } from '../../capacity/hold.ts';
 import { abandon } from '../records/preemptionRecords.ts';
 import { pendingGroupOf } from '../workload.ts';
 import type { PlanTools } from './applyPlans.ts';
 import type { CheckedHold } from './enterHolds.ts';
 import type { GatheringPasses } from './gathering/gatheringPasses.ts';
 import type { Pass } from './pass.ts';
+import { maybeDisplaceFor } from './yieldingHolds.ts';
 
 /** Holds that gather room can expire, so they are checked this often even if nothing changes. */
 const REVIEW_MS = 10_000;
@@ -34,7 +36,7 @@ export class HoldChecks {
 
   /** Returns the errors of failed writes. One workload's failure does not delay the others. */
   async run(pass: Pass, version: number): Promise<readonly unknown[]> {
-    const { holds, scheduler, clock, workloads } = this.#tools;
+    const { holds, clock, workloads } = this.#tools;
     this.stillBroken.clear();
     for (const request of holds.comingRoom.requests())
       if (pendingGroupOf(workloads, request) === undefined) holds.comingRoom.release(request);
@@ -46,23 +48,45 @@ export class HoldChecks {
     const isSame = this.#checked?.version === version;
     if (isSame && (holds.gathered.isEmpty || atMs - (this.#checked?.atMs ?? 0) < REVIEW_MS))
       return [];
-    const { verdicts } = pass.state();
-    for (const role of holds.judge(verdicts)) scheduler.nudge(role);
-    for (const { target, isFree } of verdicts) if (isFree) holds.comingRoom.noteFree(target);
     const errors: unknown[] = [];
     const note = (error: unknown) => void errors.push(error);
-    const broken = verdicts.filter(({ whyBroken }) => whyBroken !== undefined);
-    for (const [jobKey, ofJob] of Map.groupBy(
-      broken,
-      ({ target }) => (target.movesFor ?? target).jobKey,
-    ))
-      await this.#giveUp(jobKey, ofJob).catch(note);
-    if (broken.length > 0) pass.dropState();
+    await this.#judge(pass, note);
     const isCurrent =
       holds.gathered.isEmpty || (await this.#gathering.review(pass).catch(note)) === true;
     if (!isCurrent) pass.dropState();
     this.#checked = isCurrent && errors.length === 0 ? { version, atMs } : undefined;
     return errors;
+  }
+
+  /** Repeats until no further hold is broken, because one that ends may uncover one that it has superseded. */
+  async #judge(pass: Pass, note: (error: unknown) => void): Promise<void> {
+    const { holds, scheduler } = this.#tools;
+    const [tried, givenUp] = [new Set<string>(), new Set<string>()];
+    const maybeDisplace = (broken: readonly CheckedHold[]) => {
+      for (const { target } of broken.filter((each) => !tried.has(holdKey(each.target)))) {
+        tried.add(holdKey(target));
+        const write = maybeDisplaceFor(this.#tools, pass.state(), target);
+        if (write) return write;
+      }
+      return undefined;
+    };
+    for (;;) {
+      const { verdicts } = pass.state();
+      for (const role of holds.judge(verdicts)) scheduler.nudge(role);
+      for (const { target, isFree } of verdicts) if (isFree) holds.comingRoom.noteFree(target);
+      const broken = verdicts.filter(
+        ({ target, whyBroken }) => whyBroken !== undefined && !givenUp.has(holdKey(target)),
+      );
+      if (broken.length === 0) return;
+      const displacing = maybeDisplace(broken);
+      if (displacing) await displacing.catch(note);
+      else {
+        for (const { target } of broken) givenUp.add(holdKey(target));
+        const byJob = Map.groupBy(broken, ({ target }) => (target.movesFor ?? target).jobKey);
+        for (const [jobKey, ofJob] of byJob) await this.#giveUp(jobKey, ofJob).catch(note);
+      }
+      pass.dropState();
+    }
   }
 
   async #giveUp(jobKey: string, broken: readonly CheckedHold[]): Promise<void> {
@@ -75,8 +99,9 @@ export class HoldChecks {
           ] as const)
         : ([target.instance, { why: whyBroken, reason }] as const),
     );
+    const hasFailed = this.stillBroken.has(jobKey);
     this.stillBroken.add(jobKey);
     await abandon(this.#tools, jobKey, new Map(causes));
-    this.stillBroken.delete(jobKey);
+    if (!hasFailed) this.stillBroken.delete(jobKey);
   }
 }

@@ -3,7 +3,7 @@ import type { TaskGroup } from '../../../../common/model/job.ts';
 import { entryOf } from '../../../../common/model/memo.ts';
 import { poolOf } from '../../../../common/model/pools.ts';
 import { isWithin } from '../../../../common/model/rolePaths.ts';
-import { holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
+import { type HoldTarget, holdKey, isWhole, PURPOSES } from '../../capacity/hold.ts';
 import { obstacleOn } from '../../placement/preemption/agentObstacle.ts';
 import type { PreemptionPlan } from '../../placement/preemption/decidePreemption.ts';
 import { Rights } from '../../placement/preemption/rights.ts';
@@ -125,9 +125,8 @@ export function gatherYielding(
     without.forecast.place(held.group, held.agent, held);
     return false;
   };
-  /** Ends the holds that do not fit beside the plans on these agents, if a plan has got its hold. */
-  const displace = async (agents: readonly string[]): Promise<void> => {
-    if (firmHolds() <= formerHolds) return;
+  /** Ends the holds that do not fit beside the group's places on these agents. */
+  const clear = async (agents: readonly string[]): Promise<void> => {
     const lost = yielding.filter((hold) => isInTheWay(hold, agents));
     for (const hold of lost) holds.successors.noteYielded(hold);
     const cause = { why: `leaves its room to ${group.jobKey}, which goes first` };
@@ -142,7 +141,33 @@ export function gatherYielding(
       if (gangs.has(key)) await tools.workloads.get(key)?.saveRecords({ gathering: undefined });
     }
   };
-  return { changesAtMs, without, displace, yielding };
+  /** Like `clear`, but only if a plan has got its hold. */
+  const displace = async (agents: readonly string[]): Promise<void> => {
+    if (firmHolds() > formerHolds) await clear(agents);
+  };
+  return { changesAtMs, without, displace, clear, yielding };
+}
+
+/**
+ * Ends the holds that break a stored preemption although they yield to it. They remain if the write
+ * of its record seemed to fail, or its leader died. Returns undefined if that would not save it.
+ */
+export function maybeDisplaceFor(
+  tools: PlanTools,
+  state: GatheredState,
+  broken: HoldTarget,
+): Promise<void> | undefined {
+  const { jobKey, instance, agent, purpose } = broken;
+  if (purpose !== PURPOSES.preemption && purpose !== PURPOSES.plannedPreemption) return undefined;
+  const { task } =
+    tools.workloads.get(jobKey)?.pending.find((each) => each.task.instance === instance) ?? {};
+  const hasRival = state.verdicts.some(
+    ({ target, placed }) => placed && target.agent === agent && target.jobKey !== jobKey,
+  );
+  if (task === undefined || !hasRival) return undefined;
+  const times = { sinceMs: task.sinceMs, nowMs: tools.clock.nowMs() };
+  const { without, clear } = gatherYielding(tools, state, task.group, { times });
+  return without?.placed.has(holdKey(broken)) ? clear([agent]) : undefined;
 }
 
 /**
