@@ -1,4 +1,5 @@
 import type { SpreadConstraint } from '../../../common/model/podRules.ts';
+import { isoTime } from '../../../common/model/timestamps.ts';
 import type { ResourceRef } from '../../../common/ports/kubeApi.ts';
 import { DISRUPTION_BUDGETS, NODES, PODS } from '../../../common/schema/kubeKinds.ts';
 import type { Pod, PodTemplateSpec } from '../../../common/schema/kubeObjects.ts';
@@ -20,6 +21,7 @@ import { type FrameworkHabits } from '../frameworkJobs.ts';
 import { isReleased } from '../guests/guestFacts.ts';
 import { keyOf, NAMESPACE, TOLERANT_UPDATE } from '../jobs.ts';
 import { NEVER_STOPS, type SeededKubelets } from '../kubelet.ts';
+import { isReadyPod } from '../safety/facts/podRecord.ts';
 import { type Labels, readCluster, sum } from './cluster.ts';
 
 export const TOPOLOGY = { host: 'kubernetes.io/hostname', zone: 'topology.kubernetes.io/zone' };
@@ -212,9 +214,12 @@ function hasRoom(api: FakeApiServer, { node, cpus }: PodPlan & { node: string })
 }
 
 function markPodsUnready(api: FakeApiServer, node: string): void {
-  const patch = { status: { conditions: [{ type: 'Ready', status: 'False' }] } };
+  const lastTransitionTime = isoTime(api.clock.nowMs());
+  const patch = {
+    status: { conditions: [{ type: 'Ready', status: 'False', lastTransitionTime }] },
+  };
   for (const pod of [...api.all(PODS)] as Pod[])
-    if (pod.spec.nodeName === node && pod.status?.phase === 'Running')
+    if (pod.spec.nodeName === node && isReadyPod(pod))
       api.patch(PODS, keyOf(pod), 'merge', patch, { subresource: 'status', by: 'node-controller' });
 }
 

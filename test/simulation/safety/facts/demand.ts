@@ -101,6 +101,17 @@ const wasUnreachable = (facts: Facts, { node }: PodRecord, sinceMs: number): boo
     .flatMap(({ status }) => status?.conditions ?? [])
     .some(({ type, status }) => type === 'Ready' && status === 'Unknown');
 
+/** The wait is 5 s, from a time that is rounded down to a second. */
+const SLOW_STOP_MS = 4000;
+
+/** A service replaces a task that was never ready and stops slowly. Source: docs/reference/limits.md. */
+const isGivenUp = ({ nowMs }: Facts, record: PodRecord, job: JobObject): boolean =>
+  job.kind === 'ServiceJob' &&
+  !habitsOf(job) &&
+  !('strictNumbers' in job.spec && job.spec.strictNumbers) &&
+  !record.wasReady &&
+  (record.stopped?.atMs ?? Infinity) <= nowMs - SLOW_STOP_MS;
+
 function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, sinceMs: number) {
   const [recent, all] = [versions.since(sinceMs), versions.since(-Infinity)];
   if (recent.length === 0) return [];
@@ -127,6 +138,7 @@ function jobWaiter(facts: Facts, owner: string, versions: Versions<JobObject>, s
       record.endedMs === undefined &&
       !facts.isLost(record) &&
       !(habitsOf(recent[0]) && wasUnreachable(facts, record, sinceMs)) &&
+      !recent.some((job) => isGivenUp(facts, record, job)) &&
       !replaced.includes(record),
   );
   const isAdhoc = recent[0]?.kind === 'AdhocJob';

@@ -49,6 +49,7 @@ export interface PodRecord {
   readonly createdMs: number;
   /** The write that gave the Pod its present node. */
   readonly placed: Stamp | undefined;
+  readonly wasReady: boolean;
   /** The write that began to stop the Pod while it was alive. */
   readonly stopped: Stamp | undefined;
   readonly endedMs: number | undefined;
@@ -65,10 +66,11 @@ export const writtenGangSize = (pod: Pod): string | undefined =>
 export const isActive = ({ node, stopped, endedMs }: PodRecord): boolean =>
   node !== '' && stopped === undefined && endedMs === undefined;
 
+export const isReadyPod = ({ status }: Pod): boolean =>
+  status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+
 export const isServing = (record: PodRecord | undefined): boolean =>
-  record !== undefined &&
-  isActive(record) &&
-  record.pod.status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
+  record !== undefined && isActive(record) && isReadyPod(record.pod);
 
 /** Whether the task ran to its end without being stopped. */
 export const hasFinished = ({ pod, stopped }: PodRecord): boolean =>
@@ -189,6 +191,7 @@ export function nextRecord(
     firstNode: old?.firstNode || node,
     createdMs: old?.createdMs ?? stamp.atMs,
     placed: node === (old?.node ?? '') ? old?.placed : stamp,
+    wasReady: old?.wasReady === true || isReadyPod(pod),
     stopped: old?.stopped ?? (isStop ? stamp : undefined),
     endedMs: old?.endedMs ?? (isRemoved || isTerminal(pod) ? stamp.atMs : undefined),
   };

@@ -1,3 +1,4 @@
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
 import type { PodSetObject } from '../../../../common/schema/mezzoKinds.ts';
 import { backOffEndMs } from '../../frameworkJobs.ts';
 import { recordedJobOf } from '../../guests/guestJobs.ts';
@@ -41,6 +42,9 @@ function isInMotion(facts: Facts, record: PodRecord): boolean {
 const holdsForSuccessors = ({ status }: { readonly status?: unknown }): boolean =>
   Boolean((status as PodSetObject['status'])?.successors?.length);
 
+const gangAwaitsOldPod = ({ run }: Rest, workload: KubeObject): boolean =>
+  run.gangs.get(recordedJobOf(workload) ?? '')?.awaitsOldPod === true;
+
 /** Room may stay held only for work that waits, and gathered only while a task runs that can end. */
 function judgeHolds(rest: Rest): readonly Verdict[] {
   const { facts, scene } = rest;
@@ -53,7 +57,7 @@ function judgeHolds(rest: Rest): readonly Verdict[] {
     const job = scene.jobs.find(({ name }) => name === recordedJobOf(workload));
     const waits =
       demands.some((demand) => isFor(workload, demand)) || (job && needsReplacement(rest, job));
-    const isDue = waits || rest.run.gangs.get(recordedJobOf(workload) ?? '')?.awaitsOldPod;
+    const isDue = waits || gangAwaitsOldPod(rest, workload);
     const faults = [
       ...preemptions.filter(isOpen).map(({ phase }) => `a preemption stays ${phase}`),
       Boolean(gathering?.places?.length) && !(waits && mayEnd) && 'room stays gathered',
@@ -91,9 +95,10 @@ const QUESTIONS = [
   ],
 ] as const;
 
-/** Whether a move waits for a replacement, a gang or framework backs off or a rollout holds room. Each can last minutes. */
+/** Whether a move waits for a replacement, a gang or framework backs off, or a rollout or restarting gang holds room. Each can last minutes. */
 const hasLongWait = (rest: Rest): boolean =>
   (rest.facts.moves.since(Infinity).length > 0 && rest.facts.live.some(neverStarts)) ||
+  workloads(rest.facts).some((set) => holdsForSuccessors(set) && gangAwaitsOldPod(rest, set)) ||
   rest.scene.jobs.some(
     (job) =>
       backOffEndMs(job) > rest.scene.nowMs ||
