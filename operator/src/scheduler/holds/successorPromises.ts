@@ -54,9 +54,11 @@ export class SuccessorPromises {
   }
 
   derive(replacements: readonly Replacement[]): readonly (PromisedStart & HoldTarget)[] {
-    const promises = replacements.flatMap((each) =>
-      each.promise ? { ...each.promise, ...evictedPodOf(each), purpose: PURPOSES.successor } : [],
-    );
+    const promises = replacements.flatMap((each) => {
+      // A vacancy may have gone to another PodSet or number since its promise was made.
+      const target = { jobKey: each.jobKey, instance: each.old.instance, ...evictedPodOf(each) };
+      return each.promise ? { ...each.promise, ...target, purpose: PURPOSES.successor } : [];
+    });
     return this.#options.allocation().unspent(promises);
   }
 
