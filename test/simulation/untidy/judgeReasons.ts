@@ -6,6 +6,7 @@ import {
   type Cluster,
   isOpen,
   type Job,
+  type LivePod,
   type Resource,
   waitingCount,
 } from './cluster.ts';
@@ -17,6 +18,7 @@ import {
   legalPreemption,
   mayBeVictim,
   refusingBudgets,
+  subsets,
   waysToMakeRoom,
   without,
 } from './reference.ts';
@@ -178,20 +180,33 @@ export function judgeReasons(cluster: Cluster): readonly Finding[] {
     );
 }
 
+/** Returns the sets that no further victim may join. Each replica of a service may be spare, but not all together. */
+function largestVictimSets(cluster: Cluster, job: Job): readonly (readonly LivePod[])[] {
+  const all = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
+  const isLegal = (set: readonly LivePod[]) =>
+    set.every((pod) => mayBeVictim(cluster, job, pod, set));
+  if (isLegal(all)) return [all];
+  return subsets(all).filter(
+    (set) => isLegal(set) && all.every((pod) => set.includes(pod) || !isLegal([...set, pod])),
+  );
+}
+
 function faultsOfReport(cluster: Cluster, job: Job): readonly Fault[] {
   const { pending } = job.status;
   if (pending === undefined) return [{ kind: 'no reason is given' }];
   const [present = '', hypothetical = ''] = pending.summary.split(WITHOUT_VICTIMS);
   const [held, searched] = [withHoldsOfOthers(cluster, job), withHoldsAgainst(cluster, job)];
-  const victims = cluster.pods.filter((pod) => mayBeVictim(cluster, job, pod));
+  const [falseWithoutVictims = []] = (hypothetical ? largestVictimSets(cluster, job) : [])
+    .map((victims) =>
+      falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job),
+    )
+    .toSorted((left, right) => left.length - right.length);
   const isBudgetMissing =
     job.tier === 'production' && !BLOCKED.test(pending.summary) && waitsForBudget(searched, job);
   const kinds = [
     ...falseClaims(CLAIMS, present, held, job),
     ...falseClaims(CLAIMS_ABOUT_PREEMPTION, present, searched, job),
-    ...falseClaims(CLAIMS_WITHOUT_VICTIMS, hypothetical, without(searched, victims), job).map(
-      (fault) => `${fault} without the victims`,
-    ),
+    ...falseWithoutVictims.map((fault) => `${fault} without the victims`),
     ...(omitsReservations(cluster, present) ? ['a Reservation is not named'] : []),
     ...(isBudgetMissing ? ['the budget is not named'] : []),
   ];
