@@ -1,4 +1,6 @@
 import { LABEL } from '../../../../common/model/labels.ts';
+import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
+import { CONTROLLER_REVISIONS } from '../../../../common/schema/kubeKinds.ts';
 import { SERVICE_JOBS, type ServiceJobObject } from '../../../../common/schema/mezzoKinds.ts';
 import { borrowedBy, type PodRecord } from '../../safety/facts/podRecord.ts';
 import { activeTasks, cpus, dropping, ownerOf, type SharedJob } from '../../sharing/scene.ts';
@@ -15,10 +17,21 @@ import { historyOf, objectOf, openWindows, type Rest, recordOf } from './restSce
 const revisionOf = ({ pod: { metadata } }: PodRecord): string | undefined =>
   metadata.labels?.['pod-template-hash'] ?? metadata.labels?.[LABEL.templateHash];
 
+/** A job's former template may get its first Pod after the new one, so the stored order counts if there is one. */
+function newestRevision({ api }: Rest['facts'], history: readonly PodRecord[]): string | undefined {
+  const started = [...new Set(history.map(revisionOf))];
+  const stored = ([...api.all(CONTROLLER_REVISIONS)] as (KubeObject & { revision: number })[])
+    .filter(({ metadata }) => metadata.labels?.[LABEL.jobUid] === history[0]?.owner)
+    .toSorted((a, b) => a.revision - b.revision)
+    .map(({ metadata }) => metadata.labels?.[LABEL.templateHash])
+    .filter((hash) => started.includes(hash));
+  return (stored.length === started.length ? stored : started).at(-1);
+}
+
 /** Returns the tasks with a revision that existed before the service's latest template. */
 export function outdatedTasks({ facts, scene }: Rest, job: SharedJob): readonly LivePod[] {
   const history = historyOf(facts, job);
-  const newest = [...new Set(history.map(revisionOf))].at(-1);
+  const newest = newestRevision(facts, history);
   const isOld = (record: PodRecord): boolean => {
     const specs = facts.jobs.get(record.owner ?? '')?.since(record.createdMs + 1) ?? [];
     const size = borrowedBy(record) || record.amounts.cpus;
