@@ -69,6 +69,9 @@ export const isActive = ({ node, stopped, endedMs }: PodRecord): boolean =>
 export const isReadyPod = ({ status }: Pod): boolean =>
   status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
 
+const hasBeenReady = (old: PodRecord | undefined, pod: Pod): boolean =>
+  old?.wasReady === true || isReadyPod(pod);
+
 export const isServing = (record: PodRecord | undefined): boolean =>
   record !== undefined && isActive(record) && isReadyPod(record.pod);
 
@@ -191,7 +194,7 @@ export function nextRecord(
     firstNode: old?.firstNode || node,
     createdMs: old?.createdMs ?? stamp.atMs,
     placed: node === (old?.node ?? '') ? old?.placed : stamp,
-    wasReady: old?.wasReady === true || isReadyPod(pod),
+    wasReady: hasBeenReady(old, pod),
     stopped: old?.stopped ?? (isStop ? stamp : undefined),
     endedMs: old?.endedMs ?? (isRemoved || isTerminal(pod) ? stamp.atMs : undefined),
   };
