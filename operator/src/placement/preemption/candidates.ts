@@ -106,6 +106,8 @@ export class Candidates {
    * eviction the API server recently refused.
    */
   hasMetLimit = false;
+  /** The last obstacle that no victims could remove. */
+  deadEnd: AgentObstacle | undefined;
   readonly #state: PreemptionState;
   readonly #heedsBudgets: boolean;
   readonly #tasksLeft: () => number;
@@ -330,6 +332,11 @@ export class Candidates {
       (task) => task.agent !== agent.id && !this.forecast.isGone(task) && this.#mayStop(task),
     );
     return [...here, ...staying].filter((task) => obstacle.isFutile?.(task) !== true);
+  }
+
+  /** Whether a task that `easing` has listed is still a useful victim, now that others are gone. */
+  stillEases(obstacle: AgentObstacle, task: TaskView): boolean {
+    return this.#mayStop(task) && obstacle.isFutile?.(task) !== true;
   }
 
   obstacleOn(agent: AllocatorAgent): AgentObstacle | undefined {

@@ -9,6 +9,7 @@ import { withBrokenGangs } from './brokenGangs.ts';
 import { type Delay, delayOn, offersUnderQuota } from './delay.ts';
 import { domainsOf, draftGang } from './draftGang.ts';
 import { type Drafted, draftRoom, type Wanted } from './draftRoom.ts';
+import { Effort } from './effort.ts';
 import type { Forecast } from './forecast.ts';
 import { PREEMPTION_RULES, type PreemptionRule } from './rules.ts';
 import type { NoPlan } from './searchAgents.ts';
@@ -73,6 +74,7 @@ export function decidePreemption(
   const { forecast } = state;
   if (wanted.tasks <= 0)
     return { plans: [], noPlan: undefined, changesAtMs: Number.POSITIVE_INFINITY };
+  forecast.effort = new Effort();
   const possible = forecast.agentsFor(group);
   const agents = wanted.agents ? possible.filter(({ id }) => wanted.agents?.has(id)) : possible;
   const drafted =

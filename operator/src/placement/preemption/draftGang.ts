@@ -73,11 +73,12 @@ export function draftGang(
   const { domains, tooSmall } = rankDomains(forecast, group, wanted, ordered);
   const search = new PartSearch(state, batches, wanted);
   const mayPreempt = batches.some((batch) => hasVictims(state, batch.group, wanted).now);
-  const tried: (Drafted & { readonly agents: readonly AllocatorAgent[] })[] = [];
+  const tried: (Drafted & { readonly agents: Domain; readonly effort: number })[] = [];
   const whole = () => tried.filter(({ drafts }) => drafts.length === wanted.tasks);
   for (const preempts of mayPreempt ? [false, true] : [false])
     for (const agents of domains) {
       if (whole().length === MAX_DOMAINS_COMPARED) break;
+      const effort = forecast.effort.left;
       const drafted = search.draft({ agents }, preempts);
       const isWhole = drafted.drafts.length === wanted.tasks;
       const isAsGood = (other: Domain): boolean =>
@@ -86,7 +87,7 @@ export function draftGang(
       if (isWhole && !preempts) return search.moveCloser(drafted, domains.filter(isAsGood));
       if (isWhole && domains.length === 1) return drafted;
       undraft(state, drafted.drafts);
-      tried.push({ ...drafted, agents });
+      tried.push({ ...drafted, agents, effort });
     }
   const damageOf = ({ rules, agents }: (typeof tried)[number]) => [
     Number(tooSmall.has(agents)),
@@ -94,7 +95,11 @@ export function draftGang(
     ...state.order.damageOf([...rules.keys()]),
   ];
   const [best] = whole().sort((left, right) => compareDamage(damageOf(left), damageOf(right)));
-  if (best !== undefined) return search.draft(best, true);
+  if (best !== undefined) {
+    // With the same effort, the search finds the same victims again.
+    forecast.effort.left = best.effort;
+    return search.draft(best, true);
+  }
   const changesAtMs = tried.reduce(
     (ms, drafted) => Math.min(ms, drafted.changesAtMs),
     Number.POSITIVE_INFINITY,

@@ -6,6 +6,7 @@ import { countWithin, mapBound } from '../../sharing/taskClasses.ts';
 import { Candidates } from './candidates.ts';
 import { type Drafted, draftRoom, undraft, type Wanted } from './draftRoom.ts';
 import { Rights } from './rights.ts';
+import { Walls } from './searchAgents.ts';
 import type { PreemptionState } from './state.ts';
 
 /** A gang counts as small if (tasks that need room) × (agents) is at most this number. */
@@ -57,7 +58,10 @@ export function draftMembers(
     undraft(state, drafted.drafts);
     const order = [first, ...ranked.filter((agent) => agent !== first)];
     const isLastResort = rights.hasLastResort(changesAtMs);
-    drafted = { ...emptyInTurn(state, group, { ...wanted, isLastResort }, order), changesAtMs };
+    drafted = {
+      ...emptyInTurn(state, candidates, { ...wanted, isLastResort }, order),
+      changesAtMs,
+    };
     if (drafted.drafts.length === wanted.tasks) break;
   }
   return drafted;
@@ -70,20 +74,25 @@ export function draftMembers(
  */
 function emptyInTurn(
   state: PreemptionState,
-  group: TaskGroup,
+  candidates: Candidates,
   wanted: Wanted,
   agents: readonly AllocatorAgent[],
 ): Omit<Drafted, 'changesAtMs'> {
   const parts: Drafted[] = [];
   let tasks = wanted.tasks;
-  for (const isLastResort of wanted.isLastResort ? [false, true] : [false])
+  for (const isLastResort of wanted.isLastResort ? [false, true] : [false]) {
+    let walls = new Walls(candidates);
     for (const agent of agents) {
       if (tasks === 0) break;
+      if (walls.before(agent)) continue;
       const rest = { ...wanted, ...UNBOUNDED, tasks, isLastResort };
-      const part = draftRoom(state, group, rest, [agent]);
+      const part = draftRoom(state, candidates.group, rest, [agent]);
+      if (part.drafts.length > 0) walls = new Walls(candidates);
+      else if (part.deadEnd) walls.note(part.deadEnd, agent);
       tasks -= part.drafts.length;
       parts.push(part);
     }
+  }
   return {
     drafts: parts.flatMap(({ drafts }) => drafts),
     rules: new Map(parts.flatMap(({ rules }) => [...rules])),

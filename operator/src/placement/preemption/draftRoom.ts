@@ -56,6 +56,7 @@ export interface Drafted {
   readonly drafts: readonly Draft[];
   readonly rules: VictimRules;
   readonly noPlan: NoPlan | undefined;
+  readonly deadEnd?: Candidates['deadEnd'];
   /** The earliest time at which a task that is ruled out now becomes a possible victim. */
   readonly changesAtMs: number;
 }
@@ -173,6 +174,7 @@ function draftOneByOne(
       for (const task of victims) rules.set(task, rights.ruleFor(task));
       for (const task of victims) expectEnd(state, task);
       drafts.push({ placed: forecast.place(group, agent), victims });
+      if (victims.length > 0) forecast.effort.notePlaced();
       if (wanted.whole === undefined)
         fairShareVictims -= victims.filter((task) => rules.get(task) === 'ReclaimFairShare').length;
       rights = rightsNow();
@@ -191,7 +193,8 @@ function draftOneByOne(
     if (outcome === 'done') return result();
     at = outcome === 'next' ? at + 1 : 0;
   }
-  return result(explain([...failed.values()]));
+  const searches = [...failed.values()];
+  return { ...result(explain(searches)), deadEnd: searches.at(-1)?.candidates.deadEnd };
 }
 
 /**

@@ -29,6 +29,7 @@ import { unreserved } from '../quotaUse.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
+import { Effort } from './effort.ts';
 import { Essentials } from './essentials.ts';
 import { PossibleAgents } from './possibleAgents.ts';
 import type { RunningClass, TaskIndex } from './taskIndex.ts';
@@ -90,6 +91,8 @@ export class Forecast {
    * speed.
    */
   visits: number;
+  /** Each decision begins with a new one. */
+  effort = new Effort();
   /** The part of each victim's room that a placed holder takes over. */
   readonly handedOver = new Map<TaskView, { resources: Resources; reserved: Resources }>();
   readonly #input: ForecastInput;

@@ -74,12 +74,14 @@ export function searchAgents(candidates: Candidates): Found | Failures {
       forecast,
       obstacle: () => candidates.obstacleOn(agent),
       candidates: (obstacle) => candidates.easing(obstacle, agent),
+      stillEases: (obstacle, task) => candidates.stillEases(obstacle, task),
       limitOf: (task) => candidates.limitOf(task),
       damageOf: (victims) => candidates.damageOn(agent, victims),
       bound: best?.damage,
     });
     if (result.best !== undefined) best = { agent, ...result.best };
     if (best !== undefined || result.deadEnd === undefined) continue;
+    candidates.deadEnd = result.deadEnd;
     fail(result.deadEnd);
     walls.note(result.deadEnd, agent);
   }
@@ -91,7 +93,7 @@ export function searchAgents(candidates: Candidates): Found | Failures {
  * many agents: for example a role's limit, or a conflicting Pod in a zone. The counts let the
  * search skip agents on which it would fail in the same way.
  */
-class Walls {
+export class Walls {
   readonly #candidates: Candidates;
   readonly #obstacles = new Map<string, AgentObstacle>();
   readonly #failures = new Map<string, number>();

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { rolePath } from '../../../../common/model/ids.ts';
 import {
   agentWith,
@@ -9,6 +9,7 @@ import {
 } from '../../../../test/support/preemptionState.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { decidePreemption } from './decidePreemption.ts';
+import type { Wanted } from './draftRoom.ts';
 import { PossibleAgents } from './possibleAgents.ts';
 import { TaskIndex } from './taskIndex.ts';
 
@@ -70,4 +71,34 @@ test('tasks that have free room share one screening, and no running task is read
   const state = preemptionState({ agents: [LARGE, ...agents], tasks: TASKS });
   expect(decidePreemption(state, waitingGroup({ cpus: 1 }), { tasks: 10 }).plans).toHaveLength(10);
   expect(state.forecast.visits).toBeLessThan(400);
+});
+
+describe('among many small tasks that a guarantee needs', () => {
+  /** Each agent has 10 CPUs, and 5 tasks of 1 CPU. All of them beyond `spare` are guaranteed. */
+  function decide(count: number, spare: number, wanted: Wanted) {
+    const agents = Array.from({ length: count }, (_, at) => agentWith(`A${at}`, { cpus: 10 }));
+    const tasks = Array.from({ length: 5 * count }, (_, at) =>
+      runningTask(`task-${at}`, { cpus: 1 }, { agent: `A${at % count}` }),
+    );
+    const roles = [roleWith('idle', { guarantees: { cpus: 10 * count - spare } })];
+    const state = preemptionState({ agents, tasks, roles });
+    const damageOf = state.order.damageOf.bind(state.order);
+    let judged = 0;
+    state.order.damageOf = (victims, ...rest) => {
+      if ((judged += victims.length) > 1_000_000) throw new Error('judged too many victims');
+      return damageOf(victims, ...rest);
+    };
+    return decidePreemption(state, waitingGroup({ cpus: 1 }), wanted);
+  }
+
+  test.each([
+    ['a task', 300, { tasks: 1 }],
+    ['a gang', 300, { tasks: 2, whole: { members: [] } }],
+  ])('a futile search for %s on %i agents judges few victims', (_name, count, wanted) => {
+    expect(decide(count, 0, wanted).plans).toEqual([]);
+  });
+
+  test('a task that needs very many victims still gets them', () => {
+    expect(decide(40, 81, { tasks: 1 }).plans[0]?.victims).toHaveLength(120);
+  });
 });

@@ -24,6 +24,8 @@ export interface VictimSearch {
   readonly obstacle: () => AgentObstacle | undefined;
   /** Returns the possible victims that would help to remove the obstacle. */
   readonly candidates: (obstacle: AgentObstacle) => readonly TaskView[];
+  /** Whether a candidate remains one after other victims are removed. Default: true. */
+  readonly stillEases?: (obstacle: AgentObstacle, task: TaskView) => boolean;
   readonly limitOf: (task: TaskView) => EvictionLimit | undefined;
   readonly damageOf: (victims: readonly TaskView[]) => Damage;
   /** The lowest damage found on other agents. The search returns victims only if they do less. */
@@ -47,16 +49,21 @@ export interface SearchResult {
  * 4. If there is no obstacle, the removed tasks suffice. Put back those that are not needed, and
  *    keep the set if it is the best so far.
  *
+ * One agent may use half of the `Effort` that is left. If that finds no set, `chooseGreedily` does.
+ *
  * Example: a task needs 2 CPUs and port 80 on a full agent. X has 2 CPUs, and Y has 2 CPUs and the
  * port. The first obstacle is the CPUs, so the search may remove X. The next obstacle is the port,
  * so it removes Y. Step 4 finds that Y alone suffices, and puts X back.
  *
  * Guarantees: the victims suffice, none of them can be left out, and their budgets allow all of
- * them to be evicted together. The damage is the least possible unless `MAX_STEPS` ended the
- * search. The forecast ends up unchanged.
+ * them to be evicted together. The damage is the least possible unless `MAX_STEPS` or the `Effort`
+ * ended the search. The forecast ends up unchanged.
  */
 export function searchVictims(search: VictimSearch): SearchResult {
   const { forecast } = search;
+  const { effort } = forecast;
+  const allowance = Math.floor(effort.left / 2);
+  let [spent, isCut] = [0, false];
   const excluded = new Set<TaskView>();
   let best: SearchResult['best'];
   let deadEnd: AgentObstacle | undefined;
@@ -67,6 +74,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
   };
 
   function accept(chosen: readonly TaskView[]): void {
+    spent += STEP_VISITS * chosen.length;
     const victims = reprieve(search, chosen);
     const damage = search.damageOf(victims);
     if (isBetter(damage)) best = { victims, damage };
@@ -80,6 +88,7 @@ export function searchVictims(search: VictimSearch): SearchResult {
     const easing = search.candidates(obstacle).filter((task) => !excluded.has(task));
     const allowed = easing.filter((task) => isAllowed(search, chosen, task));
     forecast.visits += STEP_VISITS + easing.length;
+    spent += STEP_VISITS + excluded.size + easing.length * (chosen.length + 1);
     const isDeadEnd = !maySuffice(allowed, obstacle);
     if (isDeadEnd || chosen.length === MAX_VICTIMS) {
       deadEnd ??= isDeadEnd ? obstacle : withTooMany(obstacle);
@@ -90,6 +99,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
         stepsLeft = Math.min(stepsLeft, mayBeCausedByVictims(obstacle) ? MAX_STEPS.improving : 0);
       return;
     }
+    isCut ||= spent > allowance;
+    if (isCut) return;
     const ordered = mostPromisingFirst(allowed, obstacle.lacks, (task) =>
       search.damageOf([...chosen, task]),
     );
@@ -97,6 +108,8 @@ export function searchVictims(search: VictimSearch): SearchResult {
     for (const { task, damage } of ordered) {
       if (stepsLeft <= 0) break;
       if (excluded.has(task) || !isBetter(damage) || !isBetter(leastOf(task, damage))) continue;
+      isCut ||= spent > allowance;
+      if (isCut) break;
       forecast.toggle(task);
       descend([...chosen, task], damage[ROLES]);
       forecast.undo();
@@ -108,7 +121,74 @@ export function searchVictims(search: VictimSearch): SearchResult {
   }
 
   descend([]);
+  effort.left = Math.max(0, effort.left - spent);
+  if (isCut) forecast.visits += spent;
+  if (isCut && best === undefined) {
+    const { chosen, obstacle } = chooseGreedily(search);
+    if (obstacle === undefined) accept(chosen);
+    deadEnd ??= obstacle;
+    for (const _task of chosen) forecast.undo();
+  }
   return { best, deadEnd };
+}
+
+/**
+ * Removes the most promising victim from the forecast, again and again, and puts none back.
+ * Returns the victims, and the obstacle that remains.
+ */
+function chooseGreedily(search: VictimSearch) {
+  const chosen: TaskView[] = [];
+  const byObstacle = new Map<string, Map<TaskView, Damage>>();
+  for (;;) {
+    const obstacle = search.obstacle();
+    if (obstacle === undefined) return { chosen, obstacle };
+    if (chosen.length === MAX_VICTIMS) return { chosen, obstacle: withTooMany(obstacle) };
+    const damages =
+      byObstacle.get(obstacle.id) ??
+      new Map(
+        mostPromisingFirst(search.candidates(obstacle), obstacle.lacks, (task) =>
+          search.damageOf([task]),
+        ).map(({ task, damage }) => [task, damage]),
+      );
+    byObstacle.set(obstacle.id, damages);
+    search.forecast.visits += STEP_VISITS + damages.size;
+    const next = nextVictim(search, chosen, obstacle, damages);
+    if (next === undefined) return { chosen, obstacle };
+    search.forecast.toggle(next);
+    chosen.push(next);
+  }
+}
+
+/**
+ * A task can do more damage beside the chosen ones than alone, for example as the last of its
+ * service. This function updates `damages` for that, but only for the tasks that could be next.
+ */
+function nextVictim(
+  search: VictimSearch,
+  chosen: readonly TaskView[],
+  obstacle: AgentObstacle,
+  damages: Map<TaskView, Damage>,
+): TaskView | undefined {
+  const before = chosen.length === 0 ? [] : search.damageOf(chosen);
+  const options = Array.from(damages, ([task, damage]) => optionOf(task, obstacle.lacks, damage));
+  let best: Option | undefined;
+  for (const option of options.sort(byPromise)) {
+    if (best !== undefined && byPromise(best, option) <= 0) break;
+    const { task } = option;
+    const isOpen = !search.forecast.isGone(task) && isAllowed(search, chosen, task);
+    if (!isOpen || search.stillEases?.(obstacle, task) === false) {
+      damages.delete(task);
+      continue;
+    }
+    const after = search.damageOf([...chosen, task]);
+    const damage = option.damage.map((known, at) =>
+      at < COUNT ? Math.max(known, (after[at] ?? 0) - (before[at] ?? 0)) : known,
+    );
+    damages.set(task, damage);
+    const judged = { ...option, damage };
+    if (best === undefined || byPromise(judged, best) < 0) best = judged;
+  }
+  return best?.task;
 }
 
 /** A list of more than `MAX_VICTIMS` tasks may have been shortened, so its sum proves nothing. */

@@ -9,6 +9,7 @@ import { stepRank } from '../../../placement/poolSteps.ts';
 import { obstacleOn } from '../../../placement/preemption/agentObstacle.ts';
 import { domainsOf } from '../../../placement/preemption/draftGang.ts';
 import type { Whole } from '../../../placement/preemption/draftRoom.ts';
+import { Effort } from '../../../placement/preemption/effort.ts';
 import type { Forecast, Placed } from '../../../placement/preemption/forecast.ts';
 import { domainsBeside } from '../../../placement/preemption/partDomains.ts';
 import { COUNT, isAllowed, searchVictims } from '../../../placement/preemption/searchVictims.ts';
@@ -111,6 +112,7 @@ class MoveSearch {
   constructor(state: PreemptionState, question: MoveQuestion) {
     this.#state = state;
     this.#question = question;
+    state.forecast.effort = new Effort();
     this.#maxVisits = state.forecast.visits + MAX_MOVE_VISITS;
     this.#mayFitElsewhere = mayFitElsewhere(state.forecast);
   }
