@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { equalJson } from '../../../../common/model/hash.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import type { KubeObject } from '../../../../common/ports/kubeApi.ts';
@@ -114,17 +115,24 @@ function withHolds(rest: Rest, scene: Scene, { name, job }: Demand): Scene {
   return { ...scene, pods: withHoldsOfOthers({ ...scene, jobs: gatherers }, job).pods };
 }
 
-/** Tries every assignment of the tasks to the agents. Equal tasks take the first agent that fits. */
-function fitTogether(
-  cluster: Cluster,
-  [task, ...others]: readonly Job[],
-  agents: readonly Agent[],
-): boolean {
-  if (task === undefined) return true;
-  return agents
-    .filter((agent) => fits(cluster, task, agent))
-    .slice(0, task === others[0] ? 1 : Infinity)
-    .some((agent) => fitTogether(withTask(cluster, task, agent), others, agents));
+/** Tries every assignment of the tasks to the agents, once. Equal tasks take the first agent that fits. */
+function fitTogether(start: Cluster, tasks: readonly Job[], agents: readonly Agent[]): boolean {
+  const kinds = tasks.map((task) => tasks.findIndex((other) => isDeepStrictEqual(other, task)));
+  const tried = new Set<string>();
+  const fitRest = (cluster: Cluster, placed: readonly string[]): boolean => {
+    const [at, assignment] = [placed.length, placed.toSorted().join()];
+    const task = tasks[at];
+    if (task === undefined) return true;
+    if (tried.has(assignment)) return false;
+    tried.add(assignment);
+    return agents
+      .filter((agent) => fits(cluster, task, agent))
+      .slice(0, task === tasks[at + 1] ? 1 : Infinity)
+      .some((agent) =>
+        fitRest(withTask(cluster, task, agent), [...placed, `${kinds[at]} ${agent.name}`]),
+      );
+  };
+  return fitRest(start, []);
 }
 
 /** Whether the demand can start on these agents of `scene`, which may differ from the real one. */
