@@ -2,7 +2,7 @@ import { NO_INSTANCE } from '../../../common/model/guest.ts';
 import { comparePaths } from '../../../common/model/rolePaths.ts';
 import { partNameOf } from '../placement/gangParts.ts';
 import { timeOf } from '../tasks/podTimes.ts';
-import type { OfferedVacancy } from './decideSuccession.ts';
+import { fitsIn, type OfferedVacancy } from './decideSuccession.ts';
 import type { GuestPod, Members } from './rules/members.ts';
 import { ordinalOf } from './rules/owners.ts';
 
@@ -23,10 +23,12 @@ export interface TicketFacts {
   readonly former: ReadonlyMap<string, Ticket>;
   /** The numbers for which stored records hold room, each with its Pod's name if that is stored. */
   readonly promised: ReadonlyMap<number, string | undefined>;
+  /** Those of these numbers whose room is only being gathered. */
+  readonly partial?: readonly number[];
   /** The part of the gang for which each number has room, if the gang has parts. */
   readonly parts: ReadonlyMap<number, string>;
   /** The room of old Pods, which is held for their successors by these numbers. */
-  readonly vacancies: readonly Pick<OfferedVacancy, 'instance' | 'takers'>[];
+  readonly vacancies: readonly OfferedVacancy[];
   /** The uids of the Pods that are being released. They keep their numbers. */
   readonly releasing: ReadonlySet<string | undefined>;
   /** The `sinceMs` of Pods that were deleted while they waited, oldest first. */
@@ -78,26 +80,49 @@ export function decideTickets(facts: TicketFacts): Tickets {
   return { tickets, vacated: vacated.slice(heirs.length), unused };
 }
 
-/** Gives the room of old Pods to the first Pods in the queue that may take it, and have no room yet. */
+/**
+ * Gives the room of old Pods to the first Pods in the queue that may take it, and have no room yet.
+ * A Pod exchanges room that is still being gathered for a whole vacancy, and leaves it to the next Pod.
+ */
 function inVacancies(queue: readonly Ticket[], facts: TicketFacts): readonly Ticket[] {
   const { vacancies, promised, releasing } = facts;
   if (vacancies.length === 0) return queue;
   const takers = new Map(vacancies.map((vacancy) => [vacancy.instance, new Set(vacancy.takers)]));
-  const isFixed = ({ pod, instance }: Ticket): boolean =>
-    ordinalOf(pod) !== undefined || promised.has(instance) || releasing.has(pod.metadata.uid);
+  const partial = new Set(facts.partial);
+  const gathers = ({ pod, instance }: Ticket) => partial.has(instance) && !pod.guest.gang;
+  const isFixed = (ticket: Ticket): boolean =>
+    ordinalOf(ticket.pod) !== undefined ||
+    (promised.has(ticket.instance) && !gathers(ticket)) ||
+    releasing.has(ticket.pod.metadata.uid);
   const checked = queue.map((ticket) =>
     !isFixed(ticket) && takers.get(ticket.instance)?.has(ticket.pod) === false
       ? { ...ticket, instance: NO_INSTANCE }
       : ticket,
   );
   const taken = new Set(checked.map(({ instance }) => instance));
-  const open = [...takers.keys()].filter((instance) => !taken.has(instance));
+  const open = [...new Map(vacancies.map((each) => [each.instance, each])).values()].filter(
+    ({ instance }) => !taken.has(instance),
+  );
+  const left: number[] = [];
   return checked.map((ticket) => {
     if (isFixed(ticket) || takers.has(ticket.instance)) return ticket;
-    const at = open.findIndex((instance) => takers.get(instance)?.has(ticket.pod));
-    return at < 0 ? ticket : { ...ticket, instance: open.splice(at, 1)[0] as number };
+    const at = open.findIndex(
+      (each) =>
+        takers.get(each.instance)?.has(ticket.pod) &&
+        (!gathers(ticket) || isWholeFor(ticket.pod, each)),
+    );
+    const [vacancy] = at < 0 ? [] : open.splice(at, 1);
+    if (vacancy && gathers(ticket)) left.push(ticket.instance);
+    const instance = vacancy?.instance ?? (gathers(ticket) ? undefined : left.shift());
+    return instance === undefined ? ticket : { ...ticket, instance };
   });
 }
+
+/** A vacancy with an heir was made in the size of the new Pods. */
+const isWholeFor = (
+  pod: GuestPod,
+  { old, heir, isUnusable, isRoomless }: OfferedVacancy,
+): boolean => !isUnusable && !isRoomless && (heir !== undefined || fitsIn(pod, old));
 
 const byAge = (left: Ticket, right: Ticket): number =>
   left.sinceMs - right.sinceMs || comparePaths(left.pod.metadata.name, right.pod.metadata.name);

@@ -99,6 +99,7 @@ export class PodSetQueues {
     const status = workloads.objectOf(key)?.status ?? {};
     const moved = status.moves === undefined ? [] : this.#movedNumbers(key);
     const promised = promisedIn(status, moved);
+    const whole = promisedIn({ ...status, gathering: undefined }, moved);
     const succession = applySuccession(this.#options, key, owner);
     const former = this.#tickets.get(key) ?? new Map();
     const places = this.#vacated.get(key)?.sort((left, right) => left - right) ?? [];
@@ -106,6 +107,7 @@ export class PodSetQueues {
       members,
       former,
       promised,
+      partial: [...promised.keys()].filter((instance) => !whole.has(instance)),
       parts: partsIn(status, succession),
       vacancies: succession.own,
       releasing: new Set(

@@ -129,8 +129,9 @@ export class StuckRollouts {
     this.#beforeEviction.set(attemptOf(rollout.deployment), owed, REPEAT_MS);
     if (this.#joinVacancies(rollout, demand)) return undefined;
     if (step.kind === 'wait') return step.note;
-    if (this.#served.get(pod.metadata.uid ?? '') || !facts.ofOwner.gated.includes(pod))
-      return undefined;
+    if (!facts.ofOwner.gated.includes(pod)) return undefined;
+    if (this.#served.get(pod.metadata.uid ?? ''))
+      return `the rollout evicts no further Pod for up to ten minutes, because Pod ${pod.metadata.name} did not start in the room that was made for it`;
     const { group, sinceMs } = demand.task;
     const wait = this.#options.preemption.poolWaits.waitOf(group, sinceMs);
     // The pools that `fallbackSeconds` leaves open come first.

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { DEPLOYMENTS } from '../../../common/schema/kubeKinds.ts';
+import { DEPLOYMENTS, DISRUPTION_BUDGETS } from '../../../common/schema/kubeKinds.ts';
 import { FAILS_TO_START } from '../kubelet.ts';
-import { DaemonSet, Deployment } from './controllers.ts';
+import { BatchJob, DaemonSet, Deployment } from './controllers.ts';
 import { guestTemplate } from './guestPlan.ts';
 import { GuestWorld } from './guestWorld.ts';
 
@@ -86,6 +86,26 @@ describe('the rollout of a Deployment that is cut down to its share', () => {
       expect([runningOf(web, 1), runningOf(web, 2), seen.fewest]).toEqual([2, 2 / cpus, 2]);
     },
   );
+
+  test.each([
+    { maxSurge: '25%', maxUnavailable: '25%' },
+    { maxSurge: 0, maxUnavailable: 1 },
+  ])('goes on while room is gathered for a new Pod, with %j', async (strategy) => {
+    const tier = 'production';
+    const world = await GuestWorld.start({ nodes: [2, 2, 2, 2, 2] });
+    const small = await world.launch(BatchJob, 'web/small', 1, { tier });
+    const web = world.run(Deployment, 'web/web', 12, { tier, cpus: 2 });
+    web.strategy = strategy;
+    await world.until(() => web.running.length === 4);
+    world.budget('web/web', { minAvailable: 4 });
+    web.rollOut(guestTemplate('web', { tier, cpus: 2 }));
+    await world.pass(10);
+    small.scale(2);
+    await world.until(() => world.podSets('web').some(({ gathering }) => gathering), 90);
+    world.edit(DISRUPTION_BUDGETS, 'web/web', { minAvailable: 2 });
+    await world.until(() => runningOf(web, 2) === 4, 200);
+    expect(web.running).toHaveLength(4);
+  });
 
   test('stops if the room of an evicted Pod is lost', async () => {
     const { world, web, seen, reasons } = await cutDown(4, 5);
