@@ -24,3 +24,6 @@ export const isShareWarning = ({ type }: { readonly type: string }): boolean =>
 export const NOT_TAKEN_BACK = 'is not taken back unless';
 /** The words by which it recognises that essential Pods hold the room. */
 export const ARE_ESSENTIAL = 'Pods that are essential';
+
+/** A part of the reason of work whose limit is used by promises. */
+export const HELD_FOR_OTHERS = 'held for other waiting tasks';

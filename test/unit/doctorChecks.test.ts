@@ -176,6 +176,19 @@ const MISTAKES: readonly (readonly [checks: string, change: Partial<Facts>])[] =
     { pools: [{ ...quota({}, condition('Ready True NoNodesYet')), spec: {} } as never] },
   ],
   ['PoolWithoutNodes', { work: [work(waiting(1, 'pool gpu/t4 has no nodes'))] }],
+  [
+    'QuotaWithoutNode',
+    {
+      pods: [pod({ node: undefined, isUnplaced: true })],
+      work: [
+        work(waiting(5)),
+        work({
+          title: 'Job shop/small',
+          ...waiting(1, 'role shop has 3 cpus held for other waiting tasks'),
+        }),
+      ],
+    },
+  ],
   ['WorkStarves', { pods: [pod({ node: undefined })], work: [work(waiting(30))] }],
   ['WorkStarves', { work: [work({ ...waiting(30), tier: 'production' })] }],
   ['ServiceDown', replicas(['waits 2'])],

@@ -69,6 +69,8 @@ export interface PodFact
   readonly isTask: boolean;
   readonly hasController: boolean;
   readonly isGated: boolean;
+  /** True if Mezzo released it without a node, and it has none yet. */
+  readonly isUnplaced?: boolean;
   /** True if it names a role other than `*`. */
   readonly namesRole?: boolean;
   /** The name of its scheduler, unless that is kube-scheduler. */

@@ -51,6 +51,7 @@ export function podFactOf(pod: Pod, home: Home | undefined): PodFact | undefined
     title: titleOf(namespace, owner),
     hasController: controllerOf(pod) !== undefined,
     isGated: pod.spec.schedulingGates?.some((gate) => gate.name === ADMISSION_GATE) === true,
+    isUnplaced: node === undefined && releaseOf(pod)?.unplaced === true,
     namesRole: !['*', 'default', undefined].includes(settingOf(pod, GUEST_SETTING.role)),
     otherScheduler: hasOtherScheduler(pod) ? pod.spec.schedulerName : undefined,
     namesLowerTier: tier === 'preemptible' || tier === 'revocable',
@@ -88,7 +89,7 @@ function replicaOf({ metadata, spec, status }: Pod, service: string): Replica {
 }
 
 function isPreemptible(pod: Pod, home: Home): boolean {
-  const written = releasedTier(pod) ?? unreleasedTier(pod, home);
+  const written = releaseOf(pod)?.tier ?? unreleasedTier(pod, home);
   const tier = TIERS.find((known) => known === written) ?? 'production';
   return tier !== 'production' && evictability(pod, tier, home).isEvictable;
 }
@@ -102,13 +103,14 @@ function unreleasedTier(pod: Pod, home: Home): string | undefined {
     : undefined;
 }
 
-function releasedTier({ metadata }: Pod): unknown {
+function releaseOf({ metadata }: Pod) {
   try {
     const record = JSON.parse(metadata.annotations?.[ADMITTED_AS] ?? '{}') as {
       uid?: unknown;
       tier?: unknown;
+      unplaced?: unknown;
     };
-    return record.uid === metadata.uid ? record.tier : undefined;
+    return record.uid === metadata.uid ? record : undefined;
   } catch {
     return undefined;
   }

@@ -1,11 +1,15 @@
+import { NO_AGENT } from '../../../common/model/guest.ts';
 import type { TaskGroup } from '../../../common/model/job.ts';
+import { parseJobKey } from '../../../common/model/keys.ts';
 import { type Pool, poolOf, poolsToTry } from '../../../common/model/pools.ts';
 import { amountOf, isEmpty, max } from '../../../common/model/resources.ts';
+import { comparePaths } from '../../../common/model/rolePaths.ts';
+import { HELD_FOR_OTHERS } from '../../../common/model/sharing.ts';
 import { formatQuantity } from '../../../common/schema/quantity.ts';
 import { poolsWithQuota } from '../allocator/poolRoles.ts';
 import { describeReserved } from '../capacity/describeReserved.ts';
 import { scopeKey } from '../capacity/limits.ts';
-import { promisedIn } from '../capacity/quotaLedger.ts';
+import { promisedIn, type QuotaLedger } from '../capacity/quotaLedger.ts';
 import { type AgentHost, NODE_RULES } from './fitChecks.ts';
 import { keptFrom } from './heldQuota.ts';
 import {
@@ -121,12 +125,33 @@ function heldRemark(
     pool,
   });
   const kept = keptFrom(quota.kept, group).filter(({ kind }) => kind !== 'rollback');
-  const held = amountOf(
-    promisedIn(kept, { key }, (each) => max(each.promised, code === 'TierLimit' ? {} : each.held)),
-    resource,
-  );
+  const amountIn = (entries: QuotaLedger) =>
+    amountOf(
+      promisedIn(entries, { key }, (each) =>
+        max(each.promised, code === 'TierLimit' ? {} : each.held),
+      ),
+      resource,
+    );
+  const held = amountIn(kept);
   if (held === 0) return '';
-  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} held for other waiting tasks${inPool(pool)}, which counts as consumed`;
+  return `; role ${limitOf} has ${formatQuantity(resource, held)} ${resource} ${HELD_FOR_OTHERS}${inPool(pool)}, which counts as consumed; the largest part is for ${largestHolder(kept, group, amountIn)}`;
+}
+
+/** A report names only work of its own namespace, because its reader may not see any other. */
+function largestHolder(
+  kept: QuotaLedger,
+  reader: TaskGroup,
+  amountIn: (entries: QuotaLedger) => number,
+): string {
+  const largest = [...Map.groupBy(kept, ({ jobKey }) => jobKey)]
+    .map(([key, entries]) => ({ key, entries, amount: amountIn(entries) }))
+    .reduce((best, next) =>
+      (next.amount - best.amount || comparePaths(best.key, next.key)) > 0 ? next : best,
+    );
+  const { kind, namespace, name } = parseJobKey(largest.key);
+  if (namespace !== parseJobKey(reader.jobKey).namespace) return 'work in another namespace';
+  const isUnplaced = largest.entries.some(({ room }) => room?.agent === NO_AGENT);
+  return `${kind} ${name}${isUnplaced ? ', which has a released Pod without a node' : ''}`;
 }
 
 /**

@@ -239,7 +239,10 @@ test('a role at its limit is told of its own reservations, and not of those of o
 
 test('a role at its limit is told that the holds of other jobs count as consumed', () => {
   expect(reportOn({ heldFor: 'Batch/apps/other', limit: '2' }).summary).toMatch(
-    /consumed 1500m, .*; role web has 1500m cpus held for other waiting tasks, which counts as consumed$/,
+    /consumed 1500m, .*; role web has 1500m cpus held for other waiting tasks, which counts as consumed; the largest part is for Batch other$/,
+  );
+  expect(reportOn({ heldFor: 'Batch/private/other', limit: '2' }).summary).toMatch(
+    /consumed; the largest part is for work in another namespace$/,
   );
   expect(reportOn({ heldFor: JOB, limit: '1' }).summary).toMatch(/stop other work of the role$/);
 });

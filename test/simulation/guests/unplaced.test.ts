@@ -211,3 +211,17 @@ test.each([false, true])(
     expect(counts(web, backlog)).toEqual([4, 0]);
   },
 );
+
+test('a Job that waits for quota is told which Pod without a node has most of it', async () => {
+  const world = await GuestWorld.start({ nodes: [2], limits: { batch: 7 } });
+  world.run(BatchJob, 'batch/big', 1, { cpus: 3 });
+  world.run(BatchJob, 'batch/huge', 1, { cpus: 4 });
+  await world.until(() => world.live.filter(isUnplaced).length === 2, 60);
+  world.run(BatchJob, 'batch/small', 1);
+  await world.pass(20);
+  expect(world.podSets('batch').map(({ pending }) => pending?.summary)).toContainEqual(
+    expect.stringMatching(
+      /the largest part is for PodSet job-huge-\w+, which has a released Pod without a node/,
+    ),
+  );
+});

@@ -1,9 +1,11 @@
 import { namesMissingPool, suggestedPoolIn } from '../../../../common/model/pools.ts';
 import type { Reason } from '../../../../common/model/reason.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
+import { WAIT_MS } from '../../../../common/model/servicePatience.ts';
 import {
   ARE_ESSENTIAL,
   GUARANTEE_OCCUPIED,
+  HELD_FOR_OTHERS,
   NOT_TAKEN_BACK,
   UNLIMITED_PRODUCTION,
 } from '../../../../common/model/sharing.ts';
@@ -63,6 +65,8 @@ const lacksReclaim = ({ pending }: Work): boolean =>
   pending?.summary.includes(NOT_TAKEN_BACK) === true;
 const meetsEssential = ({ pending }: Work): boolean =>
   pending?.summary.includes(ARE_ESSENTIAL) === true;
+
+const HELD_LIMIT = new RegExp(`role (\\S+) has \\S+ \\S+ ${HELD_FOR_OTHERS}`);
 
 const labelForPool = ({ pending }: Work) => suggestedPoolIn(pending?.summary ?? '');
 /** Such a Quota is in effect, except in the pools that its message names. */
@@ -201,6 +205,25 @@ export const SHARING_CHECKS: readonly Check[] = [
         .filter(({ pending }) => namesMissingPool(pending?.summary ?? ''))
         .map(({ title, pending }) => ({ where: title, detail: pending?.summary })),
     ],
+  }),
+  check({
+    name: 'QuotaWithoutNode',
+    severity: 'warning',
+    problem: 'Pods that have no node count in a limit for which other work waits.',
+    remedy: 'Correct or delete their owner, add a node that suits them, or raise the limit.',
+    needs: ['statuses', 'work', 'pods'],
+    find({ work, pods, nowMs }) {
+      const limited = new Set(work.map(({ pending }) => pending?.summary.match(HELD_LIMIT)?.[1]));
+      const unplaced = new Set(pods.flatMap(({ title, isUnplaced }) => (isUnplaced ? title : [])));
+      return work
+        .filter(({ title }) => unplaced.has(title))
+        .filter(({ roles }) => roles.flatMap(pathAndAncestors).some((role) => limited.has(role)))
+        .flatMap(({ title, pending }) =>
+          pending?.since && nowMs - Date.parse(pending.since) >= WAIT_MS
+            ? { where: title, detail: pending.summary }
+            : [],
+        );
+    },
   }),
   check({
     name: 'WorkStarves',
