@@ -48,6 +48,7 @@ export interface UpdateStatus {
 export interface TemplateContainer {
   readonly name: string;
   readonly image: string;
+  readonly resources?: object;
 }
 
 /** A ServiceJob or an AdhocJob. */
@@ -58,9 +59,13 @@ export interface JobObject extends KubeObject {
     readonly instances?: number;
     readonly perAgent?: boolean;
     readonly constraints?: object;
-    readonly template?: { readonly image?: string };
+    readonly priority?: number;
+    readonly template?: { readonly image?: string; readonly resources?: object };
     readonly podTemplate?: {
       readonly spec?: {
+        readonly nodeSelector?: object;
+        readonly affinity?: object;
+        readonly tolerations?: object;
         readonly containers?: readonly TemplateContainer[];
         /** Rendered charts may contain null. */
         readonly initContainers?: readonly TemplateContainer[] | null;

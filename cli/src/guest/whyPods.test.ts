@@ -90,3 +90,44 @@ test.each(['cronjob/settle', 'cj/settle', 'cronjob.batch/settle', 'settle'])(
     expect(answer?.text).toBe('1 Pod waits for kube-scheduler, not for Mezzo');
   },
 );
+
+test.each(['Job', 'AdhocJob'])(
+  'a %s far behind gets the details of the oldest one of its size',
+  async (kind) => {
+    const rows = [
+      { name: 'large', cpu: '3', summary: 'no agent has 3 cpus', since: '2026-01-01' },
+      { name: 'second', cpu: '1', summary: 'no room', since: '2026-01-03' },
+      { name: 'first', cpu: '1', summary: 'at its limit', since: '2026-01-02' },
+      {
+        name: 'last',
+        cpu: '1',
+        summary: 'at least 10 equal jobs of its namespace are ahead of it',
+      },
+    ];
+    const jobs = rows.map(({ name, cpu, ...pending }) => ({
+      kind,
+      metadata: { name },
+      spec: { template: { resources: { cpus: cpu } } },
+      status: { pending },
+    }));
+    const objects: typeof OBJECTS = {
+      pods: rows.map(({ name, cpu }) =>
+        ownedPod(`${name}-a`, { owner: `Job/${name}`, requests: { cpu }, gates }),
+      ),
+      'podsets.mezzo.dev': jobs.map(({ metadata, status }) => ({
+        spec: { owner: { kind, ...metadata } },
+        status,
+      })),
+      'adhocjobs.mezzo.dev': jobs,
+      'adhocjobs.mezzo.dev/last': jobs.slice(-1),
+    };
+    const list = (resource: string) => Promise.resolve(objects[resource] ?? []);
+    const answer = await WHY_COMMAND.run({
+      cluster: { list, find: list, resources: () => Promise.resolve([]) } as unknown as Cluster,
+      args: [`${kind.toLowerCase()}/last`],
+      options: {},
+      now: new Date(),
+    });
+    expect(answer?.text).toContain(`\nthe oldest similar job, ${kind} first, waits: at its limit`);
+  },
+);

@@ -1,8 +1,11 @@
+import { lazy } from '../../../common/model/memo.ts';
 import { ownerKeyOf } from '../../../common/model/ownerKey.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { PodSetObject } from '../../../common/schema/mezzoKinds.ts';
+import { podRequests } from '../../../common/schema/podRequests.ts';
 import type { Cluster } from '../cluster.ts';
 import type { Answer, Call } from '../command.ts';
+import { explainFront, type WaitingJob } from '../job/explainFront.ts';
 import { explainPods, isUnschedulable, type PodEvent, waitsForMezzo } from './explainPods.ts';
 import type { Owners } from './orOwner.ts';
 import { obstacleOf } from './ownerState.ts';
@@ -19,7 +22,9 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
     .flatMap(({ object }) => obstacleOf(object) ?? []);
   const gated = pods.filter(waitsForMezzo);
   const waiting = [...gated, ...pods.filter(isUnschedulable)];
-  const sets = waiting.length === 0 ? [] : await pendingSetsOf(cluster, waiting);
+  const all = waiting.length === 0 ? [] : await pendingSets(cluster);
+  const own = byOwner(waiting);
+  const sets = all.filter(({ spec }) => own.has(ownerKeyOf('', spec.owner)));
   // Only the operator knows the PodSet of a gated Pod, and the PodSet of a gang names one owner.
   const isUnclear =
     sets.length === 0 || (pods.length === 1 && (sets.length > 1 || sets.some(hasFault)));
@@ -28,7 +33,16 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
     gated.length > 0 && isUnclear ? await cluster.list<PodEvent>('events', selector) : [];
   const ofPods =
     pods.length === 0 && obstacles.length > 0 ? [] : [explainPods({ pods, sets, events })];
-  const text = [...ofPods, ...obstacles].join('\n');
+  const listOthers = lazy(async () => {
+    const others = byOwner(
+      (await cluster.list<Listed<Pod>>('pods')).filter(({ spec }) => !spec.nodeName),
+    );
+    return all.map((set) => waitingJobOf(set, others));
+  });
+  const ofFronts = await Promise.all(
+    sets.map((set) => explainFront(waitingJobOf(set, own), listOthers)),
+  );
+  const text = [...ofPods, ...new Set(ofFronts.flat()), ...obstacles].join('\n');
   return { text, data: { pods: pods.length, gated: gated.length, why: text, podSets: sets } };
 }
 
@@ -36,14 +50,25 @@ export async function whyPods(owners: Owners, { cluster }: Call): Promise<Answer
 const hasFault = ({ status }: PodSetObject): boolean =>
   status?.conditions?.some(({ reason }) => reason !== 'Pending') === true;
 
-async function pendingSetsOf(
-  cluster: Cluster,
-  pods: readonly Pod[],
-): Promise<readonly PodSetObject[]> {
-  const owners = new Set(pods.flatMap(ownersOf).map((owner) => ownerKeyOf('', owner)));
+async function pendingSets(cluster: Cluster): Promise<readonly PodSetObject[]> {
   // A user who may not list PodSets still gets the reason from the events.
   const sets = await cluster.list<Listed<PodSetObject>>('podsets.mezzo.dev').catch(() => []);
-  return sets.filter(
-    ({ spec, status }) => status?.pending && owners.has(ownerKeyOf('', spec.owner)),
+  return sets.filter(({ status }) => status?.pending);
+}
+
+/** Returns one Pod of each owner. */
+const byOwner = (pods: readonly Pod[]): ReadonlyMap<string, Pod> =>
+  new Map(
+    pods.flatMap((pod) => ownersOf(pod).map((owner) => [ownerKeyOf('', owner), pod] as const)),
   );
+
+function waitingJobOf({ spec, status }: PodSetObject, pods: ReadonlyMap<string, Pod>): WaitingJob {
+  const { owner, ...terms } = spec;
+  const pod = pods.get(ownerKeyOf('', owner));
+  const { nodeSelector, affinity, tolerations } = pod?.spec ?? {};
+  return {
+    title: `${owner.kind} ${owner.name}`,
+    needs: { terms, size: pod && podRequests(pod), nodeSelector, affinity, tolerations },
+    pending: status?.pending,
+  };
 }

@@ -1,18 +1,34 @@
 import type { Answer, Call, CommandEntry } from '../command.ts';
 import { orOwner } from '../guest/orOwner.ts';
 import { whyPods } from '../guest/whyPods.ts';
-import { FoundCronJob, findJob } from './findJob.ts';
+import type { JobObject } from '../objects.ts';
+import { explainFront, type WaitingJob } from './explainFront.ts';
+import { FoundCronJob, findJob, resourceOf } from './findJob.ts';
 import { explainJob, whyOf } from './show.ts';
 
 async function why({ cluster, args: [name = ''] }: Call): Promise<Answer> {
   try {
     const job = await findJob(cluster, name);
-    return { text: explainJob(job), data: job.status?.conditions ?? [] };
+    const ofFront = await explainFront(waitingJobOf(job), async () =>
+      (await cluster.list<JobObject>(resourceOf(job))).map(waitingJobOf),
+    );
+    return { text: [explainJob(job), ...ofFront].join('\n'), data: job.status?.conditions ?? [] };
   } catch (error) {
     if (error instanceof FoundCronJob)
       return { text: whyOf(error.cron), data: error.cron.status?.conditions ?? [] };
     throw error;
   }
+}
+
+function waitingJobOf({ kind, metadata, spec, status }: JobObject): WaitingJob {
+  const { role, tier, priority, constraints, template, podTemplate } = spec;
+  const { containers, nodeSelector, affinity, tolerations } = podTemplate?.spec ?? {};
+  const size = template?.resources ?? containers?.map(({ resources }) => resources);
+  return {
+    title: `${kind} ${metadata.name}`,
+    needs: { role, tier, priority, constraints, size, nodeSelector, affinity, tolerations },
+    pending: status?.pending,
+  };
 }
 
 export const WHY_COMMAND: CommandEntry = orOwner(

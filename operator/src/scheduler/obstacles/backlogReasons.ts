@@ -1,5 +1,6 @@
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
+import { BEHIND_FRONT } from '../../../../common/model/queuePosition.ts';
 import type { PendingReport } from '../../placement/decidePendingReport.ts';
 import { type Backlog, type Backlogs, FRONT, headOf } from '../queue/backlogs.ts';
 import type { Workloads } from '../workload.ts';
@@ -49,7 +50,7 @@ export class BacklogReasons {
     const awaited = OBSTACLES.flatMap((obstacle) => (met.has(obstacle) ? AWAITED[obstacle] : []));
     if (awaited.length === 0) return undefined;
     obstacles.forget(jobKey);
-    const summary = `at least ${FRONT} equal jobs of its namespace are ahead of it, and wait for ${awaited.join(', or for ')}; the oldest of them has the details`;
+    const summary = `at least ${FRONT} ${BEHIND_FRONT}, and wait for ${awaited.join(', or for ')}; the oldest of them has the details`;
     return { fits: false, summary, heldBack: [], isLasting: true };
   }
 
