@@ -68,6 +68,45 @@ describe('reclaim', () => {
     expect(trial.split('a', 'b', 'high')).toBe(split);
   });
 
+  /** Each of four nodes runs one task of role b and seven of role a. */
+  async function withBacklog() {
+    const trial = new Trial({ sharing: { reclaim: 'FairShare', afterMs: 30_000, minRunMs: 0 } });
+    await trial.play(ROLES);
+    for (const name of ['k', 'l', 'm', 'n'])
+      await trial.play(
+        [
+          ...nodes(1, { name }),
+          job(`b${name}`, 1, { role: 'b' }),
+          job(`a${name}`, 7, { role: 'a' }),
+        ],
+        2,
+      );
+    await trial.play([job('low', 30, { role: 'b' })], 15);
+    return trial;
+  }
+
+  test.each([0, 4, 16])(
+    'a backlog reclaims no room that a new higher priority then takes (guarantee %i)',
+    async (cpus) => {
+      const trial = await withBacklog();
+      const quotas = cpus > 0 ? [quota('b', { guarantees: { cpus } })] : [];
+      await trial.play([...quotas, job('high', 2, { role: 'b', cpus: 6, priority: 5 })], 70);
+      const ofLow = [...trial.victims.values()].filter((name) => name.startsWith('low'));
+      expect([trial.split('high'), ofLow.length]).toEqual(['2', 0]);
+    },
+  );
+
+  test('a task that fits its share is told that lower priorities use it', async () => {
+    const trial = new Trial({ sharing: { ...AT_ONCE.sharing, minRunMs: 60_000 } });
+    await trial.play([...nodes(1), ...ROLES, job('b', 1), job('a', 7)]);
+    await trial.play([job('high', 1, { role: 'b', cpus: 4, priority: 5 })], 20);
+    expect(JSON.stringify(statusOf(trial, 'high'))).toContain(
+      'role b runs lower priorities in its share of cpus',
+    );
+    await trial.play([], 60);
+    expect(trial.split('a', 'b', 'high')).toBe('4:0:1');
+  });
+
   test('a lower priority stays if its room is of no use to the task that reclaims', async () => {
     const trial = new Trial({ sharing: { ...AT_ONCE.sharing, reclaim: 'Guarantee' } });
     await trial.play([...nodes(1, { name: 'small', cpus: 1 }), ...ROLES, job('b', 1)]);

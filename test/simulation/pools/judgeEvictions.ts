@@ -2,6 +2,7 @@ import type { Cases } from '../safety/cases.ts';
 import { capacityOf, guarantee, used } from '../sharing/entitlements.ts';
 import { loops as loopsInCluster } from '../sharing/judgeLoops.ts';
 import {
+  dropLowerPriorities,
   judgePolicy,
   reclaim as reclaimInCluster,
   returnsFromDrain,
@@ -74,7 +75,12 @@ function* judgeFairness(decision: Decision, owner: SharedJob, victim: LivePod, c
   if (
     !isAboveLimit &&
     !hasClaim(taking, node) &&
-    [[pool], pools].every((some) => overtakes(taking, owner.role, some))
+    [[pool], pools].every((some) => {
+      // While the taker's role is behind, its lower priorities use none of its share.
+      const isAhead = overtakes({ ...taking, records: [] }, owner.role, some);
+      const counted = isAhead ? taking.scene : dropLowerPriorities(decision, taking.scene);
+      return overtakes({ ...taking, scene: counted }, owner.role, some);
+    })
   )
     faults.push('the taker ends better off than the victim was');
   const others = usablePools(scene, owner).filter((other) => other !== pool);

@@ -16,7 +16,9 @@ import { hasGuarantee, hasRoom, mayBorrow, seenBy } from './room.ts';
 import {
   activeTasks,
   ageSeconds,
+  branch,
   dropping,
+  leafOf,
   lineage,
   nextCount,
   openRecords,
@@ -27,6 +29,7 @@ import {
   type SharedJob,
 } from './scene.ts';
 import { findVictims, standingsOf, staysWithin } from './standings.ts';
+import { SHARED } from './taskClasses.ts';
 
 export const reclaim: SharingOracle = {
   *onDecision(decision) {
@@ -67,7 +70,9 @@ export const reclaim: SharingOracle = {
           continue;
         }
         if (returnsFromDrain(decision, pod)) continue;
-        if (!staysWithin(after, 'entitled', need, owner.role))
+        const overLower = standing === 'borrowed' && isBelowShare(decision, owner.role);
+        const counted = overLower ? dropLowerPriorities(decision, after.scene) : after.scene;
+        if (!staysWithin({ ...after, scene: counted }, 'entitled', need, owner.role))
           yield 'the taker ends above its entitlement';
         const mayTakeEntitled =
           standing === 'entitled' && staysWithin(after, 'base', need, owner.role);
@@ -146,15 +151,27 @@ export function withoutLowerPriorities({ scene, job, records }: Plans, after: Sc
     );
     return named.length > 0 && named.every((name) => used(scene, path)[name] < (bound[name] ?? 0));
   });
-  if (!isBelow || job.gang !== undefined || records.length > 1) return after;
+  return isBelow ? dropLowerPriorities({ scene, job, records }, after) : after;
+}
+
+/** Whether the taker's role and branch hold less than their entitlements. */
+const isBelowShare = ({ scene, job, entitled }: Decision, giver: string): boolean =>
+  [leafOf(job.role), branch(job.role, giver)[0] ?? ''].every((path) =>
+    SHARED.every(
+      (name) =>
+        !job.amounts[name] ||
+        used(scene, path)[name] < (entitled.ofBranch('entitled', path)[name] ?? Infinity),
+    ),
+  );
+
+const isLower = (other: SharedJob, job: SharedJob): boolean =>
+  other.role === job.role && other.tier === job.tier && other.priority < job.priority;
+
+export function dropLowerPriorities({ scene, job, records }: Plans, after: Scene): Scene {
+  if (job.gang !== undefined || records.length > 1) return after;
   return dropping(after, (pod) => {
     const owner = ownerOf(scene, pod);
-    return (
-      owner?.role === job.role &&
-      owner.tier === job.tier &&
-      owner.priority < job.priority &&
-      !owner.gang
-    );
+    return owner !== undefined && isLower(owner, job) && !owner.gang;
   });
 }
 
@@ -179,7 +196,12 @@ export function* judgePolicy({ scene, job, records }: Decision, rule: string, vi
   if (!hasRunLongEnough(scene, job, victim)) yield 'a victim has not run minRunSeconds';
   // Without REQUEST, a wait lasts beyond the last launch, until SUPPRESS.
   if (job.framework?.sendsNoRequest && waitingCount(scene, job) <= 0) return;
-  if (scene.nowMs - (job.waitsSinceMs - (job.waitsSinceMs % 1000)) < policy.afterSeconds * 1000)
+  // A single instance waits no longer than the lower priorities of its role.
+  const lower =
+    job.gang || records.length > 1 ? [] : scene.jobs.filter((other) => isLower(other, job));
+  const waiting = lower.filter((other) => waitingCount(scene, other) > 0);
+  const sinceMs = Math.min(...[job, ...waiting].map(({ waitsSinceMs }) => waitsSinceMs));
+  if (scene.nowMs - (sinceMs - (sinceMs % 1000)) < policy.afterSeconds * 1000)
     yield 'the taker has not waited afterSeconds';
 }
 

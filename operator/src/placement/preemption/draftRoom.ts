@@ -1,10 +1,11 @@
 import { type MemberBatch } from '../../../../common/model/gang.ts';
 import type { AgentId } from '../../../../common/model/ids.ts';
 import type { TaskGroup } from '../../../../common/model/job.ts';
+import { poolOf } from '../../../../common/model/pools.ts';
 import type { AllocatorAgent } from '../../allocator/types.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { Candidates } from './candidates.ts';
-import { keepNeeded, removeLowerPriorities } from './lowerPriorities.ts';
+import { findClaim, keepNeeded, removeLowerPriorities, withLowerWait } from './lowerPriorities.ts';
 import { Rights } from './rights.ts';
 import type { PreemptionRule } from './rules.ts';
 import { explain, type FailedSearch, type NoPlan, searchAgents } from './searchAgents.ts';
@@ -108,13 +109,21 @@ function draftOverLowerPriorities(
   { wanted, agents }: { readonly wanted: Wanted; readonly agents: readonly AllocatorAgent[] },
   failed: Drafted,
 ): Drafted {
-  const lower = removeLowerPriorities(state, group, wanted);
-  if (lower.length === 0) return failed;
-  const found = draftOneByOne(state, group, { ...wanted, tasks: 1, isLastResort: false }, agents);
-  const changesAtMs = Math.min(failed.changesAtMs, found.changesAtMs);
+  const claim = findClaim(state, group, wanted);
+  if (claim === undefined) return failed;
+  const { pool, forSharesOf } = claim;
+  const waited = withLowerWait(wanted);
+  const one = { ...waited, forSharesOf, tasks: 1, isLastResort: false };
+  const isInOnePool = forSharesOf !== undefined && state.forecast.pools.length > 1;
+  const open = isInOnePool ? agents.filter((agent) => poolOf(agent).name === pool) : agents;
+  const early = waited === wanted ? failed : draftOneByOne(state, group, one, open);
+  if (early.drafts.length > 0) return early;
+  const lower = removeLowerPriorities(state, group, { ...wanted, pool });
+  const found = lower.length === 0 ? early : draftOneByOne(state, group, one, open);
+  const changesAtMs = Math.min(failed.changesAtMs, early.changesAtMs, found.changesAtMs);
   const [draft] = found.drafts;
   const rules = new Map(found.rules);
-  if (draft !== undefined && ![...rules.values()].includes('ReclaimFairShare')) {
+  if (draft !== undefined && (forSharesOf || ![...rules.values()].includes('ReclaimFairShare'))) {
     for (const task of keepNeeded(state, draft, lower)) rules.set(task, 'PriorityWithinRole');
     draft.victims = [...rules.keys()];
     if (rules.size <= MAX_VICTIMS) return { ...found, rules, changesAtMs };

@@ -1,14 +1,15 @@
 /**
- * A role's tasks fill its guarantee by priority. So while a role is below its guarantee, its lower
- * priorities must not keep an instance from reclaiming: the instance takes their room first, and
- * reclaims only the rest.
+ * A role's tasks fill its guarantee and its fair share by priority. So while a role is below one of
+ * them, its lower priorities must not keep an instance from reclaiming: the instance takes their room
+ * first, and reclaims only the rest.
  */
 
 import type { TaskGroup } from '../../../../common/model/job.ts';
 import { amountOf } from '../../../../common/model/resources.ts';
 import { pathAndAncestors } from '../../../../common/model/rolePaths.ts';
-import { guaranteesOf } from '../../sharing/levels.ts';
+import { guaranteesOf, readLevels } from '../../sharing/levels.ts';
 import type { ShareBook } from '../../sharing/shareBook.ts';
+import type { TaskClass } from '../../sharing/taskClasses.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import { obstacleAfterGangs } from './brokenGangs.ts';
 import { isReachable } from './candidates.ts';
@@ -29,26 +30,59 @@ const isBelowGuarantee = (book: ShareBook, { role, resources }: TaskGroup): bool
     );
   });
 
-/**
- * Removes the lower priorities that the instance may preempt from the forecast, and returns them.
- * Removes none unless the role is below its guarantee, and that would cover the instance.
- */
+/** Returns the branches that are below their fair share, if the instance's own role is. */
+function branchesBelowShare(book: ShareBook, waiting: TaskClass): readonly string[] {
+  const levels = readLevels(book, waiting);
+  const below = levels.filter(({ branch }) =>
+    Object.entries(book.entitlementOf(branch)).every(
+      ([name, all]) => !(name in waiting.resources) || amountOf(book.heldBy(branch), name) < all,
+    ),
+  );
+  if (below[0] !== levels[0]) return [];
+  return below.flatMap(({ branch, sharing }) => (sharing.reclaim === 'FairShare' ? branch : []));
+}
+
+/** Finds a pool in which the role is below a guarantee or fair share that would cover the instance. */
+export function findClaim(
+  state: PreemptionState,
+  group: TaskGroup,
+  terms: Terms,
+): Pick<Terms, 'pool' | 'forSharesOf'> | undefined {
+  const books = booksFor(state, group);
+  if (books === undefined) return undefined;
+  const [pools, waiting] = [books.poolsOf(group), books.classOfWaiting(group)];
+  for (const pool of pools)
+    if (isBelowGuarantee(books.in(pool), group) && books.in(pool).wouldCover(waiting, 'guaranteed'))
+      return { pool };
+  for (const pool of pools) {
+    const book = books.in(pool);
+    const hasLower = terms.lowerSinceMs !== undefined || hasLowerPriorities(book, group);
+    const forSharesOf = hasLower ? branchesBelowShare(book, waiting) : [];
+    if (forSharesOf.length > 0 && book.wouldCover(waiting, 'entitled'))
+      return { pool, forSharesOf };
+  }
+  return undefined;
+}
+
+/** A lower priority that has waited longer would reclaim first, and then lose the room to the instance. */
+export function withLowerWait<T extends Terms>(terms: T): T {
+  const { times, lowerSinceMs: sinceMs = Number.POSITIVE_INFINITY } = terms;
+  return times && sinceMs < times.sinceMs ? { ...terms, times: { ...times, sinceMs } } : terms;
+}
+
+export const hasLowerPriorities = (book: ShareBook, { role, tier, priority }: TaskGroup): boolean =>
+  [...book.classesOf(role)].some(
+    (tasks) => tasks.count > 0 && tasks.tier === tier && tasks.priority < priority,
+  );
+
+/** Removes the lower priorities that the instance may preempt from the forecast, and returns them. */
 export function removeLowerPriorities(
   state: PreemptionState,
   group: TaskGroup,
   terms: Terms,
 ): readonly TaskView[] {
   const { forecast, order, budgets } = state;
-  const books = booksFor(state, group);
-  const pool = books
-    ?.poolsOf(group)
-    .find(
-      (name) =>
-        isBelowGuarantee(books.in(name), group) &&
-        books.in(name).wouldCover(books.classOfWaiting(group), 'guaranteed'),
-    );
-  if (pool === undefined) return [];
-  const rights = new Rights(state, group, { ...terms, pool });
+  const rights = new Rights(state, group, terms);
   const lower = rights
     .kinds(group.role)
     .filter(

@@ -394,7 +394,12 @@ export class Rights {
   }
 
   #ruleInOtherRole(taker: Taker, victim: TaskClass): PreemptionRule | undefined {
-    const { detour } = this.#terms;
+    const { detour, forSharesOf } = this.#terms;
+    if (forSharesOf !== undefined) {
+      const { branch, isEntitled, sharing } = taker.levelTo(victim.role);
+      const isOwed = isEntitled && sharing.reclaim === 'FairShare' && forSharesOf.includes(branch);
+      return isOwed && taker.ruleFor(victim) ? 'ReclaimFairShare' : undefined;
+    }
     if (detour !== undefined)
       return detour === 'first' ? taker.ruleForDetour(victim) : taker.ruleForLastDetour(victim);
     return taker.ruleFor(victim) ?? (this.#returns ? taker.ruleForSuccessor(victim) : undefined);

@@ -1,5 +1,9 @@
 /** The circumstances that limit which tasks a waiting instance may preempt. */
 export interface Terms {
+  /** Since when a lower priority of the same role and tier has waited. */
+  readonly lowerSinceMs?: number | undefined;
+  /** If set, the instance reclaims only for the fair shares of these branches. */
+  readonly forSharesOf?: readonly string[] | undefined;
   /** The pool in which the instance would start. Default: its first pool that owes it room. */
   readonly pool?: string | undefined;
   /** True if the instance's role may not preempt now. */

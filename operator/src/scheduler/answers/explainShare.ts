@@ -3,6 +3,7 @@ import { poolOf, suggestPool } from '../../../../common/model/pools.ts';
 import { amountOf, subtract } from '../../../../common/model/resources.ts';
 import { liveTaskOf } from '../../capacity/ledger.ts';
 import { failedCheck } from '../../placement/fitChecks.ts';
+import { hasLowerPriorities } from '../../placement/preemption/lowerPriorities.ts';
 import { needsReclaim } from '../../placement/preemption/rules.ts';
 import type { NoPlan } from '../../placement/preemption/searchAgents.ts';
 import { quotaVeto, requestOn } from '../../placement/quotaChecks.ts';
@@ -59,6 +60,12 @@ function describeUsedShare(books: ShareBooks, group: TaskGroup, figures: Figures
       ? `pool ${pools[0]}, the only pool that the task can use`
       : 'each pool that the task can use';
   const what = books.hasPools ? where : usedUp.map(({ name }) => name).join(' and ');
+  const comesFirst = (book: ShareBook): boolean =>
+    !group.gang &&
+    hasLowerPriorities(book, group) &&
+    book.wouldCover(books.classOfWaiting(group), 'entitled');
+  if (pools.some((pool) => comesFirst(books.in(pool))))
+    return `role ${role} runs lower priorities in its share of ${what} (see mezzo role tree)`;
   const has = usedUp.every(({ held }) => held === 0)
     ? 'would hold more than'
     : usedUp.some(({ left }) => left <= 0)

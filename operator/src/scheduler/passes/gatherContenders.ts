@@ -5,7 +5,7 @@ import { Essentials } from '../../placement/preemption/essentials.ts';
 import { preemptsFromMs } from '../mayPreempt.ts';
 import { tasksBehind } from '../queue/backlogs.ts';
 import type { PlanTools } from './applyPlans.ts';
-import { type Contender, queuesOf, withEssentials } from './decideTurns.ts';
+import { type Contender, queuesOf, withEssentials, withLowerWaits } from './decideTurns.ts';
 import { inPlanOrder } from './gangs.ts';
 
 /** At most this many workloads behind a front get the room of terminating tasks in one pass. */
@@ -53,7 +53,7 @@ export function gatherContenders(
   const essentials = new Essentials(tools.index.quorums);
   for (const task of waiting)
     if (purposeOf(task)?.covers === 'whole') essentials.place(task.group, 1);
-  return withEssentials(contenders, (group) => essentials.lackedBy(group));
+  return withEssentials(withLowerWaits(contenders), (group) => essentials.lackedBy(group));
 }
 
 /** Returns for each backlog of these groups the tasks behind its front that may preempt. */

@@ -18,13 +18,13 @@ import {
   membersOf,
   queuesOf,
 } from './decideTurns.ts';
-
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
 import { type GatheredState, leavingTasks } from './gatherPreemption.ts';
 import { HoldChecks } from './holdChecks.ts';
 import type { MovePasses } from './moves/movePasses.ts';
+import { blocked, type Outcome, warningOf } from './outcome.ts';
 import { releaseTakenRoom } from './ownRoom.ts';
 import { Pass } from './pass.ts';
 import type { PlanBatch } from './planBatch.ts';
@@ -44,30 +44,6 @@ const BUDGETS = [
 
 /** The visits of one tier in a pass. The `fruitful` ones led to plans that joined the batch. */
 type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
-
-/** The result of a task group's last search for room. It determines when to search again. */
-interface Outcome {
-  readonly jobKey: string;
-  /**
-   * The cluster version at the time of the search. Undefined if the group must search again in the
-   * next pass, even if nothing changes.
-   */
-  readonly version: number | undefined;
-  readonly noPlan: NoPlan | undefined;
-  /** True if the search was skipped: there was no task to preempt and no offer to rescind. */
-  readonly awaitsOffers: boolean;
-  /** The time at which the result may change even if the cluster stays the same. */
-  readonly changesAtMs?: number;
-  readonly stopsNothing?: boolean | undefined;
-  /** True if the group may not preempt now, and would otherwise have possible victims. */
-  readonly forgoesVictims?: boolean | undefined;
-  /** The result of `membersOf` at the time of the search. */
-  readonly members?: string | undefined;
-  /** Set if the search was bound to fail. The group sleeps until this obstacle changes. */
-  readonly hopeless?: Obstacle | undefined;
-  /** `Obstacles.countedAtMs` at the time of the search. */
-  readonly countedAtMs?: number;
-}
 
 /**
  * Finds room for waiting tasks. A pass runs about once a second:
@@ -280,8 +256,26 @@ export class PreemptionPasses {
       const [visits, plans] = [pass.visits, pass.batch.size];
       await this.#takeTurn(pass, next, version);
       if (pass.batch.size > plans) budget.fruitful += pass.visits - visits;
+      await this.#repeatTurn(pass, next, { version, maxVisits: before + maxVisits - budget.used });
     }
     budget.used += pass.visits - before;
+  }
+
+  /** A group goes on while it gets room, so that lower priorities reclaim no room that it would take. */
+  async #repeatTurn(
+    pass: Pass,
+    last: Contender,
+    limits: { readonly version: number; readonly maxVisits: number },
+  ): Promise<void> {
+    if (last.lowerSinceMs === undefined || pass.visits >= limits.maxVisits) return;
+    if (!this.#outcomes.get(keyOf(last))?.isPartlyServed) return;
+    await this.#finishBatch(pass, limits.version);
+    if (pass.isSliceOver) await pass.yield();
+    pass.dropContenders();
+    const next = pass.contenders().find((each) => keyOf(each) === keyOf(last));
+    if (next === undefined || next.tasks.length >= last.tasks.length) return;
+    await this.#takeTurn(pass, next, limits.version);
+    await this.#repeatTurn(pass, next, limits);
   }
 
   async #finishBatch(pass: Pass, version: number): Promise<void> {
@@ -456,6 +450,7 @@ export class PreemptionPasses {
       stopsNothing,
       forgoesVictims:
         stopsNothing && !this.#hopeless.get(queue) && hasVictims(state, group, { times }).now,
+      isPartlyServed: !group.gang && due.length > 0 && roomPlan.agents.length < tasks.length,
       members: membersOf(contender),
       hopeless: this.#hopeless.get(queue),
       countedAtMs: this.#tools.obstacles.countedAtMs(jobKey),
@@ -513,15 +508,4 @@ export class PreemptionPasses {
   }
 }
 
-/** A blocked search is no cause for a warning while waiting brings more possible victims. */
-const warningOf = ({ noPlan, changesAtMs }: Partial<Outcome> = {}): string | undefined =>
-  noPlan?.kind === 'blocked' && !Number.isFinite(changesAtMs) ? noPlan.why : undefined;
-
 const keyOf = ({ queues }: Contender): string => queues.at(-1) ?? '';
-
-const blocked = ({ jobKey }: TaskGroup, why: string): Outcome => ({
-  jobKey,
-  version: undefined,
-  noPlan: { kind: 'blocked', why },
-  awaitsOffers: false,
-});
