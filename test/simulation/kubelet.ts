@@ -37,6 +37,11 @@ export class SeededKubelets extends Kubelets {
     return [...this.#machines.keys()];
   }
 
+  /** By how much the node's clock is ahead. */
+  skewMsOf(name = ''): number {
+    return this.#machines.get(name)?.skewMs ?? 0;
+  }
+
   addNode(node: Node): void {
     const { name } = node.metadata;
     const allocatable = { ...NOTHING, ...amountsOf(node.status?.allocatable) };

@@ -151,10 +151,13 @@ export const FAULT_EVENTS: {
     }
   },
   compact: ({ stage }) => stage.api.compact(),
-  deleteEndedPods({ stage: { api } }) {
-    for (const pod of ([...api.all(PODS)] as Pod[]).filter(isMezzo))
-      if (api.clock.nowMs() - finishedMsOf(pod) > AMBIGUOUS_MS)
+  deleteEndedPods({ stage: { api, kubelets } }) {
+    for (const pod of ([...api.all(PODS)] as Pod[]).filter(isMezzo)) {
+      // A node whose clock is behind reports an exit as older than it is.
+      const endMs = finishedMsOf(pod) - Math.min(0, kubelets.skewMsOf(pod.spec.nodeName));
+      if (api.clock.nowMs() - endMs > AMBIGUOUS_MS)
         tolerant(() => api.delete(PODS, keyOf(pod), { by: 'pod-gc' }));
+    }
   },
   nodeOutage({ stage }, { name, seconds, reboots }) {
     const { api, clock, kubelets } = stage;
