@@ -17,6 +17,7 @@ import {
 } from '../../sharing/scene.ts';
 import { appOf, GangController } from '../../training/story/gangController.ts';
 import { RACK } from '../../training/story/gangPlan.ts';
+import { freeOn } from '../../untidy/books.ts';
 import {
   type Agent,
   type Cluster,
@@ -25,6 +26,7 @@ import {
   matches,
   perResource,
   poolOf,
+  RESOURCES,
   waitingCount,
 } from '../../untidy/cluster.ts';
 import { EXEMPT, gradeOf } from '../../untidy/essential.ts';
@@ -132,7 +134,12 @@ function fitTogether(start: Cluster, tasks: readonly Job[], agents: readonly Age
         fitRest(withTask(cluster, task, agent), [...placed, `${kinds[at]} ${agent.name}`]),
       );
   };
-  return fitRest(start, []);
+  const hasEnough = RESOURCES.every((name) => {
+    const free = agents.map((agent) => freeOn(start, agent, name, tasks[0]?.role ?? ''));
+    const total = free.reduce((all, each) => all + Math.max(0, each.reserved + each.unreserved), 0);
+    return tasks.reduce((all, { amounts }) => all + (amounts[name] ?? 0), 0) <= total;
+  });
+  return hasEnough && fitRest(start, []);
 }
 
 /** Whether the demand can start on these agents of `scene`, which may differ from the real one. */
