@@ -255,12 +255,22 @@ spec:
                 jobOrder:
                   description: >-
                     Order of the waiting jobs of the role at equal tier and priority. fifo (when left out):
-                    the job that has waited longest first. fair: the job that holds least first. Each sub-role
-                    has its own setting.
+                    the job that has waited longest first. fair: the namespace that holds least first, then
+                    its user (see userLabel), then that user's job. Each sub-role has its own setting.
                   type: string
                   enum:
                     - fifo
                     - fair
+                userLabel:
+                  description: >-
+                    Key of the label that names the user of a job, on its Pods or on the job. It counts only
+                    with jobOrder: fair.
+                  type: string
+                  minLength: 1
+                  maxLength: 317
+                  x-kubernetes-validations:
+                    - rule: self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?[/])?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                      message: must be the key of a label, such as nvidia.com/gpu.product
                 preemption:
                   description: Whether jobs of the role may preempt others.
                   type: object

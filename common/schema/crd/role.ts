@@ -2,7 +2,15 @@ import { z } from 'zod';
 import { DEFAULT_SHARING, RECLAIM_POLICIES } from '../../model/sharing.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { bornUnobserved, StatusBase, Tier } from './common.ts';
-import { count, patterned, RolePathField, roleIsImmutable, seconds, text } from './fields.ts';
+import {
+  count,
+  labelKey,
+  patterned,
+  RolePathField,
+  roleIsImmutable,
+  seconds,
+  text,
+} from './fields.ts';
 import { kube } from './kubeMeta.ts';
 import { Notify, Receivers } from './notices.ts';
 import { byPool } from './pool.ts';
@@ -130,9 +138,13 @@ export const RoleSpec = z
         kube({
           description:
             'Order of the waiting jobs of the role at equal tier and priority. fifo (when left out): the job that has waited ' +
-            'longest first. fair: the job that holds least first. Each sub-role has its own setting.',
+            "longest first. fair: the namespace that holds least first, then its user (see userLabel), then that user's job. " +
+            'Each sub-role has its own setting.',
         }),
       ),
+    userLabel: labelKey(
+      'Key of the label that names the user of a job, on its Pods or on the job. It counts only with jobOrder: fair.',
+    ).optional(),
     preemption: z
       .object({
         enabled: z

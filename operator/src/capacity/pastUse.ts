@@ -31,7 +31,7 @@ const keyIn = (pool: string, owner: string): string =>
   pool === DEFAULT_POOL.name ? owner : `${pool} ${owner}`;
 
 /** The current and the average holdings of some owners of tasks. */
-class Accounts {
+export class Accounts {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #active = new Map<string, Account>();
   readonly #idle = new BoundedMap<string, Account>(MAX_IDLE);

@@ -56,6 +56,14 @@ export async function gatherReadings(sources: ReadingSources, first: Pod): Promi
   };
 }
 
+/** Returns the labels of the object from which a Pod comes, as far as Mezzo reads its kind. */
+export async function readOwnerLabels({ api, world }: ReadingSources, pod: Pod) {
+  const source = enabledGangOwnerOf(pod, world.gangsOf);
+  if (source === undefined) return (await readController(api, pod))?.metadata.labels;
+  const { object } = await readGangOwner(api, pod.metadata.namespace ?? '', source);
+  return (await withTrainJobLabels(api, object)).metadata.labels;
+}
+
 async function readController(api: ReadingSources['api'], pod: Pod) {
   const ref = readableOwnerOf(pod);
   if (ref === undefined) return undefined;

@@ -1,6 +1,7 @@
 import { errorMessage } from '../../../common/model/errorMessage.ts';
 import { equalJson } from '../../../common/model/hash.ts';
 import { parseJobKey } from '../../../common/model/keys.ts';
+import { roleLabel } from '../../../common/model/rolePaths.ts';
 import { isoTime } from '../../../common/model/timestamps.ts';
 import { isKubeError } from '../../../common/ports/kubeApi.ts';
 import type { Logger } from '../../../common/ports/logger.ts';
@@ -10,10 +11,11 @@ import { hasOtherScheduler } from '../../../common/schema/guestTier.ts';
 import type { Node, Pod } from '../../../common/schema/kubeObjects.ts';
 import { ExpiringCache } from '../../../common/system/expiringCache.ts';
 import { poolOfNode } from '../placement/gather/possibleNodes.ts';
-import type { CacheEvent } from '../runtime/cache.ts';
+import { type CacheEvent, versionsIn } from '../runtime/cache.ts';
 import { type Controller, isSpecChange, type Watch, watch } from '../runtime/controller.ts';
 import { tryEach } from '../runtime/tryEach.ts';
 import type { WorkResult } from '../runtime/workQueue.ts';
+import { userLabelOf } from '../scheduler/queue/userUse.ts';
 import { hasAdmissionGate } from '../tasks/admittedAs.ts';
 import { isUnbound } from '../tasks/agentOfPod.ts';
 import { nominate } from '../tasks/handOver.ts';
@@ -110,6 +112,12 @@ export class PodSetController implements Controller {
           ? world.pods.byIndex('unboundGuest', 'gated').flatMap(podSetKeysOf)
           : [],
       ),
+      watch(world.roles, (event) => {
+        const [before, after] = versionsIn(event).map(userLabelOf);
+        const role = `Role/${roleLabel(event.object.spec.path)}`;
+        const pods = after && after !== before ? world.pods.byIndex('dependsOn', role) : [];
+        return pods.flatMap(podSetKeysOf);
+      }),
       watch(workloads.changes, (key) => [key]),
     ];
   }

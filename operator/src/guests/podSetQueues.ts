@@ -23,6 +23,7 @@ import { decideTickets, type Tickets } from './decideTickets.ts';
 import { gatherGangBounds } from './gatherGangBounds.ts';
 import { podSetKeysOf } from './guestBook.ts';
 import type { MissedAgents } from './missedAgents.ts';
+import { OwnerUsers } from './ownerUsers.ts';
 import { newPodSet, type PodSetStatus } from './podSetObjects.ts';
 import type { PodSetView, PodSetWorkloads } from './podSetWorkloads.ts';
 import { type GuestPod, type Members, membersAmong } from './rules/members.ts';
@@ -74,10 +75,12 @@ export class PodSetQueues {
     readonly verdict: ClaimsVerdict | undefined;
     readonly staying: number;
   }>;
+  readonly #users: OwnerUsers;
   #firstUpdateMs: number | undefined;
 
   constructor(options: QueueOptions) {
     this.#options = options;
+    this.#users = new OwnerUsers(options);
     this.#vacated = new ExpiringCache(options.clock, MAX_REMEMBERED);
     this.#claims = new ExpiringCache(options.clock, MAX_REMEMBERED);
   }
@@ -92,6 +95,7 @@ export class PodSetQueues {
 
   async update(key: string): Promise<PodSetQueue> {
     const { world, clock, workloads, scheduler, coming } = this.#options;
+    const labels = await this.#users.labelsOf(key);
     const owner = await gatherOwner(this.#options, key);
     const members = membersAmong(world.pods.byIndex('podSet', key));
     const claims = await this.#claimsOf(key, members);
@@ -139,7 +143,7 @@ export class PodSetQueues {
     const queue = { ...demand, key, members, gang, tickets, rollout: succession.rollout };
     const view = this.#viewOf(queue);
     workloads.setRolloutSize(key, view, (service) => gatherRolloutSize(world, service, owner));
-    workloads.set(key, view);
+    workloads.set(key, view && { ...view, labels });
     scheduler.sync(key);
     return queue;
   }

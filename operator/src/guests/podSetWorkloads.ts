@@ -18,7 +18,7 @@ import { releasedPod } from './rules/needs.ts';
 
 /** A PodSet as its last reconcile saw it. */
 export interface PodSetView
-  extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs' | 'isBlocked'> {
+  extends Pick<Workload, 'gang' | 'deadlineMs' | 'createdAtMs' | 'isBlocked' | 'labels'> {
   /** Stands in for the object while it is not stored. */
   readonly object: PodSetObject;
   readonly pending: readonly GuestDemand[];
@@ -143,6 +143,7 @@ export class PodSetWorkloads implements WorkloadSource {
       titleOf: (instance) => titleOf(object, view, instance),
       uid: key,
       object,
+      labels: view?.labels,
       role: rolePath(role),
       tier,
       priority,

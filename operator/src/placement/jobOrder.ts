@@ -1,6 +1,7 @@
 import type { RolePath } from '../../../common/model/ids.ts';
 import { type PendingTask, type TaskGroup, TIER_RANK } from '../../../common/model/job.ts';
-import { amountOf, type Resources } from '../../../common/model/resources.ts';
+import type { Resources } from '../../../common/model/resources.ts';
+import { byUser, shareOf, type UserShares, type UserStanding } from './userShares.ts';
 
 /** The data needed to sort the jobs of a role. Shares matter only under `jobOrder: fair`. */
 export interface JobShares {
@@ -10,6 +11,7 @@ export interface JobShares {
   readonly isDrained?: ((task: PendingTask) => boolean) | undefined;
   /** The cluster's resources that count towards a share. */
   readonly total: Resources;
+  readonly users?: UserShares;
   isFair(role: RolePath): boolean;
   heldBy(jobUid: string): Resources;
   /**
@@ -26,6 +28,8 @@ export interface Turn {
   readonly task: PendingTask;
   readonly isEssential: boolean;
   readonly isDrained: boolean;
+  /** Unset unless the role is fair. It follows `UserShares.charge`. */
+  readonly user?: UserStanding | undefined;
   /** The job's dominant share before the task starts. */
   readonly share: number;
   /** The dominant share of the job's past use (`JobShares.averageOf`). */
@@ -38,22 +42,24 @@ export function nextTurnOf(task: PendingTask, shares: JobShares): Turn {
   const isEssential = (shares.lackedBy?.(task.group) ?? 0) > 0;
   const isDrained = shares.isDrained?.(task) ?? false;
   if (!shares.isFair(role)) return { task, isEssential, isDrained, share: 0, pastShare: 0 };
-  const share = shareOf(shares.heldBy(jobUid), shares);
+  const share = shareOf(shares.heldBy(jobUid), shares.total);
   return {
     task,
     isEssential,
     isDrained,
+    user: shares.users?.of(task.group),
     share,
-    pastShare: shareOf(shares.averageOf(jobUid), shares),
+    pastShare: shareOf(shares.averageOf(jobUid), shares.total),
   };
 }
 
-/** Orders a role's queue: by tier and priority, essential and then drained tasks first, then by share, past use and waiting time. */
+/** Orders a role's queue: by tier and priority, essential and then drained tasks first, then by user, by the job's share and past use, and by waiting time. */
 export const byTurn = (left: Turn, right: Turn): number =>
   TIER_RANK[right.task.group.tier] - TIER_RANK[left.task.group.tier] ||
   right.task.group.priority - left.task.group.priority ||
   Number(right.isEssential) - Number(left.isEssential) ||
   Number(right.isDrained) - Number(left.isDrained) ||
+  byUser(left.user, right.user) ||
   left.share - right.share ||
   left.pastShare - right.pastShare ||
   byUrgency(left.task, right.task);
@@ -69,15 +75,4 @@ export function byUrgency(left: PendingTask, right: PendingTask): number {
     left.sinceMs - right.sinceMs ||
     (left.podName < right.podName ? -1 : 1)
   );
-}
-
-/**
- * Returns the dominant share of `amounts`, unrounded. A job that ran only briefly has a tiny past
- * share, and that share must still break a tie.
- */
-function shareOf(amounts: Resources, { total }: JobShares): number {
-  let share = 0;
-  for (const name in total)
-    share = Math.max(share, amountOf(amounts, name) / amountOf(total, name));
-  return share;
 }

@@ -29,6 +29,8 @@ export interface Workload<Task extends Demand = Demand> {
   readonly createdAtMs?: number | undefined;
   /** The Kubernetes object on which events about the workload are recorded. */
   readonly object: KubeObject;
+  /** The labels of the object that a user has submitted. They name the user unless its Pods do. */
+  readonly labels?: KubeObject['metadata']['labels'];
   readonly role: RolePath;
   /**
    * Set if the workload represents an external framework. The scheduler launches no task for a

@@ -12,6 +12,7 @@ import { recountTaskSums } from './recountTaskSums.ts';
 import { recountTopologies } from './recountTopologies.ts';
 import { recountTotals } from './recountTotals.ts';
 import { recountUpdates } from './recountUpdates.ts';
+import { recountUsers } from './recountUsers.ts';
 
 const RECOUNTS: readonly Recount[] = [
   // In the order of the rooms in ARCHITECTURE.md.
@@ -22,6 +23,7 @@ const RECOUNTS: readonly Recount[] = [
   recountTopologies,
   recountUpdates,
   recountBacklogs,
+  recountUsers,
   recountHolds,
   recountObstacles,
   recountOpenSlots,

@@ -3,6 +3,7 @@ import { rolePath } from '../../../../common/model/ids.ts';
 import { decodeIndexRanges } from '../../../../common/model/indexRanges.ts';
 import { type JobKind, jobKeyOf } from '../../../../common/model/job.ts';
 import { parseJobKey } from '../../../../common/model/keys.ts';
+import { LABEL } from '../../../../common/model/labels.ts';
 import { isSameRevision } from '../../../../common/model/templateHash.ts';
 import { parseTime } from '../../../../common/model/timestamps.ts';
 import type { KubeApi } from '../../../../common/ports/kubeApi.ts';
@@ -153,6 +154,7 @@ export class JobWorkloads implements WorkloadSource {
       uid: metadata.uid ?? '',
       createdAtMs: timeOf(metadata.creationTimestamp),
       object: job,
+      labels: labelsOf(world, job),
       role: rolePath(spec.role),
       tier: spec.tier ?? 'preemptible',
       priority: spec.priority ?? 0,
@@ -222,6 +224,13 @@ const isUpdating = ({ status = {} }: JobObject): boolean =>
 function keepsFormerTemplate(status: NonNullable<JobObject['status']>): boolean {
   if (!('revisions' in status) || status.revisions?.[0] === undefined) return false;
   return !isSameRevision(status.revisions[0].hash, status.templateHash);
+}
+
+/** A run also has the labels of its CronJob. */
+function labelsOf({ cronJobs }: Pick<World, 'cronJobs'>, { metadata }: JobObject) {
+  const { namespace = '', labels } = metadata;
+  const name = labels?.[LABEL.cronJob];
+  return name ? { ...cronJobs.get({ namespace, name })?.metadata.labels, ...labels } : labels;
 }
 
 const minAvailableOf = ({ spec }: JobObject): number | undefined =>

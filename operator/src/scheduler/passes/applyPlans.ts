@@ -47,6 +47,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
     | 'reviewBacklogs'
     | 'nudge'
     | 'nextInLine'
+    | 'userShares'
     | 'poolWaits'
     | 'preemptingUpdates'
     | 'admittedCount'

@@ -2,6 +2,7 @@ import { shortHash } from '../../../../common/model/hash.ts';
 import type { PendingTask, TaskGroup } from '../../../../common/model/job.ts';
 import { memoize } from '../../../../common/model/memo.ts';
 import { byUrgency } from '../../placement/jobOrder.ts';
+import type { UserShares } from '../../placement/userShares.ts';
 
 /**
  * The waiting tasks of one task group. A pass searches for room for these tasks. They all have the
@@ -124,6 +125,32 @@ export function essentialsFirst(turns: readonly Contender[]): readonly Contender
   const lastFirst = turns.toReversed().sort((left, right) => urgencyOf(left) - urgencyOf(right));
   const byRank = Map.groupBy(lastFirst, rankOf);
   return turns.map((turn) => byRank.get(rankOf(turn))?.pop() as Contender);
+}
+
+/** Gives the turns of each rank of a fair role to its users by their shares. Each rank keeps its turns. */
+export function usersInTurn(turns: readonly Contender[], users: UserShares): readonly Contender[] {
+  const byRank = Map.groupBy(turns, rankOf);
+  for (const [rank, rivals] of byRank)
+    byRank.set(rank, users.interleave(rivals, ({ tasks }) => tasks[0].group).toReversed());
+  return turns.map((turn) => byRank.get(rankOf(turn))?.pop() as Contender);
+}
+
+/** Returns the first of the `others` in each rank, if one of the `chosen` would pass its user. */
+export function passedUsers(
+  chosen: readonly Contender[],
+  others: readonly Contender[],
+  users: UserShares,
+): readonly Contender[] {
+  const compare = ({ tasks: [left] }: Contender, { tasks: [right] }: Contender) =>
+    users.compare(left.group, right.group);
+  const fair = chosen.filter(({ tasks }) => users.of(tasks[0].group));
+  const byRank = Map.groupBy(fair.length === 0 ? [] : others, rankOf);
+  return [...Map.groupBy(fair, rankOf)].flatMap(([rank, rivals]) => {
+    const [first] = (byRank.get(rank) ?? []).sort(
+      (left, right) => compare(left, right) || byUrgency(left.tasks[0], right.tasks[0]),
+    );
+    return first && rivals.some((rival) => compare(first, rival) < 0) ? first : [];
+  });
 }
 
 /** Gives the turns of each backlog to its members by urgency, so that none overtakes when it moves up. */

@@ -6,6 +6,7 @@ import { byUrgency } from '../../placement/jobOrder.ts';
 import { decidePreemption } from '../../placement/preemption/decidePreemption.ts';
 import { preemptsByTier } from '../../placement/preemption/rules.ts';
 import { RoleOrder } from '../../placement/roleOrder.ts';
+import type { UserShares } from '../../placement/userShares.ts';
 import type { TaskView } from '../../tasks/taskView.ts';
 import type { PlannedTask } from './applyPlans.ts';
 import type { Contender } from './decideTurns.ts';
@@ -48,7 +49,10 @@ export function productionRivals(
 export function divideComingRoom(
   state: GatheredState,
   rivals: readonly (readonly PendingTask[])[],
-  sharesIn: (pool: string) => ShareTree,
+  {
+    sharesIn,
+    users,
+  }: { readonly sharesIn: (pool: string) => ShareTree; readonly users: UserShares },
 ): readonly PlannedTask[] {
   const { forecast } = state;
   const byPool = Map.groupBy(
@@ -60,7 +64,7 @@ export function divideComingRoom(
   return forecast.pools.flatMap(({ name: pool }) => {
     const leaving = byPool.get(pool);
     return leaving
-      ? divideIn(state, waiting, { pool, leaving, shares: sharesIn(pool), maxVisits })
+      ? divideIn(state, waiting, { pool, leaving, shares: sharesIn(pool), users, maxVisits })
       : [];
   });
 }
@@ -69,6 +73,7 @@ interface ComingRoom {
   readonly pool: string;
   readonly leaving: readonly TaskView[];
   readonly shares: ShareTree;
+  readonly users: UserShares;
   readonly maxVisits: number;
 }
 
@@ -76,7 +81,7 @@ interface ComingRoom {
 function divideIn(
   state: GatheredState,
   waiting: readonly PendingTask[][],
-  { pool, leaving, shares, maxVisits }: ComingRoom,
+  { pool, leaving, shares, users, maxVisits }: ComingRoom,
 ): readonly PlannedTask[] {
   const { forecast, gathered } = state;
   const inPool = () =>
@@ -98,6 +103,7 @@ function divideIn(
     order.compare(left.group.role, right.group.role) ||
     right.group.priority - left.group.priority ||
     needOf(right) - needOf(left) ||
+    users.compare(left.group, right.group) ||
     byUrgency(left, right);
   const planned: PlannedTask[] = [];
   gathered.beside(gathered.gatherers, () => {
@@ -110,8 +116,10 @@ function divideIn(
       const [plan] = decidePreemption(state, task.group, wanted).plans;
       if (plan !== undefined) queue.pop();
       if (plan === undefined || queue.length === 0) queues.delete(queue);
-      if (plan !== undefined) order.charge(task.group.role, task.group.resources);
-      if (plan !== undefined) planned.push({ task, plan });
+      if (plan === undefined) continue;
+      order.charge(task.group.role, task.group.resources);
+      users.charge(task.group);
+      planned.push({ task, plan });
     }
   });
   return planned;

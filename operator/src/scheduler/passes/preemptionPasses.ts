@@ -10,14 +10,7 @@ import { decidePause } from '../records/decidePause.ts';
 import { abandon, openPreemptions } from '../records/preemptionRecords.ts';
 import { applyPlans, applyWhole, type PlanTools } from './applyPlans.ts';
 import { VersionWatch } from './clusterVersion.ts';
-import {
-  type Contender,
-  decideTurns,
-  essentialsFirst,
-  headsFirst,
-  membersOf,
-  queuesOf,
-} from './decideTurns.ts';
+import { type Contender, membersOf, queuesOf } from './decideTurns.ts';
 import { divideComingRoom, productionRivals } from './divideComingRoom.ts';
 import { gatherContenders, preemptingBehind } from './gatherContenders.ts';
 import { GatheringPasses } from './gathering/gatheringPasses.ts';
@@ -31,6 +24,7 @@ import type { PlanBatch } from './planBatch.ts';
 import { MAX_GROUP_VISITS, type RoomPlan } from './planRoom.ts';
 import { asksToPreempt, preemptForUpdate } from './preemptForUpdate.ts';
 import { searchRoom } from './searchRoom.ts';
+import { TurnOrder } from './turnOrder.ts';
 
 /**
  * A pass serves the tiers in this order, and examines at most `maxVisits` agents and tasks for each.
@@ -70,11 +64,7 @@ type Budget = (typeof BUDGETS)[number] & { used: number; fruitful: number };
 export class PreemptionPasses {
   readonly #tools: PlanTools;
   readonly #versions: VersionWatch;
-  /**
-   * For each queue, the number of the last pass that gave a turn to a task group in the queue.
-   * `queuesOf` names the queues of a group.
-   */
-  readonly #roomPlans = new Map<string, number>();
+  readonly #turns: TurnOrder;
   /** The last outcome of each waiting task group. The key is the last element of `queuesOf`. */
   readonly #outcomes = new Map<string, Outcome>();
   /** The result of `Obstacles.whyHopeless` in this pass, with the keys of `#outcomes`. */
@@ -88,11 +78,11 @@ export class PreemptionPasses {
   readonly #gathering: GatheringPasses;
   readonly #holdChecks: HoldChecks;
   readonly #moves: MovePasses | undefined;
-  #pass = 0;
 
   constructor(tools: PlanTools, moves?: MovePasses) {
     this.#moves = moves;
     this.#tools = tools;
+    this.#turns = new TurnOrder(tools, (contender) => this.#isPromising(contender));
     this.#versions = new VersionWatch(tools);
     this.#gathering = new GatheringPasses(tools);
     this.#holdChecks = new HoldChecks(tools, this.#gathering);
@@ -161,7 +151,7 @@ export class PreemptionPasses {
   #contenders(waiting: readonly PendingTask[]): readonly Contender[] {
     const contenders = gatherContenders(this.#tools, waiting);
     const inUse = new Set(contenders.flatMap(({ queues }) => queues));
-    for (const known of [this.#roomPlans, this.#outcomes])
+    for (const known of [this.#turns.last, this.#outcomes])
       for (const queue of known.keys()) if (!inUse.has(queue)) known.delete(queue);
     return contenders;
   }
@@ -200,7 +190,10 @@ export class PreemptionPasses {
     pass.refresh();
     const state = pass.state();
     const queues = [...rivals.map(({ tasks }) => tasks), ...preemptingBehind(this.#tools, rivals)];
-    const promises = divideComingRoom(state, queues, (pool) => allocation.shareTree(pool));
+    const promises = divideComingRoom(state, queues, {
+      sharesIn: (pool) => allocation.shareTree(pool),
+      users: this.#tools.scheduler.userShares(),
+    });
     if (promises.length > 0) pass.dropState();
     const planned = promises.filter(({ plan }) => plan.awaitsTasks);
     for (const ofJob of Map.groupBy(planned, ({ task }) => task.group.jobKey).values())
@@ -218,7 +211,7 @@ export class PreemptionPasses {
       .contenders()
       .filter((contender) => this.#isDue(contender, version, hasOffers));
     const inTier = Map.groupBy(unsettled, ({ tasks }) => tasks[0].group.tier);
-    this.#pass += 1;
+    this.#turns.beginPass();
     for (const limits of BUDGETS) {
       const { tier } = limits;
       await this.#serveUpdates(pass, tier);
@@ -239,13 +232,16 @@ export class PreemptionPasses {
     due: readonly Contender[],
     { version, budget }: { readonly version: number; readonly budget: Budget },
   ): Promise<void> {
-    const [before, { backlogs }] = [pass.visits, this.#tools.scheduler];
-    for (const next of headsFirst(this.#inOrder(due), (key) => backlogs.of(key))) {
+    const before = pass.visits;
+    for (const next of this.#turns.order(due, budget.tier)) {
       const maxVisits = budget.maxVisits + Math.min(budget.fruitful, MAX_GROUP_VISITS);
-      if (budget.used + pass.visits - before >= maxVisits) break;
+      if (budget.used + pass.visits - before >= maxVisits) {
+        this.#turns.noteCutOff(budget.tier);
+        break;
+      }
       // A sleeping group uses up its turn, so that it overtakes no other group when it wakes.
       if (this.#sleeps(next)) {
-        this.#noteTurn(next);
+        this.#turns.note(next);
         continue;
       }
       if (pass.isSliceOver) await pass.yield();
@@ -307,16 +303,6 @@ export class PreemptionPasses {
     }
   }
 
-  /** Promising groups go first, so that a backlog does not delay them. */
-  #inOrder(contenders: readonly Contender[]): readonly Contender[] {
-    const parts = Map.groupBy(contenders, (contender) => this.#isPromising(contender));
-    return essentialsFirst(
-      [true, false].flatMap((isPromising) =>
-        decideTurns(parts.get(isPromising) ?? [], this.#roomPlans),
-      ),
-    );
-  }
-
   /** True for a production group, unless its last search has failed. */
   #isPromising(contender: Contender): boolean {
     const { noPlan } = this.#outcomes.get(keyOf(contender)) ?? {};
@@ -325,10 +311,6 @@ export class PreemptionPasses {
 
   #noteHolds(): void {
     this.#tools.scheduler.nextInLine.noteHolds(() => this.#tools.holds.list());
-  }
-
-  #noteTurn({ queues }: Contender): void {
-    for (const queue of queues) this.#roomPlans.set(queue, this.#pass);
   }
 
   async #prepareReclaim(
@@ -347,7 +329,7 @@ export class PreemptionPasses {
     if (pause !== undefined && contender.tasks[0].group.gang === undefined) return;
     // Record the turn before any write to the API server. Otherwise a workload with failing writes
     // would stay first in its queues in every pass.
-    this.#noteTurn(contender);
+    this.#turns.note(contender);
     const stopsNothing = contender.stopsNothing === true || pause !== undefined;
     const isHopeless = this.#hopeless.get(keyOf(contender)) !== undefined;
     const found = searchRoom(this.#tools, pass.state(), { ...contender, stopsNothing }, isHopeless);

@@ -40,6 +40,7 @@ export function supposeTasks(tools: PlanTools, supposed: SupposedTasks): PlanToo
       reviewBacklogs: () => undefined,
       preemptingUpdates: scheduler.preemptingUpdates,
       nextInLine: scheduler.nextInLine,
+      userShares: scheduler.userShares,
       poolWaits: scheduler.poolWaits,
       nudge: scheduler.nudge.bind(scheduler),
       admittedCount: scheduler.admittedCount.bind(scheduler),

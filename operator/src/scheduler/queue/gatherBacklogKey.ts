@@ -10,6 +10,7 @@ import { goneByMs } from '../goneByMs.ts';
 import type { Demand } from '../workload.ts';
 import type { JobShareSources } from './gatherJobShares.ts';
 import { isAvoided, needsOf } from './groupNeeds.ts';
+import type { UserUse } from './userUse.ts';
 
 type Sources = JobShareSources & { readonly clock: Clock };
 
@@ -17,7 +18,11 @@ type Sources = JobShareSources & { readonly clock: Clock };
  * Returns a key that is equal for workloads that every decision treats alike. Returns undefined if
  * a decision may read something that only this workload has.
  */
-export function gatherBacklogKey(sources: Sources, demands: readonly Demand[]): string | undefined {
+export function gatherBacklogKey(
+  sources: Sources,
+  demands: readonly Demand[],
+  users: Pick<UserUse, 'accountsOf'>,
+): string | undefined {
   const { task, traits } = demands[0] as Demand;
   const { group } = task;
   if (group.gang || serviceOf(group) !== undefined || hasHistory(sources, group)) return undefined;
@@ -26,7 +31,8 @@ export function gatherBacklogKey(sources: Sources, demands: readonly Demand[]): 
   if (isAvoided(group, new CachedCluster(sources.world, () => []))) return undefined;
   // The run time decides whether a task may use gathered room.
   const nowMs = sources.clock.nowMs();
-  return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${traits} ${needs}`;
+  const user = users.accountsOf(group)?.[1];
+  return `${goneByMs(sources.workloads.get(group.jobKey), nowMs) - nowMs} ${user} ${traits} ${needs}`;
 }
 
 /** True if tasks, records or past use affect the workload's turn or its agents. */

@@ -22,6 +22,8 @@ export interface Lineup {
   readonly waiting: readonly PendingTask[];
   /** The uids of the gangs that run on the gatherer's agents. */
   readonly gangs: ReadonlySet<string | undefined>;
+  /** The result of `UserShares.compare`, which goes before the age of two jobs. */
+  readonly byUser: (left: TaskGroup, right: TaskGroup) => number;
   readonly mayUsePool: (group: TaskGroup) => boolean;
 }
 
@@ -136,17 +138,22 @@ export class NextInLine {
     return key && this.#options.workloads.get(key)?.records.gathering?.phase;
   }
 
-  #isBehindNext(group: TaskGroup, { gatherer, waiting: [next], mayUsePool }: Entry): boolean {
+  #isBehindNext(
+    group: TaskGroup,
+    { gatherer, waiting: [next], mayUsePool, byUser }: Entry,
+  ): boolean {
     const { clock, workloads, isRunning, lackedBy } = this.#options;
     const own = workloads.get(group.jobKey);
     if (next === undefined || own === undefined || group.tier === 'revocable') return false;
     const nextKey = next.group.jobKey;
     if ([gatherer, nextKey].includes(own.key) || this.#holds.has(own.key)) return false;
+    const youngerByMs =
+      (own.createdAtMs ?? 0) - (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs);
     const mustStayUp = own.deadlineMs === undefined || own.gang !== undefined;
     return (
       clock.nowMs() - next.sinceMs >= GATHER_AFTER_MS &&
       this.#phaseOf(nextKey) !== 'Gathering' &&
-      (own.createdAtMs ?? 0) >= (workloads.get(nextKey)?.createdAtMs ?? next.sinceMs) &&
+      (byUser(group, next.group) || youngerByMs) >= 0 &&
       ruleFor(group, next.group) === undefined &&
       !(mustStayUp && isRunning(own.uid)) &&
       !isMoreEssential(group, next.group, lackedBy) &&

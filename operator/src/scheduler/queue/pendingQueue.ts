@@ -85,11 +85,18 @@ export class PendingQueue {
   /** Moves the tasks whose open pools have changed to other lines. */
   reviewPoolWaits(holds: LedgerNews['holds']): void {
     const { poolWaits } = this.#options;
-    for (const key of poolWaits.review(holds)) {
-      const workload = this.get(key);
-      this.#enqueue(key, workload?.pending ?? []);
-      workload?.requestReport();
-    }
+    for (const key of poolWaits.review(holds)) this.requeue(key);
+  }
+
+  /** Finds the lines and the backlog of a workload again. */
+  requeue(key: string): void {
+    const workload = this.get(key);
+    this.#enqueue(key, workload?.pending ?? []);
+    workload?.requestReport();
+  }
+
+  requeueRole(path: string): void {
+    for (const { key, role } of this.#workloads.values()) if (role === path) this.requeue(key);
   }
 
   /** Checks the front of each backlog, and asks the workloads with a new position for a report. */

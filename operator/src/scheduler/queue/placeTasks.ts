@@ -245,6 +245,7 @@ class Placing {
     else {
       this.#placed.set(demand, found);
       this.#input.nextInLine?.notePlaced(task.group);
+      this.#input.jobShares.users?.charge(task.group);
       this.#replicas.set(serviceOf(task.group), this.#replicasOf(task.group) + 1);
       this.#added.set(jobUid, sumOf([this.#added.get(jobUid) ?? {}, resources, revocable]));
     }

@@ -83,7 +83,7 @@ export class PoolQueues {
     return cursor;
   }
 
-  /** Ranks the lines of a job again, in all pools. */
+  /** Ranks the lines of a job again, in all pools. The other lines of its user follow. */
   rerank({ role, jobUid }: TaskGroup, turnOf: (cursor: Cursor) => Turn): void {
     for (const roles of this.#queues.values()) {
       const queue = roles.get(role) ?? [];
@@ -91,6 +91,7 @@ export class PoolQueues {
         Object.assign(cursor, turnOf(cursor));
         this.#unsorted.add(queue);
       }
+      if (queue[0]?.user) this.#unsorted.add(queue);
     }
   }
 

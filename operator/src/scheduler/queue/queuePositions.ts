@@ -24,8 +24,9 @@ interface QueueSources {
 }
 
 /** A member of a backlog is no service, and has used nothing. */
-const turnOf = ({ task }: Member): Turn => ({
+const turnOf = ({ task }: Member, users: JobShares['users']): Turn => ({
   task,
+  user: users?.of(task.group),
   isEssential: false,
   isDrained: false,
   share: 0,
@@ -40,6 +41,8 @@ export class QueuePositions {
   readonly #sources: QueueSources;
   #queues: ReadonlyMap<RolePath, readonly Turn[]> = new Map();
   #turns = new Map<string, Turn>();
+  /** The shares by which the queues were sorted. Later ones would not tie with them. */
+  #users: JobShares['users'];
   #sorted = { atMs: 0, size: 0 };
 
   constructor(sources: QueueSources) {
@@ -51,7 +54,10 @@ export class QueuePositions {
     const task = this.#sources.nextTask(key);
     if (task === undefined) return undefined;
     this.#maybeSort();
-    const turn = this.#turns.get(key) ?? nextTurnOf(task, this.#sources.shares());
+    const turn = this.#turns.get(key) ?? {
+      ...nextTurnOf(task, this.#sources.shares()),
+      user: this.#users?.of(task.group),
+    };
     const { backlogs } = this.#sources;
     const position = this.#positionOf(
       turn,
@@ -74,7 +80,10 @@ export class QueuePositions {
   *#outdatedIn({ members }: Backlog, inRole: readonly Backlog[]): Generator<string> {
     for (let [at, bound] = [FRONT, FRONT]; at < members.length; ) {
       const most = (bound = roundedPosition(bound + 1));
-      const end = countWhile(members, (each) => this.#positionOf(turnOf(each), inRole) <= most);
+      const end = countWhile(
+        members,
+        (each) => this.#positionOf(turnOf(each, this.#users), inRole) <= most,
+      );
       for (; at < end; at++) {
         const member = members[at] as Member;
         if ((member.position ?? most) === most) continue;
@@ -88,7 +97,10 @@ export class QueuePositions {
     const isAhead = (other: Turn): boolean => byTurn(other, turn) < 0;
     let ahead = countWhile(this.#queues.get(turn.task.group.role) ?? [], isAhead);
     for (const { members } of backlogs)
-      ahead += Math.max(0, countWhile(members, (member) => isAhead(turnOf(member))) - FRONT);
+      ahead += Math.max(
+        0,
+        countWhile(members, (member) => isAhead(turnOf(member, this.#users))) - FRONT,
+      );
     return ahead + 1;
   }
 
@@ -98,6 +110,7 @@ export class QueuePositions {
     const isRecent = clock.monotonicMs() - atMs < MAX_AGE_MS;
     if (size > FEW_WORKLOADS && isRecent && Math.abs(queued.size - size) < size / 10) return;
     const shares = this.#sources.shares();
+    this.#users = shares.users;
     this.#turns = new Map();
     for (const key of queued.keys()) {
       const task = nextTask(key);

@@ -29,6 +29,7 @@ import { pinPlaced } from '../../placement/gather/pinToPools.ts';
 import type { GuaranteeInput } from '../../placement/guaranteeGuard.ts';
 import type { Placement } from '../../placement/matcher.ts';
 import { isKeptForRollback, type QuotaUse } from '../../placement/quotaChecks.ts';
+import type { UserShares } from '../../placement/userShares.ts';
 import type { LaunchFailure } from '../../tasks/launchFailure.ts';
 import { PlannedSuccessors } from '../holds/plannedSuccessors.ts';
 import { namespaceOf, taskKey } from '../taskKey.ts';
@@ -47,6 +48,7 @@ import { NextInLine } from './nextInLine.ts';
 import { PendingQueue } from './pendingQueue.ts';
 import { placeTasks } from './placeTasks.ts';
 import { PoolWaits } from './poolWaits.ts';
+import { UserUse } from './userUse.ts';
 import { waitingFor } from './waitingFor.ts';
 import { wakeOnRuleChanges } from './wakeOnRuleChanges.ts';
 
@@ -73,6 +75,9 @@ export interface WorkloadScheduler {
   /** Knows the pools that `fallbackSeconds` closes. The groups in `waiting()` exclude them. */
   readonly poolWaits: Pick<PoolWaits, 'waitOf' | 'catalog'>;
   readonly nextInLine: NextInLine;
+  readonly userUse: UserUse;
+  /** Returns the present shares of the users of fair roles. Use the result for one decision. */
+  readonly userShares: () => UserShares;
   /** The successors that have no room, keyed by the `namespace/name` of the updating job. */
   readonly heldUpdates: Map<string, readonly UnplacedSuccessor[]>;
   /** The keys of the workloads that have `successors`. */
@@ -139,6 +144,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
   readonly poolWaits: PoolWaits;
   readonly backlogs: Backlogs;
   readonly nextInLine: NextInLine;
+  readonly userUse: UserUse;
   readonly #options: WorkloadSchedulerOptions;
   readonly #queue: PendingQueue;
   readonly #launches: Launches;
@@ -157,15 +163,19 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       poolWaits: this.poolWaits,
       clock: options.clock,
       isPlaced: (task) => this.#checkPlaced(task),
-      jobShares: () => gatherJobShares(options, this.#launches.inFlight),
+      jobShares: () => this.#jobShares(),
       backlogKeyOf: (demands) => {
-        const key = gatherBacklogKey(options, demands);
+        const key = gatherBacklogKey(options, demands, this.userUse);
         return key && !this.rejectionOf((demands[0] as Demand).task.group.jobKey) ? key : undefined;
       },
       onDue: () => options.loop.trigger(),
     });
     this.backlogs = this.#queue.backlogs;
     this.#launches = new Launches(options);
+    this.userUse = new UserUse({
+      ...options,
+      onRoleChange: (role) => this.#queue.requeueRole(role),
+    });
     this.nextInLine = new NextInLine({
       ...options,
       lackedBy: (group) => gatherJobShares(options, this.#launches.inFlight).lackedBy?.(group) ?? 0,
@@ -188,7 +198,9 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     this.#options.onSync?.(key);
     if (workload?.successors?.length) this.preemptingUpdates.add(key);
     else this.preemptingUpdates.delete(key);
+    const isRelabelled = this.userUse.sync(key);
     if (this.#queue.set(key, workload)) starts.want(key, workload?.pending ?? []);
+    else if (isRelabelled) this.#queue.requeue(key);
     if (this.#queue.lines.of(key).some((line) => this.#queue.lines.awake.has(line))) loop.trigger();
   }
 
@@ -281,7 +293,7 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
       isReady: this.#queue.isReady(),
       capacity,
       nextInLine: this.nextInLine,
-      jobShares: gatherJobShares(this.#options, inFlight),
+      jobShares: this.#jobShares(),
       borrowing: gatherBorrowing(this.#options),
       podSlots: loop.state.podSlots(),
       cluster: loop.state.cluster(),
@@ -293,6 +305,13 @@ class Scheduler implements WorkloadScheduler, OwnScheduler {
     for (const [demand, placement] of placed) this.#launch(round, demand, placement);
     for (const hold of unusable) onUnusable?.(hold);
     return isComplete;
+  }
+
+  readonly userShares = (): UserShares =>
+    this.userUse.shares(() => this.#options.shareTree().total, this.#launches.inFlight.values());
+
+  #jobShares() {
+    return { ...gatherJobShares(this.#options, this.#launches.inFlight), users: this.userShares() };
   }
 
   #linesToTry(cycle: number): readonly Line[] {

@@ -26,6 +26,7 @@ export const withFrameworks = (
   { workloads, trigger }: FrameworkParts,
 ): PlanTools['scheduler'] => ({
   nextInLine: scheduler.nextInLine,
+  userShares: scheduler.userShares,
   poolWaits: scheduler.poolWaits,
   preemptingUpdates: scheduler.preemptingUpdates,
   rejectionOf: (key) => scheduler.rejectionOf(key),

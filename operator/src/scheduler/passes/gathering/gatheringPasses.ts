@@ -18,7 +18,7 @@ import { describeGathering, recordPlaces } from '../../records/gatheringRecords.
 import { abandon } from '../../records/preemptionRecords.ts';
 import type { Gathering } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
-import type { Contender } from '../decideTurns.ts';
+import { type Contender, passedUsers } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
 import type { Pass } from '../pass.ts';
 import {
@@ -165,7 +165,7 @@ export class GatheringPasses {
 
   /** Begins to gather room for at most one group, and updates `NextInLine`. */
   async begin(pass: Pass, version: number): Promise<void> {
-    const { scheduler, holds, shares } = this.#tools;
+    const { scheduler, holds } = this.#tools;
     const due = scheduler.nextInLine.due();
     for (const { waiting } of due) {
       this.#searches.delete(waiting[0]?.group.jobKey ?? '');
@@ -180,7 +180,7 @@ export class GatheringPasses {
     const seen = `${version} ${pass.contenders().length}`;
     if (holds.gathered.isEmpty) scheduler.nextInLine.set([]);
     else if (seen !== this.#linedUp)
-      scheduler.nextInLine.set(new GatheringQueues(pass, shares).lineups());
+      scheduler.nextInLine.set(new GatheringQueues(pass, this.#tools).lineups());
     this.#linedUp = seen;
   }
 
@@ -189,11 +189,11 @@ export class GatheringPasses {
    * group that finds suitable agents, and then returns the groups that had no turn.
    */
   async #search(pass: Pass, version: number): Promise<readonly Contender[]> {
-    const { obstacles, index, shares } = this.#tools;
+    const { obstacles, index } = this.#tools;
     if (pass.isSliceOver) await pass.yield();
     const due = this.#due(pass.contenders(), version);
     if (due.length === 0) return [];
-    const queues = new GatheringQueues(pass, shares);
+    const queues = new GatheringQueues(pass, this.#tools);
     const maxVisits = pass.visits + MAX_VISITS;
     const outlook = this.#outlook(pass);
     const { nowMs, endOf } = outlook;
@@ -291,17 +291,24 @@ export class GatheringPasses {
     ]);
     const searches = this.#searches;
     this.#searches = new Map();
-    return contenders.filter(({ tasks: [{ group, sinceMs }], tasks }) => {
+    const resting: Contender[] = [];
+    const due = contenders.filter((contender) => {
+      const { tasks } = contender;
+      const [{ group, sinceMs }] = tasks;
       if (nowMs - sinceMs < GATHER_AFTER_MS || served.has(group.jobKey)) return false;
       if (scheduler.nextInLine.delays(group)) return false;
       const last = searches.get(group.jobKey);
       if (last !== undefined) this.#searches.set(group.jobKey, last);
       const retryMs = last?.version === version ? REST_RETRY_MS : RETRY_MS;
-      return (
-        (last === undefined || Math.abs(nowMs - last.atMs) >= retryMs) &&
-        shares.runnable(group, tasks.length) > 0
-      );
+      const rests = last !== undefined && Math.abs(nowMs - last.atMs) < retryMs;
+      if (rests) resting.push(contender);
+      return !rests && shares.runnable(group, tasks.length) > 0;
     });
+    const passed = passedUsers(due, resting, scheduler.userShares());
+    return [
+      ...due,
+      ...passed.filter(({ tasks }) => shares.runnable(tasks[0].group, tasks.length) > 0),
+    ];
   }
 
   /**

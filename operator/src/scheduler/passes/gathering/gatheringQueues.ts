@@ -3,6 +3,7 @@ import { entryOf, memoize } from '../../../../../common/model/memo.ts';
 import { isMoreEssential } from '../../../placement/gathering/rules.ts';
 import { byUrgency } from '../../../placement/jobOrder.ts';
 import { poolSteps } from '../../../placement/poolSteps.ts';
+import type { UserShares } from '../../../placement/userShares.ts';
 import type { Lineup } from '../../queue/nextInLine.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import type { Contender } from '../decideTurns.ts';
@@ -20,10 +21,12 @@ const MAX_LINEUP = 64;
 export class GatheringQueues {
   readonly #pass: Pass;
   readonly #shares: PlanTools['shares'];
+  readonly #users: UserShares;
   readonly #contenders: readonly Contender[];
   readonly #firsts = new Map<Scope, TaskGroup | undefined>();
 
-  constructor(pass: Pass, shares: PlanTools['shares']) {
+  constructor(pass: Pass, { shares, scheduler }: Pick<PlanTools, 'shares' | 'scheduler'>) {
+    this.#users = scheduler.userShares();
     this.#pass = pass;
     this.#shares = shares;
     this.#contenders = pass.contenders();
@@ -45,10 +48,10 @@ export class GatheringQueues {
   /** Sorts the groups that have the same first pool by their turns in that pool. */
   inTurn(contenders: readonly Contender[]): readonly Contender[] {
     const state = this.#pass.state();
-    const sorted = contenders.toSorted(byTurn(state, undefined));
+    const sorted = contenders.toSorted(byTurn(state, undefined, this.#users));
     const queues = Map.groupBy(sorted, ({ tasks }) => this.scopesOf(tasks[0].group)[0]);
     return [...queues].flatMap(([pool, queue]) =>
-      pool === undefined ? queue : queue.sort(byTurn(state, pool)),
+      pool === undefined ? queue : queue.sort(byTurn(state, pool, this.#users)),
     );
   }
 
@@ -61,6 +64,7 @@ export class GatheringQueues {
   /** Returns a lineup for the oldest gatherer of each pool that runs no task and has a start time. */
   lineups(): readonly Lineup[] {
     const [{ gathered, forecast, order }, shares] = [this.#pass.state(), this.#shares];
+    const users = this.#users;
     const timed = gathered.gatherers.filter(
       ({ record, workload }) =>
         record.startsBy && !workload.framework && forecast.stayingOf(workload.uid).length === 0,
@@ -75,6 +79,7 @@ export class GatheringQueues {
         gatherer: workload.key,
         gangs: new Set(members.map(({ jobUid }) => jobUid)),
         waiting: [...this.#lineIn(scope)].filter(({ group }) => group.jobKey !== workload.key),
+        byUser: (left, right) => users.compare(left, right),
         mayUsePool: (group) => scope === undefined || shares.now().poolsOf(group).includes(scope),
       };
     });
@@ -87,7 +92,7 @@ export class GatheringQueues {
       (pool === undefined || this.scopesOf(group).some((scope) => (scope ?? pool) === pool)) &&
       this.#shares.runnable(group, tasks.length) > 0;
     let count = 0;
-    for (const contender of this.#contenders.toSorted(byTurn(state, pool))) {
+    for (const contender of this.#contenders.toSorted(byTurn(state, pool, this.#users))) {
       const [task] = contender.tasks;
       // A framework is no job that has yet to start. It gathers room only if it is overtaken.
       if (task.group.offer || !mayUse(contender)) continue;
@@ -97,8 +102,8 @@ export class GatheringQueues {
   }
 }
 
-/** Orders by tier, then by the share of the role, then by priority, essential tasks and waiting time. */
-function byTurn({ order, forecast }: GatheredState, pool: Scope) {
+/** Orders by tier, then by the share of the role, then by priority, essential tasks, user and waiting time. */
+function byTurn({ order, forecast }: GatheredState, pool: Scope, users: UserShares) {
   const lacked = new Map<TaskGroup, number>();
   const lackedBy = (group: TaskGroup) =>
     entryOf(lacked, group, () => forecast.essentials.lackedBy(group));
@@ -108,5 +113,6 @@ function byTurn({ order, forecast }: GatheredState, pool: Scope) {
     (left.group.role === right.group.role ? 0 : left.sinceMs - right.sinceMs) ||
     Number(isMoreEssential(right.group, left.group, lackedBy)) -
       Number(isMoreEssential(left.group, right.group, lackedBy)) ||
+    users.compare(left.group, right.group) ||
     byUrgency(left, right);
 }

@@ -1,0 +1,48 @@
+import type { Clock } from '../../../common/ports/clock.ts';
+import type { KubeApi } from '../../../common/ports/kubeApi.ts';
+import { controllerOf } from '../../../common/schema/guestOwner.ts';
+import { ExpiringCache } from '../../../common/system/expiringCache.ts';
+import { hasEnded } from '../capacity/ledger.ts';
+import { roleTableOf } from '../capacity/roleTable.ts';
+import type { World } from '../runtime/world.ts';
+import { userLabelOf } from '../scheduler/queue/userUse.ts';
+import type { Workload } from '../scheduler/workload.ts';
+import { readOwnerLabels } from './gatherReadings.ts';
+
+interface Options {
+  readonly world: World;
+  readonly kube: KubeApi;
+  readonly clock: Clock;
+}
+
+/** Owners are not watched, so a label is read again after this time. */
+const RECHECK_MS = { read: 300_000, failed: 30_000 };
+const MAX_OWNERS = 50_000;
+
+/** Reads the user of guests from their owner, if their role has a `userLabel` that the Pods lack. */
+export class OwnerUsers {
+  readonly #options: Options;
+  readonly #known: ExpiringCache<Pick<Workload, 'labels'>>;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.#known = new ExpiringCache(options.clock, MAX_OWNERS);
+  }
+
+  /** Returns `Workload.labels` of a PodSet. An owner that cannot be read names no user. */
+  async labelsOf(podSet: string): Promise<Workload['labels']> {
+    const { world, kube: api } = this.#options;
+    const pod = world.pods.byIndex('podSet', podSet).findLast((each) => !hasEnded(each));
+    if (pod?.guest === undefined) return undefined;
+    const { roleOf } = roleTableOf(world.roles.list(), world.quotas.list());
+    const [key, uid] = [userLabelOf(roleOf.get(pod.guest.role)), controllerOf(pod)?.uid];
+    if (!key || !uid || pod.metadata.labels?.[key] !== undefined) return undefined;
+    const id = `${uid} ${key}`;
+    if (this.#known.get(id) === undefined)
+      await readOwnerLabels({ api, world }, pod).then(
+        (all) => this.#known.set(id, { labels: { [key]: all?.[key] ?? '' } }, RECHECK_MS.read),
+        () => this.#known.set(id, {}, RECHECK_MS.failed),
+      );
+    return this.#known.get(id)?.labels;
+  }
+}

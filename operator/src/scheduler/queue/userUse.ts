@@ -1,0 +1,119 @@
+import { equalJson } from '../../../../common/model/hash.ts';
+import type { RolePath } from '../../../../common/model/ids.ts';
+import { type PendingTask, type TaskGroup } from '../../../../common/model/job.ts';
+import { parseJobKey } from '../../../../common/model/keys.ts';
+import { lazy } from '../../../../common/model/memo.ts';
+import { add, type Resources } from '../../../../common/model/resources.ts';
+import type { Clock } from '../../../../common/ports/clock.ts';
+import type { Pod } from '../../../../common/schema/kubeObjects.ts';
+import type { RoleObject } from '../../../../common/schema/mezzoKinds.ts';
+import { liveTaskOf } from '../../capacity/ledger.ts';
+import { Accounts } from '../../capacity/pastUse.ts';
+import { roleTableOf } from '../../capacity/roleTable.ts';
+import { type UserAccounts, UserShares } from '../../placement/userShares.ts';
+import { versionsIn } from '../../runtime/cache.ts';
+import type { World } from '../../runtime/world.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import type { Workload, Workloads } from '../workload.ts';
+
+interface Options {
+  readonly world: Pick<World, 'pods' | 'roles' | 'quotas'>;
+  readonly clock: Clock;
+  readonly workloads: Pick<Workloads, 'get'>;
+  /** Called when the role's jobs may have other accounts than before. */
+  readonly onRoleChange: (role: string) => void;
+}
+
+interface Charge {
+  readonly accounts: UserAccounts;
+  readonly amounts: Resources;
+}
+
+/**
+ * Tracks what the namespaces and users of the roles with `jobOrder: fair` hold, and have held recently.
+ * The jobs of a namespace that name no user count as one user.
+ */
+export class UserUse {
+  readonly accounts: Accounts;
+  readonly #options: Options;
+  /** The charge of each live task of a fair role, by the uid of its Pod. */
+  readonly #charges = new Map<string | undefined, Charge>();
+  /** The labels of each workload whose role tells users apart, as of its last `sync`. */
+  readonly #labels = new Map<string, Workload['labels']>();
+
+  constructor(options: Options) {
+    const { pods, roles } = options.world;
+    this.#options = options;
+    this.accounts = new Accounts(options.clock);
+    pods.subscribe(({ kind, object }) => this.#count(object, kind !== 'deleted'));
+    roles.subscribe((event) => {
+      const [before, after] = versionsIn(event).map(userLabelOf);
+      if (before === after) return;
+      for (const pod of pods.list()) this.#count(pod);
+      options.onRoleChange(event.object.spec.path);
+    });
+  }
+
+  /** Reads the labels of a workload. Returns true if its user may have changed. */
+  sync(key: string): boolean {
+    const workload = this.#options.workloads.get(key);
+    const labels = workload && this.#labelKeyIn(workload.role) ? workload.labels : undefined;
+    if (equalJson(labels, this.#labels.get(key))) return false;
+    if (labels === undefined) this.#labels.delete(key);
+    else this.#labels.set(key, labels);
+    const { pods } = this.#options.world;
+    for (const pod of workload ? pods.byIndex('jobUid', workload.uid) : []) this.#count(pod);
+    return true;
+  }
+
+  readonly accountsOf = (group: TaskGroup): UserAccounts | undefined =>
+    this.#accountsOf(group, group.placement?.labels);
+
+  shares(total: () => Resources, launching: Iterable<{ readonly task: PendingTask }>): UserShares {
+    const shares = new UserShares({
+      total: lazy(total),
+      accountsOf: this.accountsOf,
+      held: (account) => this.accounts.held(account),
+      average: (account) => this.accounts.average(account),
+    });
+    for (const { task } of launching) shares.charge(task.group);
+    return shares;
+  }
+
+  chargeOf(pod: Pod): Charge | undefined {
+    const task = liveTaskOf(pod);
+    const accounts = task && this.#accountsOf(task, pod.metadata.labels, pod.metadata.namespace);
+    return accounts && { accounts, amounts: add(task.resources, task.revocable) };
+  }
+
+  #labelKeyIn(role: RolePath): string | undefined {
+    const { roles, quotas } = this.#options.world;
+    return userLabelOf(roleTableOf(roles.list(), quotas.list()).roleOf.get(role));
+  }
+
+  #accountsOf(
+    { role, jobKey = '' }: Pick<TaskView, 'role' | 'jobKey'>,
+    labels: Workload['labels'],
+    namespace?: string,
+  ): UserAccounts | undefined {
+    const key = this.#labelKeyIn(role);
+    if (key === undefined) return undefined;
+    const user = labels?.[key] ?? this.#options.workloads.get(jobKey)?.labels?.[key] ?? '';
+    const ofNamespace = `${role} ${namespace ?? parseJobKey(jobKey).namespace}`;
+    return [ofNamespace, `${ofNamespace}/${user}`];
+  }
+
+  #count(pod: Pod, exists = true): void {
+    const { uid } = pod.metadata;
+    const [before, after] = [this.#charges.get(uid), exists ? this.chargeOf(pod) : undefined];
+    if (equalJson(before, after)) return;
+    if (before) for (const name of before.accounts) this.accounts.charge(name, before.amounts, -1);
+    if (after) for (const name of after.accounts) this.accounts.charge(name, after.amounts, 1);
+    if (after) this.#charges.set(uid, after);
+    else this.#charges.delete(uid);
+  }
+}
+
+/** Returns the key of the label that names a user: '' if there is none, and undefined unless the role is fair. */
+export const userLabelOf = (role: RoleObject | undefined): string | undefined =>
+  role?.spec.jobOrder === 'fair' ? (role.spec.userLabel ?? '') : undefined;
