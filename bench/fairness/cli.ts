@@ -1,6 +1,7 @@
 /** Plays fixed situations with the whole operator in simulated time, and prints how each ends. */
 
 import { COUNT, report, runBenchmark } from '../harness.ts';
+import { BURST_ROWS } from './burstRows.ts';
 import { DEVICE_ROWS } from './deviceRows.ts';
 import { GANG_ROWS } from './gangRows.ts';
 import { MOVE_ROWS } from './moveRows.ts';
@@ -20,6 +21,7 @@ const ROWS = [
   ...PACKING_ROWS,
   ...GANG_ROWS,
   ...OWNER_ROWS,
+  ...BURST_ROWS,
   ...DEVICE_ROWS,
   ...POOL_ROWS,
 ].toSorted((left, right) => left.row - right.row);

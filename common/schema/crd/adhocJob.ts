@@ -20,7 +20,7 @@ import {
 import { AdhocJobDiscovery } from './discovery.ts';
 import { count, jobName, patterned, RolePathField, seconds, text, time } from './fields.ts';
 import { adhocGangRules, Gang, GangStatus } from './gang.ts';
-import { GatheringRecord } from './gathering.ts';
+import { BurstRecord, GatheringRecord } from './gathering.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -151,6 +151,7 @@ export const AdhocJobStatus = StatusBase.extend({
   handledStop: HandledStop.optional(),
   followedBy: FollowedBy.optional(),
   preemptions: Preemptions,
+  burst: BurstRecord.optional(),
   gathering: GatheringRecord.optional(),
   preempted: Preempted,
   moves: RecentMoves,

@@ -3,7 +3,7 @@ import { FRAMEWORK_TIERS } from '../../model/job.ts';
 import { ResourceAmounts } from './amounts.ts';
 import { PreemptionRecord } from './common.ts';
 import { count, text, time } from './fields.ts';
-import { GatheringRecord } from './gathering.ts';
+import { BurstRecord, GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 
 export const ReclaimBackOff = z.object({
@@ -37,6 +37,7 @@ export const FrameworkReclaim = z
       .max(100)
       .optional()
       .meta(kube({ description: 'The preemptions after the first ten.', list: 'atomic' })),
+    burst: BurstRecord.optional(),
     gathering: GatheringRecord.extend({ role })
       .optional()
       .describe('Room that is held for waiting tasks while other tasks end.'),

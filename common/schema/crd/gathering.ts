@@ -34,3 +34,20 @@ export const GatheringRecord = z
     ).optional(),
   })
   .describe('Room that is held for large instances or for a gang.');
+
+export const BurstRecord = z
+  .object({
+    phase: z
+      .enum(['Gathering', 'Running'])
+      .describe('Gathering: the work waits for other tasks to end. Running: it has started.'),
+    role: text(253, 'Role that exceeds its share.'),
+    pool: text(253, 'Pool of the share. Default: all pools that the work can use.').optional(),
+    resources: ResourceAmounts.describe('Resources of the task, or of the minimum of the gang.'),
+    tasks: z.int().min(1).max(1_000_000).describe('Number of tasks that need these resources.'),
+    since: time('When the phase began.'),
+    until: time('When the burst ends, unless the work starts or ends before.'),
+    follows: text(1024, 'Workload of the same role whose room this one will take over.').optional(),
+  })
+  .describe(
+    "A time in which work that is larger than its role's share keeps its room against other fair shares.",
+  );

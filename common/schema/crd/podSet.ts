@@ -9,7 +9,7 @@ import {
   Tier,
 } from './common.ts';
 import { count, text, time } from './fields.ts';
-import { GatheringRecord } from './gathering.ts';
+import { BurstRecord, GatheringRecord } from './gathering.ts';
 import { kube } from './kubeMeta.ts';
 import { RecentMoves } from './moves.ts';
 import { Outbox } from './notices.ts';
@@ -63,6 +63,7 @@ const PodSetStatus = StatusBase.extend({
   preempted: Preempted,
   moves: RecentMoves,
   notices: Outbox.optional(),
+  burst: BurstRecord.optional(),
   gathering: GatheringRecord.optional().describe(
     'Room that is held for large Pods or a gang. Room for expected members ends at the time in the Ready condition, whatever until says.',
   ),

@@ -13,7 +13,7 @@ import { AfterStatus, after, notAfterItself } from './dependencies.ts';
 import { discoveryPortRule, ServiceJobDiscovery } from './discovery.ts';
 import { count, jobName, RolePathField, roleIsImmutable, text, time } from './fields.ts';
 import { Gang, GangStatus, serviceGangRules } from './gang.ts';
-import { GatheringRecord } from './gathering.ts';
+import { BurstRecord, GatheringRecord } from './gathering.ts';
 import {
   hasOneTemplate,
   instancePriority,
@@ -215,6 +215,7 @@ export const ServiceJobStatus = StatusBase.extend({
   update: UpdateStatus.optional(),
   localVolumes: LocalVolumes.optional(),
   preemptions: Preemptions,
+  burst: BurstRecord.optional(),
   gathering: GatheringRecord.optional(),
   preempted: Preempted,
   moves: RecentMoves,

@@ -38,8 +38,8 @@ export async function savePodSet(
 
 /** Returns until when a status has something to say; infinity while anything is open. */
 export function neededUntilMs(status: PodSetStatus): number {
-  const { pending, gathering, gang, successors, preemptions = [], preempted = [] } = status;
-  if (pending || gathering || gang || successors || preemptions.some(isOpen))
+  const { pending, gathering, burst, gang, successors, preemptions = [], preempted = [] } = status;
+  if (pending || gathering || burst || gang || successors || preemptions.some(isOpen))
     return Number.POSITIVE_INFINITY;
   if (status.notices?.unsent !== undefined) return Number.POSITIVE_INFINITY;
   const times = [

@@ -46,6 +46,7 @@ const serviceOf = ({ metadata: { namespace = '' }, spec: { owner } }: PodSetObje
 
 const preemptingAmong = filterOnce(isPreempting);
 const gatheringAmong = filterOnce(({ status }: PodSetObject) => status?.gathering !== undefined);
+const burstingAmong = filterOnce(({ status }: PodSetObject) => status?.burst !== undefined);
 
 /** Presents PodSets to the scheduler. */
 export class PodSetWorkloads implements WorkloadSource {
@@ -125,6 +126,11 @@ export class PodSetWorkloads implements WorkloadSource {
     return podSets.map((podSet) => this.#workloadOf(podSet));
   }
 
+  bursting(): readonly Workload[] {
+    const podSets = burstingAmong(this.#options.world.podSets.list());
+    return podSets.map((podSet) => this.#workloadOf(podSet));
+  }
+
   #workloadOf(object: PodSetObject): Workload {
     const workload = this.#workloads.get(object) ?? this.#newWorkload(object);
     this.#workloads.set(object, workload);
@@ -137,7 +143,7 @@ export class PodSetWorkloads implements WorkloadSource {
     const view = this.#views.get(key);
     const { role, tier, priority } = (view?.object ?? object).spec;
     const service = serviceOf(view?.object ?? object);
-    const { preemptions = [], preempted = [], gathering, moves } = object.status ?? {};
+    const { preemptions = [], preempted = [], gathering, burst, moves } = object.status ?? {};
     return {
       key,
       titleOf: (instance) => titleOf(object, view, instance),
@@ -159,7 +165,7 @@ export class PodSetWorkloads implements WorkloadSource {
       buildPod: ({ pod, task }) => releasedPod(pod, task, clock.nowMs()),
       requestReport: () => this.changes.send(key),
       needs: (instance) => view?.needed.has(instance) ?? true,
-      records: { preemptions, preempted, gathering, moves },
+      records: { preemptions, preempted, gathering, burst, moves },
       saveRecords: (records) => savePodSet(kube, object, records),
     };
   }

@@ -164,6 +164,11 @@ export class AllocationState {
     return this.#parts.pastUse.jobs;
   }
 
+  /** The average use of each role in each pool. */
+  pastUse(): PastUse {
+    return this.#parts.pastUse;
+  }
+
   /** The plan of the last cycle; undefined before the first. */
   lastPlan(): AllocationPlan | undefined {
     return this.#parts.updater.plan();

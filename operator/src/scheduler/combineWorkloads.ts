@@ -10,6 +10,7 @@ export function combineWorkloads(sources: readonly WorkloadSource[]): Workloads 
   return {
     get: (key) => byKind.get(key.slice(0, key.indexOf('/')))?.get(key),
     preempting: () => sources.flatMap((source) => source.preempting()),
+    bursting: () => sources.flatMap((source) => source.bursting()),
     gathering: () => sources.flatMap((source) => source.gathering()),
     get version() {
       return sources.reduce((sum, source) => sum + source.version, 0);

@@ -3,7 +3,7 @@ import type { AgentId, FrameworkId, RolePath } from '../../../common/model/ids.t
 import type { PendingTask, TaskGroup, Tier } from '../../../common/model/job.ts';
 import type { KubeObject } from '../../../common/ports/kubeApi.ts';
 import type { PreemptedRecord, PreemptionRecord } from '../../../common/schema/crd/common.ts';
-import type { GatheringRecord } from '../../../common/schema/crd/gathering.ts';
+import type { BurstRecord, GatheringRecord } from '../../../common/schema/crd/gathering.ts';
 import type { RecentMoveRecord, TaskMoveRecord } from '../../../common/schema/crd/moves.ts';
 import type { Pod } from '../../../common/schema/kubeObjects.ts';
 import type { OwnerTerms } from '../tasks/essential.ts';
@@ -158,6 +158,8 @@ export interface Workloads {
    * method, so it must be cheap.
    */
   gathering(): readonly Workload[];
+  /** Returns the workloads that have a burst. Every pass calls this method, so it must be cheap. */
+  bursting(): readonly Workload[];
   /**
    * A counter that changes whenever the tier, priority, gang, rules, `minAvailable`, `rolloutSize` or
    * `hasNoRetries` of any workload may have changed.
@@ -203,6 +205,7 @@ export interface Demand {
 
 export type Preemption = z.infer<typeof PreemptionRecord>;
 export type Gathering = z.infer<typeof GatheringRecord>;
+export type StoredBurst = z.infer<typeof BurstRecord>;
 export type TaskMove = z.infer<typeof TaskMoveRecord>;
 export type RecentMove = z.infer<typeof RecentMoveRecord>;
 export type Preempted = z.infer<typeof PreemptedRecord>;
@@ -218,4 +221,5 @@ export interface PreemptionRecords {
   /** The moves of the workload's own tasks. */
   readonly moves?: RecentMove[] | undefined;
   readonly gathering?: Gathering | undefined;
+  readonly burst?: StoredBurst | undefined;
 }

@@ -86,7 +86,7 @@ interface Tree {
   readonly tops: readonly Branch[];
 }
 
-interface Branch extends Claimant {
+export interface Branch extends Claimant {
   readonly path: string;
   readonly floors: readonly [fixed: Resources, guaranteed: Resources];
   readonly guarantees: Resources;

@@ -3104,6 +3104,59 @@ spec:
                         maxLength: 1024
                     x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-list-type: atomic
+                burst:
+                  description: >-
+                    A time in which work that is larger than its role's share keeps its room against other
+                    fair shares.
+                  type: object
+                  required:
+                    - phase
+                    - role
+                    - resources
+                    - tasks
+                    - since
+                    - until
+                  properties:
+                    phase:
+                      description: 'Gathering: the work waits for other tasks to end. Running: it has started.'
+                      type: string
+                      enum:
+                        - Gathering
+                        - Running
+                    role:
+                      description: Role that exceeds its share.
+                      type: string
+                      maxLength: 253
+                    pool:
+                      description: 'Pool of the share. Default: all pools that the work can use.'
+                      type: string
+                      maxLength: 253
+                    resources:
+                      description: Resources of the task, or of the minimum of the gang.
+                      type: object
+                      maxProperties: 32
+                      additionalProperties:
+                        description: 'Quantity: 500m, 2, 1Gi.'
+                        type: string
+                        maxLength: 32
+                    tasks:
+                      description: Number of tasks that need these resources.
+                      type: integer
+                      minimum: 1
+                      maximum: 1000000
+                    since:
+                      description: When the phase began.
+                      type: string
+                      maxLength: 64
+                    until:
+                      description: When the burst ends, unless the work starts or ends before.
+                      type: string
+                      maxLength: 64
+                    follows:
+                      description: Workload of the same role whose room this one will take over.
+                      type: string
+                      maxLength: 1024
+                  x-kubernetes-preserve-unknown-fields: true
                 gathering:
                   description: Room that is held for large instances or for a gang.
                   type: object

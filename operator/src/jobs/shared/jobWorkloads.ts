@@ -64,6 +64,7 @@ const preemptingAmong = filtersBy(
 );
 
 const gatheringAmong = filtersBy(({ status }: JobObject) => status?.gathering !== undefined);
+const burstingAmong = filtersBy(({ status }: JobObject) => status?.burst !== undefined);
 
 const JOB_KINDS = Object.keys(KINDS) as readonly JobKind[];
 const isJobKind = (kind: string): kind is JobKind => Object.hasOwn(KINDS, kind);
@@ -135,6 +136,10 @@ export class JobWorkloads implements WorkloadSource {
     return this.#select(gatheringAmong);
   }
 
+  bursting(): readonly Workload[] {
+    return this.#select(burstingAmong);
+  }
+
   #select(among: ReturnType<typeof filtersBy>): readonly Workload[] {
     return JOB_KINDS.flatMap((kind) => {
       const jobs: readonly JobObject[] = this.#options.world[KINDS[kind].cache].list();
@@ -180,14 +185,16 @@ export class JobWorkloads implements WorkloadSource {
         preemptions: status?.preemptions ?? [],
         preempted: status?.preempted ?? [],
         gathering: status?.gathering,
+        burst: status?.burst,
         moves: status?.moves,
       },
       async saveRecords(records, reclaimed) {
-        const { gathering, ...rest } = { ...status, ...records };
+        const { gathering, burst, ...rest } = { ...status, ...records };
         await writeStatus<JobObject>(kube, KINDS[kind].ref, job, {
           ...rest,
           ...(reclaimed && withoutQuotaOf(world, job, reclaimed)),
           ...(gathering && { gathering }),
+          ...(burst && { burst }),
         });
       },
     };

@@ -90,6 +90,7 @@ const MAY_USE_GATHERED: { readonly [reason: string]: (rivalry: Rivalry) => boole
   Guarantee: (rivalry) => guaranteeRank(rivalry) > guaranteeRank(reversed(rivalry)),
   FairShare: (rivalry) =>
     rivalry.gatherer.tier === 'preemptible' &&
+    !yieldsToBurst(rivalry) &&
     isOwedShare(rivalry) &&
     !isOwedShare(reversed(rivalry)) &&
     guaranteeRank(reversed(rivalry)) === 0,
@@ -136,6 +137,9 @@ function isGuaranteed(quota: RoleConsumption, group: TaskGroup, other: TaskGroup
   });
 }
 
+const yieldsToBurst = ({ state: { forecast }, group, gatherer }: Rivals): boolean =>
+  forecast.bursts.keepsRoomFor(gatherer) && forecast.essentials.lackedBy(group) <= 0;
+
 function isOwedShare({ state, group, gatherer: other, pool }: Rivals): boolean {
   if (group.role === other.role) return false;
   const level = new Rights(state, group, { pool }).taker?.levelTo(other.role);
@@ -147,6 +151,8 @@ export interface Reclaimers {
   readonly groups: () => readonly TaskGroup[];
   /** Returns the longest time for which a task of the group would use its room. */
   readonly runMsOf: (group: TaskGroup) => number;
+  /** Set if the gatherer is about to get a burst. */
+  readonly hasBurst?: true;
 }
 
 /**
@@ -157,7 +163,7 @@ export interface Reclaimers {
 export function wouldBeReclaimed(
   state: PreemptionState,
   instance: Placed,
-  { groups, runMsOf }: Reclaimers,
+  { groups, runMsOf, hasBurst }: Reclaimers,
 ): boolean {
   const { forecast } = state;
   const { group, agent } = instance;
@@ -174,7 +180,7 @@ export function wouldBeReclaimed(
     const rights = new Rights(state, rival, { pool });
     return (
       rights.taker !== undefined &&
-      rights.mayDisplace(instance) &&
+      rights.mayDisplace(instance, hasBurst) &&
       runMsOf(group) > rights.taker.sharingWith(role).minRunMs &&
       forecast.agentsFor(rival).some(({ id }) => id === agent.id)
     );

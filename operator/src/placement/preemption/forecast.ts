@@ -29,6 +29,7 @@ import { unreserved } from '../quotaUse.ts';
 import { unusedDevices } from '../scarceDevices.ts';
 import { type ExistingTask, Simulation, type SimulationInput } from '../simulation.ts';
 import { Anchors } from './anchors.ts';
+import { type Burst, BurstCover } from './burstCover.ts';
 import { Effort } from './effort.ts';
 import { Essentials } from './essentials.ts';
 import { PossibleAgents } from './possibleAgents.ts';
@@ -44,6 +45,7 @@ export interface ForecastInput
   readonly index: TaskIndex;
   /** The offers that may be rescinded. */
   readonly offers: readonly RescindableOffer[];
+  readonly bursts?: readonly Burst[];
   readonly possibleAgents?: PossibleAgents;
   /**
    * Returns the `ShareBooks`, which have each role's entitlement and usage. Set only while reclaim is
@@ -83,6 +85,7 @@ export class Forecast {
   readonly agents: ReadonlyMap<AgentId, AllocatorAgent>;
   readonly index: TaskIndex;
   readonly essentials: Essentials;
+  readonly bursts: BurstCover;
   readonly cluster: SeenCluster | undefined;
   readonly anchors: Anchors | undefined;
   /**
@@ -120,6 +123,7 @@ export class Forecast {
     this.#input = input;
     this.index = input.index;
     this.essentials = new Essentials(input.index.quorums);
+    this.bursts = new BurstCover(input.bursts ?? [], input.index, (task) => this.isGone(task));
     this.cluster = input.cluster;
     this.anchors =
       input.cluster && new Anchors(input.cluster, (group) => this.contextOf(group).rules);

@@ -292,6 +292,8 @@ export class Rights {
     }
     if (this.taker === undefined) return this.#ruleByRank(order.standingOf(task), grade);
     const rule = ruleForMember(this.#state, task, (running) => this.#ruleForClass(running, grade));
+    if (this.#yieldsToBursts(rule) && forecast.bursts.needs(task, order.standingOf(task).gang))
+      return undefined;
     if (rule === undefined || rule === 'PriorityWithinRole' || times === undefined) return rule;
     if (this.#awaitsMembers(task)) return undefined;
     if (this.#isUrgent) return rule;
@@ -303,9 +305,9 @@ export class Rights {
 
   /**
    * Whether the group could preempt or reclaim the task of a hold. That task has no run time, so
-   * the group waits for the minimum run time instead.
+   * the group waits for the minimum run time instead. `hasBurst` supposes a burst for that task.
    */
-  mayDisplace({ group: held, agent, isWhole }: Placed): boolean {
+  mayDisplace({ group: held, agent, isWhole }: Placed, hasBurst?: true): boolean {
     const { stopsNothing, times } = this.#terms;
     if (stopsNothing || held.jobKey === this.#group.jobKey) return false;
     const { forecast } = this.#state;
@@ -316,8 +318,16 @@ export class Rights {
     const booked = isWhole ? undefined : forecast.place(held, agent);
     const rule = this.#ruleForVictim({ ...this.#books.classOfWaiting(held), grade });
     if (booked) forecast.unplace(booked);
+    if (this.#yieldsToBursts(rule) && (hasBurst ?? forecast.bursts.awaits(held))) return false;
     if (!allows(rule) || rule === 'PriorityWithinRole' || !times) return allows(rule);
     return this.#hasCome(times.sinceMs + this.taker.sharingWith(held.role).minRunMs);
+  }
+
+  /** A burst holds against fair shares, but keeps no service down. */
+  #yieldsToBursts(rule: PreemptionRule | undefined): boolean {
+    return (
+      rule === 'ReclaimFairShare' && this.#state.forecast.essentials.lackedBy(this.#group) <= 0
+    );
   }
 
   /**

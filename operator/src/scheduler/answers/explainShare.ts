@@ -13,12 +13,15 @@ import type { ShareBook } from '../../sharing/shareBook.ts';
 import type { ShareBooks } from '../../sharing/shareBooks.ts';
 import type { Figures } from '../obstacles/obstacles.ts';
 import { type ClusterSources, simulateAll } from '../obstacles/simulate.ts';
+import type { Bursts } from '../passes/gathering/bursts.ts';
+import { explainBurst, explainMissingBurst } from './explainBurst.ts';
 import { helpfulLabel } from './helpfulLabel.ts';
 
 interface Findings {
   readonly figures: Figures;
   readonly noPlan: NoPlan | undefined;
   readonly shares: () => ShareBooks;
+  readonly bursts: Pick<Bursts, 'all' | 'judge'>;
 }
 
 /**
@@ -28,10 +31,12 @@ interface Findings {
 export function explainShare(
   sources: ClusterSources,
   group: TaskGroup,
-  { figures, noPlan, shares }: Findings,
+  { figures, noPlan, shares, bursts }: Findings,
 ): string | undefined {
   if (!needsReclaim(group)) return undefined;
   const books = shares();
+  const burst = explainBurst(bursts, books, group);
+  if (burst !== undefined) return burst;
   for (const pool of noPlan?.kind === 'noVictims' ? [] : books.poolsOf(group)) {
     const owed = describeShare(
       books.in(pool),
@@ -45,7 +50,9 @@ export function explainShare(
   if (noPlan?.kind === 'blocked') return undefined;
   figures.helpfulLabel ??= helpfulLabel(sources, group, books) ?? '';
   if (figures.helpfulLabel !== '') return suggestPool(figures.helpfulLabel);
-  return describeUsedShare(books, group, figures);
+  const used = describeUsedShare(books, group, figures);
+  const missing = used && explainMissingBurst(bursts, books, group);
+  return missing ? `${used}; ${missing}` : used;
 }
 
 /** Applies if the group is beyond its role's share in every pool that it can use. */

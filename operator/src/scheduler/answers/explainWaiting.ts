@@ -107,7 +107,12 @@ function explainFrom(
   const owed =
     isServed || isHindered
       ? undefined
-      : explainShare(sources, group, { figures, noPlan, shares: () => preemption.shares() });
+      : explainShare(sources, group, {
+          figures,
+          noPlan,
+          shares: () => preemption.shares(),
+          bursts: preemption.bursts,
+        });
   const first = report.fits ? undefined : report.summary;
   const sentences = [
     first,

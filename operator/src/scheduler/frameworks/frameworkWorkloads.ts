@@ -48,6 +48,9 @@ const preemptingAmong = filterOnce(isPreempting);
 const gatheringAmong = filterOnce(
   ({ status }: FrameworkObject) => status?.reclaim?.gathering !== undefined,
 );
+const burstingAmong = filterOnce(
+  ({ status }: FrameworkObject) => status?.reclaim?.burst !== undefined,
+);
 const byId = memoize(
   (objects: readonly FrameworkObject[]) =>
     new Map(objects.map((object) => [subscriberId(object), object])),
@@ -109,6 +112,10 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
 
   gathering(): readonly Workload[] {
     return gatheringAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
+  }
+
+  bursting(): readonly Workload[] {
+    return burstingAmong(this.#options.world.frameworks.list()).map(this.#workloadOf);
   }
 
   /** Returns a watch that enqueues a changed framework if it has an unfinished preemption. */
@@ -257,6 +264,7 @@ export class FrameworkWorkloads implements WorkloadSource, DemandListener {
         preemptions: storedPreemptions(object),
         preempted: [],
         gathering: status.reclaim?.gathering,
+        burst: status.reclaim?.burst,
       },
       saveRecords: async (records) => {
         const backOffs =

@@ -59,7 +59,7 @@ export function reclaimStatus(
   }: { readonly roleOf: (instance: number) => RolePath; readonly backOffs: readonly RoomBackOff[] },
 ): Reclaim {
   const given = records.preemptions ?? storedPreemptions(object);
-  const { gathering, lastTasks } = { ...object.status?.reclaim, ...records };
+  const { gathering, burst, lastTasks } = { ...object.status?.reclaim, ...records };
   const preemptions = given.map((record) => ({ role: roleOf(record.instance), ...record }));
   const gathered = gathering && {
     ...gathering,
@@ -74,6 +74,7 @@ export function reclaimStatus(
       morePreemptions: preemptions.slice(MAX_FIRST_RECORDS),
     }),
     ...(gathered && { gathering: gathered }),
+    ...(burst && { burst }),
     ...(lastTasks && { lastTasks }),
     backOffs: backOffs
       .filter(({ role }) => object.spec.roles?.includes(role) ?? true)

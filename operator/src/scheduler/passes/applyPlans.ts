@@ -28,6 +28,7 @@ import { isOpen, MAX_OPEN, type RecordTools, withRecords } from '../records/pree
 import type { Gathering, Preemption, Workload } from '../workload.ts';
 import { dryRunEvictions } from './evictVictims.ts';
 import { warningMsOf } from './frameworks/evictionWarnings.ts';
+import type { Bursts } from './gathering/bursts.ts';
 import { PROGRESS_MS } from './gathering/decideReview.ts';
 import { dropTakenPlaces } from './gathering/dropTakenPlaces.ts';
 import type { GatheredState, PreemptionSources } from './gatherPreemption.ts';
@@ -59,6 +60,7 @@ export interface PlanTools extends PreemptionSources, RecordTools {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
   readonly pace: ReclaimPace;
+  readonly bursts: Bursts;
   /** Minimum time that a task waits before it may preempt. Its role may require a longer wait. */
   readonly delayMs: number;
   /** Returns a test of whether kube-scheduler may yet make room for a task, at no task's cost. */

@@ -27,6 +27,7 @@ import { chargedTaskOf, type TaskView, taskViewOf } from '../../tasks/taskView.t
 import { isStuckTerminating, TERMINATING } from '../../tasks/terminating.ts';
 import type { HoldRequest } from '../holds/holdBook.ts';
 import type { Holds } from '../holds/holds.ts';
+import { burstsIn } from '../records/burstRecords.ts';
 import { type EnteredHolds, enterHolds } from './enterHolds.ts';
 import type { Shares } from './shares.ts';
 import { type IndexSources, standingsIn } from './standings.ts';
@@ -99,7 +100,7 @@ const willEnd = (forecast: Forecast, task: TaskView, nowMs: number): boolean =>
   forecast.tasksOn(task.agent).includes(task);
 
 function forecastOf(
-  { world, allocation, clock, index, possibleAgents }: Omit<PreemptionSources, 'holds'>,
+  { world, allocation, clock, index, possibleAgents, workloads }: Omit<PreemptionSources, 'holds'>,
   roles: readonly RoleSpec[],
   {
     shares,
@@ -114,6 +115,7 @@ function forecastOf(
     index,
     possibleAgents,
     shares,
+    bursts: burstsIn(workloads),
     quota: quotaOfTasks(index, gathered, roles, requests),
     cluster: allocation.cluster(),
     refusedBy: (jobUid) => refusalsOf(tasksOf(jobUid), clock.nowMs()),

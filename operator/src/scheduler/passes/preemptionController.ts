@@ -5,6 +5,7 @@ import { lazy } from '../../../../common/model/memo.ts';
 import type { ImaginedPolicy, ReclaimPreview } from '../../../../common/schema/http/whatIf.ts';
 import { heldPodsOf } from '../../capacity/heldPods.ts';
 import { roleTableOf } from '../../capacity/roleTable.ts';
+import type { AllocationState } from '../../offers/allocationState.ts';
 import { clusterFigures } from '../../placement/clusterFigures.ts';
 import { type Decision } from '../../placement/preemption/decidePreemption.ts';
 import { PossibleAgents } from '../../placement/preemption/possibleAgents.ts';
@@ -43,6 +44,7 @@ import {
   FrameworkPasses,
   withFrameworks,
 } from './frameworks/frameworkPasses.ts';
+import { Bursts } from './gathering/bursts.ts';
 import { type MoveOptions, MovePasses } from './moves/movePasses.ts';
 import { stepMove } from './moves/stepMove.ts';
 import { type OwnPodOptions, OwnPods } from './ownPods.ts';
@@ -64,11 +66,13 @@ export interface PreemptionOptions
     | 'index'
     | 'shares'
     | 'pace'
+    | 'bursts'
     | 'possibleAgents'
     | 'obstacles'
     | 'backlogReasons'
     | 'demands'
   > {
+  readonly allocation: PlanTools['allocation'] & Pick<AllocationState, 'pastUse'>;
   readonly coming: ClusterSources['coming'];
   /** The resources that do not count in dominant shares. */
   readonly fairnessExclude?: readonly string[];
@@ -94,6 +98,7 @@ export interface PreemptionOptions
 export interface PreemptionController extends Controller {
   readonly obstacles: Obstacles;
   readonly backlogReasons: BacklogReasons;
+  readonly bursts: Pick<Bursts, 'all' | 'judge'>;
   /** True if the last pass saw possible victims for a workload that may not preempt. */
   forgoesVictims(key: string): boolean;
   readonly poolWaits: PlanTools['scheduler']['poolWaits'];
@@ -125,6 +130,7 @@ export type PreemptionAnswers = Pick<
   | 'whyNot'
   | 'forgoesVictims'
   | 'backlogReasons'
+  | 'bursts'
   | 'propose'
   | 'proposeVictims'
   | 'hasRoomForGang'
@@ -142,20 +148,23 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
   const index = new TaskIndex(ownerTermsIn(options.workloads));
   const possibleAgents = possibleAgentsIn(options.world);
   const [{ backlogs }, obstacles] = [scheduler, new Obstacles(options)];
+  const waiting = () => scheduler.front();
+  const shares = new Shares({
+    ...options,
+    index,
+    possibleAgents,
+    fairnessExclude,
+    waiting,
+    backlogs,
+  });
   const tools = {
     ...options,
     scheduler,
     demands: frameworks?.workloads.demands ?? new Map(),
     index,
     possibleAgents,
-    shares: new Shares({
-      ...options,
-      index,
-      possibleAgents,
-      fairnessExclude,
-      waiting: () => scheduler.front(),
-      backlogs,
-    }),
+    shares,
+    bursts: new Bursts({ ...options, shares, index, pastUse: () => options.allocation.pastUse() }),
     obstacles,
     backlogReasons: new BacklogReasons({ ...options, backlogs, obstacles }),
     pace: new ReclaimPace(options.clock),
@@ -172,6 +181,7 @@ export function createPreemptionController(options: PreemptionOptions): Preempti
     watches: options.watches,
     obstacles,
     backlogReasons: tools.backlogReasons,
+    bursts: tools.bursts,
     poolWaits: scheduler.poolWaits,
     moves,
     async consider() {

@@ -108,6 +108,7 @@ export class PreemptionPasses {
     const { refusedEvictions, scheduler, holds, shares, obstacles, index } = this.#tools;
     const pass = new Pass(this.#tools, () => this.#contenders(scheduler.front()));
     await pass.run(shares.catchUp());
+    await this.#tolerate(this.#tools.bursts.review());
     obstacles.prune();
     scheduler.reviewBacklogs();
     const hasHolds = !holds.gathered.isEmpty || holds.requests().length > 0;

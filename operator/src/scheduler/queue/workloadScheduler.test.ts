@@ -116,6 +116,7 @@ const newScheduler = (more: Partial<WorkloadSchedulerOptions> = {}): WorkloadSch
       version: 0,
       preempting: () => [],
       gathering: () => [],
+      bursting: () => [],
     },
     clock,
     log: silentLog,

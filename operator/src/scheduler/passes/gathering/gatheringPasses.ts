@@ -16,7 +16,7 @@ import { FixedTasks } from '../../obstacles/fixedTasks.ts';
 import { GATHER_AFTER_MS } from '../../queue/nextInLine.ts';
 import { describeGathering, recordPlaces } from '../../records/gatheringRecords.ts';
 import { abandon } from '../../records/preemptionRecords.ts';
-import type { Gathering } from '../../workload.ts';
+import type { Gathering, PreemptionRecords, StoredBurst, Workload } from '../../workload.ts';
 import type { PlanTools } from '../applyPlans.ts';
 import { type Contender, passedUsers } from '../decideTurns.ts';
 import type { GatheredState } from '../gatherPreemption.ts';
@@ -29,10 +29,11 @@ import {
   shortlistAgents,
 } from './choosePlaces.ts';
 import { PROGRESS_MS } from './decideReview.ts';
+import type { JudgedGatherer } from './gatheredPlaces.ts';
 import { GatheringQueues, type Scope } from './gatheringQueues.ts';
 import { reviewGatherer } from './reviewGatherer.ts';
 import type { Outlook } from './runTimes.ts';
-import { endsIn } from './runTimes.ts';
+import { endsIn, withBurst } from './runTimes.ts';
 
 /** How long a workload avoids the agents on which its gathered room did not grow. */
 const AVOID_MS = 300_000;
@@ -50,7 +51,13 @@ const ADMISSION_MS = 10_000;
 /** Only this many waiting groups of each role are asked whether they would reclaim a gatherer. */
 const RECLAIMERS_PER_ROLE = 4;
 
-type Search = PlacesRequest & { readonly isStarving: boolean };
+interface Change {
+  readonly workload: Workload;
+  readonly records: Partial<PreemptionRecords>;
+  readonly scattered: JudgedGatherer['superseded'];
+}
+
+type Search = PlacesRequest & { readonly isStarving: boolean; readonly burst?: StoredBurst };
 
 /**
  * Gathers room for large tasks and gangs. Without gathering, small tasks would take each bit of
@@ -93,10 +100,12 @@ export class GatheringPasses {
     const { holds, scheduler, workloads, recorder } = this.#tools;
     const [state, outlook] = [pass.state(), this.#outlook(pass)];
     const { nowMs } = outlook;
-    const changes = state.gathered.gatherers.flatMap((gatherer) => {
+    const changes = state.gathered.gatherers.flatMap((gatherer): Change | [] => {
       const { workload, record, places } = gatherer;
       if (workload.isPendingKnown === false && nowMs < parseTime(record.until)) return [];
       const isRefused = record.phase === 'Gathering' && scheduler.rejectionOf(workload.key);
+      const bursting = isRefused ? undefined : this.#withNewBurst(state, gatherer, outlook);
+      if (bursting) return { workload, records: bursting, scattered: [] };
       const review = isRefused ? undefined : reviewGatherer(state, gatherer, outlook);
       const gathering = review?.kind === 'keep' ? review.record : undefined;
       if (review?.kind === 'move') {
@@ -106,20 +115,37 @@ export class GatheringPasses {
         recorder.event(workload.object, 'Warning', 'GatheringMoved', note);
       }
       const scattered = review?.kind === 'scattered' ? gatherer.superseded : [];
-      return equalJson(gathering, record) ? [] : { workload, gathering, scattered };
+      return equalJson(gathering, record) ? [] : { workload, records: { gathering }, scattered };
     });
     pass.dropContenders();
-    await tryEach(changes, async ({ workload, gathering, scattered }) => {
+    await tryEach(changes, async ({ workload, records, scattered }) => {
       const why = 'cannot start, because the places of its gang have left their pool or domain';
       const causes = new Map(scattered.map(({ instance }) => [instance, { why }]));
       if (causes.size > 0) await abandon(this.#tools, workload.key, causes);
       const latest = causes.size > 0 ? workloads.get(workload.key) : undefined;
-      await holds.gathered.save(latest ?? workload, { gathering });
+      await holds.gathered.save(latest ?? workload, records);
     });
     // A gang's instances beyond `minCount` may start now.
     for (const { workload } of changes) if (workload.gang) scheduler.nudge(workload.role);
     const hasAsked = await this.#checkAdmission(state);
     return changes.length === 0 && !hasAsked;
+  }
+
+  /** Work keeps the room that it has gathered, if its role's share shrinks and a burst is due. */
+  #withNewBurst(state: GatheredState, gatherer: JudgedGatherer, outlook: Outlook) {
+    const { workload, record, group, pool } = gatherer;
+    const { forecast } = state;
+    const sinceMs = workload.pending[0]?.task.sinceMs;
+    if (sinceMs === undefined || record.phase !== 'Gathering' || !forecast.shares) return undefined;
+    if (group.gang === undefined && gatherer.places.length > 1) return undefined;
+    const offer = this.#tools.bursts.offer(
+      group,
+      sinceMs,
+      forecast.pools.length < 2 ? undefined : pool,
+    );
+    const review = offer && reviewGatherer(state, gatherer, withBurst(outlook, offer));
+    if (offer === undefined || review?.kind !== 'keep') return undefined;
+    return { gathering: { ...review.record, until: offer.record.until }, burst: offer.record };
   }
 
   /**
@@ -231,8 +257,7 @@ export class GatheringPasses {
     const avoided = this.#avoided.get(group.jobKey)?.agents ?? new Set();
     return queues.scopesOf(group).flatMap((pool) => {
       const isStarving = isOvertaken(state, group, { sinceMs, pool });
-      if (!isStarving && !queues.isFirst(group, pool)) return [];
-      return {
+      const search = {
         tasks: tasks.length,
         waiting: tasks,
         pool,
@@ -241,6 +266,12 @@ export class GatheringPasses {
         ...outlook,
         isStarving,
       };
+      const isDue = isStarving || queues.isFirst(group, pool);
+      const offer =
+        state.forecast.shares && this.#tools.bursts.offer(group, tasks[0].sinceMs, pool);
+      if (!offer || !(isDue || offer.record.follows)) return isDue ? [search] : [];
+      const bursting = { ...search, ...withBurst(outlook, offer), burst: offer.record };
+      return isDue ? [bursting, search] : [bursting];
     });
   }
 
@@ -265,7 +296,9 @@ export class GatheringPasses {
     const [best] = counted
       .flatMap((search) => {
         const places = choosePlaces(state, group, search);
-        return places !== undefined && isWorthIt(places, search) ? places : [];
+        return places !== undefined && isWorthIt(places, search)
+          ? { ...places, burst: search.burst }
+          : [];
       })
       .sort(
         (left, right) =>
@@ -324,7 +357,11 @@ export class GatheringPasses {
     return Math.max(1, Math.min(tasks.length, countCovered(resources, left)));
   }
 
-  async #save(state: GatheredState, waiting: Contender['tasks'], places: Choice): Promise<void> {
+  async #save(
+    state: GatheredState,
+    waiting: Contender['tasks'],
+    { burst, ...places }: Choice & { readonly burst: StoredBurst | undefined },
+  ): Promise<void> {
     const { workloads, scheduler, holds, clock, recorder } = this.#tools;
     const { group } = waiting[0];
     const tasks = waiting.slice(0, places.agents.length);
@@ -344,13 +381,13 @@ export class GatheringPasses {
       ...recordPlaces(tasks, places.agents),
       baseline: formatResources(sumOf(held)),
       since: isoTime(clock.nowMs()),
-      until: isoTime(clock.nowMs() + PROGRESS_MS),
+      until: burst?.until ?? isoTime(clock.nowMs() + PROGRESS_MS),
       ...(Number.isFinite(startsByMs) && { startsBy: isoTime(startsByMs) }),
     };
     for (const { workload: other } of places.displaced)
       await holds.gathered.save(workloads.get(other.key) ?? other, { gathering: undefined });
     const workload = workloads.get(group.jobKey) ?? asked;
-    await holds.gathered.save(workload, { gathering });
+    await holds.gathered.save(workload, { gathering, ...(burst && { burst }) });
     recorder.event(workload.object, 'Normal', 'GatheringRoom', describeGathering(gathering));
   }
 }
@@ -361,8 +398,13 @@ export class GatheringPasses {
  * - If that time is unknown, only a starving job gathers.
  * - If that time is known, any job gathers, and its status can then show a start time.
  * - Exception: a job that also waits for quota must be starving and get room within `PROGRESS_MS`.
+ * - Work that follows a burst always gathers, because it leaves no room idle.
  */
-function isWorthIt({ freeAtMs, awaitsQuota }: Choice, { isStarving, nowMs }: Search): boolean {
+function isWorthIt(
+  { freeAtMs, awaitsQuota }: Choice,
+  { isStarving, nowMs, burst }: Search,
+): boolean {
+  if (burst?.follows) return true;
   if (!Number.isFinite(freeAtMs)) return isStarving;
   return !awaitsQuota || (isStarving && freeAtMs - nowMs <= PROGRESS_MS);
 }

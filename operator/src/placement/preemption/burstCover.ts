@@ -1,0 +1,81 @@
+import { minimumSizeOf } from '../../../../common/model/gang.ts';
+import type { TaskGroup } from '../../../../common/model/job.ts';
+import { entryOf } from '../../../../common/model/memo.ts';
+import { fits, type Resources } from '../../../../common/model/resources.ts';
+import type { TaskView } from '../../tasks/taskView.ts';
+import { spareAmong } from '../gangParts.ts';
+import type { TaskIndex } from './taskIndex.ts';
+
+/** The work that a burst covers: one task, or the minimum of a gang. */
+export interface Burst {
+  /** The uid of the workload. */
+  readonly uid: string;
+  readonly role: string;
+  readonly size: Resources;
+  readonly tasks: number;
+  /** The uid of the workload whose room this one will take over. */
+  readonly follows?: string | undefined;
+}
+
+const workloadUidOf = ({ jobUid, pod }: TaskView): string =>
+  jobUid ?? pod.metadata.ownerReferences?.[0]?.uid ?? '';
+
+const isOfKind = (burst: Burst, role: string, size: Resources): boolean =>
+  role === burst.role && (burst.tasks > 1 || fits(burst.size, size));
+
+/** Says which tasks and which held room the bursts keep from other fair shares. */
+export class BurstCover {
+  readonly #bursts: ReadonlyMap<string | undefined, Burst>;
+  readonly #index: TaskIndex;
+  readonly #isGone: (task: TaskView) => boolean;
+  readonly #tasks = new Map<Burst, readonly TaskView[]>();
+
+  constructor(bursts: readonly Burst[], index: TaskIndex, isGone = (_task: TaskView) => false) {
+    this.#bursts = new Map(bursts.map((burst) => [burst.uid, burst]));
+    this.#index = index;
+    this.#isGone = isGone;
+  }
+
+  /** Returns the staying tasks of a workload that are of the kind for which it has a burst. */
+  tasksOf(uid: string): readonly TaskView[] {
+    const burst = this.#bursts.get(uid);
+    if (burst === undefined) return [];
+    const all = entryOf(this.#tasks, burst, () =>
+      this.#index
+        .kinds()
+        .flatMap(({ rank, tasks }) => (rank.role === burst.role ? [...tasks] : []))
+        .filter(
+          (task) => workloadUidOf(task) === uid && isOfKind(burst, task.role, task.resources),
+        ),
+    );
+    return all.filter((task) => !task.deleting && !this.#isGone(task));
+  }
+
+  /** Whether a burst would lose its work with this task. `gang` is the task's gang. */
+  needs(task: TaskView, gang: TaskGroup['gang']): boolean {
+    const burst = this.#bursts.get(workloadUidOf(task));
+    if (burst === undefined || !isOfKind(burst, task.role, task.resources)) return false;
+    const others = this.tasksOf(burst.uid).filter(({ key }) => key !== task.key);
+    return gang ? spareAmong(gang, others) < 0 : others.length < burst.tasks;
+  }
+
+  /** Whether the group has a burst, whose work does not run yet or has lost a task. */
+  awaits(group: TaskGroup): boolean {
+    const burst = this.#bursts.get(group.jobUid);
+    return (
+      burst !== undefined &&
+      isOfKind(burst, group.role, minimumSizeOf(group)) &&
+      !this.#runsWhole(burst)
+    );
+  }
+
+  /** Like `awaits`, but work that follows another burst keeps nobody out until that begins to end. */
+  keepsRoomFor(group: TaskGroup): boolean {
+    const before = this.#bursts.get(this.#bursts.get(group.jobUid)?.follows);
+    return this.awaits(group) && !(before && this.#runsWhole(before));
+  }
+
+  #runsWhole({ uid, tasks }: Burst): boolean {
+    return this.tasksOf(uid).length >= tasks;
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * Work that is larger than its role's share can be served fairly only over time. A role that has
+ * used less than its share therefore gets a *burst*, in which it may use more.
+ *
+ * Example: two equal roles share 64 GPUs, and b has a gang of 48. While it waits, a uses all 64. The
+ * gang gets a burst, which lasts until b's average has risen to 6/5 of its 32 GPUs.
+ */
+
+import { amountOf, isDevice, type Resources } from '../../../common/model/resources.ts';
+import { parentPath, pathAndAncestors } from '../../../common/model/rolePaths.ts';
+import { sharingAt } from '../allocator/sharingAt.ts';
+import { type Branch, ownPath } from './decideEntitlements.ts';
+import type { ShareBook } from './shareBook.ts';
+import { countCovered } from './taskClasses.ts';
+
+/** A role is behind if it gets at most this part of its share, compared with its siblings. */
+const BEHIND = 4 / 5;
+/** A burst lasts until the role's average use would be this multiple of its share. */
+const AHEAD = 6 / 5;
+/** The bounds of each phase of a burst. */
+const PHASE = { shortestMs: 3_600_000, longestMs: 86_400_000 } as const;
+
+export interface BurstFacts {
+  readonly book: ShareBook;
+  readonly role: string;
+  /** The resources of the task, or of the minimum of the gang. */
+  readonly size: Resources;
+  /** What the role's other work holds. */
+  readonly beside: Resources;
+  /** Returns the average use of a role with its sub-roles, or of an `ownPath`. */
+  readonly pastUseOf: (path: string) => Resources;
+}
+
+/** A level under `FairShare` at which the work does not fit the entitlement of its branch. */
+export interface Excess {
+  readonly path: string;
+  /** The work's dominant resource. The amounts below are in it. */
+  readonly resource: string;
+  readonly entitled: number;
+  readonly wanted: number;
+  readonly average: number;
+  readonly siblings: readonly Branch[];
+}
+
+export type BurstRefusal =
+  | { readonly kind: 'keptForOthers'; readonly roles: readonly string[] }
+  | { readonly kind: 'holdsShare' | 'hadShare'; readonly path: string };
+
+function siblingsOf({ entitlements: { tree } }: ShareBook, path: string): readonly Branch[] {
+  const parent = parentPath(path);
+  const all = parent === undefined ? tree.tops : (tree.branches.get(parent)?.children ?? []);
+  return all.filter((branch) => branch.path !== path);
+}
+
+function dominantResourceOf({ book, size }: BurstFacts): string {
+  const partOf = (name: string): number =>
+    amountOf(size, name) / Math.max(1, amountOf(book.entitlements.input.capacity, name));
+  const [first = ''] = Object.keys(size).sort(
+    (left, right) =>
+      Number(isDevice(right)) - Number(isDevice(left)) || partOf(right) - partOf(left),
+  );
+  return first;
+}
+
+/**
+ * Returns the levels at which work is larger than its share, from its role up. Work that is no
+ * larger than what its role holds has none: such a role gets its share to within one task.
+ */
+export function excessesOf(facts: BurstFacts): readonly Excess[] {
+  const { book, role, size, beside, pastUseOf } = facts;
+  const resource = dominantResourceOf(facts);
+  if (amountOf(beside, resource) >= amountOf(size, resource)) return [];
+  const wanted = amountOf(beside, resource) + amountOf(size, resource);
+  return pathAndAncestors(ownPath(role)).flatMap((path) => {
+    if (sharingAt(book.roles, parentPath(path)).reclaim !== 'FairShare') return [];
+    const entitled = amountOf(book.entitlementOf(path), resource);
+    if (entitled === 0 || wanted <= entitled) return [];
+    const siblings = siblingsOf(book, path).filter(({ demand }) => resource in demand);
+    const average = amountOf(pastUseOf(path), resource);
+    return siblings.length === 0 ? [] : { path, resource, entitled, wanted, average, siblings };
+  });
+}
+
+/**
+ * Returns why work with these excesses gets no burst, or undefined if it gets one.
+ * Input: `isOversized` is true for a sibling that has a burst, or only work that needs one.
+ */
+export function decideBurst(
+  facts: BurstFacts,
+  excesses: readonly Excess[],
+  isOversized: (sibling: Branch) => boolean,
+): BurstRefusal | undefined {
+  const holding = excesses.find(
+    ({ path, resource, entitled }) =>
+      amountOf(facts.book.heldBy(path), resource) > BEHIND * entitled,
+  );
+  const ahead = excesses.find((excess) => !isBehind(facts, excess, isOversized));
+  return (
+    keptForOthers(facts) ??
+    (holding && { kind: 'holdsShare', path: holding.path }) ??
+    (ahead && { kind: 'hadShare', path: ahead.path })
+  );
+}
+
+/** Like `decideBurst`, for work that takes over the room of a running burst of its role. */
+export function decideNextBurst(
+  facts: BurstFacts,
+  excesses: readonly Excess[],
+): BurstRefusal | undefined {
+  const ahead = excesses.find(({ average, entitled }) => average >= AHEAD * entitled);
+  return keptForOthers(facts) ?? (ahead && { kind: 'hadShare', path: ahead.path });
+}
+
+/** No burst holds against the guarantees that other roles want to use. */
+function keptForOthers(facts: BurstFacts): BurstRefusal | undefined {
+  const { book, role, size } = facts;
+  const resource = dominantResourceOf(facts);
+  const keptBy = ({ guarantees, demand }: Branch): number =>
+    Math.min(amountOf(guarantees, resource), amountOf(demand, resource));
+  const others = pathAndAncestors(ownPath(role))
+    .flatMap((path) => siblingsOf(book, path))
+    .filter((branch) => keptBy(branch) > 0);
+  const left = amountOf(book.entitlements.input.capacity, resource) - sum(others, keptBy);
+  if (others.length === 0 || amountOf(size, resource) <= left) return undefined;
+  return { kind: 'keptForOthers', roles: others.map(({ path }) => path) };
+}
+
+/**
+ * The siblings count together, so that one whose work cannot start blocks no burst. Those that live
+ * on bursts do not count, so that small work gets its share between the bursts of many roles.
+ */
+function isBehind(
+  { book, pastUseOf }: BurstFacts,
+  { resource, entitled, average, siblings }: Excess,
+  isOversized: (sibling: Branch) => boolean,
+): boolean {
+  const ordinary = siblings.filter((sibling) => !isOversized(sibling));
+  const others = ordinary.length > 0 ? ordinary : siblings;
+  const used = sum(others, ({ path }) => amountOf(pastUseOf(path), resource));
+  const due = sum(others, ({ path }) => amountOf(book.entitlementOf(path), resource));
+  return average <= entitled && average * due <= BEHIND * used * entitled;
+}
+
+/** Whether each of a branch's tasks and gangs is larger than the branch's entitlement. */
+export function hasOnlyOversized(book: ShareBook, top: Branch): boolean {
+  const share = book.entitlementOf(top.path);
+  const isOversized = ({ classes = [], children }: Branch): boolean =>
+    classes.every(({ resources, minCount }) => countCovered(resources, share) < minCount) &&
+    children.every(isOversized);
+  return isOversized(top);
+}
+
+const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
+  items.reduce((total, item) => total + of(item), 0);
+
+const bounded = (ms: number): number => Math.min(PHASE.longestMs, Math.max(PHASE.shortestMs, ms));
+
+/** Returns how long work may gather room for a burst: as long as it has waited. */
+export const patienceMs = (waitedMs: number): number => bounded(waitedMs);
+
+/** Returns how long a burst runs. It is at least twice its gathering, during which room was idle. */
+export function burstLengthMs(
+  excesses: readonly Excess[],
+  { gatheredMs, halfLifeMsOf }: { gatheredMs: number; halfLifeMsOf: (path: string) => number },
+): number {
+  const untilAhead = excesses.map(({ path, wanted, entitled, average }) => {
+    if (average >= AHEAD * entitled) return 0;
+    if (wanted <= AHEAD * entitled) return Number.POSITIVE_INFINITY;
+    return halfLifeMsOf(path) * Math.log2((wanted - average) / (wanted - AHEAD * entitled));
+  });
+  return bounded(Math.max(2 * gatheredMs, excesses.length === 0 ? 0 : Math.min(...untilAhead)));
+}

@@ -1,0 +1,154 @@
+import { afterEach, expect, test } from '@jest/globals';
+import {
+  averageGpus,
+  backlog,
+  gpusOf,
+  statusOf,
+  wideGang,
+} from '../../../bench/fairness/burstRows.ts';
+import { job, nodes, quota, reclaiming, role, Trial } from '../../../bench/fairness/trial.ts';
+import type { Change } from '../untidy/changes.ts';
+
+const HOUR = 3600;
+const FOUR_NODES = nodes(4, { cpus: 64, gpus: 8, labels: { model: 'h100' } });
+const LONG = { runSeconds: 10 * HOUR };
+let trial: Trial;
+
+/** Fills a cluster of 32 GPUs with the backlog of role a. */
+async function fill(changes: readonly Change[] = [], small = backlog(3, 200)): Promise<void> {
+  trial = new Trial(reclaiming('FairShare'), true);
+  await trial.play([role('a'), role('b'), ...FOUR_NODES, ...changes]);
+  await trial.play(small, 40);
+}
+
+const wide = () => gpusOf(trial, 'wide');
+const why = (name: string) => statusOf(trial, name).pending?.summary;
+const pool = (name: string): Change => ({
+  kind: 'create',
+  of: 'pool',
+  name,
+  spec: { selector: { model: name } },
+});
+
+afterEach(() => expect(trial.close([]).violations).toEqual([]));
+
+const T4 = nodes(4, { name: 't4', cpus: 64, gpus: 8, labels: { model: 't4' } });
+const POOLS = [...T4, pool('h100'), pool('t4')];
+
+test.each([
+  { name: 'a gang', plan: {} },
+  { name: 'a gang of guests', plan: { isGuest: true } },
+  { name: 'a gang of a sub-role', plan: { role: 'b/x' }, more: [role('b/x')] },
+  { name: 'a gang beside a service of its role', more: [job('b', 1, { gpus: 1 })] },
+  {
+    name: 'a gang in one of two pools',
+    plan: { nodeSelector: { model: 'h100' } },
+    more: POOLS,
+    jobs: 6,
+  },
+  {
+    name: 'a gang that may use either pool',
+    plan: { role: 'c' },
+    more: [...POOLS, role('c', { weight: 0.25 })],
+    jobs: 6,
+  },
+])(
+  '$name that exceeds its share starts, and stays under a new leader',
+  async ({ plan, more, jobs = 3 }) => {
+    await fill(more, backlog(jobs, 200));
+    await trial.play([wideGang('wide', 3, { ...LONG, ...plan })], 250);
+    trial.killOperator();
+    await trial.play([], 450);
+    expect(wide()).toBe(24);
+    trial.killOperator();
+    await trial.play([], 600);
+    expect([wide(), trial.victims.size]).toEqual([24, 0]);
+  },
+);
+
+test.each([
+  { name: 'job', plan: {} },
+  { name: 'guest', plan: { isGuest: true } },
+  { name: 'framework', plan: { framework: {}, tier: 'preemptible' as const } },
+])(
+  'one task of a $name that exceeds its share starts and stays, and a second waits',
+  async ({ plan }) => {
+    await fill([role('c', { weight: 0.2 })]);
+    await trial.play([job('wide', 2, { role: 'c', gpus: 8, ...LONG, ...plan })], 1200);
+    const { small } = await averageGpus(trial, 300);
+    expect([Math.round(small / 4), trial.victims.size]).toEqual([6, 0]);
+  },
+);
+
+test('a burst ends at the time in its status, and the next comes when the others have caught up', async () => {
+  await fill([], backlog(3, 600));
+  await trial.play([wideGang('wide', 3, LONG)], HOUR / 2);
+  const { since = '', until = '' } = statusOf(trial, 'wide').burst ?? {};
+  expect((Date.parse(until) - Date.parse(since)) / 1000 / HOUR).toBeCloseTo(Math.log2(5), 1);
+  expect(why('small-2')).toContain(`while role b has a burst until ${until}`);
+  await trial.play([], (Date.parse(until) - trial.clock.nowMs()) / 1000 - 5);
+  expect(wide()).toBe(24);
+  await trial.play([], 900);
+  expect([wide(), gpusOf(trial, 'small')]).toEqual([0, 32]);
+  expect(why('wide')).toContain('only when role b has lately had less of its share');
+  await trial.play([], HOUR);
+  expect(wide()).toBe(24);
+});
+
+test('the next gang of the role takes over the room of a burst', async () => {
+  await fill();
+  trial.apply([1, 2, 3].map((at) => wideGang(`wide-${at}`, 3, { runSeconds: 300 })));
+  await trial.until(() => wide() === 24);
+  const average = await averageGpus(trial, 870);
+  expect([average.wide > 22, average.small > 7]).toEqual([true, true]);
+});
+
+test.each([
+  { name: 'a guarantee', change: quota('a', { guarantees: { gpus: 16 } }) },
+  { name: 'a production task', change: job('a', 2, { gpus: 8, tier: 'production' }) },
+])('a burst gives way to $name', async ({ change }) => {
+  await fill();
+  await trial.play([wideGang('wide', 3, LONG)], 700);
+  expect(wide()).toBe(24);
+  await trial.play([change], 600);
+  expect([wide(), statusOf(trial, 'wide').gathering]).toEqual([0, undefined]);
+});
+
+test('a burst keeps no service down', async () => {
+  await fill();
+  await trial.play([wideGang('wide', 4, LONG)], 700);
+  expect(wide()).toBe(32);
+  expect(await trial.timeToRun(job('a', 1, { gpus: 1 }))).toBeLessThan(340);
+});
+
+test('a burst covers only the minimum of a gang', async () => {
+  await fill([], [job('small', 20, { role: 'a', gpus: 4, runSeconds: 200 })]);
+  await trial.play([wideGang('wide', 4, { ...LONG, spec: { gang: { minCount: 3 } } })], 1200);
+  expect(wide()).toBe(32);
+  await trial.play(backlog(3, 2000), 600);
+  expect([wide(), trial.victims.size]).toEqual([24, 1]);
+});
+
+test('a gang waits only once for tasks that do not end', async () => {
+  await fill([job('a', 2, { gpus: 8, runSeconds: 100 * HOUR })], backlog(2, 900));
+  await trial.play([wideGang('wide', 3, LONG)], HOUR);
+  expect(statusOf(trial, 'wide').burst?.phase).toBe('Gathering');
+  await trial.play([], HOUR / 2);
+  expect(why('wide')).toContain('role b has just gathered room for one');
+  expect((await averageGpus(trial, 4 * HOUR)).small).toBeGreaterThan(15.5);
+  expect(why('wide')).toContain('only if the tasks in the way are expected to end');
+});
+
+test('a gang keeps its gathered room when its share shrinks', async () => {
+  await fill([role('c', { weight: 4 })], backlog(3, 200, { spec: { parallelism: 3 } }));
+  trial.apply([wideGang('wide', 3, { ...LONG, role: 'c' })]);
+  await trial.until(() => statusOf(trial, 'wide').gathering !== undefined);
+  const { gathering: before, burst } = statusOf(trial, 'wide');
+  await trial.play([{ kind: 'edit', of: 'role', name: 'c', spec: { weight: 1 } }]);
+  const now = statusOf(trial, 'wide');
+  expect([burst, now.burst?.phase, now.gathering?.since]).toEqual([
+    undefined,
+    'Gathering',
+    before?.since,
+  ]);
+});
